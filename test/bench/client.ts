@@ -68,7 +68,7 @@ export const clientSuite: Suite = {
               return cpuUs;
             };
             try {
-              const rawUs = await cpuOf(`${target.name} raw`, target.name);
+              const rawUs = await cpuOf(`${target.name} raw`, target.protocol);
               for (const { name, protocol } of clients) {
                 figures.note(one.name, name, 'raw cpu / its own', '%', (100 * rawUs) / (await cpuOf(name, protocol)));
               }

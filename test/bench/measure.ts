@@ -28,7 +28,7 @@ export interface Measurement {
 /** Creates what the workloads work on. */
 export async function prepare(target: RunningTarget, dataBytes: number, generator: GeneratorOptions): Promise<void> {
   const { parent } = znodePaths(dataBytes);
-  const { name: protocol, endpoints } = target;
+  const { protocol, endpoints } = target;
   await resultOf('filled', { type: 'fill', protocol, endpoints, root: parent, from: 0, to: ZNODES, perParent: 0, dataBytes }, generator);
 }
 
@@ -55,7 +55,7 @@ function endpointsOf({ at }: Workload, target: RunningTarget, leader: number): r
 async function measureOnce(
   workload: Workload,
   target: RunningTarget,
-  { warmUpMs, measureMs, protocol = target.name }: MeasureOptions,
+  { warmUpMs, measureMs, protocol = target.protocol }: MeasureOptions,
   generator: GeneratorOptions,
   endpoints: readonly string[],
 ): Promise<Measurement> {

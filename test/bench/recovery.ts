@@ -121,7 +121,7 @@ async function faultsInTurn(
   generator: GeneratorOptions,
 ): Promise<Row[]> {
   const figures = new Figures('recovery', context.say);
-  for (const { name: protocol, endpoints } of running) {
+  for (const { protocol, endpoints } of running) {
     await resultOf(
       'filled',
       { type: 'fill', protocol, endpoints, root: '/probe', from: 0, to: 1, perParent: 0, dataBytes: DATA_BYTES },
@@ -179,7 +179,7 @@ async function oneRound(fault: Fault, target: RunningTarget, figures: Figures, g
   };
   const job = {
     type: 'probe',
-    protocol: target.name,
+    protocol: target.protocol,
     endpoints: survivors,
     dataBytes: DATA_BYTES,
     writesPerSecond: WRITES_PER_SECOND,

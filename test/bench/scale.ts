@@ -79,7 +79,7 @@ export const scaleSuite: Suite = {
 };
 
 async function znodes(target: RunningTarget, figures: Figures, context: SuiteContext, generator: GeneratorOptions): Promise<void> {
-  const { name: protocol, endpoints } = target;
+  const { protocol, endpoints } = target;
   await prepare(target, DATA_BYTES, generator);
   const emptyBytes = largest(target);
   let from = 0;
@@ -174,7 +174,7 @@ async function restartMs(target: RunningTarget): Promise<number> {
 }
 
 async function children(target: RunningTarget, figures: Figures, { quick }: SuiteContext, generator: GeneratorOptions): Promise<void> {
-  const { name: protocol, endpoints } = target;
+  const { protocol, endpoints } = target;
   const count = quick ? QUICK_CHILDREN : CHILDREN;
   await resultOf(
     'filled',
@@ -190,7 +190,7 @@ async function children(target: RunningTarget, figures: Figures, { quick }: Suit
 }
 
 async function sessions(target: RunningTarget, figures: Figures, { quick }: SuiteContext, generator: GeneratorOptions): Promise<void> {
-  const { name: protocol, endpoints } = target;
+  const { protocol, endpoints } = target;
   await resultOf(
     'filled',
     { type: 'fill', protocol, endpoints, root: '/fan-out', from: 0, to: 1, perParent: 0, dataBytes: DATA_BYTES },

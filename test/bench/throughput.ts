@@ -11,20 +11,23 @@ const QUICK_SECONDS = 1.5;
 const ROUNDS = 3;
 const WARM_UP_SHARE = 0.4;
 const WARM_UP_MS_MIN = 4_000;
+/** Ratios are taken against the first of these that is measured. */
+const BASES = ['zookeeper', 'baseline', 'grove'] as const;
 
 /**
- * The same work against three servers of each target, in turn (A B C A B C …) for each workload, so that what the machine
+ * The same work against three servers of each target, in turn (A B C C B A …) for each workload, so that what the machine
  * does meanwhile meets all of them alike. All targets stay up for the whole run: a JVM is measured warm.
  */
 export const throughputSuite: Suite = {
   summary: 'three replicas under load beside their peers: throughput, latency, CPU, memory',
-  targets: ['grove', 'grove-zookeeper', 'zookeeper', 'etcd'],
+  targets: ['grove', 'baseline', 'grove-zookeeper', 'zookeeper', 'etcd'],
   run: (context) =>
     measureInTurn(
       'throughput',
       (context.quick ? QUICK_WORKLOADS : WORKLOADS).filter(({ name }) => name.includes(context.only)),
       context,
-      (target) => target.name,
+      (target) => target.protocol,
+      BASES.find((name) => context.targets.includes(name)),
     ),
 };
 
@@ -37,7 +40,7 @@ export const unarySuite: Suite = {
       'unary',
       UNARY_WORKLOADS.filter(({ name }) => name.includes(context.only)),
       { ...context, targets: context.targets.filter((name) => name !== 'zookeeper' && name !== 'grove-zookeeper') },
-      (target) => (target.name === 'grove' ? 'grove-unary' : target.name),
+      (target) => (target.name === 'grove' ? 'grove-unary' : target.protocol),
       'etcd',
     ),
 };
@@ -81,7 +84,8 @@ function measureInTurn(
     const figures = new Figures(suite, say);
     for (const one of workloads) {
       for (let round = 1; round <= rounds; round++) {
-        for (const target of running) {
+        // What one target leaves behind, dirty pages above all, must not always meet the same other one.
+        for (const target of round % 2 === 1 ? running : [...running].reverse()) {
           figures.round = round;
           try {
             const measurement = await measure(one, target, optionsOf(target), generator);
@@ -94,7 +98,7 @@ function measureInTurn(
         }
       }
     }
-    return figures.rows(['throughput', 'latency p50'], base);
+    return figures.rows(['throughput', 'latency p50', 'server cpu'], base);
   });
 }
 

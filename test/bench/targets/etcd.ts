@@ -70,6 +70,7 @@ export const etcd: Target = {
     }
     return {
       name: 'etcd',
+      protocol: 'etcd',
       endpoints: SERVERS.map((server) => urlOf(server, 0).replace('http://', '')),
       get pids() {
         return servers.pids;

@@ -1,9 +1,11 @@
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
 import { GroveCluster } from '../../cluster/grove-cluster';
-import { whyNotRunnable } from '../../cluster/replica-program';
+import { REPLICA_PROGRAM, whyNotRunnable } from '../../cluster/replica-program';
 import { freePorts } from '../../cluster/ports';
+import { repositoryRoot } from '../../cluster/repository';
 import { hangDisk, shimOf } from './shim';
-import { SERVERS, hostOf, type Target } from './target';
+import { SERVERS, hostOf, type Target, type TargetName } from './target';
 
 const METRICS_MS = 2_000;
 
@@ -13,7 +15,20 @@ export const grove: Target = groveBy('grove');
 /** The same, with ZooKeeper's clients on its ZooKeeper port. */
 export const groveZooKeeper: Target = groveBy('grove-zookeeper');
 
-function groveBy(name: 'grove' | 'grove-zookeeper'): Target {
+const BASELINE_CHECKOUT = process.env['GROVE_BENCH_BASELINE'] ?? '';
+const BASELINE_PROGRAM = resolve(BASELINE_CHECKOUT, relative(repositoryRoot, REPLICA_PROGRAM));
+
+/** Another version of Grove, to see what a change costs or gains. */
+export const baseline: Target = {
+  ...groveBy('baseline', BASELINE_PROGRAM),
+  missing: () =>
+    BASELINE_CHECKOUT !== '' && existsSync(BASELINE_PROGRAM)
+      ? null
+      : 'set GROVE_BENCH_BASELINE to another checkout of Grove, and run `node .config/setup.mjs` there',
+};
+
+function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
+  const protocol = name === 'grove-zookeeper' ? name : 'grove';
   return {
     name,
 
@@ -21,12 +36,13 @@ function groveBy(name: 'grove' | 'grove-zookeeper'): Target {
 
     async start(options) {
       const { folder, profileFolder, shim, snapshotEvery, flags = {} } = options;
-      const ports = name === 'grove' ? [] : await freePorts(SERVERS.length);
+      const ports = protocol === 'grove' ? [] : await freePorts(SERVERS.length);
       const portOf = (id: number): Record<string, string> =>
-        name === 'grove' ? {} : { GROVE_ZOOKEEPER: 'true', GROVE_ZOOKEEPER_PORT: String(ports[id - 1]) };
+        protocol === 'grove' ? {} : { GROVE_ZOOKEEPER: 'true', GROVE_ZOOKEEPER_PORT: String(ports[id - 1]) };
       const cluster = await GroveCluster.start({
         name: 'bench',
         folder,
+        program,
         nodeArgs: profileFolder === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${join(profileFolder, 'replicas')}`],
         flags: snapshotEvery === undefined ? flags : { ...flags, 'snapshot-every-entries': snapshotEvery },
         hostOf: (id) => hostOf(options, id - 1),
@@ -42,7 +58,9 @@ function groveBy(name: 'grove' | 'grove-zookeeper'): Target {
       };
       return {
         name,
-        endpoints: name === 'grove' ? cluster.endpoints() : SERVERS.map((server) => `${hostOf(options, server).address}:${ports[server]}`),
+        protocol,
+        endpoints:
+          protocol === 'grove' ? cluster.endpoints() : SERVERS.map((server) => `${hostOf(options, server).address}:${ports[server]}`),
         get pids() {
           return cluster.pids;
         },

@@ -1,8 +1,11 @@
-export type TargetName = 'grove' | 'grove-zookeeper' | 'zookeeper' | 'etcd';
+import type { Protocol } from '../load/job';
+
+export type TargetName = 'grove' | 'baseline' | 'grove-zookeeper' | 'zookeeper' | 'etcd';
 
 /** A cluster of three servers on one machine, data on the same disk as every other target's, fsync on. Servers are named by 0, 1, 2. */
 export interface RunningTarget {
   readonly name: TargetName;
+  readonly protocol: Protocol;
   /** Where clients connect, host:port, one for each server. */
   readonly endpoints: readonly string[];
   /** Process ids of the servers that run. */

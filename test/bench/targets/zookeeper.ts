@@ -76,6 +76,7 @@ export const zookeeper: Target = {
     }
     return {
       name: 'zookeeper',
+      protocol: 'zookeeper',
       endpoints,
       get pids() {
         return servers.pids;
