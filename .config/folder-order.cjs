@@ -5,7 +5,7 @@
 exports.layouts = [
   {
     source: 'packages/tree',
-    order: ['memory', 'state', 'operations', 'snapshot'],
+    order: ['memory', 'state', 'policy', 'operations', 'snapshot'],
     shared: ['types', 'feature-level', 'tree-limits'],
   },
   {
@@ -19,6 +19,7 @@ exports.layouts = [
       'configuration',
       'process',
       'connections',
+      'access',
       'disk',
       'peers',
       'grpc',

@@ -78,7 +78,10 @@ const services = loadPackageDefinition(definitions) as unknown as {
 export class UnaryClient {
   private readonly stub: Stub;
 
-  constructor(readonly endpoint: string) {
+  constructor(
+    readonly endpoint: string,
+    private readonly authorization?: string,
+  ) {
     this.stub = new services.grove.v1.CoordinationService(endpoint, credentials.createInsecure(), {
       'grpc.use_local_subchannel_pool': 1,
       // A replica that was killed is back at the same address soon.
@@ -149,7 +152,9 @@ export class UnaryClient {
     return new Promise((resolve, reject) => {
       const unary = this.stub[method];
       if (unary === undefined) throw new Error(`no method ${method}`);
-      unary.call(this.stub, request, new Metadata(), { deadline: Date.now() + timeoutMs }, (error, response) => {
+      const metadata = new Metadata();
+      if (this.authorization !== undefined) metadata.set('authorization', this.authorization);
+      unary.call(this.stub, request, metadata, { deadline: Date.now() + timeoutMs }, (error, response) => {
         if (error === null) resolve(response as T);
         else reject(callErrorOf(error));
       });

@@ -47,7 +47,7 @@ describe('a leader', () => {
         intervalMs: 5,
       },
       volume: new PodVolume(api.accountDir),
-      logger: { log: () => undefined, failure: () => undefined, flush: () => undefined },
+      logger: { log: () => undefined, failure: () => undefined, writeLines: () => true, flush: () => undefined },
       isThere: (replica) => Promise.resolve(there.has(replica)),
       restart: () => undefined,
       nowMs: () => performance.now(),

@@ -1,5 +1,5 @@
 import type { ChannelCredentials } from '@grpc/grpc-js';
-import type { Acl, Child, Quota, Stat, WatchEventType, WatcherType } from '@grove/wire';
+import type { Acl, Child, Credential, Quota, Stat, WatchEventType, WatcherType } from '@grove/wire';
 import { bytesOf } from './data';
 import type { GroveError, SessionOptions, WatchListener } from './session';
 import type { TlsOptions } from './tls';
@@ -16,14 +16,36 @@ export interface ConnectOptions extends Partial<SessionOptions> {
   /** gRPC's own credentials, instead of `tls`. */
   readonly credentials?: ChannelCredentials;
   /** Identities that the session gets before anything else is done; one that is refused rejects `connect` (AUTHFAILED). */
-  readonly auth?: readonly AuthOptions[];
+  readonly auth?: readonly Auth[];
 }
 
 export interface AuthOptions {
-  /** `digest`. */
+  /** `password`, `bearer` or `digest`. */
   readonly scheme: string;
-  /** digest: `user:password`. */
+  /** `user:password`, or the token. */
   readonly credential: string | Uint8Array;
+}
+
+/** A token that is renewed: the function is asked at the start, and again before each token expires. */
+export interface TokenSource {
+  readonly scheme: 'bearer';
+  readonly credential: () => string | Promise<string>;
+}
+
+export type Auth = AuthOptions | TokenSource;
+
+export function isTokenSource(auth: Auth): auth is TokenSource {
+  return typeof auth.credential === 'function';
+}
+
+/** What is to be sent now. */
+export function credentialsOf(auth: readonly Auth[] = []): Promise<Credential[]> {
+  return Promise.all(
+    auth.map(async (each) => ({
+      scheme: each.scheme,
+      credential: credentialBytes(isTokenSource(each) ? await each.credential() : each.credential),
+    })),
+  );
 }
 
 export function credentialBytes(credential: string | Uint8Array): Uint8Array {

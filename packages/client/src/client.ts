@@ -5,7 +5,9 @@ import type { QuotaUse, ReadPart, ResultOf, Stat, WatcherType } from '@grove/wir
 import { credentialBytes } from './client-options';
 import type {
   AddWatchOptions,
+  Auth,
   AuthOptions,
+  TokenSource,
   ChildrenOptions,
   ChildrenPage,
   ConnectOptions,
@@ -27,6 +29,7 @@ import type { AnswerTaker, PersistentListener, RequestCallback, SessionPorts, Se
 import { PromisedRequest } from './promised-request';
 import type { Outcome } from './promised-request';
 import { channelCredentials } from './tls';
+import { renewToken } from './token-renewal';
 import { watchStream } from './watch-stream';
 import type { WatchStream, WatchStreamOptions } from './watch-stream';
 
@@ -98,7 +101,8 @@ const takeSettlers = (resolve: (value: never) => void, reject: (error: Error) =>
  */
 export class GroveClient {
   /** What streams outside of the session have to prove again. */
-  private readonly proven: AuthOptions[] = [];
+  private readonly proven: Auth[] = [];
+  private stopRenewal: (() => void) | null = null;
   /** Watches that stay and were asked for, by kind and path, while the server has not answered. */
   private readonly adding = new Map<string, number>();
 
@@ -250,12 +254,37 @@ export class GroveClient {
 
   /**
    * Adds an identity to the session, for as long as it lives, over moves to other replicas too. A refused one rejects
-   * with AUTHFAILED, and the server ends the connection.
+   * with AUTHFAILED, and the server ends the connection. A token counts until it expires, and replaces the one before; a function is
+   * asked for the next one in time.
    */
-  addAuth(scheme: string, credential: string | Uint8Array): Promise<void> {
+  addAuth(scheme: string, credential: Auth['credential']): Promise<void> {
+    if (typeof credential !== 'function') return this.prove({ scheme, credential }, () => this.remember({ scheme, credential }));
+    if (scheme === 'bearer') return this.followTokens({ scheme, credential });
+    return Promise.reject(new GroveError(ErrorCode.BADARGUMENTS, '', 'only the scheme bearer takes a function'));
+  }
+
+  private prove({ scheme, credential }: AuthOptions, onProved: () => void = () => undefined): Promise<void> {
     return this.call(() => ({ type: 'addAuth', credential: { scheme, credential: credentialBytes(credential) } }), '', noOptions, {
-      of: () => void this.proven.push({ scheme, credential }),
+      of: onProved,
     });
+  }
+
+  private async followTokens(source: TokenSource): Promise<void> {
+    const { scheme } = source;
+    const first = await source.credential();
+    await this.prove({ scheme, credential: first }, () => {
+      this.remember(source);
+      this.stopRenewal = renewToken(source, first, (credential) => this.prove({ scheme, credential }));
+      this.onState((state) => {
+        if (state === 'CLOSED' || state === 'EXPIRED' || state === 'AUTH_FAILED') this.stopRenewal?.();
+      });
+    });
+  }
+
+  private remember(auth: Auth): void {
+    const replaced = auth.scheme === 'bearer' ? this.proven.findIndex(({ scheme }) => scheme === 'bearer') : -1;
+    if (replaced >= 0) this.stopRenewal?.();
+    this.proven[replaced < 0 ? this.proven.length : replaced] = auth;
   }
 
   /** The identities that this session is judged by. */
@@ -441,7 +470,7 @@ export async function connect(options: ConnectOptions): Promise<GroveClient> {
   return client;
 }
 
-async function authenticate(client: GroveClient, auth: readonly AuthOptions[]): Promise<void> {
+async function authenticate(client: GroveClient, auth: readonly Auth[]): Promise<void> {
   try {
     await Promise.all(auth.map(({ scheme, credential }) => client.addAuth(scheme, credential)));
   } catch (error) {

@@ -23,7 +23,7 @@ export interface SessionsFilter {
 export async function examine(endpoint: string, options: MembershipOptions = {}): Promise<Examination> {
   const channel = openChannel(endpoint, channelCredentials(options));
   try {
-    return await ask(channel, endpoint, methods.examine, encodeExamineRequest(callOf(options)), decodeExamination, options.timeoutMs);
+    return await ask(channel, endpoint, methods.examine, encodeExamineRequest(await callOf(options)), decodeExamination, options.timeoutMs);
   } finally {
     channel.close();
   }
@@ -39,7 +39,7 @@ export async function listSessions(
   const found: SessionDetails[] = [];
   try {
     for (let afterSessionId = 0; ;) {
-      const request = encodeListSessionsRequest({ sessionId, owningBelow, limit: 0, afterSessionId }, callOf(options));
+      const request = encodeListSessionsRequest({ sessionId, owningBelow, limit: 0, afterSessionId }, await callOf(options));
       const page = await ask(channel, endpoint, methods.listSessions, request, decodeSessionsPage, options.timeoutMs);
       found.push(...page.sessions);
       if (page.nextAfter <= afterSessionId) return found;
@@ -54,7 +54,7 @@ export async function listSessions(
 export async function listTraffic(endpoint: string, limit = 20, options: MembershipOptions = {}): Promise<Traffic> {
   const channel = openChannel(endpoint, channelCredentials(options));
   try {
-    const request = encodeNumberedRequest(limit, callOf(options));
+    const request = encodeNumberedRequest(limit, await callOf(options));
     return await ask(channel, endpoint, methods.listTraffic, request, decodeTraffic, options.timeoutMs);
   } finally {
     channel.close();

@@ -1,7 +1,8 @@
+export { changePolicy, createPolicy, newUser, readPolicy } from './access-policy';
 export { GroveClient, connect } from './client';
 export type { AddWatchOptions, AuthOptions, ChildrenOptions, ChildrenPage, ConnectOptions, CreateOptions } from './client-options';
 export type { DeleteOptions, FreshnessOptions, QuotaLimits, ReadOptions, RemoveWatchesOptions } from './client-options';
-export type { VersionOption, WatchHandle } from './client-options';
+export type { Auth, TokenSource, VersionOption, WatchHandle } from './client-options';
 export type { DataInput, MultiPartInput } from './data';
 export { examine, listSessions, listTraffic } from './diagnostics';
 export type { SessionsFilter } from './diagnostics';
@@ -28,3 +29,4 @@ export type { Acl, Child, Identity, MultiPart, MultiPartResult, MultiReadPartRes
 export type { ClusterMember, DryRun, MemberAddress, MemberState, Membership, MembershipChange } from '@grove/wire';
 export type { Examination, Finding, SessionDetails, Traffic, TrafficShare, Severity } from '@grove/wire';
 export type { ReadPart, ReplicaStatus, SavedSnapshotHeader, ServerInfo, Stat, WatchEvent, WatchEventType, WatcherType } from '@grove/wire';
+export type { AccessPolicy, AccessRole, AccessRule, AccessUser, RightName } from '@grove/wire';

@@ -16,7 +16,7 @@ export async function transferLeadership(endpoint: string, to = 0, options: Memb
       channel,
       endpoint,
       methods.transferLeadership,
-      encodeNumberedRequest(to, callOf(options)),
+      encodeNumberedRequest(to, await callOf(options)),
       decodeNewLeader,
       options.timeoutMs,
     );

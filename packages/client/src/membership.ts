@@ -3,8 +3,8 @@ import { Metadata, connectivityState } from '@grpc/grpc-js';
 import type { Client, ServiceError } from '@grpc/grpc-js';
 import { ErrorCode, decodeMembership, encodeListMembersRequest, encodeMembershipChange } from '@grove/wire';
 import type { CallOptions, Membership, MembershipChange } from '@grove/wire';
-import { credentialBytes } from './client-options';
-import type { AuthOptions } from './client-options';
+import { credentialsOf } from './client-options';
+import type { Auth } from './client-options';
 import { asBuffer, identity, methods, openChannel, toGroveError } from './grpc-channel';
 import { GroveError } from './session';
 import { channelCredentials } from './tls';
@@ -12,7 +12,7 @@ import type { UnaryOptions } from './unary';
 
 export interface MembershipOptions extends UnaryOptions {
   /** Proofs of identities: to change the members takes the superuser's, where the connection has none. */
-  readonly auth?: readonly AuthOptions[];
+  readonly auth?: readonly Auth[];
 }
 
 /** A connection stands within so much, or another replica is tried. */
@@ -27,8 +27,8 @@ const PAUSE_MS = 100;
 const LEVEL_OF_OBSERVERS = 2;
 
 /** The members, as new as any that were told before the call. `endpoints`: host:port of replicas, tried in turn. Rejects with a GroveError. */
-export function listMembers(endpoints: readonly string[], options: MembershipOptions = {}): Promise<Membership> {
-  const request = asBuffer(encodeListMembersRequest({ ...callOf(options), linearizable: true }));
+export async function listMembers(endpoints: readonly string[], options: MembershipOptions = {}): Promise<Membership> {
+  const request = asBuffer(encodeListMembersRequest({ ...(await callOf(options)), linearizable: true }));
   return onOne(endpoints, options, (channel, _deadlineMs, soonMs) => read(channel, request, soonMs));
 }
 
@@ -37,13 +37,13 @@ export function listMembers(endpoints: readonly string[], options: MembershipOpt
  * connection was lost with the answer, then the members tell what became of it. One with a version is done once at most. With `dryRun` nothing is
  * done, and the answer has a `dryRun`.
  */
-export function changeMembers(
+export async function changeMembers(
   endpoints: readonly string[],
   change: MembershipChange,
   options: MembershipOptions = {},
 ): Promise<Membership> {
-  const request = asBuffer(encodeMembershipChange(change, callOf(options)));
-  const question = asBuffer(encodeListMembersRequest({ ...callOf(options), linearizable: true }));
+  const request = asBuffer(encodeMembershipChange(change, await callOf(options)));
+  const question = asBuffer(encodeListMembersRequest({ ...(await callOf(options)), linearizable: true }));
   return onOne(endpoints, options, async (channel, deadlineMs, soonMs) => {
     // One that cannot answer this is not asked for what may then have happened or not.
     const { featureLevel } = await read(channel, question, soonMs);
@@ -68,13 +68,13 @@ function isExtended({ observing = [], promoting = [], replacing = [] }: Membersh
   return observing.length + promoting.length + replacing.length > 0;
 }
 
-export function callOf({ auth = [] }: MembershipOptions): CallOptions {
+export async function callOf({ auth }: MembershipOptions): Promise<CallOptions> {
   return {
     sessionId: 0,
     sessionSecret: new Uint8Array(0),
     linearizable: false,
     minZxid: 0,
-    credentials: auth.map(({ scheme, credential }) => ({ scheme, credential: credentialBytes(credential) })),
+    credentials: await credentialsOf(auth),
   };
 }
 

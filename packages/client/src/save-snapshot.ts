@@ -2,8 +2,8 @@ import { Metadata } from '@grpc/grpc-js';
 import type { ClientReadableStream, ServiceError } from '@grpc/grpc-js';
 import { ErrorCode, decodeSavedSnapshotPart, encodeSaveSnapshotRequest } from '@grove/wire';
 import type { SavedSnapshotHeader, SavedSnapshotPart } from '@grove/wire';
-import { credentialBytes } from './client-options';
-import type { AuthOptions } from './client-options';
+import { credentialsOf } from './client-options';
+import type { Auth } from './client-options';
 import { asBuffer, identity, methods, openChannel, toGroveError } from './grpc-channel';
 import { GroveError } from './session';
 import { channelCredentials } from './tls';
@@ -11,7 +11,7 @@ import type { UnaryOptions } from './unary';
 
 export interface SaveSnapshotOptions extends Omit<UnaryOptions, 'timeoutMs'> {
   /** Proofs of identities: only the superuser may save a snapshot. */
-  readonly auth?: readonly AuthOptions[];
+  readonly auth?: readonly Auth[];
   /** A replica that sends nothing for so long is given up. Default 30 s; four times as much before the first part, for it is made then. */
   readonly silenceMsMax?: number;
   /** Ends it early. */
@@ -63,13 +63,14 @@ async function* receiveParts(
   endpoint: string,
   { auth = [], signal, silenceMsMax = SILENCE_MS_MAX, ...connection }: SaveSnapshotOptions,
 ): AsyncGenerator<SavedSnapshotPart, void, void> {
+  const credentials = await credentialsOf(auth);
   const channel = openChannel(endpoint, channelCredentials(connection));
   const request = encodeSaveSnapshotRequest({
     sessionId: 0,
     sessionSecret: new Uint8Array(0),
     linearizable: false,
     minZxid: 0,
-    credentials: auth.map(({ scheme, credential }) => ({ scheme, credential: credentialBytes(credential) })),
+    credentials,
   });
   const call: ClientReadableStream<Buffer> = channel.makeServerStreamRequest<Buffer, Buffer>(
     methods.saveSnapshot,

@@ -1,9 +1,9 @@
 import { Metadata } from '@grpc/grpc-js';
 import type { ChannelCredentials, Client, ClientReadableStream, ServiceError } from '@grpc/grpc-js';
 import { ErrorCode, decodeWatchResponse, encodeWatchRequest } from '@grove/wire';
-import type { WatchEvent, WatchEventType } from '@grove/wire';
-import { credentialBytes } from './client-options';
-import type { AuthOptions } from './client-options';
+import type { Credential, WatchEvent, WatchEventType } from '@grove/wire';
+import { credentialsOf, isTokenSource } from './client-options';
+import type { Auth } from './client-options';
 import { asBuffer, identity, methods, openChannel, toGroveError } from './grpc-channel';
 import { GroveError } from './session';
 import { EndpointRotation } from './session/endpoint-rotation';
@@ -31,7 +31,7 @@ export interface WatchStreamOptions {
   /** Events carry the data before. */
   readonly withPreviousData?: boolean;
   /** Identities of this stream: it is told of what they may read. */
-  readonly auth?: readonly AuthOptions[];
+  readonly auth?: readonly Auth[];
   /** Left out: plain text. */
   readonly tls?: TlsOptions;
   /** gRPC's own credentials, instead of `tls`. */
@@ -74,6 +74,8 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
   private currentCursor: Uint8Array;
   private currentZxid: number;
   private isLive = false;
+  /** The call at hand has begun with its credentials. */
+  private wasAdmitted = false;
   private failure: GroveError | null = null;
   private isDone = false;
   private waiting: { resolve: (result: IteratorResult<WatchEvent, undefined>) => void; reject: (error: GroveError) => void } | null = null;
@@ -140,6 +142,19 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
   }
 
   private dial(): void {
+    this.wasAdmitted = false;
+    credentialsOf(this.options.auth)
+      .then((credentials) => {
+        if (!this.isDone) this.open(credentials);
+      })
+      .catch((error: unknown) => {
+        // A source of tokens that has worked may work again.
+        const code = this.isLive ? ErrorCode.CONNECTIONLOSS : ErrorCode.BADARGUMENTS;
+        this.onLost(error instanceof GroveError ? error : new GroveError(code, this.path, String(error)));
+      });
+  }
+
+  private open(credentials: readonly Credential[]): void {
     const endpoint = this.rotation.take();
     const channel = openChannel(endpoint, this.credentials);
     const request = encodeWatchRequest({
@@ -153,7 +168,7 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
       withData: this.options.withData ?? false,
       withPreviousData: this.options.withPreviousData ?? false,
       bookmarkIntervalMs: Math.max(1, Math.floor(this.silenceMsMax / 3)),
-      credentials: (this.options.auth ?? []).map(({ scheme, credential }) => ({ scheme, credential: credentialBytes(credential) })),
+      credentials,
     });
     const call = channel.makeServerStreamRequest<Buffer, Buffer>(methods.watch, identity, identity, asBuffer(request), new Metadata(), {});
     this.channel = channel;
@@ -199,6 +214,7 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
       this.call?.pause();
     }
     this.isLive = true;
+    this.wasAdmitted = true;
     for (const waiter of this.liveWaiters.splice(0)) waiter.resolve();
     this.answerWaiting();
   }
@@ -215,7 +231,8 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
   private onLost(error: GroveError): void {
     this.hangUp();
     if (this.isDone) return;
-    if (!isPassing(error) || performance.now() - this.unusableSinceMs >= (this.options.giveUpAfterMs ?? Infinity)) {
+    const hasExpired = error.code === ErrorCode.AUTHFAILED && this.wasAdmitted && this.options.auth?.some(isTokenSource) === true;
+    if (!(isPassing(error) || hasExpired) || performance.now() - this.unusableSinceMs >= (this.options.giveUpAfterMs ?? Infinity)) {
       this.fail(error);
       return;
     }

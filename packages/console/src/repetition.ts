@@ -52,7 +52,10 @@ export function completed(
     ...(writesWithId.has(method) && { requestId: randomBytes(requestIdBytes).toString('base64') }),
     ...given,
     ...(credentials.length > 0 && {
-      credentials: credentials.map(({ scheme, credential }) => ({ scheme, credential: Buffer.from(credential).toString('base64') })),
+      credentials: credentials.map(({ scheme, credential }) => ({
+        scheme,
+        credential: Buffer.from(typeof credential === 'function' ? credential() : credential).toString('base64'),
+      })),
     }),
   };
   return withoutOptions.has(method) || Object.keys(call).length === 0 ? body : { ...body, call };

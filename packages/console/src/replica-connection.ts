@@ -3,10 +3,10 @@ import { Agent as TlsAgent, request as tlsRequest } from 'node:https';
 
 /** A proof of an identity, as `--auth` takes it. */
 export interface Credential {
-  /** `digest`. */
+  /** `password`, `bearer` or `digest`. */
   readonly scheme: string;
-  /** digest: `user:password`. */
-  readonly credential: string | Uint8Array;
+  /** `user:password`, or the token; a function is asked for each call. */
+  readonly credential: string | Uint8Array | (() => string);
 }
 
 /** Certificates and keys in PEM. */

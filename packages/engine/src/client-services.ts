@@ -1,11 +1,12 @@
 import type { Input, Raft, ReplicaId } from '@grove/raft';
-import type { ReadCaller, TreeApi, WatchTableApi } from '@grove/tree';
+import type { TreeApi, WatchTableApi } from '@grove/tree';
 import { ErrorCode, encodeControl } from '@grove/wire';
 import { sha256 } from '@noble/hashes/sha2';
 import { Admission } from './admission/admission';
 import { CallerIdentities } from './admission/caller';
 import { ClusterShortage } from './admission/cluster-shortage';
 import { DiskReserve } from './admission/disk-reserve';
+import { Logins } from './admission/logins';
 import { MemoryLimit } from './admission/memory-limit';
 import { TrafficShares } from './admission/traffic-shares';
 import { SILENT_ELECTION_TIMEOUTS, type KnownLeader } from './clients/known-leader';
@@ -22,7 +23,7 @@ import { ValueInterest } from './delivery/value-interest';
 import type { ApplyLoop } from './log/apply-loop';
 import type { Forwarder } from './log/forwarder';
 import type { SlowRequests } from './log/slow-requests';
-import type { Caller, Credential, EngineOptions, EnginePorts, Host, TimerHandle, WatchCall } from './ports';
+import type { EngineOptions, EnginePorts, Host, TimerHandle } from './ports';
 import { Freshness } from './reads/freshness';
 import type { ReadBarrier } from './reads/read-barrier';
 import { ReadTurn } from './reads/read-turn';
@@ -31,7 +32,6 @@ import type { TurnEnd } from './turn-end';
 import { WatchStreams } from './watches/watch-streams';
 
 const SECRET_BYTES = 16;
-const NO_BYTES = new Uint8Array(0);
 
 /** The rest of the replica, which is made after this: asked when a client needs it. */
 export interface ServingReplica {
@@ -46,7 +46,8 @@ export interface ServingReplica {
 export class ClientServices implements SessionServices, UnaryServices {
   readonly replica: ReplicaId;
   readonly limits: EngineOptions;
-  readonly callers: CallerIdentities;
+  private readonly callers: CallerIdentities;
+  readonly logins: Logins;
   readonly disk: DiskReserve;
   readonly memory: MemoryLimit;
   readonly shortage: ClusterShortage;
@@ -84,6 +85,8 @@ export class ClientServices implements SessionServices, UnaryServices {
     this.shares = new TrafficShares(this.nowMsOfClock);
     this.limits = options;
     this.callers = new CallerIdentities(options);
+    this.logins = new Logins(this.callers, ports, { tree: () => this.treeNow, catchUp: (then) => this.unary.catchUp(then) });
+    treeNow.audit.auditor = ports.audit ?? null;
     const log: Host['log'] = (level, message, fields) => {
       host.log(level, message, fields);
     };
@@ -162,7 +165,9 @@ export class ClientServices implements SessionServices, UnaryServices {
       ...ofWatches,
       barrier,
       isFresh: () => this.isFresh(),
-      readerOf: (call) => this.readerOf(call),
+      logins: this.logins,
+      hashSecret: sha256,
+      nowMs: this.nowMsOfClock,
       wantFlush,
     });
     this.values.begin();
@@ -178,6 +183,7 @@ export class ClientServices implements SessionServices, UnaryServices {
   /** By a snapshot of the leader. */
   replaceTree(tree: TreeApi): void {
     this.treeNow = tree;
+    tree.audit.auditor = this.ports.audit ?? null;
     this.values.onReplaced();
   }
 
@@ -203,25 +209,8 @@ export class ClientServices implements SessionServices, UnaryServices {
     return sha256(secret);
   }
 
-  /** Who opens a Watch stream: a session, if it names one, and what the connection and the call's credentials prove. */
-  private readerOf(call: WatchCall): ReadCaller | number {
-    const { sessionId = 0, sessionSecret = NO_BYTES } = call;
-    if (sessionId !== 0 && !this.treeNow.sessionSecretMatches(sessionId, sha256(sessionSecret))) return ErrorCode.SESSIONEXPIRED;
-    const proven = this.callers.ofCall(call.caller, call.credentials);
-    return proven.ok ? { sessionId, identities: proven.identities } : proven.code;
-  }
-
-  identitiesOfConnection(caller: Caller | undefined): readonly string[] {
-    return this.callers.ofConnection(caller);
-  }
-
   get superuser(): string {
     return this.callers.superuser;
-  }
-
-  identitiesOfCredential(credential: Credential, takesAnyDigest = false): readonly string[] | null {
-    const proven = this.callers.ofCredential(credential, takesAnyDigest);
-    return proven.ok ? proven.identities : null;
   }
 
   // --- what they read ---

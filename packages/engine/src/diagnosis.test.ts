@@ -80,15 +80,21 @@ test('a long list comes in parts, each session once and in order', () => {
   expect(found?.paths).toHaveLength(100);
 });
 
+function refusalOf(diagnosis: DiagnosisApi, call: DiagnosisCaller): { readonly code: number } | null | undefined {
+  let told;
+  diagnosis.judge(call, 'examine', (refusal) => (told = refusal));
+  return told;
+}
+
 test('where a superuser is set it alone may ask', () => {
-  expect(running(1).diagnosisOf(1).refusalOf(NOBODY)).toBeNull();
+  expect(refusalOf(running(1).diagnosisOf(1), NOBODY)).toBeNull();
   const credential = Buffer.from('super:secret');
   const superuserDigest = `super:${createHash('sha1').update(credential).digest('base64')}`;
   const diagnosis = running(1, { superuserDigest }).diagnosisOf(1);
-  expect(diagnosis.refusalOf(NOBODY)?.code).toBe(ErrorCode.NOAUTH);
-  expect(diagnosis.refusalOf({ ...NOBODY, credentials: [{ scheme: 'digest', credential }] })).toBeNull();
+  expect(refusalOf(diagnosis, NOBODY)?.code).toBe(ErrorCode.NOAUTH);
+  expect(refusalOf(diagnosis, { ...NOBODY, credentials: [{ scheme: 'digest', credential }] })).toBeNull();
   const wrong = [{ scheme: 'digest', credential: Buffer.from('super:guess') }];
-  expect(diagnosis.refusalOf({ ...NOBODY, credentials: wrong })?.code).toBe(ErrorCode.NOAUTH);
+  expect(refusalOf(diagnosis, { ...NOBODY, credentials: wrong })?.code).toBe(ErrorCode.NOAUTH);
 });
 
 test('quotas are told with their use, whoever may read them', () => {

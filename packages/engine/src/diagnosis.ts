@@ -11,7 +11,8 @@ import type { DiagnosisApi, DiagnosisCaller, EngineOptions } from './ports';
 
 const SUPERUSER_ALONE =
   'where a superuser is set it alone may ask this: prove it by a credential of the call, by the certificate, or by a session that has ' +
-  '(--superuser-digest and --superuser-x509 say who that is)';
+  '(--superuser-digest, --superuser-x509 and the role admin say who that is)';
+const NO_SUPERUSER = { code: ErrorCode.NOAUTH, message: SUPERUSER_ALONE };
 
 const NOTHING: TrafficShare = { name: '', reads: 0, writes: 0, requestBytes: 0, error: 0, sessionIds: [] };
 
@@ -25,19 +26,34 @@ export class Diagnosis implements DiagnosisApi {
     this.callers = new CallerIdentities(options);
   }
 
-  refusalOf(call: DiagnosisCaller): { readonly code: number; readonly message: string } | null {
-    if (this.options.superuserDigest === '' && this.options.superuserX509 === '') return null;
-    const proven = this.callers.ofCall(call.caller, call.credentials);
-    if (!proven.ok) return { code: proven.code, message: proven.message };
-    if (proven.identities.includes(SUPER_IDENTITY) || this.isSuperSession(call)) return null;
-    return { code: ErrorCode.NOAUTH, message: SUPERUSER_ALONE };
-  }
-
-  private isSuperSession({ sessionId, sessionSecret }: DiagnosisCaller): boolean {
-    const tree = this.live()?.tree();
-    return (
-      tree?.session(sessionId)?.identities.includes(SUPER_IDENTITY) === true && tree.sessionSecretMatches(sessionId, sha256(sessionSecret))
-    );
+  judge(
+    call: DiagnosisCaller,
+    operation: string,
+    done: (refusal: { readonly code: number; readonly message: string } | null) => void,
+  ): void {
+    const live = this.live();
+    const hasSuperuser = this.options.superuserDigest !== '' || this.options.superuserX509 !== '';
+    if (!hasSuperuser && (live?.tree().callers.policy ?? null) === null) done(null);
+    else if (live === null) {
+      const proven = this.callers.ofCall(call.caller, call.credentials);
+      done(!proven.ok ? proven : proven.identities.includes(SUPER_IDENTITY) ? null : NO_SUPERUSER);
+    } else {
+      const { logins } = live.clients;
+      logins.ofCall(call.caller, call.credentials, (proven) => {
+        if (!proven.ok) {
+          done(proven);
+          return;
+        }
+        const tree = live.tree();
+        const sessionId = tree.sessionSecretMatches(call.sessionId, sha256(call.sessionSecret)) ? call.sessionId : 0;
+        const caller = { sessionId, identities: proven.identities };
+        const principal = tree.callers.principalOf(caller);
+        const may = principal.isSuperuser && logins.lapseOf(principal) === null;
+        // Of what is allowed, the audit log has changes alone.
+        if (!may || operation === 'transferLeadership') logins.record(operation, caller, may ? ErrorCode.OK : ErrorCode.NOAUTH);
+        done(may ? null : NO_SUPERUSER);
+      });
+    }
   }
 
   sessions(query: SessionsQuery): SessionsPage {

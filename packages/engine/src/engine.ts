@@ -18,6 +18,7 @@ import type {
   AnswerBytes,
   Caller,
   ClientSink,
+  Credential,
   EngineApi,
   EngineOptions,
   EnginePorts,
@@ -291,10 +292,11 @@ export class Engine implements EngineApi {
     done: (result: SessionResult<{ sessionId: number; sessionSecret: Uint8Array; timeoutMs: number; zxid: number }>) => void,
     caller?: Caller,
     secret?: Uint8Array,
+    credentials?: readonly Credential[],
   ): void {
     const live = this.serving;
     if (live === null) done(this.unavailable());
-    else live.clients.unary.openSession(timeoutMs, done, caller, secret);
+    else live.clients.unary.openSession(timeoutMs, done, caller, secret, credentials);
   }
 
   keepAlive(
@@ -349,7 +351,7 @@ export class Engine implements EngineApi {
       sink.end(ErrorCode.CONNECTIONLOSS, this.whyNot, RETRY_AFTER_MS);
       return { cancel: () => undefined };
     }
-    return live.clients.watchStreams.open(call, sink, this.ports.clock.nowMs());
+    return live.clients.watchStreams.open(call, sink);
   }
 
   saveSnapshot(call: MembershipCall, sink: PartSink): { cancel(): void } {
@@ -439,6 +441,10 @@ export class Engine implements EngineApi {
   inspect(withPaths: boolean): Inspection {
     const { live } = this;
     return live === null ? NOTHING_INSPECTED : inspect(live.tree(), live.clients.watches, live.consensus.raft, withPaths);
+  }
+
+  get policyZxid(): number {
+    return this.live?.tree().callers.policy?.zxid ?? 0;
   }
 
   get hasHeardCluster(): boolean {

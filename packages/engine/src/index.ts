@@ -5,3 +5,4 @@ export { Engine } from './engine';
 export { beginRecoveredCluster, readVolume, savedStateLoader } from './state/new-cluster';
 export type { RescuedState, RescuedVolume } from './state/new-cluster';
 export type { Inspection } from './inspection';
+export type { AuditedOperation, Principal } from '@grove/tree';

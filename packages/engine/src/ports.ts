@@ -1,5 +1,6 @@
 import type { ReplicaId, ClusterConfig } from '@grove/raft';
 import type { JournalFile, KeyValueStore, WitnessFile } from '@grove/storage';
+import type { Auditor } from '@grove/tree';
 import type { Lineage, Membership, MembershipChange, QuotaUse, SessionsPage, SessionsQuery, Traffic } from '@grove/wire';
 import type { Inspection } from './inspection';
 
@@ -154,6 +155,29 @@ export interface ReclaimingStore extends KeyValueStore {
   reclaim?(): void;
 }
 
+/** Whether a proof holds. `unavailable`: that cannot be told now; another replica may know. A reason never repeats the proof. */
+export type Verdict<Proved = null> =
+  { readonly type: 'valid'; readonly proved: Proved } | { readonly type: 'refused' | 'unavailable'; readonly reason: string };
+
+export interface TokenClaims {
+  /** `scheme:id`, the bearer's own name first. */
+  readonly identities: readonly string[];
+  readonly expiresAtMs: number;
+}
+
+/** Checks what takes cryptography. It answers once, also from within the call. Callers of different addresses take turns. */
+export interface Verifier {
+  readonly takesTokens: boolean;
+  token(token: Uint8Array, address: string, done: (verdict: Verdict<TokenClaims>) => void): void;
+  /** `hash` is null for a user that does not exist, which takes as long to refuse. */
+  password(password: Uint8Array, hash: string | null, address: string, done: (verdict: Verdict) => void): void;
+}
+
+export interface AuditLog extends Auditor {
+  /** Writes of this replica's earlier runs are recorded up to here; those above are recorded when the log is replayed. */
+  readonly recordedZxid: number;
+}
+
 export interface EnginePorts {
   readonly clock: Clock;
   readonly random: Random;
@@ -165,20 +189,25 @@ export interface EnginePorts {
   readonly journal?: JournalFile;
   /** Absent: the free space is not watched. */
   readonly diskSpace?: DiskSpace;
+  /** Absent: passwords and tokens are refused. */
+  readonly verifier?: Verifier;
+  readonly audit?: AuditLog;
   readonly host: Host;
 }
 
 /** Who is at the other end of a connection, as the connection itself proves it. */
 export interface Caller {
-  /** `scheme:id`: `ip:…` always, `x509:…` where a client's certificate was verified. */
+  /** `scheme:id`: `ip:…` always, `x509:…` and `spiffe:…` where a client's certificate was verified. */
   readonly identities: readonly string[];
   /** Its other end as people read it, host:port. */
   readonly address?: string;
   /** What it speaks, where that is not Grove's own protocol. */
   readonly protocol?: 'zookeeper';
+  /** From the `authorization` header of the call; not checked yet. */
+  readonly authorization?: Credential;
 }
 
-/** A proof of identity as a client gave it: of the scheme `digest`, `user:password`. */
+/** A proof of identity as a client gave it: `user:password` in the schemes `digest` and `password`, a token in `bearer`. */
 export interface Credential {
   readonly scheme: string;
   readonly credential: Uint8Array;
@@ -194,6 +223,8 @@ export interface StreamManner {
   readonly listBytesMax?: number;
   /** A credential of the scheme `digest` may be any text, as in ZooKeeper, not `user:password` alone. */
   readonly takesAnyDigest?: boolean;
+  /** Checks a credential of the scheme `sasl`, which answers the front end's challenge. The user that it proves, or null. */
+  readonly checkSasl?: (response: Uint8Array, secretOf: (user: string) => string | undefined) => string | null;
 }
 
 /** Where the engine writes to one client. */
@@ -353,8 +384,12 @@ export type DiagnosisCaller = Pick<MembershipCall, 'sessionId' | 'sessionSecret'
 
 /** What a person is told who looks for the cause of something. Nothing here waits, for a leader or for anybody else. */
 export interface DiagnosisApi {
-  /** Why this one may not ask; null: it may. */
-  refusalOf(call: DiagnosisCaller): { readonly code: number; readonly message: string } | null;
+  /** Tells why this one may not ask; null: it may. `operation`: its name in the audit log. */
+  judge(
+    call: DiagnosisCaller,
+    operation: string,
+    done: (refusal: { readonly code: number; readonly message: string } | null) => void,
+  ): void;
   /** A part of the sessions: bounded work. */
   sessions(query: SessionsQuery): SessionsPage;
   /** Who asks for most here, and for what; `limit` as `TrafficShares` has it. */
@@ -386,6 +421,8 @@ export interface EngineApi extends PeerEvents {
   hasRoomFor(operationField: number): boolean;
   /** Whether clients have a leader here, as `EngineStatus.ready` says it. */
   readonly isReady: boolean;
+  /** Of the last change of the access policy; 0 where there is none. What was read under another one must be read again. */
+  readonly policyZxid: number;
   call(call: UnaryCall, done: (answer: AnswerBytes) => void): void;
   openSession(
     timeoutMs: number,
@@ -393,6 +430,7 @@ export interface EngineApi extends PeerEvents {
     caller?: Caller,
     /** 16 bytes; a random one where it is left out. */
     secret?: Uint8Array,
+    credentials?: readonly Credential[],
   ): void;
   keepAlive(
     credentials: SessionCredentials,

@@ -1,10 +1,9 @@
 import { openChunk } from '@grove/storage';
 import type { SnapshotInfo } from '@grove/storage';
 import { summaryOf } from '@grove/tree';
-import type { ReadCaller, TreeApi } from '@grove/tree';
+import type { TreeApi } from '@grove/tree';
 import { ErrorCode, encodeSavedSnapshotChunk, encodeSavedSnapshotEnd, encodeSavedSnapshotHeader } from '@grove/wire';
 import type { Lineage } from '@grove/wire';
-import { SUPER_IDENTITY } from './admission/caller';
 import { NEWEST } from './clients/unary-calls';
 import type { UnaryCalls } from './clients/unary-calls';
 import { clusterMembers } from './membership/configuration-rules';
@@ -31,7 +30,7 @@ const SUPERUSER_ALONE =
 export interface SavingReplica {
   readonly clusterName: string;
   readonly lineage: Lineage;
-  readonly unary: Pick<UnaryCalls, 'whoCalls' | 'whenFresh'>;
+  readonly unary: Pick<UnaryCalls, 'whoCalls' | 'permitsSuperuser' | 'whenFresh'>;
   readonly schedule: Pick<SnapshotSchedule, 'want'>;
   readonly snapshots: Pick<Snapshots, 'pin' | 'readChunk' | 'discard'>;
   readonly clock: Clock;
@@ -57,7 +56,7 @@ export class SavedSnapshots {
     };
     this.replica.unary.whoCalls(call, fail, (caller) => {
       if (saving.isOver) return;
-      if (!this.isSuperuser(caller)) {
+      if (!this.replica.unary.permitsSuperuser('saveSnapshot', caller)) {
         fail(ErrorCode.NOAUTH, SUPERUSER_ALONE);
       } else if (this.savings.size >= SAVED_AT_ONCE_MAX) {
         fail(
@@ -80,10 +79,6 @@ export class SavedSnapshots {
   /** The replica goes down, or its state is wrong. */
   endAll(message: string): void {
     for (const saving of [...this.savings]) saving.end(ErrorCode.CONNECTIONLOSS, message, RETRY_AFTER_MS);
-  }
-
-  private isSuperuser({ sessionId, identities }: ReadCaller): boolean {
-    return identities.includes(SUPER_IDENTITY) || this.replica.tree().session(sessionId)?.identities.includes(SUPER_IDENTITY) === true;
   }
 }
 

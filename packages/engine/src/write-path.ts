@@ -171,7 +171,12 @@ export class WritePath implements LogEvents, ApplyEvents {
   }
 
   beforeEntry(origin: Origin): boolean {
-    return origin.replica !== this.options.replica || origin.epoch !== this.forwarder.epoch || this.forwarder.beforeOwnEntry(origin.number);
+    const isOwn = origin.replica === this.options.replica;
+    const isOfThisRun = isOwn && origin.epoch === this.forwarder.epoch;
+    const { audit } = this.ports;
+    // Each write is recorded once, by the replica that its client asked.
+    if (audit !== undefined) this.tree.audit.isOn = isOfThisRun || (isOwn && this.tree.appliedZxid >= audit.recordedZxid);
+    return !isOfThisRun || this.forwarder.beforeOwnEntry(origin.number);
   }
 
   onEntry(zxid: number, origin: Origin, outcome: Outcome): void {

@@ -122,6 +122,7 @@ class World {
           if (call.operation[0] === 0x92 && call.operation[1] === 0x02) this.lists += 1;
           engine.call(call, done);
         },
+        policyZxid: 0,
         openSession: (...args) => engine.openSession(...args),
         keepAlive: (...args) => engine.keepAlive(...args),
         closeSession: (...args) => engine.closeSession(...args),

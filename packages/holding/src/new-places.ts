@@ -113,7 +113,7 @@ export class NewPlaces {
         done({ ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'the caller has left' });
       }
     };
-    engine.openSession(request.timeoutMs, (result) => clock.defer(() => opened(result)), who.caller, keys.secret);
+    engine.openSession(request.timeoutMs, (result) => clock.defer(() => opened(result)), who.caller, keys.secret, who.credentials);
   }
 
   private create({ request, keys, who }: PlaceWish, session: SessionKey, confirmation: Confirmation, done: PlaceWish['done']): void {

@@ -40,6 +40,8 @@ export class PathQueue {
   /** Nothing is known to have happened since `order`. */
   private isCurrent = false;
   private listedMs = 0;
+  /** Under which `order` was read. */
+  private policyZxid = 0;
   private looks: Look[] = [];
   private isListing = false;
   private readonly listeners = new Set<QueueListener>();
@@ -54,6 +56,8 @@ export class PathQueue {
   constructor(
     private readonly path: string,
     private readonly who: Who,
+    /** It is read for several callers, with less than they prove. */
+    private readonly isShared: boolean,
     private readonly ports: HoldingPorts,
     private readonly calls: TreeCalls,
     private readonly idle: () => void,
@@ -61,7 +65,7 @@ export class PathQueue {
 
   /** The order as of now, at least as new as a zxid that this replica has reached. */
   look(zxid: number, done: Look): void {
-    if (this.isCurrent && this.isWatching && this.order !== null && this.order.zxid >= zxid) {
+    if (this.isValid && this.isWatching && this.order !== null && this.order.zxid >= zxid) {
       done({ ok: true, value: this.order });
       return;
     }
@@ -89,7 +93,7 @@ export class PathQueue {
   /** The data of the first in the order; empty where there is none, or it may not be read. */
   holderData(order: PlaceOrder, done: (data: Uint8Array) => void): void {
     const name = order.contenders[0]?.name;
-    if (name === undefined || this.first?.name === name) {
+    if (name === undefined || (this.first?.name === name && this.policyZxid === this.ports.engine.policyZxid)) {
       done(this.first?.data ?? NO_BYTES);
       return;
     }
@@ -103,7 +107,7 @@ export class PathQueue {
   details(done: (result: Result<DetailedList>) => void): void {
     const { detailed, order } = this;
     const atMs = this.ports.clock.nowMs();
-    if (detailed !== null && this.isCurrent && detailed.order === order && atMs - detailed.atMs < DETAILS_KEPT_MS) {
+    if (detailed !== null && this.isValid && detailed.order === order && atMs - detailed.atMs < DETAILS_KEPT_MS) {
       done({ ok: true, value: detailed.list });
       return;
     }
@@ -121,6 +125,10 @@ export class PathQueue {
         done({ ok: true, value: list });
       },
     );
+  }
+
+  private get isValid(): boolean {
+    return this.isCurrent && this.policyZxid === this.ports.engine.policyZxid;
   }
 
   private openWatch(): void {
@@ -182,6 +190,7 @@ export class PathQueue {
     const { looks } = this;
     this.looks = [];
     this.isCurrent = true;
+    this.policyZxid = this.ports.engine.policyZxid;
     this.listedMs = this.ports.clock.nowMs();
     this.pages(
       false,
@@ -218,6 +227,10 @@ export class PathQueue {
     take: (result: GetChildrenResult) => readonly T[],
     done: (result: Result<{ readonly children: readonly T[]; readonly zxid: number; readonly exists: boolean }>) => void,
   ): void {
+    if (this.isShared && this.ports.engine.policyZxid !== 0) {
+      done({ ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'an access policy was set: call again' });
+      return;
+    }
     const children: T[] = [];
     let firstZxid = 0;
     const read = (pageToken?: Uint8Array): void => {

@@ -14,6 +14,8 @@ export interface SeenQueue {
 interface Reader {
   readonly key: string;
   readonly who: Who;
+  /** It proves all that each of its callers does. */
+  readonly isOwn?: boolean;
 }
 
 const NOBODY: Reader = { key: '', who: { credentials: [] } };
@@ -36,6 +38,11 @@ export class PathQueues {
   }
 
   look(path: string, zxid: number, who: Who, done: (result: Result<SeenQueue>) => void): void {
+    // A rule may deny one caller what everybody else may read.
+    if (this.ports.engine.policyZxid !== 0 || who.caller?.authorization !== undefined) {
+      this.lookAs(ownReader(who), path, zxid, done);
+      return;
+    }
     this.lookAs(NOBODY, path, zxid, (result) => {
       // To tell who else shares the caller's rights takes digests, which nearly nobody needs.
       if (isDenied(result)) this.lookAsAny(readersOf(who), path, zxid, result, done);
@@ -65,11 +72,11 @@ export class PathQueues {
     queue.look(zxid, (result) => done(result.ok ? { ok: true, value: { queue, order: result.value } } : result));
   }
 
-  private queueOf(path: string, { key, who }: Reader): PathQueue {
+  private queueOf(path: string, { key, who, isOwn = false }: Reader): PathQueue {
     const name = `${path}\0${key}`;
     let queue = this.queues.get(name);
     if (queue === undefined) {
-      const made = new PathQueue(path, who, this.ports, this.calls, () => {
+      const made = new PathQueue(path, who, !isOwn, this.ports, this.calls, () => {
         if (this.queues.get(name) === made) this.queues.delete(name);
       });
       queue = made;
@@ -87,7 +94,7 @@ function isDenied(result: Result<SeenQueue>): boolean {
 function readersOf({ caller, credentials }: Who): Reader[] {
   const identities = caller?.identities ?? [];
   const proven = identities.filter((identity) => !identity.startsWith('ip:'));
-  const secrets = credentials.map(({ scheme, credential }) => `${scheme}:${sha256(credential).join()}`);
+  const secrets = secretsOf(credentials);
   const readers: Reader[] = [];
   if (proven.length + secrets.length > 0)
     readers.push({ key: keyOf(proven, secrets), who: { caller: { identities: proven }, credentials } });
@@ -95,6 +102,16 @@ function readersOf({ caller, credentials }: Who): Reader[] {
     readers.push({ key: keyOf(identities, secrets), who: { caller: { identities }, credentials } });
   }
   return readers;
+}
+
+function ownReader(who: Who): Reader {
+  const { identities = [], authorization } = who.caller ?? {};
+  const secrets = secretsOf(authorization === undefined ? who.credentials : [authorization, ...who.credentials]);
+  return { key: `own ${keyOf(identities, secrets)}`, who, isOwn: true };
+}
+
+function secretsOf(credentials: Who['credentials']): string[] {
+  return credentials.map(({ scheme, credential }) => `${scheme}:${sha256(credential).join()}`);
 }
 
 /** A digest: passwords do not stay here. */

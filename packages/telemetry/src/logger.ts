@@ -8,6 +8,8 @@ export interface Logger {
   log(level: LogLevelName, message: string, fields?: LogFields): void;
   /** An error with its stack. */
   failure(message: string, error: Error, fields?: LogFields): void;
+  /** Whole lines of another log, between those of this one. False: they were dropped, because nobody reads. */
+  writeLines(text: string): boolean;
   /**
    * Writes out what is buffered, at once: for the last words of a process. A line that is being written at that moment may
    * come out behind them: the lines' times tell their order.
@@ -26,6 +28,8 @@ export function createLogger(level: LogLevelName, base: LogFields, fd = 1): Logg
   const destination = pino.destination({ dest: fd, sync: false, minLength: 0, maxLength: backlogBytesMax });
   // A reader that went away (EPIPE) is no reason to stop serving.
   destination.on('error', () => undefined);
+  let drops = 0;
+  destination.on('drop', () => (drops += 1));
   const logger = pino(
     {
       level,
@@ -40,6 +44,11 @@ export function createLogger(level: LogLevelName, base: LogFields, fd = 1): Logg
   return {
     log: (at, message, fields) => logger[at](fields ?? {}, message),
     failure: (message, error, fields) => logger.error({ ...fields, error }, message),
+    writeLines: (text) => {
+      const before = drops;
+      destination.write(text);
+      return drops === before;
+    },
     flush: () => {
       try {
         destination.flushSync();

@@ -93,6 +93,7 @@ export function createMetrics(gauges: () => ReplicaGauges | null, registry: Regi
       'From taking a write in to answering it. All writes answered in one block count with the time of the oldest.',
       requestSeconds,
     ),
+    auditLinesLostTotal: counter('grove_audit_lines_lost_total', 'Lines of the audit log that could not be written.'),
     slowRequestsTotal: counter(
       'grove_slow_requests_total',
       'Requests of own clients that took longer than `--slow-request-ms`; the log says why.',

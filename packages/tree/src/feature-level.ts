@@ -14,7 +14,9 @@ export const Feature = {
   attachInOrder: 2,
   /** Several voters change in one step, by way of a joint configuration, and a member may be an observer. */
   jointMembership: 2,
+  /** The access policy, logins, and their schemes in access control lists. */
+  accessPolicy: 3,
 } as const;
 
 /** The highest level that this version applies and stores. Level 0 and 1 are the same: the first released version. */
-export const FEATURE_LEVEL_NEWEST = 2;
+export const FEATURE_LEVEL_NEWEST = 3;

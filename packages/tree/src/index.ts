@@ -11,3 +11,5 @@ export { ACL_BYTES_ASKED_MAX } from './operations/access-check';
 export { ACL_ENTRIES_MAX } from './state/acl-table';
 export { IDENTITIES_MAX, IDENTITY_BYTES_MAX } from './state/identity';
 export { REQUEST_IDS_MAX, REQUEST_ID_BYTES, REQUEST_ID_BYTES_MAX, REQUEST_ID_KEPT_MS } from './state/request-ids';
+export { LOGIN_LENGTH_MAX, encodeLogin, isLogin, withoutReplaced } from './state/login';
+export type { Login } from './state/login';

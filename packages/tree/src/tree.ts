@@ -6,10 +6,12 @@ import { Field, NumberField } from './memory/znode-columns';
 import { AccessCheck, Right } from './operations/access-check';
 import { AccessOperations } from './operations/access-operations';
 import { AnswerEncoder } from './operations/answer-encoder';
+import { CallerViews } from './operations/caller-views';
 import { CommandExecutor } from './operations/command-executor';
 import { MultiExecutor } from './operations/multi-executor';
 import { isRead } from './operations/operation';
 import { beginNewCluster } from './operations/new-cluster';
+import { OperationAudit } from './operations/operation-audit';
 import { OperationDecoder } from './operations/operation-decoder';
 import { ownedEphemerals } from './operations/owned-ephemerals';
 import { QuotaOperations } from './operations/quota-operations';
@@ -59,6 +61,8 @@ const INT32_MAX = 0x7fffffff;
  * operation's own. What an earlier check refuses, no later one sees.
  */
 export class Tree implements TreeApi {
+  readonly callers: CallerViews;
+  readonly audit: OperationAudit;
   private readonly state: TreeState;
   private readonly decoder = new OperationDecoder();
   private readonly encoder: AnswerEncoder;
@@ -84,16 +88,27 @@ export class Tree implements TreeApi {
     state = new TreeState(options),
   ) {
     this.state = state;
-    this.access = new AccessCheck(state.store.columns, state.store.acls);
-    this.encoder = new AnswerEncoder(state.store.columns, state.store.arena);
+    this.access = new AccessCheck(state.store);
+    this.audit = new OperationAudit(state, this.access);
+    this.callers = new CallerViews(state.sessions, this.access, this.decoder);
+    this.encoder = new AnswerEncoder(state.store.columns, state.store.arena, this.access.rules);
     this.commands = new CommandExecutor(state, this.access);
     this.sessionEntries = new SessionExecutor(state, this.decoder, this.commands);
     this.accessOperations = new AccessOperations(state.store, this.access, this.commands, this.encoder);
     this.quotaOperations = new QuotaOperations(state.store, state.quotas, this.access, this.commands, this.encoder);
-    this.reader = new Reader(state, this.decoder, this.commands, this.encoder, this.access, this.accessOperations, this.quotaOperations);
+    this.reader = new Reader(
+      state,
+      this.decoder,
+      this.commands,
+      this.encoder,
+      this.access,
+      this.accessOperations,
+      this.quotaOperations,
+      this.audit,
+    );
     this.compaction = new Compaction(state.store);
     this.reaper = new ZnodeReaper(state, this.decoder, this.commands);
-    this.multis = new MultiExecutor(state, this.commands, this.encoder);
+    this.multis = new MultiExecutor(state, this.commands, this.encoder, this.audit);
   }
 
   get appliedZxid(): number {
@@ -220,6 +235,7 @@ export class Tree implements TreeApi {
     const length = columns.get(row, Field.dataLength);
     const ref = columns.get(row, Field.dataRef) >>> 0;
     const start = length === 0 ? 0 : arena.offsetOf(ref);
+    this.access.rules.begin(null);
     return {
       mzxid: columns.getNumber(row, NumberField.mzxid),
       stat: this.encoder.encodedStat(row).slice(0, this.encoder.encodedStatLength),
@@ -349,6 +365,10 @@ export class Tree implements TreeApi {
           this.applyOnce(zxid, entry, outcome);
         } else {
           this.applyWrite(zxid, entry, outcome);
+        }
+        if (outcome.repeated && outcome.code === ErrorCode.OK && this.callers.readsHidden(entry)) {
+          // Not NOAUTH, which says that nothing was done.
+          this.refuse(zxid, ErrorCode.OUTCOMEUNKNOWN, outcome, 'it was done, but its answer holds what the caller may no longer read');
         }
         return;
       case EntryKind.sessionOpen:
@@ -522,6 +542,10 @@ export class Tree implements TreeApi {
         default:
           code = isRead(operation.field) ? ErrorCode.UNIMPLEMENTED : commands.execute(entry.buffer, operation, session);
       }
+    }
+    if (this.audit.isOn) {
+      if (operation.sequential && code === ErrorCode.OK) this.audit.made(operation, commands.row);
+      if (code !== ErrorCode.MARSHALLINGERROR) this.audit.write(entry.buffer, operation, code, entry.sessionId);
     }
     outcome.code = code;
     encoder.begin(zxid, code, commands.reason);

@@ -1,4 +1,4 @@
-import type { EntryView, Origin } from '@grove/wire';
+import type { AccessUser, EntryView, Origin } from '@grove/wire';
 
 /**
  * The contract of the replicated state machine. It is pure and synchronous: the same entries in the same order
@@ -37,6 +37,59 @@ export interface ReadCaller {
   readonly identities: readonly string[];
   /** Bytes of the longest list of names or paths that it takes, in a read of its own. Absent: LIST_BYTES_MAX. */
   readonly listBytesMax?: number;
+}
+
+/** A caller as the access policy sees it. */
+export interface Principal {
+  /** `scheme:id`: all that it is judged by, groups and roles included. */
+  readonly identities: readonly string[];
+  /** Those among them that name the caller itself. */
+  readonly names: readonly string[];
+  /** Empty where it is not known. */
+  readonly address: string;
+  readonly isSuperuser: boolean;
+  /** False: it is anonymous and the policy wants no such callers, or it is revoked. It has no right then. */
+  readonly isAdmitted: boolean;
+  /** It has logged in as a user that was removed since. */
+  readonly isRevoked: boolean;
+  /** When its token expires, in milliseconds since 1970; Infinity without one. */
+  readonly expiresAtMs: number;
+}
+
+/** How much the rules show of a path: nothing, that it exists, all but some of its children, all. */
+export const Sight = { none: 0, name: 1, someChildren: 2, whole: 3 } as const;
+
+export interface PolicyView {
+  /** Of its last change. */
+  readonly zxid: number;
+  readonly users: ReadonlyMap<string, AccessUser>;
+}
+
+/** Callers under the access policy as it is now. */
+export interface CallersApi {
+  readonly policy: PolicyView | null;
+  principalOf(caller: ReadCaller): Principal;
+  /** One of `Sight`. */
+  sightOf(path: string, caller: ReadCaller): number;
+}
+
+/** A write, or something that was refused. Reused. */
+export interface AuditedOperation {
+  principal: Principal;
+  sessionId: number;
+  zxid: number;
+  /** The stamp of the entry; 0 for what happens now, without an entry. */
+  timeMs: number;
+  operation: string;
+  code: number;
+  /** The path is buffer[pathStart, pathEnd), as the caller sent it: any bytes. */
+  buffer: Uint8Array;
+  pathStart: number;
+  pathEnd: number;
+}
+
+export interface Auditor {
+  record(operation: Readonly<AuditedOperation>): void;
 }
 
 /** A container or TTL znode whose time is up, as it was when it was looked at. */
@@ -173,6 +226,10 @@ export interface TreeApi {
 
   /** Whether the caller has READ by an access control list that a change record names. The open one, 0, costs a comparison. */
   mayRead(acl: number, caller: ReadCaller): boolean;
+
+  readonly callers: CallersApi;
+  /** Local to a replica: who is told of refused reads, and of the writes that are applied while `isOn`. */
+  readonly audit: { auditor: Auditor | null; isOn: boolean };
 
   /** The limits of quotas that are exceeded now, for a metric and a warning: a walk over all quotas. */
   quotaOverruns(): readonly QuotaOverrun[];

@@ -51,10 +51,11 @@ export class WatchTable<W> implements WatchTableApi<W> {
   private path = '';
   private parent = '';
 
-  /** `valuesWanted`: a watch that wants values of changes has been set; `came`: any watch. */
+  /** `valuesWanted`: a watch that wants values of changes has been set; `came`: any watch. `sees`: false leaves a watcher's watches as if nothing had changed. */
   constructor(
     private readonly valuesWanted: () => void = () => undefined,
     private readonly came: () => void = () => undefined,
+    private readonly sees: (watcher: W, path: string, type: EventTypeNumber) => boolean = () => true,
   ) {}
 
   get size(): number {
@@ -241,7 +242,7 @@ export class WatchTable<W> implements WatchTableApi<W> {
         fires = true;
         wanted |= (bits >> (Shift.persistentRecursive + WANTED_SHIFT)) & 3;
       }
-      if (!fires) {
+      if (!fires || !this.sees(watcher, this.path, this.type)) {
         continue;
       }
       if ((bits & oneShot) !== 0) {

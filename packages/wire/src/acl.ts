@@ -7,7 +7,7 @@ import type { ByteWriter } from './byte-writer';
 export const Right = { read: 1, write: 2, create: 4, delete: 8, admin: 16, all: 31 } as const;
 
 export interface Identity {
-  /** `world`, `auth`, `digest`, `ip` or `x509`; `super` in answers of whoAmI. */
+  /** `world`, `auth`, `digest`, `ip`, `x509`, `spiffe`, `user`, `sasl`, `oidc`, `group`, `k8s` or `role`; `super` in answers of whoAmI. */
   readonly scheme: string;
   /** Its form belongs to the scheme. */
   readonly id: string;
@@ -20,9 +20,9 @@ export interface Acl {
 }
 
 export interface Credential {
-  /** `digest`. */
+  /** `password`, `bearer` or `digest`. */
   readonly scheme: string;
-  /** digest: `user:password` in UTF-8. */
+  /** `user:password` in UTF-8, or the token. */
   readonly credential: Uint8Array;
 }
 

@@ -1,3 +1,4 @@
+export * from './access-policy';
 export { Right } from './acl';
 export type { Acl, Credential, Identity } from './acl';
 export * from './operation-field';

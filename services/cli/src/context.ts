@@ -7,7 +7,7 @@ import type { OutputFormat } from './format';
 import { screenOf } from './screen/screen';
 import type { Screen } from './screen/screen';
 import type { Terminal } from './terminal';
-import { pemOfFile } from './text-file';
+import { pemOfFile, textOfFile } from './text-file';
 
 export const defaultEndpoints = '127.0.0.1:7411,127.0.0.1:7412,127.0.0.1:7413';
 
@@ -20,6 +20,7 @@ export interface GlobalOptions {
   readonly timeout: number;
   /** `scheme:credential` each. */
   readonly auth: readonly string[];
+  readonly tokenFile?: string;
   readonly readOnly?: boolean;
   readonly tls?: boolean;
   /** Files in PEM. */
@@ -36,7 +37,7 @@ export interface Context {
   readonly timeoutMs: number;
   /** What every connection is made with: `tls` where it was asked for. */
   readonly connection: { readonly tls?: TlsOptions };
-  readonly auth: readonly AuthOptions[];
+  readonly auth: readonly (AuthOptions | { readonly scheme: 'bearer'; readonly credential: () => string })[];
   readonly allowReadOnly: boolean;
   readonly terminal: Screen;
 }
@@ -58,18 +59,30 @@ export function parseEndpoints(text: string): string[] {
 export function parseAuth(text: string, option = '--auth'): AuthOptions {
   const [, scheme, credential] = /^([a-z0-9]+):(.+)$/s.exec(text) ?? [];
   if (scheme === undefined || credential === undefined) throw usage(`${option} needs a scheme and its credential (digest:USER:PASSWORD)`);
-  if (scheme === 'digest' && !/^[^:]+:/.test(credential)) throw usage(`${option} digest: needs USER:PASSWORD behind it`);
+  if ((scheme === 'digest' || scheme === 'password') && !/^[^:]+:/.test(credential))
+    throw usage(`${option} ${scheme}: needs USER:PASSWORD behind it`);
   return { scheme, credential };
 }
 
-function pemOf(option: string, file: string): Uint8Array {
-  let bytes: Uint8Array;
+/** `option`: for the error. */
+export function bytesOfFile(option: string, file: string): Uint8Array {
   try {
-    bytes = readFileSync(file);
+    return readFileSync(file);
   } catch (error) {
     throw usage(`${option}: ${explain(error)}`);
   }
-  return pemOfFile(bytes, `${option}: ${file}`);
+}
+
+function pemOf(option: string, file: string): Uint8Array {
+  return pemOfFile(bytesOfFile(option, file), `${option}: ${file}`);
+}
+
+/** The file is read again for each new token, and once now, so that a wrong name is told first. */
+function tokenOf({ tokenFile }: GlobalOptions): Context['auth'] {
+  if (tokenFile === undefined) return [];
+  const credential = (): string => textOfFile(bytesOfFile('--token-file', tokenFile), `--token-file: ${tokenFile}`).trim();
+  if (credential() === '') throw usage(`--token-file: ${tokenFile} is empty`);
+  return [{ scheme: 'bearer', credential }];
 }
 
 function tlsOf(options: GlobalOptions): TlsOptions | null {
@@ -92,7 +105,7 @@ export function newContext(options: GlobalOptions, terminal: Terminal): Context 
     output: options.json === true ? 'json' : options.output,
     timeoutMs: options.timeout * 1000,
     connection: tls === null ? {} : { tls },
-    auth: options.auth.map((each) => parseAuth(each)),
+    auth: [...options.auth.map((each) => parseAuth(each)), ...tokenOf(options)],
     allowReadOnly: options.readOnly === true,
     terminal: screenOf(terminal),
   };

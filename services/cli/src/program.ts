@@ -1,5 +1,6 @@
 import { startAtTerminal, startUsage } from '@grove/local';
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+import { addAccessCommands } from './access-commands';
 import { addConsoleCommand } from './console-command';
 import { Interrupted, defaultEndpoints, newContext } from './context';
 import type { Context, GlobalOptions } from './context';
@@ -76,17 +77,19 @@ Examples:
   grove sessions /locks              who owns something there, and from where
   grove status                       asks every replica how it is
   grove member add 4=h4:7420         makes replica 4 a member
+  grove access --help                users, roles and rules by path
   grove snapshot save FILE           saves everything; restore brings a subtree back
   grove --auth digest:bob:secret create /mine x --acl auth::cdrwa
                                      makes a znode that only bob can touch
 
 Exit code: 0 fine, 1 the operation failed, 2 the command was not used rightly.
-Every option can stand before or after the verb. GROVE_ENDPOINTS is the same as --endpoints, GROVE_AUTH as --auth (several with a space between), and GROVE_TLS_CA,
-GROVE_TLS_CERT, GROVE_TLS_KEY, GROVE_TLS_SERVER_NAME as --tls-ca and so on.`;
+Every option can stand before or after the verb. GROVE_ENDPOINTS is the same as --endpoints, GROVE_AUTH as --auth (several with a space between), GROVE_TOKEN_FILE as --token-file,
+and GROVE_TLS_CA, GROVE_TLS_CERT, GROVE_TLS_KEY, GROVE_TLS_SERVER_NAME as --tls-ca and so on.`;
 
 const aclForm = `
 A list is SCHEME:ID:RIGHTS with commas between. Rights: c create children, d delete children, r read, w write data, a change the list.
-Schemes: world:anyone, auth: (all that --auth proved), digest:USER:HASH, ip:ADDRESS or ip:BLOCK/BITS, x509:SUBJECT.`;
+Schemes: world:anyone, auth: (all that --auth proved), digest:USER:HASH, ip:ADDRESS or ip:BLOCK/BITS, x509:SUBJECT,
+and those of grove access: user, sasl, role, oidc, group, k8s, spiffe.`;
 
 const multiForm = `
 The list: [{"op": "create", "path": "/a", "data": "text"}, {"op": "check", "path": "/b", "version": 3}, ...]
@@ -206,12 +209,22 @@ export async function run(
     .option('--json', 'the same as --output json')
     .addOption(new Option('--timeout <seconds>', 'give up when no replica could be used for so long').argParser(positiveNumber).default(30))
     .addOption(
-      new Option('--auth <scheme:credential>', 'an identity to act as: digest:USER:PASSWORD; can be given several times')
+      new Option(
+        '--auth <scheme:credential>',
+        'an identity to act as: password:USER:PASSWORD, bearer:TOKEN or digest:USER:PASSWORD; can be given several times',
+      )
         .argParser((text: string, before: readonly string[] | undefined) => [...(before ?? []), text])
         .default(
           (environment['GROVE_AUTH'] ?? '').split(' ').filter((each) => each !== ''),
           'none',
         ),
+    )
+    .addOption(
+      fromEnvironment(
+        '--token-file <file>',
+        'act as the bearer of the token in it; it is read again before that expires',
+        'GROVE_TOKEN_FILE',
+      ),
     )
     .addOption(new Option('--read-only', 'be content with a replica that has no leader: it answers reads alone, from what it has'))
     .addOption(new Option('--tls', 'talk over TLS; the --tls options below mean it too'))
@@ -322,6 +335,7 @@ export async function run(
     .addHelpText('after', raiseForm)
     .action(verb(raiseLevel));
   addSnapshotCommands(program, verb, positiveWholeNumber);
+  addAccessCommands(program, verb);
   addLockCommands(program, verb, positiveWholeNumber);
   addDiagnosisCommands(program, verb);
   addConsoleCommand(program, verb);

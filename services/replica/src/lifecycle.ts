@@ -2,6 +2,9 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EngineApi, EngineOptions, EnginePorts, Host, PeerEvents, SlowRequest } from '@grove/engine';
 import { createMetrics, declareCertificateExpiry, type Logger, type Metrics } from '@grove/telemetry';
+import { AuditWriter } from './access/audit-writer';
+import { Passwords } from './access/passwords';
+import { Tokens } from './access/tokens';
 import type { Configuration } from './configuration/configuration';
 import { usableHost } from './configuration/listen-host';
 import { diagnosticsMethods } from './diagnostics/diagnostics-methods';
@@ -86,6 +89,8 @@ export class Replica {
   private peerServer: PeerServer | null = null;
   private clientServer: ClientServer | null = null;
   private connectCalls: ConnectCalls | null = null;
+  private tokens: Tokens | null = null;
+  private audit: AuditWriter | null = null;
   private examiner: Examiner | null = null;
   /** Null: nobody wants them. */
   private readonly traces: TraceExport | null;
@@ -138,6 +143,7 @@ export class Replica {
 
     const options = (await this.keeper?.founding(configuration.engine)) ?? configuration.engine;
     const stores = await this.parts.openStores(configuration.dataDir, (error) => this.fatal('the disk failed', error));
+    const access = await this.openAccess();
     // The transport and the engine need each other; nothing is dialled before the engine asks for it.
     const events: PeerEvents = {
       onPeerHello: (from, dialler, judged) => this.engine?.onPeerHello(from, dialler, judged),
@@ -169,6 +175,7 @@ export class Replica {
       random,
       transport,
       ...stores,
+      ...access,
       diskSpace: volumeSpace(configuration.dataDir),
       host: this.host(),
     });
@@ -239,6 +246,8 @@ export class Replica {
       await new Promise<void>((resolve) => engine.stop(resolve));
     }
     await Promise.all([this.clientServer?.close(callGraceMs), this.zooKeeperServer?.close(callGraceMs)]);
+    this.tokens?.stop();
+    await this.audit?.close();
     this.connectCalls?.close();
     this.transport?.close();
     this.peerServer?.close();
@@ -246,6 +255,17 @@ export class Replica {
     this.metrics.stop();
     this.stage = 'stopped';
     this.logger.log('info', 'stopped');
+  }
+
+  private async openAccess(): Promise<Pick<EnginePorts, 'verifier' | 'audit'>> {
+    const { configuration, logger, metrics } = this;
+    const passwords = new Passwords();
+    const tokens = new Tokens(configuration.tokens, logger);
+    this.tokens = tokens;
+    const verifier = { takesTokens: tokens.hasIssuer, token: tokens.check.bind(tokens), password: passwords.check.bind(passwords) };
+    if (configuration.audit === null) return { verifier };
+    this.audit = await AuditWriter.open(configuration.audit, logger, (lines) => metrics.auditLinesLostTotal.inc(lines));
+    return { verifier, audit: this.audit };
   }
 
   private createKeeper(): MemberKeeper | null {

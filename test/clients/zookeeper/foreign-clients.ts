@@ -6,8 +6,9 @@ import { fetchedJars, fetchedZooKeeper, installedZooKeeper } from '../../cluster
 import type { ForeignClient } from '../foreign-client';
 import { keptFolder, made } from '../kept-folder';
 import { pythonWith } from '../python-environment';
-import { KAFKA_FOLDER, kafkaMessages } from './kafka/kafka-messages';
+import { KAFKA_FOLDER, kafkaMessages, securedKafkaMessages } from './kafka/kafka-messages';
 import { runProgram, type Program } from './run-program';
+import { withSaslCluster } from './sasl-cluster';
 import { shellSession } from './shell-session';
 
 const HERE = join(repositoryRoot, 'test', 'clients', 'zookeeper');
@@ -53,7 +54,18 @@ export const foreignClients: readonly ForeignClient[] = [
   { name: 'Curator', quick: false, prepare: () => javaProgram('curator-recipes', 'CuratorRecipes') },
   { name: 'node-zookeeper-client', quick: false, prepare: nodeClient },
   { name: 'go-zookeeper', quick: false, prepare: goClient },
-  { name: 'Kafka 3.9', quick: false, prepare: kafka },
+  { name: 'Kafka 3.9', quick: false, prepare: () => kafka(false) },
+  { name: 'Kafka 3.9 with SASL', quick: false, startsServers: true, prepare: () => kafka(true) },
+  {
+    name: "kazoo's SASL tests",
+    quick: false,
+    startsServers: true,
+    prepare() {
+      const found = pythonWith(join(HERE, 'requirements-sasl.txt'));
+      const tests = 'missing' in found ? found : kazooWith(found.python, 'kazoo_sasl.py');
+      return 'missing' in tests ? tests : { run: () => withSaslCluster(null, (cluster) => tests.run(cluster.zooKeeperEndpoints())) };
+    },
+  },
 ];
 
 function kazooWith(python: string, program = 'kazoo_recipes.py'): ReturnType<ForeignClient['prepare']> {
@@ -79,11 +91,12 @@ function javaProgram(name: string, mainClass: string): ReturnType<ForeignClient[
   }));
 }
 
-function kafka(): ReturnType<ForeignClient['prepare']> {
+function kafka(isSecured: boolean): ReturnType<ForeignClient['prepare']> {
   const found = fetchedJars('kafka', join(KAFKA_FOLDER, 'pom.xml'));
   if ('missing' in found) return found;
   const classes = compiled('kafka-messages', join(KAFKA_FOLDER, 'kafka-messages.java'), found.classPath);
   if ('missing' in classes) return classes;
+  if (isSecured) return { run: () => securedKafkaMessages(`${classes.folder}:${found.classPath}`) };
   return { run: (endpoints, cluster) => kafkaMessages(`${classes.folder}:${found.classPath}`, endpoints, cluster ?? null) };
 }
 

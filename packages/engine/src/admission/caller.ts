@@ -85,7 +85,7 @@ export class CallerIdentities {
   }
 }
 
-function refused(message: string): CallerResult {
+export function refused(message: string): CallerResult {
   return { ok: false, code: ErrorCode.AUTHFAILED, message };
 }
 

@@ -109,9 +109,9 @@ export class ReadAnswers {
   }
 
   private watching(): Watching<SessionConnection> {
-    const { watches, limits } = this.host;
+    const { watches, limits, logins } = this.host;
     const { watcher } = this;
-    return { tree: this.host.tree(), watches, watcher, reader: watcher.reader, maxWatches: limits.maxWatchesPerSession };
+    return { tree: this.host.tree(), watches, watcher, reader: watcher.reader, logins, maxWatches: limits.maxWatchesPerSession };
   }
 
   /** Its frames are not held to the bound of the backlog: a client with much to hear would never come through. */

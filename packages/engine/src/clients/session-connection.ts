@@ -2,6 +2,8 @@ import type { Outcome, ReadCaller } from '@grove/tree';
 import { EntryKind, ErrorCode, OperationField, SessionResponseBuilder, encodeSessionAuthenticated, visitSessionRequest } from '@grove/wire';
 import type { EncodedEventDetails, RequestView, SessionRequestVisitor } from '@grove/wire';
 import { isWrite } from '../admission/admission';
+import type { CallerResult } from '../admission/caller';
+import { joined } from '../admission/logins';
 import { withoutUnsetLimits } from '../admission/quota-limits';
 import { fixedLimits } from '../defaults';
 import type { EntryOwner } from '../log/forwarder';
@@ -14,6 +16,7 @@ import { zxidOf } from './empty-answer';
 import { HeldFrames } from './held-frames';
 import { FRAME_BYTES_MAX } from './read-answers';
 import { QueuedKind, RequestQueue } from './request-queue';
+import { SessionLogin } from './session-login';
 import { SessionReads } from './session-reads';
 import type { SessionServices } from './session-services';
 import { SessionStart } from './session-start';
@@ -52,6 +55,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private readonly start: SessionStart;
   /** The request whose answer ends the stream (a refused credential), or 0 for none. */
   private lastRequestId = NO_REQUEST;
+  private lastWords = '';
+  private readonly login: SessionLogin;
   /** Frames that came before the session was started. */
   private readonly early = new HeldFrames();
   /** Frames that wait until less of this session's writes is under way, or until what they were handed in amidst is done. */
@@ -77,7 +82,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     readonly caller?: Caller,
     private readonly manner: StreamManner = OWN_MANNER,
   ) {
-    this.reader = this.readerOf(0, host.identitiesOfConnection(caller));
+    this.reader = this.readerOf(0, NOBODY);
+    this.login = new SessionLogin(host, this, manner);
     this.start = new SessionStart(host, this);
     this.writes = new SessionWrites(host, this, this.queue, manner.quotaWarnsOnly === true);
     this.backlog = new ClientBacklog(sink, host.limits, host);
@@ -157,6 +163,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   private visit(frame: Uint8Array, visitor: SessionRequestVisitor): boolean {
+    if (this.isServed) this.login.judge();
     const takenBefore = this.taken;
     const isWhole = visitSessionRequest(frame, visitor);
     if (isWhole) this.host.shares.countFrame(this.taken - takenBefore, frame, this.sessionId, this.caller);
@@ -186,9 +193,10 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     else this.reads.drain();
   }
 
-  /** Called now and then: a client that has not read for its whole timeout what makes its reads wait is cut off. */
+  /** Called now and then: a client that has not read for its whole timeout what makes its reads wait is cut off, as is one whose login has lapsed. */
   judgeReader(nowMs: number): void {
     if (this.backlog.isUnreadFor(this.timeoutMs, nowMs)) this.end(ErrorCode.THROTTLEDOP, NOT_READ);
+    else this.login.judge();
   }
 
   onOpen(timeoutMs: number, allowReadOnly: boolean): void {
@@ -202,8 +210,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       return;
     }
     this.phase = 'starting';
-    if (allowReadOnly) this.host.startsOrReadsOnly(this);
-    this.start.open(timeoutMs, this.reader.identities);
+    this.logIn(allowReadOnly, (identities) => this.start.open(timeoutMs, identities));
   }
 
   onAttach(sessionId: number, secret: Uint8Array, lastZxidSeen: number, allowReadOnly: boolean): void {
@@ -217,8 +224,15 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       return;
     }
     this.phase = 'starting';
-    if (allowReadOnly) this.host.startsOrReadsOnly(this);
-    this.start.attach(sessionId, secret, lastZxidSeen, this.reader.identities);
+    this.logIn(allowReadOnly, (identities) => this.start.attach(sessionId, secret, lastZxidSeen, identities));
+  }
+
+  private logIn(allowReadOnly: boolean, start: (identities: readonly string[]) => void): void {
+    this.login.begin((identities) => {
+      this.reader = this.readerOf(0, identities);
+      if (allowReadOnly) this.host.startsOrReadsOnly(this);
+      start(identities);
+    });
   }
 
   /** There is no leader: it is served local reads where its start allows it. False: it does not. */
@@ -274,7 +288,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       return;
     }
     this.taken += 1;
-    if (this.phase === 'readOnly') this.takeReadOnly(frame, request);
+    if (this.login.isChecking) this.login.hold(frame, request);
+    else if (this.phase === 'readOnly') this.takeReadOnly(frame, request);
     else if (request.operationField === OperationField.addAuth) this.takeCredential(frame, request);
     else if (isWrite(request.operationField)) this.takeWrite(frame, request);
     else this.reads.take(frame, request);
@@ -283,7 +298,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   /** Without a leader: what this replica can answer alone. A write takes no number. */
   private takeReadOnly(frame: Uint8Array, request: RequestView): void {
     const { operationField: field, consistency, minZxid, sequence } = request;
-    if (field === OperationField.addAuth && sequence === 0) this.believe(frame, request);
+    if (field === OperationField.addAuth && sequence === 0) this.takeCredential(frame, request);
     else if (isWrite(field) || field === OperationField.sync || consistency === 2 || minZxid > this.host.tree().appliedZxid) {
       this.reads.fail(request.id, ErrorCode.NOTREADONLY, 'this replica has no leader');
     } else {
@@ -291,32 +306,40 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     }
   }
 
+  private takeCredential(frame: Uint8Array, view: RequestView): void {
+    // The stream is about to end: no more guesses are checked.
+    if (this.lastRequestId !== NO_REQUEST) return;
+    const request = { ...view };
+    const onChecked = (result: CallerResult): void => {
+      if (!result.ok && result.code === ErrorCode.AUTHFAILED) {
+        this.lastRequestId = request.id;
+        this.lastWords = result.message;
+      }
+      if (this.phase === 'readOnly') this.believe(request, result);
+      else this.forwardIdentities(request, result);
+    };
+    const credential = decodeCredential(frame, request.operationStart, request.operationEnd);
+    if (credential === null) onChecked({ ok: false, code: ErrorCode.MARSHALLINGERROR, message: '' });
+    else this.login.check(credential, onChecked);
+  }
+
   /**
    * addAuth without a leader, and without a number: the identity holds for this connection, as in ZooKeeper, whose clients repeat it with the
    * next one. Where it has a number it is a write like any other: nothing could say later that it was used.
    */
-  private believe(frame: Uint8Array, request: RequestView): void {
-    const credential = decodeCredential(frame, request.operationStart, request.operationEnd);
-    const proven = credential === null ? null : this.host.identitiesOfCredential(credential, this.manner.takesAnyDigest);
-    const identities = [...new Set([...this.reader.identities, ...(proven ?? [])])];
-    let code: number = ErrorCode.OK;
-    if (credential === null) code = ErrorCode.MARSHALLINGERROR;
-    else if (proven === null) code = ErrorCode.AUTHFAILED;
-    else if (identities.length > fixedLimits.maxIdentities) code = ErrorCode.BADARGUMENTS;
-    else this.reader = { ...this.reader, identities };
-    if (code === ErrorCode.AUTHFAILED && this.lastRequestId === NO_REQUEST) this.lastRequestId = request.id;
-    this.reads.fail(request.id, code, '');
+  private believe(request: RequestView, result: CallerResult): void {
+    const identities = joined(this.reader.identities, result.ok ? result.identities : NOBODY);
+    const fits = identities.length <= fixedLimits.maxIdentities;
+    if (fits) this.reader = { ...this.reader, identities };
+    this.reads.fail(request.id, !result.ok ? result.code : fits ? ErrorCode.OK : ErrorCode.BADARGUMENTS, '');
   }
 
   /** addAuth: what is logged is the identity that was proven, never the proof. A refused one takes its number all the same. */
-  private takeCredential(frame: Uint8Array, request: RequestView): void {
-    const credential = decodeCredential(frame, request.operationStart, request.operationEnd);
-    const identities = credential === null ? null : this.host.identitiesOfCredential(credential, this.manner.takesAnyDigest);
-    const { admission } = this.host;
-    const throttled = admission.refusal(request.operationField, frame, 0, 0, this.queue.length, this.waits);
-    const refusal = credential === null ? ErrorCode.MARSHALLINGERROR : identities === null ? ErrorCode.AUTHFAILED : throttled;
-    if (refusal === ErrorCode.AUTHFAILED && this.lastRequestId === NO_REQUEST) this.lastRequestId = request.id;
-    const payload = encodeSessionAuthenticated({ identities: identities ?? [] });
+  private forwardIdentities(request: RequestView, result: CallerResult): void {
+    const payload = encodeSessionAuthenticated({ identities: result.ok ? result.identities : [] });
+    const refusal = result.ok
+      ? this.host.admission.refusal(request.operationField, payload, 0, 0, this.queue.length, this.waits)
+      : result.code;
     this.forward(EntryKind.sessionAuth, refusal, request, payload, 0, payload.length);
   }
 
@@ -342,7 +365,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   /** The answer to this request may have been the stream's last. */
   endAfter(id: number): void {
-    if (id === this.lastRequestId) this.end(ErrorCode.AUTHFAILED, 'a credential was refused');
+    if (id === this.lastRequestId) this.end(ErrorCode.AUTHFAILED, this.lastWords);
   }
 
   // From the replica.
@@ -373,7 +396,9 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       // Of a repeat: where the first was refused.
       const refusedAt = outcome.repeated ? zxidOf(outcome.answer) : zxid;
       this.builder.failure(requestId, refusedAt, outcome.code, admission.reason(outcome.code), admission.retryAfterMs());
-    } else this.builder.answer(requestId, outcome.answer);
+    } else if (outcome.code === ErrorCode.AUTHFAILED)
+      this.builder.failure(requestId, zxidOf(outcome.answer), outcome.code, this.lastWords, 0);
+    else this.builder.answer(requestId, outcome.answer);
     this.host.markDirty(this);
     if (requestId === this.lastRequestId) {
       this.endAfter(requestId);

@@ -1,9 +1,9 @@
 import type { TreeApi, WatchTableApi } from '@grove/tree';
 import type { Admission } from '../admission/admission';
+import type { Logins } from '../admission/logins';
 import type { TrafficShares } from '../admission/traffic-shares';
 import type { Forwarder } from '../log/forwarder';
 import type { SlowRequests } from '../log/slow-requests';
-import type { Caller, Credential } from '../ports';
 import type { ReadBarrier } from '../reads/read-barrier';
 import type { ReadTurn } from '../reads/read-turn';
 import type { SessionConnection } from './session-connection';
@@ -35,12 +35,9 @@ export interface SessionServices {
   /** A fresh session secret. */
   newSecret(): Uint8Array;
   hashSecret(secret: Uint8Array): Uint8Array;
-  /** What a connection proves. */
-  identitiesOfConnection(caller: Caller | undefined): readonly string[];
+  readonly logins: Logins;
   /** The identity by which a credential makes a superuser; empty for none. */
   readonly superuser: string;
-  /** What a credential proves; null where it is refused. `takesAnyDigest`: as in `StreamManner`. */
-  identitiesOfCredential(credential: Credential, takesAnyDigest?: boolean): readonly string[] | null;
   /** The connection waits for its session, and would take a read-only one where there is no leader for some time. */
   startsOrReadsOnly(connection: SessionConnection): void;
   /** The connection is served read-only, until there is a leader. */

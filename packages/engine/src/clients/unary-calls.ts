@@ -3,10 +3,10 @@ import { ByteWriter, EntryKind, ErrorCode, OperationField, closeOperation, encod
 import { isWrite } from '../admission/admission';
 import type { TrafficShares } from '../admission/traffic-shares';
 import type { Admission } from '../admission/admission';
-import type { CallerIdentities } from '../admission/caller';
+import type { Logins } from '../admission/logins';
 import { withoutUnsetLimits } from '../admission/quota-limits';
 import type { EntryOwner, Forwarder } from '../log/forwarder';
-import type { AnswerBytes, Caller, SessionCredentials, SessionResult, UnaryCall } from '../ports';
+import type { AnswerBytes, Caller, Credential, MembershipCall, SessionCredentials, SessionResult, UnaryCall } from '../ports';
 import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/freshness';
 import type { ReadBarrier } from '../reads/read-barrier';
 import { readWork } from '../reads/read-turn';
@@ -30,7 +30,7 @@ export interface UnaryServices {
   isCutOff(): boolean;
   hashSecret(secret: Uint8Array): Uint8Array;
   /** Who calls: what the connection proves and what the credentials do. */
-  readonly callers: CallerIdentities;
+  readonly logins: Logins;
   readonly shares: TrafficShares;
   countReads(count: number): void;
   countWrite(): void;
@@ -56,6 +56,7 @@ const readFields = new Set<number>([
   OperationField.listQuotas,
 ]);
 
+type Opened = (result: SessionResult<{ sessionId: number; sessionSecret: Uint8Array; timeoutMs: number; zxid: number }>) => void;
 type Fail = (code: number, message: string, retryAfterMs?: number) => void;
 
 /** How fresh the state must be that a call reads. */
@@ -121,29 +122,38 @@ export class UnaryCalls implements EntryOwner {
 
   /** By whom a call is judged: its session, if it names one and has its secret, and what its connection and its credentials prove. */
   whoCalls(
-    call: SessionCredentials & Pick<UnaryCall, 'caller' | 'credentials'>,
+    call: SessionCredentials & Pick<MembershipCall, 'caller' | 'credentials' | 'isOwn'>,
     fail: (code: number, message: string) => void,
     then: (caller: ReadCaller) => void,
   ): void {
-    const proven = this.host.callers.ofCall(call.caller, call.credentials);
-    if (!proven.ok) {
-      fail(proven.code, proven.message);
-      return;
-    }
-    const { sessionId } = call;
-    const caller = { sessionId, identities: proven.identities };
-    if (sessionId === 0) {
-      then(caller);
-      return;
-    }
-    this.authenticate(
-      call,
-      (known) => {
-        if (known) then(caller);
-        else fail(ErrorCode.SESSIONEXPIRED, SESSION_OVER);
-      },
-      fail,
-    );
+    const { logins } = this.host;
+    logins.ofCall(call.caller, call.credentials, (proven) => {
+      if (!proven.ok) {
+        fail(proven.code, proven.message);
+        return;
+      }
+      const caller = { sessionId: call.sessionId, identities: proven.identities };
+      const admit = (isKnown: boolean): void => {
+        const refusal = isKnown && call.isOwn !== true ? logins.refusalOf(caller) : null;
+        if (!isKnown) fail(ErrorCode.SESSIONEXPIRED, SESSION_OVER);
+        else if (refusal !== null) fail(ErrorCode.AUTHFAILED, refusal);
+        else then(caller);
+      };
+      if (call.sessionId === 0) admit(true);
+      else this.authenticate(call, admit, fail);
+    });
+  }
+
+  /** Whether the caller may do what superusers alone may. The decision goes into the audit log. */
+  permitsSuperuser(operation: string, caller: ReadCaller): boolean {
+    const { isSuperuser } = this.host.tree().callers.principalOf(caller);
+    this.host.logins.record(operation, caller, isSuperuser ? ErrorCode.OK : ErrorCode.NOAUTH);
+    return isSuperuser;
+  }
+
+  /** Runs `then` on the leader's state, or on what there is where no leader answers soon. */
+  catchUp(then: () => void): void {
+    this.whenCaughtUp({ allowReadOnly: true, mayBeBehind: true }, then, then);
   }
 
   private dispatch(call: UnaryCall, field: number, identities: readonly string[], done: (answer: AnswerBytes) => void, fail: Fail): void {
@@ -316,12 +326,22 @@ export class UnaryCalls implements EntryOwner {
     });
   }
 
+  /** The session keeps what the connection proves. Passwords and tokens only admit this call: each later one brings its own. */
   openSession(
     wantedTimeoutMs: number,
-    done: (result: SessionResult<{ sessionId: number; sessionSecret: Uint8Array; timeoutMs: number; zxid: number }>) => void,
+    done: Opened,
     caller?: Caller,
     secret = this.host.newSecret(),
+    credentials: readonly Credential[] = [],
   ): void {
+    this.whoCalls(
+      { sessionId: 0, sessionSecret: NO_BYTES, credentials, ...(caller !== undefined && { caller }) },
+      (code, message) => done({ ok: false, code, message }),
+      () => this.open(wantedTimeoutMs, done, caller, secret),
+    );
+  }
+
+  private open(wantedTimeoutMs: number, done: Opened, caller: Caller | undefined, secret: Uint8Array): void {
     const { admission } = this.host;
     const message = admission.startRefusal(this.host.tree().sessionCount);
     if (message !== null) {
@@ -329,7 +349,7 @@ export class UnaryCalls implements EntryOwner {
       return;
     }
     const timeoutMs = this.host.negotiateTimeoutMs(wantedTimeoutMs);
-    const identities = this.host.callers.ofConnection(caller);
+    const identities = this.host.logins.ofConnection(caller);
     const operation = encodeSessionOpened({ timeoutMs, secretHash: this.host.hashSecret(secret), identities });
     admission.opening += 1;
     this.submit(

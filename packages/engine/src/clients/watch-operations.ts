@@ -1,6 +1,8 @@
 import type { ReadCaller, TreeApi, WatchTableApi } from '@grove/tree';
 import { ErrorCode, OperationField } from '@grove/wire';
+import type { Logins } from '../admission/logins';
 import type { ReadTurn } from '../reads/read-turn';
+import { sees } from '../watches/event-sight';
 import { rearm } from '../watches/watch-rearm';
 import type { Emit } from '../watches/watch-rearm';
 import { decodeAddWatch, decodeSetWatches, decodeWatcher } from '../watches/watch-requests';
@@ -22,6 +24,7 @@ export interface Watching<W> {
   readonly watches: WatchTableApi<W>;
   readonly watcher: W;
   readonly reader: ReadCaller;
+  readonly logins: Logins;
   readonly maxWatches: number;
 }
 
@@ -48,6 +51,10 @@ export function changeWatches<W>(field: number, operation: Uint8Array, watching:
       const request = decodeAddWatch(operation);
       if (request === null) return ErrorCode.MARSHALLINGERROR;
       if (request === 'badMode' || !tree.isValidPath(request.path)) return ErrorCode.BADARGUMENTS;
+      if (!sees(tree, watching.reader, request.path, false)) {
+        watching.logins.record('addWatch', watching.reader, ErrorCode.NOAUTH, request.path);
+        return ErrorCode.NOAUTH;
+      }
       if (watches.countOf(watcher) >= watching.maxWatches && !watches.has(request.kind, request.path, watcher))
         return ErrorCode.THROTTLEDOP;
       watches.add(request.kind, request.path, watcher, request.options);

@@ -2,7 +2,8 @@ import { EventType, WatchTable } from '@grove/tree';
 import type { ChangeRecord, EventTypeNumber, TreeApi } from '@grove/tree';
 import type { SessionConnection } from '../clients/session-connection';
 import { WHOLE_ZXID, encodeCursor } from '../watches/cursor';
-import { detailsBytes, eventDetails } from '../watches/event-details';
+import { detailsBytes } from '../watches/event-details';
+import { mayHear, sees, visibleDetails } from '../watches/event-sight';
 
 export interface WatchedState {
   tree(): TreeApi;
@@ -45,6 +46,7 @@ export class EventDispatch {
     () => {
       this.host.watchCame();
     },
+    (connection, path, type) => sees(this.host.tree(), connection.reader, path, type === EventType.dataChanged),
   );
   /** Some events of the last entry were not told yet. */
   isPending = false;
@@ -130,8 +132,8 @@ export class EventDispatch {
     const tree = this.host.tree();
     // Who is told nothing was looked at all the same.
     this.eventsLeft -= 1;
-    if (!tree.mayRead(type === EventType.childrenChanged ? change.parentAcl : change.acl, connection.reader)) return;
-    const details = eventDetails(tree, this.position - 1, change, type, wanted);
+    if (!mayHear(tree, connection.reader, change, type)) return;
+    const details = visibleDetails(tree, connection.reader, this.position - 1, change, type, wanted);
     this.bytesLeft -= detailsBytes(details) + path.length;
     connection.event(type, path, change.zxid, change.ordinal, details, this.inParts);
     if (this.inParts) this.toldInParts.add(connection);

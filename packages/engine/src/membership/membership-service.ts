@@ -1,9 +1,8 @@
 import type { ClusterConfig, Input, Raft, ReplicaId } from '@grove/raft';
 import { decodeConfig } from '@grove/storage';
-import type { ReadCaller, TreeApi } from '@grove/tree';
+import type { TreeApi } from '@grove/tree';
 import { ErrorCode, decodeMembershipChange, encodeControl } from '@grove/wire';
 import type { ControlMessage, Lineage, Membership, MembershipChange } from '@grove/wire';
-import { SUPER_IDENTITY } from '../admission/caller';
 import { NEWEST } from '../clients/unary-calls';
 import type { UnaryCalls, WantedState } from '../clients/unary-calls';
 import { probeReply } from '../consensus/formation';
@@ -119,7 +118,7 @@ export class MembershipService {
     if (this.refusesAll(done)) return;
     const fail = failing(done);
     this.host.unary.whoCalls(call, fail, (caller) => {
-      if (call.isOwn !== true && !this.isSuperuser(caller)) {
+      if (call.isOwn !== true && !this.host.unary.permitsSuperuser('changeMembers', caller)) {
         fail(ErrorCode.NOAUTH, SUPERUSER_ALONE);
         return;
       }
@@ -167,10 +166,6 @@ export class MembershipService {
     const message = this.isTakenOut ? NO_MEMBER : NO_LEADER;
     for (const entry of [...this.waiting]) if (this.waiting.delete(entry)) entry.fail(ErrorCode.CONNECTIONLOSS, message);
     this.requests.letGo(message);
-  }
-
-  private isSuperuser({ sessionId, identities }: ReadCaller): boolean {
-    return identities.includes(SUPER_IDENTITY) || this.host.tree().session(sessionId)?.identities.includes(SUPER_IDENTITY) === true;
   }
 
   /** `isMember`: the sender is one, with its volume. */

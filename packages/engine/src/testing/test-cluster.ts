@@ -10,7 +10,7 @@ import {
 } from '@grove/wire';
 import type { AnswerView, EventDetails, Operation, OperationResult } from '@grove/wire';
 import { Engine, defaultEngineOptions } from '../index';
-import type { EngineObserver, EngineOptions, EnginePorts, PeerChannel, SessionStream, SlowRequest } from '../index';
+import type { Caller, EngineObserver, EngineOptions, EnginePorts, PeerChannel, SessionStream, SlowRequest } from '../index';
 
 interface Due {
   readonly atMs: number;
@@ -101,6 +101,8 @@ export class TestReplica {
   leaderChanges = 0;
   /** Sessions whose end it decided as the leader. */
   sessionsExpired = 0;
+  /** Of its next start. */
+  access: Pick<EnginePorts, 'verifier' | 'audit'> = {};
   readonly log: MemoryKeyValueStore;
   readonly snapshots: MemoryKeyValueStore;
   readonly witness: MemoryWitnessFile;
@@ -167,6 +169,7 @@ export class TestReplica {
         identify: () => undefined,
         leave: () => undefined,
       },
+      ...this.access,
       log: this.log,
       snapshots: this.snapshots,
       witness: this.witness,
@@ -453,7 +456,10 @@ export class TestClient {
   private stream: SessionStream | null = null;
   private readonly builder = new SessionRequestBuilder();
 
-  constructor(readonly cluster: TestCluster) {}
+  constructor(
+    readonly cluster: TestCluster,
+    public caller?: Caller,
+  ) {}
 
   open(replica: number, timeoutMs = 5000, allowReadOnly = false): this {
     this.connect(replica);
@@ -486,14 +492,17 @@ export class TestClient {
     this.ended = null;
     const engine = this.cluster.replica(replica).engine;
     if (engine === null) throw new Error(`replica ${replica} is down`);
-    this.stream = engine.openStream({
-      send: (frame) => {
-        this.cluster.work.frames += 1;
-        this.see(frame);
+    this.stream = engine.openStream(
+      {
+        send: (frame) => {
+          this.cluster.work.frames += 1;
+          this.see(frame);
+        },
+        backlogBytes: () => 0,
+        end: () => undefined,
       },
-      backlogBytes: () => 0,
-      end: () => undefined,
-    });
+      this.caller,
+    );
   }
 
   /** Takes in a frame of the server. */

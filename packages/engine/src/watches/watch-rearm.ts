@@ -1,11 +1,12 @@
-import { EventType, WatchTable } from '@grove/tree';
+import { EventType, Sight, WatchTable } from '@grove/tree';
 import type { ChangeRecord, EventTypeNumber, ReadCaller, TreeApi, WatchTableApi } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
 import type { EncodedEventDetails } from '@grove/wire';
 import { readWork } from '../reads/read-turn';
 import type { ReadTurn } from '../reads/read-turn';
 import { WHOLE_ZXID, decodeCursor } from './cursor';
-import { detailsBytes, eventDetails } from './event-details';
+import { detailsBytes } from './event-details';
+import { mayHear, sees, visibleDetails, withoutValues } from './event-sight';
 import type { SetWatches } from './watch-requests';
 
 export type Emit = (type: EventTypeNumber, path: string, zxid: number, details?: EncodedEventDetails) => void;
@@ -22,12 +23,7 @@ export class Replay {
   readonly emit: Emit = (type, path, zxid, details) => {
     this.valueBytes += detailsBytes(details);
     if (details === undefined || this.valueBytes <= this.maxValueBytes) this.sink(type, path, zxid, details);
-    else {
-      this.sink(type, path, zxid, {
-        ...((details.data !== undefined || details.dataAbsent === true) && { dataAbsent: true }),
-        ...((details.previousData !== undefined || details.previousDataAbsent === true) && { previousDataAbsent: true }),
-      });
-    }
+    else this.sink(type, path, zxid, withoutValues(details));
   };
 }
 
@@ -103,7 +99,17 @@ export function* rearm<W>(
     if (kind === 'persistent' || kind === 'persistentRecursive') continue;
     turn.spend(WATCH_WORK);
     if (turn.isSpent) yield;
-    const stat = tree.lookup(path);
+    const sight = tree.callers.sightOf(path, reader);
+    if (sight === Sight.none) {
+      table.add(kind, path, watcher);
+      continue;
+    }
+    let stat = tree.lookup(path);
+    if (stat !== null && sight !== Sight.whole) {
+      // Its own zxids count hidden changes too. The history tells the visible ones; without it the client looks again.
+      const pzxid = complete ? (missed.lastBelow.get(path)?.zxid ?? stat.czxid) : tree.appliedZxid;
+      stat = { ...stat, pzxid, mzxid: sight === Sight.name ? stat.czxid : stat.mzxid };
+    }
     const last = missed.last.get(path);
     if (kind === 'child') {
       if (missed.toldBelow.has(path)) continue;
@@ -166,7 +172,7 @@ function* replayMissed(
     turn.spend(RECORD_WORK);
     if (turn.isSpent) yield;
     const change = history.at(at);
-    if (change.kind === 'aclChanged') continue;
+    if (change.kind === 'aclChanged' || !sees(tree, reader, change.path, change.kind === 'dataChanged')) continue;
     const { path, zxid } = change;
     if (own.has(path)) {
       if (!missed.first.has(path)) missed.first.set(path, change);
@@ -174,8 +180,8 @@ function* replayMissed(
     }
     if (below.size > 0 && change.kind !== 'dataChanged' && below.has(parentOf(path))) missed.lastBelow.set(parentOf(path), change);
     staying.onChange(change, (_watcher, type, told, wanted) => {
-      if (!tree.mayRead(type === EventType.childrenChanged ? change.parentAcl : change.acl, reader)) return;
-      const details = eventDetails(tree, at, change, type, wanted);
+      if (!mayHear(tree, reader, change, type)) return;
+      const details = visibleDetails(tree, reader, at, change, type, wanted);
       emit(type, told, zxid, details);
       turn.spend(EVENT_WORK + readWork(0, detailsBytes(details)));
       if (type !== EventType.childrenChanged && own.has(told)) missed.toldOwn.add(told);

@@ -1,11 +1,12 @@
-import { EventType, Wanted } from '@grove/tree';
+import { Wanted } from '@grove/tree';
 import type { ChangeRecord, ReadCaller, TreeApi } from '@grove/tree';
 import { ByteWriter, ErrorCode, writeWatchEvent } from '@grove/wire';
+import type { Logins } from '../admission/logins';
 import type { WatchCall, WatchSink } from '../ports';
 import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/freshness';
 import type { ReadBarrier } from '../reads/read-barrier';
 import { WHOLE_ZXID, decodeCursor, encodeCursor } from './cursor';
-import { eventDetails } from './event-details';
+import { mayHear, sees, visibleDetails } from './event-sight';
 import { replay } from './watch-rearm';
 
 export interface WatchServices {
@@ -13,8 +14,9 @@ export interface WatchServices {
   /** This replica has caught up, and is in touch with its leader. */
   isFresh(): boolean;
   tree(): TreeApi;
-  /** By which rights a call is judged; an ErrorCode where its session or credentials are refused. */
-  readerOf(call: WatchCall): ReadCaller | number;
+  readonly logins: Logins;
+  hashSecret(secret: Uint8Array): Uint8Array;
+  nowMs(): number;
   /** Somebody has something to send at the end of this turn. */
   wantFlush(): void;
   countEvents(count: number): void;
@@ -42,13 +44,10 @@ const BOOKMARK_INTERVAL_MS = { byDefault: 5_000, least: 500, most: 60_000 };
 /** Responses without events that are sent in one turn: ten thousand streams may be due at once. */
 const BOOKMARKS_PER_TURN = 500;
 
-const NOBODY: ReadCaller = { sessionId: 0, identities: [] };
-
 interface Stream {
   readonly call: WatchCall;
   readonly sink: WatchSink;
-  /** Judged when the stream begins. */
-  reader: ReadCaller;
+  readonly reader: ReadCaller;
   /** Bits of `Wanted`. */
   readonly wanted: number;
   /** The next position of the history to look at; −1 until started. */
@@ -80,12 +79,29 @@ export class WatchStreams {
     return this.streams.size;
   }
 
-  open(call: WatchCall, sink: WatchSink, nowMs: number): { cancel(): void } {
+  open(call: WatchCall, sink: WatchSink): { cancel(): void } {
+    let stream: Stream | null = null;
+    let isCancelled = false;
+    this.host.logins.ofCall(call.caller, call.credentials, (proven) => {
+      if (isCancelled) return;
+      if (proven.ok) stream = this.add(call, sink, { sessionId: call.sessionId ?? 0, identities: proven.identities });
+      else sink.end(proven.code, proven.message);
+    });
+    return {
+      cancel: () => {
+        isCancelled = true;
+        if (stream !== null) this.streams.delete(stream);
+      },
+    };
+  }
+
+  private add(call: WatchCall, sink: WatchSink, reader: ReadCaller): Stream {
+    const nowMs = this.host.nowMs();
     const wanted = (call.withData === true ? Wanted.data : 0) | (call.withPreviousData === true ? Wanted.previousData : 0);
     const stream: Stream = {
       call,
       sink,
-      reader: NOBODY,
+      reader,
       wanted,
       position: -1,
       zxid: 0,
@@ -120,21 +136,20 @@ export class WatchStreams {
         });
       }
     }
-    return {
-      cancel: () => {
-        this.streams.delete(stream);
-      },
-    };
+    return stream;
   }
 
+  /** False: the stream has ended, because its caller may not see its path, or no longer. Silence would look like no change (P7). */
   private judge(stream: Stream): boolean {
-    const reader = this.host.readerOf(stream.call);
-    if (typeof reader !== 'number') {
-      stream.reader = reader;
-      return true;
+    const { logins } = this.host;
+    const { call, reader } = stream;
+    const refusal = logins.refusalOf(reader);
+    if (refusal !== null) this.fail(stream, ErrorCode.AUTHFAILED, refusal);
+    else if (sees(this.host.tree(), reader, call.path, false)) return true;
+    else {
+      logins.record('watch', reader, ErrorCode.NOAUTH, call.path);
+      this.fail(stream, ErrorCode.NOAUTH, '');
     }
-    const why = reader === ErrorCode.SESSIONEXPIRED ? 'no such session, or not its secret' : 'a credential was refused';
-    this.fail(stream, reader, why);
     return false;
   }
 
@@ -142,6 +157,11 @@ export class WatchStreams {
     const tree = this.host.tree();
     if (zxidWanted(stream.call) > tree.appliedZxid) {
       this.fail(stream, ErrorCode.BADARGUMENTS, `the cluster has not reached zxid ${zxidWanted(stream.call)}`);
+      return;
+    }
+    const { sessionId = 0, sessionSecret = new Uint8Array(0) } = stream.call;
+    if (sessionId !== 0 && !tree.sessionSecretMatches(sessionId, this.host.hashSecret(sessionSecret))) {
+      this.fail(stream, ErrorCode.SESSIONEXPIRED, 'no such session, or not its secret');
       return;
     }
     if (!this.judge(stream)) return;
@@ -202,6 +222,7 @@ export class WatchStreams {
         this.fail(stream, ErrorCode.CONNECTIONLOSS, NOT_FRESH);
         continue;
       }
+      if (!this.judge(stream)) continue;
       if (stream.sink.backlogBytes() > BACKLOG_BYTES_MAX) {
         restsUntilMs = 0;
         continue;
@@ -259,8 +280,8 @@ export class WatchStreams {
       stream.ordinal = change.ordinal;
       replay(call.recursive ? 'persistentRecursive' : 'persistent', call.path, change, (type, path, zxid) => {
         if (call.types.length > 0 && !call.types.includes(type)) return;
-        if (!tree.mayRead(type === EventType.childrenChanged ? change.parentAcl : change.acl, stream.reader)) return;
-        const details = eventDetails(tree, stream.position, change, type, stream.wanted);
+        if (!mayHear(tree, stream.reader, change, type)) return;
+        const details = visibleDetails(tree, stream.reader, stream.position, change, type, stream.wanted);
         events ??= new ByteWriter(256);
         const outer = events.beginMessage(1);
         writeWatchEvent(events, type, path, zxid, { ...details, cursor: encodeCursor(zxid, change.ordinal) });

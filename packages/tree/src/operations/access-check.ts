@@ -1,7 +1,11 @@
 import { Field, type ZnodeColumns } from '../memory/znode-columns';
+import { PolicyZnode } from '../policy/policy-znode';
+import type { RuledPrincipal } from '../policy/principals';
+import { RuleCheck } from '../policy/rule-check';
 import type { AclTable } from '../state/acl-table';
-import { ANYONE, isSuper, matches } from '../state/identity';
+import { ANYONE, matches } from '../state/identity';
 import { CONFIG_ROW } from '../state/tree-state';
+import type { ZnodeStore } from '../state/znode-store';
 
 /** Rights on a znode, as bits of `Acl.rights`; ZooKeeper's numbers. */
 export const Right = { read: 1, write: 2, create: 4, delete: 8, admin: 16, all: 31 } as const;
@@ -16,8 +20,8 @@ const NOBODY: readonly string[] = [];
 const RIGHT_BITS = 5;
 
 /**
- * Whether the caller of the entry or read at hand has a right on a znode. `begin` says who the caller is. Rights are not inherited; a
- * superuser has them all. The open list is one comparison, and a list that was looked at before is not looked at again.
+ * Whether the caller of the entry or read at hand has a right by a znode's list; `rules` must allow it too. `begin` says who the caller is. Lists are not
+ * inherited; a superuser has them all. The open list is one comparison, and a list that was looked at before is not looked at again.
  */
 export class AccessCheck {
   /** `scheme:id`, of the caller's session, and of the connection and call beside it. */
@@ -31,14 +35,26 @@ export class AccessCheck {
   private readonly known = new Map<number, boolean>();
   private bytesAsked = 0;
 
-  constructor(
-    private readonly columns: ZnodeColumns,
-    private readonly acls: AclTable,
-  ) {}
+  readonly policyZnode: PolicyZnode;
+  readonly rules: RuleCheck;
+  private readonly columns: ZnodeColumns;
+  private readonly acls: AclTable;
+
+  constructor(store: ZnodeStore) {
+    this.columns = store.columns;
+    this.acls = store.acls;
+    this.policyZnode = new PolicyZnode(store);
+    this.rules = new RuleCheck(store);
+  }
+
+  get principal(): RuledPrincipal {
+    return this.policyZnode.principals.of(this.session, this.caller);
+  }
 
   begin(session: readonly string[], caller: readonly string[]): void {
     this.session = session;
     this.caller = caller;
+    this.rules.begin(this.policyZnode.policy === null ? null : this.principal.grants);
     this.askedAcl = 0;
     this.bytesAsked = 0;
     if (this.known.size > 0) {
@@ -75,7 +91,8 @@ export class AccessCheck {
   }
 
   private look(acl: number, right: number): boolean {
-    if (this.session.some(isSuper) || this.caller.some(isSuper)) {
+    const { isSuperuser, identities } = this.principal;
+    if (isSuperuser) {
       return true;
     }
     this.bytesAsked += this.acls.length(acl);
@@ -87,8 +104,7 @@ export class AccessCheck {
         if (entry.identity === ANYONE) {
           return true;
         }
-        const isCaller = (identity: string): boolean => matches(entry, identity);
-        if (this.session.some(isCaller) || this.caller.some(isCaller)) {
+        if (identities.some((identity) => matches(entry, identity))) {
           return true;
         }
       }

@@ -51,12 +51,18 @@ export class AccessOperations {
       commands.reason = this.request.reason;
       return ErrorCode.INVALIDACL;
     }
+    if (!this.access.rules.allows(buffer, operation.pathStart, operation.pathEnd, Right.admin)) {
+      return ErrorCode.NOAUTH;
+    }
     const row = store.index.find(buffer, operation.pathStart, operation.pathEnd, commands.scan.hash);
     if (row === 0) {
       return ErrorCode.NONODE;
     }
     if (!this.access.allows(row, Right.admin)) {
       return ErrorCode.NOAUTH;
+    }
+    if (row === this.access.policyZnode.row || this.request.marksPolicy(buffer, operation)) {
+      return commands.badArguments('the list of the access policy is set when it is created');
     }
     if (operation.version !== VERSION_ANY && operation.version !== columns.get(row, Field.aversion)) {
       return ErrorCode.BADVERSION;
@@ -78,6 +84,9 @@ export class AccessOperations {
     if (!commands.isValidPath(buffer, operation.pathStart, operation.pathEnd, false)) {
       return ErrorCode.BADARGUMENTS;
     }
+    if (!this.access.rules.allows(buffer, operation.pathStart, operation.pathEnd, Right.read | Right.admin)) {
+      return ErrorCode.NOAUTH;
+    }
     const row = this.store.index.find(buffer, operation.pathStart, operation.pathEnd, commands.scan.hash);
     if (row === 0) {
       return ErrorCode.NONODE;
@@ -85,7 +94,7 @@ export class AccessOperations {
     if (!this.access.allows(row, Right.read | Right.admin)) {
       return ErrorCode.NOAUTH;
     }
-    const masked = !this.access.allows(row, Right.admin);
+    const masked = !this.access.allows(row, Right.admin) || !this.access.rules.allowsRow(row, Right.admin);
     const acl = this.store.columns.get(row, Field.acl);
     this.out.length = 0;
     if (acl === 0) {
@@ -102,7 +111,7 @@ export class AccessOperations {
   /** The identities that the caller is judged by, each once, the session's first. A digest shows its user alone, as in ZooKeeper. */
   whoAmI(): void {
     this.out.length = 0;
-    for (const identity of new Set([...this.access.session, ...this.access.caller])) {
+    for (const identity of this.access.principal.identities) {
       this.putIdentity(withoutSecret(identity, ''));
       this.out.byte(TAG_FIRST);
       this.out.varint(this.part.length);

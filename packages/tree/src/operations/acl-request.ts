@@ -1,8 +1,10 @@
 import { decodeUtf8, ErrorCode } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { writeUtf8 } from '../memory/utf8';
+import { ADMIN } from '../policy/policy';
+import { isPolicyPath } from '../policy/policy-znode';
 import { ACL_BYTES_MAX, ACL_ENTRIES_MAX, type AclTable } from '../state/acl-table';
-import { ANYONE, IDENTITY_BYTES_MAX, isProved, parseIdentity } from '../state/identity';
+import { ANYONE, IDENTITY_BYTES_MAX, parseAnyIdentity, parseIdentity, provedNames } from '../state/identity';
 import type { AccessCheck } from './access-check';
 import type { Operation } from './operation';
 import { OperationDecoder } from './operation-decoder';
@@ -68,6 +70,11 @@ export class AclRequest {
     return ErrorCode.OK;
   }
 
+  /** The list just read, on this path, is what makes a znode the access policy. */
+  marksPolicy(buffer: Uint8Array, { pathStart, pathEnd }: Pick<Operation, 'pathStart' | 'pathEnd'>): boolean {
+    return !this.open && isPolicyPath(buffer, pathStart, pathEnd) && this.seen.size === 1 && this.seen.has(`${RIGHTS_ALL} ${ADMIN}`);
+  }
+
   /** The number of the list just read, with one user more. */
   take(): number {
     return this.open ? 0 : this.acls.intern(this.bytes, this.length);
@@ -116,7 +123,7 @@ export class AclRequest {
       return this.expand(rights);
     }
     const text = `${scheme}:${id}`;
-    if (parseIdentity(text) === null) {
+    if (parseAnyIdentity(text) === null || (this.state.featureLevel < Feature.accessPolicy && parseIdentity(text) === null)) {
       return this.refuse('unknown scheme, or an id that is not of its form');
     }
     return this.add(rights, text);
@@ -126,12 +133,10 @@ export class AclRequest {
   private expand(rights: number): boolean {
     let found = false;
     for (const identities of [this.access.session, this.access.caller]) {
-      for (const identity of identities) {
-        if (isProved(identity)) {
-          found = true;
-          if (!this.add(rights, identity)) {
-            return false;
-          }
+      for (const identity of provedNames(identities)) {
+        found = true;
+        if (!this.add(rights, identity)) {
+          return false;
         }
       }
     }

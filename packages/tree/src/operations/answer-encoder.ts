@@ -2,6 +2,7 @@ import { copyBytes, type ByteArena } from '../memory/byte-arena';
 import { writeUtf8 } from '../memory/utf8';
 import { numberBytes, varintBytes, writeInt32, writeVarint } from '../memory/varint';
 import { Field, NumberField, RowKind, type ZnodeColumns } from '../memory/znode-columns';
+import type { RuleCheck, StatMask } from '../policy/rule-check';
 
 /**
  * Writes the fields of grove.v1.Answer, without id, into one buffer that all answers use in turn. Always from the
@@ -40,6 +41,7 @@ export class AnswerEncoder {
   constructor(
     private readonly columns: ZnodeColumns,
     private readonly arena: ByteArena,
+    private readonly rules: RuleCheck,
   ) {}
 
   /** The answer so far, as a view that is valid until the next `begin`. */
@@ -83,15 +85,15 @@ export class AnswerEncoder {
     }
   }
 
-  /** A row's Stat as it is now, encoded: the first `encodedStatLength` bytes, until the next call of this encoder. */
+  /** A row's Stat as the caller may see it, encoded: the first `encodedStatLength` bytes, until the next call of this encoder. */
   encodedStat(row: number): Uint8Array {
     this.encodeStat(row);
     return this.stat;
   }
 
-  /** The same by words, the last one filled up with whatever was there. */
+  /** The true Stat by words, the last one filled up with whatever was there. */
   encodedStatWords(row: number): Int32Array {
-    this.encodeStat(row);
+    this.encodeStatAs(row, null);
     return this.statWords;
   }
 
@@ -168,12 +170,13 @@ export class AnswerEncoder {
 
   /** GetChildrenResponse{children, stat}; false, and nothing written, where the names take more than `maxBytes`. */
   childrenResult(field: number, row: number, maxBytes: number): boolean {
-    const columns = this.columns;
+    const { columns, rules } = this;
+    const first = rules.visibleFrom(columns.get(row, Field.firstChild));
     const parentLength = columns.get(row, Field.pathLength);
     // The root's own slash is the separator of its children.
     const nameStart = parentLength === 1 ? 1 : parentLength + 1;
     let namesLength = 0;
-    for (let child = columns.get(row, Field.firstChild); child !== 0; child = columns.get(child, Field.nextSibling)) {
+    for (let child = first; child !== 0; child = rules.visibleFrom(columns.get(child, Field.nextSibling))) {
       const length = columns.get(child, Field.pathLength) - nameStart;
       namesLength += 1 + varintBytes(length) + length;
       if (namesLength > maxBytes) {
@@ -182,7 +185,7 @@ export class AnswerEncoder {
     }
     this.encodeStat(row);
     this.fieldHeader(field, namesLength + this.statLength + 2);
-    for (let child = columns.get(row, Field.firstChild); child !== 0; child = columns.get(child, Field.nextSibling)) {
+    for (let child = first; child !== 0; child = rules.visibleFrom(columns.get(child, Field.nextSibling))) {
       const length = columns.get(child, Field.pathLength) - nameStart;
       this.putBytes(1, columns.get(child, Field.pathRef), nameStart, length);
     }
@@ -251,22 +254,30 @@ export class AnswerEncoder {
   }
 
   private encodeStat(row: number): void {
+    this.encodeStatAs(row, this.rules.mayHide ? this.rules.statMask(row) : null);
+  }
+
+  private encodeStatAs(row: number, mask: StatMask | null): void {
     const { revision } = this.columns;
-    if (row === this.statRow && revision === this.statRevision) return;
-    this.statRow = row;
+    if (mask === null && row === this.statRow && revision === this.statRevision) return;
+    this.statRow = mask === null ? row : 0;
+    if (mask?.isRead === false) {
+      this.statLength = int32Field(this.stat, int32Field(this.stat, 0, 0x48, RowKind.persistent), 0x68, mask.childCount);
+      return;
+    }
     this.statRevision = revision;
     const words = this.columns.words(row);
     const base = this.columns.base(row);
     const numbers = this.columns.numbers(row);
     const numberBase = this.columns.numberBase(row);
-    const childCount = words[base + Field.childCount] ?? 0;
+    const childCount = mask === null ? (words[base + Field.childCount] ?? 0) : mask.childCount;
     // ZooKeeper's rule: every creation and every deletion of a child counts.
-    const cversion = (2 * (words[base + Field.creations] ?? 0) - childCount) | 0;
+    const cversion = mask === null ? (2 * (words[base + Field.creations] ?? 0) - childCount) | 0 : childCount;
     const stat = this.stat;
     let at = 0;
     at = numberField(stat, at, 0x08, numbers[numberBase + NumberField.czxid] ?? 0);
     at = numberField(stat, at, 0x10, numbers[numberBase + NumberField.mzxid] ?? 0);
-    at = numberField(stat, at, 0x18, numbers[numberBase + NumberField.pzxid] ?? 0);
+    at = numberField(stat, at, 0x18, mask === null ? (numbers[numberBase + NumberField.pzxid] ?? 0) : mask.pzxid);
     at = numberField(stat, at, 0x20, numbers[numberBase + NumberField.ctimeMs] ?? 0);
     at = numberField(stat, at, 0x28, numbers[numberBase + NumberField.mtimeMs] ?? 0);
     at = int32Field(stat, at, 0x30, words[base + Field.version] ?? 0);

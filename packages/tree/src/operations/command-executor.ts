@@ -2,6 +2,9 @@ import { ErrorCode, OperationField } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { PathScan } from '../memory/path-scan';
 import { Field, NumberField } from '../memory/znode-columns';
+import { VISIBLE } from '../policy/grants';
+import { Policy } from '../policy/policy';
+import { POLICY_IN_MULTI } from '../policy/policy-znode';
 import { ChangeNumber, type ChangeHistory } from '../state/change-history';
 import type { QuotaTable } from '../state/quota-table';
 import type { Session } from '../state/session-table';
@@ -179,6 +182,9 @@ export class CommandExecutor {
     if (dataFault !== ErrorCode.OK) {
       return dataFault;
     }
+    if (!this.access.rules.allows(buffer, pathStart, pathEnd, Right.write)) {
+      return ErrorCode.NOAUTH;
+    }
     const row = this.store.index.find(buffer, pathStart, pathEnd, this.scan.hash);
     if (row === 0) {
       return ErrorCode.NONODE;
@@ -192,8 +198,20 @@ export class CommandExecutor {
     if (!this.isVersion(operation.version, this.store.columns.get(row, Field.version))) {
       return ErrorCode.BADVERSION;
     }
+    if (row === this.access.policyZnode.row) {
+      const policy = this.policyIn(buffer, operation);
+      if (typeof policy === 'string') {
+        return this.badArguments(policy);
+      }
+      this.access.policyZnode.set(row, policy);
+    }
     this.replaceData(row, buffer, dataStart, dataEnd, this.wantsNoData(operation));
     return ErrorCode.OK;
+  }
+
+  /** The access policy in the data of a create or setData, or why it cannot be one. */
+  policyIn(buffer: Uint8Array, { dataStart, dataEnd }: Operation): Policy | string {
+    return this.undo === null ? Policy.of(buffer.subarray(dataStart, dataEnd), this.zxid) : POLICY_IN_MULTI;
   }
 
   /** Sets an existing row's data. `noData`: none at all, where the bytes are none. */
@@ -228,6 +246,9 @@ export class CommandExecutor {
     if (!this.isValidPath(buffer, pathStart, pathEnd, false)) {
       return this.badArguments('invalid path');
     }
+    if (!this.access.rules.allows(buffer, pathStart, pathEnd, Right.read)) {
+      return ErrorCode.NOAUTH;
+    }
     const row = this.store.index.find(buffer, pathStart, pathEnd, this.scan.hash);
     if (row === 0) {
       return ErrorCode.NONODE;
@@ -246,6 +267,9 @@ export class CommandExecutor {
     const { pathStart, pathEnd } = operation;
     if (!this.isValidPath(buffer, pathStart, pathEnd, false)) {
       return this.badArguments('invalid path');
+    }
+    if (!this.access.rules.allows(buffer, pathStart, pathEnd, VISIBLE)) {
+      return ErrorCode.NOAUTH;
     }
     const parent = pathEnd - pathStart === 1 ? ROOT_ROW : this.parentRow(buffer, pathStart);
     // Whether there is such a name is what READ on the parent lets one see.
@@ -270,6 +294,9 @@ export class CommandExecutor {
     }
     if (!this.isValidPath(buffer, pathStart, pathEnd, false)) {
       return this.badArguments('invalid path');
+    }
+    if (!this.access.rules.allows(buffer, pathStart, pathEnd, rightToRead(operation.field))) {
+      return ErrorCode.NOAUTH;
     }
     const row = this.store.index.find(buffer, pathStart, pathEnd, this.scan.hash);
     if (row === 0) {
@@ -321,6 +348,11 @@ export class CommandExecutor {
     this.reason = reason;
     return ErrorCode.BADARGUMENTS;
   }
+}
+
+/** What the rules must say for a read: the way to what a caller may read can be listed, and is known to exist. */
+export function rightToRead(field: number): number {
+  return field === OperationField.exists || field === OperationField.getChildren ? VISIBLE : Right.read;
 }
 
 /** Wraps as an int32 and skips −1, which would mean "any" (ZooKeeper's master does the same, ZOOKEEPER-4743). */

@@ -7,6 +7,7 @@ import type { AnswerEncoder } from './answer-encoder';
 import type { CommandExecutor } from './command-executor';
 import { MultiResults } from './multi-results';
 import { isRead } from './operation';
+import type { OperationAudit } from './operation-audit';
 import type { OperationDecoder } from './operation-decoder';
 
 /** A multi: all parts or none, under one zxid (P3). */
@@ -18,6 +19,7 @@ export class MultiExecutor {
     private readonly state: TreeState,
     private readonly commands: CommandExecutor,
     private readonly encoder: AnswerEncoder,
+    private readonly audit: OperationAudit,
   ) {
     this.undo = new UndoLog(state.store);
   }
@@ -49,6 +51,7 @@ export class MultiExecutor {
           code = ErrorCode.DATATOOLARGE;
         }
       } else if (code === ErrorCode.OK) {
+        if (part.sequential) this.audit.made(part, commands.row);
         results.succeeded(part, commands.row, commands.deletion.deleted, encoder);
       }
       if (code !== ErrorCode.OK) {
@@ -61,6 +64,8 @@ export class MultiExecutor {
     } else {
       undo.rollBack();
     }
+    if (this.audit.isOn)
+      this.audit.multi(buffer, parts.slice(0, code === ErrorCode.OK ? partCount : undo.part + 1), code, session?.id ?? 0);
     encoder.begin(zxid, code, commands.reason);
     encoder.rawResult(OperationField.multi, results.bytes, results.length);
     return code;

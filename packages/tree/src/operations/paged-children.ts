@@ -63,8 +63,11 @@ export class PagedChildren {
     this.rows = 0;
     let count = 0;
     let last = 0;
-    let child = token === null ? columns.get(parent, Field.firstChild) : this.firstAfter(token, parent);
-    for (; child !== 0 && count < countMax; child = columns.get(child, Field.nextSibling)) {
+    const { rules } = this.access;
+    let child = rules.visibleFrom(token === null ? columns.get(parent, Field.firstChild) : this.firstAfter(token, parent));
+    // Hidden children are passed over, which may be all of them.
+    if (rules.mayHide) this.rows += columns.get(parent, Field.childCount);
+    for (; child !== 0 && count < countMax; child = rules.visibleFrom(columns.get(child, Field.nextSibling))) {
       const before = out.length;
       this.rows += 1;
       this.putChild(operation, parent, child, encoder);
@@ -118,11 +121,12 @@ export class PagedChildren {
       return;
     }
     const readable = this.access.allows(child, Right.read);
-    const dataLength = readable && operation.withData ? columns.get(child, Field.dataLength) : 0;
+    const withData = readable && operation.withData && this.access.rules.allowsRow(child, Right.read);
+    const dataLength = withData ? columns.get(child, Field.dataLength) : 0;
     const stat = encoder.encodedStat(child);
     const statLength = readable && operation.withStat ? encoder.encodedStatLength : 0;
     out.byte(TAG_ENTRIES);
-    const noData = readable && operation.withData && columns.hasNoData(child);
+    const noData = withData && columns.hasNoData(child);
     out.varint(fieldBytes(nameEnd - nameStart) + fieldBytes(statLength) + fieldBytes(dataLength) + (noData ? 2 : 0));
     out.byte(TAG_ENTRY_NAME);
     out.blob(path, nameStart, nameEnd);

@@ -2,6 +2,7 @@ import { ErrorCode, OperationField } from '@grove/wire';
 import { RecordWriter } from '../memory/record-codec';
 import { readUtf8, utf8Bytes } from '../memory/utf8';
 import { Field } from '../memory/znode-columns';
+import { Mark } from '../policy/grants';
 import type { QuotaEntry, QuotaTable } from '../state/quota-table';
 import {
   isWithin,
@@ -63,6 +64,9 @@ export class QuotaOperations {
     if (utf8Bytes(limitsZnodePath(path)).length > QUOTA_ZNODE_PATH_BYTES_MAX) {
       return commands.badArguments('the path is too long for a quota');
     }
+    if (!this.access.rules.allowsRow(QUOTA_ROW, Right.create)) {
+      return ErrorCode.NOAUTH;
+    }
     if (this.store.index.find(buffer, operation.pathStart, operation.pathEnd, commands.scan.hash) === 0) {
       return ErrorCode.NONODE;
     }
@@ -87,6 +91,9 @@ export class QuotaOperations {
       return this.commands.badArguments('invalid path');
     }
     const path = readUtf8(buffer, operation.pathStart, operation.pathEnd);
+    if (!this.access.rules.allowsRow(QUOTA_ROW, Right.delete)) {
+      return ErrorCode.NOAUTH;
+    }
     if (this.quotas.get(path) === undefined) {
       return ErrorCode.NONODE;
     }
@@ -114,6 +121,14 @@ export class QuotaOperations {
     return ErrorCode.OK;
   }
 
+  /** A quota counts all that is below its path, so the rules must let the caller read all of that. */
+  private isShown(path: string): boolean {
+    const { rules } = this.access;
+    if (rules.allowsRow(QUOTA_ROW, Right.read)) return true;
+    const bytes = utf8Bytes(path);
+    return (rules.at(bytes, 0, bytes.length) & (Right.read | Mark.hidesBelow)) === Right.read;
+  }
+
   /** Those on the path, above and below it, by path. Writes the result, or answers with another code than 0. */
   list(buffer: Uint8Array, operation: Operation): number {
     const { pathStart, pathEnd } = operation;
@@ -127,7 +142,7 @@ export class QuotaOperations {
     const { out } = this;
     out.length = 0;
     for (const entry of this.quotas.sorted()) {
-      if (isWithin(entry.path, path) || isWithin(path, entry.path)) {
+      if ((isWithin(entry.path, path) || isWithin(path, entry.path)) && this.isShown(entry.path)) {
         this.putUse(entry);
         if (out.length > LIST_BYTES_MAX) {
           return ErrorCode.LISTTOOLONG;

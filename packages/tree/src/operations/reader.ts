@@ -7,9 +7,10 @@ import type { ReadCaller, ReadOutcome } from '../types';
 import { Right, type AccessCheck } from './access-check';
 import type { AccessOperations } from './access-operations';
 import type { AnswerEncoder } from './answer-encoder';
-import type { CommandExecutor } from './command-executor';
+import { rightToRead, type CommandExecutor } from './command-executor';
 import { CODE_PART_BYTES, MultiResults } from './multi-results';
 import type { Operation } from './operation';
+import type { OperationAudit } from './operation-audit';
 import type { OperationDecoder } from './operation-decoder';
 import { PagedChildren } from './paged-children';
 import type { QuotaOperations } from './quota-operations';
@@ -39,6 +40,7 @@ export class Reader {
     private readonly access: AccessCheck,
     private readonly accessOperations: AccessOperations,
     private readonly quotaOperations: QuotaOperations,
+    private readonly audit: OperationAudit,
   ) {
     this.pages = new PagedChildren(state.store, access);
   }
@@ -58,6 +60,7 @@ export class Reader {
     }
     if (out.code !== ErrorCode.OK) {
       encoder.begin(zxid, out.code, this.reason);
+      this.audit.failedRead(buffer, this.decoder.operation, out.code, caller.sessionId);
     }
     if (this.decoder.operation.watch) {
       out.watch = watchOf(buffer, this.decoder.operation, out.code);
@@ -88,7 +91,7 @@ export class Reader {
         this.accessOperations.whoAmI();
         return ErrorCode.OK;
       case OperationField.multiRead:
-        return this.multiRead(buffer);
+        return this.multiRead(buffer, caller.sessionId);
       default:
         this.reason = 'not a read';
         return ErrorCode.UNIMPLEMENTED;
@@ -101,6 +104,9 @@ export class Reader {
     const { field, pathStart, pathEnd } = operation;
     if (!this.commands.isValidPath(buffer, pathStart, pathEnd, false)) {
       return this.badArguments('invalid path');
+    }
+    if (!this.access.rules.allows(buffer, pathStart, pathEnd, rightToRead(field))) {
+      return ErrorCode.NOAUTH;
     }
     const row = store.index.find(buffer, pathStart, pathEnd, this.commands.scan.hash);
     if (row === 0) {
@@ -117,7 +123,7 @@ export class Reader {
         encoder.statResult(field, row);
         return ErrorCode.OK;
       case OperationField.getAllChildrenNumber:
-        encoder.numberResult(field, store.columns.get(row, Field.descendants));
+        encoder.numberResult(field, this.access.rules.visibleDescendants(row));
         return ErrorCode.OK;
       default:
         return this.children(buffer, operation, row);
@@ -163,7 +169,7 @@ export class Reader {
       const matches =
         columns.get(row, Field.pathLength) >= prefixLength &&
         (prefixLength === 0 || arena.equals(columns.get(row, Field.pathRef) >>> 0, prefixLength, buffer, operation.pathStart));
-      if (matches) {
+      if (matches && this.access.rules.allowsRow(row, Right.read)) {
         rows.push(row);
       }
     }
@@ -171,7 +177,7 @@ export class Reader {
   }
 
   /** Each part has its own code. What does not fit into one message with the parts before it is LISTTOOLONG or DATATOOLARGE. */
-  private multiRead(buffer: Uint8Array): number {
+  private multiRead(buffer: Uint8Array, sessionId: number): number {
     const { encoder, results, commands } = this;
     const { parts, partCount } = this.decoder;
     const bytesMax = LIST_BYTES_MAX - partCount * CODE_PART_BYTES;
@@ -189,6 +195,7 @@ export class Reader {
       const code = commands.readPart(buffer, part);
       if (code !== ErrorCode.OK) {
         results.code(code);
+        this.audit.failedRead(buffer, part, code, sessionId);
       } else {
         const isList = part.field === OperationField.getChildren;
         if (isList) {

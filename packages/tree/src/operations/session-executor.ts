@@ -1,6 +1,7 @@
 import { decodeUtf8, ErrorCode } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { IDENTITIES_MAX, IDENTITY_BYTES_MAX, isSuper, SUPER_SCHEME } from '../state/identity';
+import { LOGIN_LENGTH_MAX, isLogin, withoutReplaced } from '../state/login';
 import { SECRET_HASH_BYTES, type Session, type SessionSaver } from '../state/session-table';
 import type { TreeState } from '../state/tree-state';
 import type { EntryView, SessionChange } from '../types';
@@ -102,7 +103,8 @@ export class SessionExecutor {
     }
     this.saver?.beforeSessionChange(session);
     session.generation += 1;
-    const added = superuser === null ? session.addedIdentities : withSuperuser(session.addedIdentities, superuser);
+    const kept = withoutReplaced(session.addedIdentities, this.identities);
+    const added = superuser === null ? kept : withSuperuser(kept, superuser);
     session.setIdentities(this.takenIdentities(added.length), added, this.state.hasher);
     sessions.changed(session);
     this.changes.push({ type: 'attached', sessionId, generation: session.generation });
@@ -134,12 +136,12 @@ export class SessionExecutor {
     if (entry.generation !== 0 && entry.generation < session.generation) {
       return ErrorCode.SESSIONMOVED;
     }
-    const added = [...new Set([...session.addedIdentities, ...this.identities])];
+    const added = [...new Set([...withoutReplaced(session.addedIdentities, this.identities), ...this.identities])];
     if (added.length + session.connectionIdentities.length > IDENTITIES_MAX || added.some(isTooLong)) {
       return ErrorCode.BADARGUMENTS;
     }
     this.saver?.beforeSessionChange(session);
-    session.setIdentities(session.connectionIdentities, added, this.state.hasher);
+    session.setIdentities(withoutReplaced(session.connectionIdentities, this.identities), added, this.state.hasher);
     this.state.sessions.changed(session);
     return ErrorCode.OK;
   }
@@ -202,7 +204,7 @@ export class SessionExecutor {
 
 /** In UTF-16 units, of which each takes a byte at least. */
 function isTooLong(identity: string): boolean {
-  return identity.length > IDENTITY_BYTES_MAX;
+  return identity.length > (isLogin(identity) ? LOGIN_LENGTH_MAX : IDENTITY_BYTES_MAX);
 }
 
 /** `super:` is one of them where `superuser` is, and only there. */

@@ -2,6 +2,7 @@ import { ErrorCode } from '@grove/wire';
 import { copyBytes } from '../memory/byte-arena';
 import { PathScan } from '../memory/path-scan';
 import { Field, RowKind } from '../memory/znode-columns';
+import type { Policy } from '../policy/policy';
 import type { QuotaTable } from '../state/quota-table';
 import type { Session } from '../state/session-table';
 import { ROOT_ROW } from '../state/tree-state';
@@ -62,6 +63,10 @@ export class ZnodeCreation {
       commands.reason = this.aclRequest.reason;
       return ErrorCode.INVALIDACL;
     }
+    // The name of a sequential znode is not known yet: its parent's path decides first.
+    if (!this.access.rules.allows(buffer, pathStart, operation.sequential ? scan.parentEnd : pathEnd, Right.create)) {
+      return ErrorCode.NOAUTH;
+    }
     if (pathEnd - pathStart === 1 && !operation.sequential) {
       return ErrorCode.NODEEXISTS;
     }
@@ -73,6 +78,12 @@ export class ZnodeCreation {
         return ErrorCode.NONODE;
       }
       parent = this.lowestAncestor(buffer, pathStart, parentEnd);
+      if (!this.access.rules.allows(buffer, pathStart, this.missingEnd, Right.create)) {
+        return ErrorCode.NOAUTH;
+      }
+      if (this.aclRequest.marksPolicy(buffer, { pathStart, pathEnd: this.missingEnd })) {
+        return commands.badArguments('the access policy is not made as a parent');
+      }
       if (this.missing > CREATED_PARENTS_MAX) {
         return commands.badArguments(`more than ${CREATED_PARENTS_MAX} parents are missing`);
       }
@@ -85,6 +96,9 @@ export class ZnodeCreation {
       pathEnd = this.appendSequence(buffer, pathStart, pathEnd, this.missing > 0 ? 0 : columns.get(parent, Field.creations));
       pathStart = 0;
       path = this.scratch;
+      if (!this.access.rules.allows(path, pathStart, pathEnd, Right.create)) {
+        return ErrorCode.NOAUTH;
+      }
     }
     if (this.missing === 0 && index.find(path, pathStart, pathEnd, scan.hash) !== 0) {
       return ErrorCode.NODEEXISTS;
@@ -98,6 +112,10 @@ export class ZnodeCreation {
     const quotaFault = this.quotaFault(path, pathStart, pathEnd, pathStart - operation.pathStart);
     if (quotaFault !== '') {
       return commands.badArguments(quotaFault);
+    }
+    const policy = this.aclRequest.marksPolicy(buffer, operation) ? this.firstPolicy(buffer, operation) : null;
+    if (typeof policy === 'number') {
+      return policy;
     }
 
     const acl = this.aclRequest.take();
@@ -126,7 +144,20 @@ export class ZnodeCreation {
     columns.set(row, Field.acl, acl);
     commands.attach(row, parent);
     commands.row = row;
+    if (policy !== null) {
+      this.access.policyZnode.set(row, policy);
+    }
     return ErrorCode.OK;
+  }
+
+  /** The policy, or an ErrorCode. It names superusers, so only a superuser may make it. */
+  private firstPolicy(buffer: Uint8Array, operation: Operation): Policy | number {
+    if (!this.access.principal.isSuperuser) {
+      return ErrorCode.NOAUTH;
+    }
+    const isPlain = operation.kind <= RowKind.persistent && !operation.sequential;
+    const policy = isPlain ? this.commands.policyIn(buffer, operation) : 'the access policy is a persistent znode';
+    return typeof policy === 'string' ? this.commands.badArguments(policy) : policy;
   }
 
   /**

@@ -1,5 +1,7 @@
 import { ErrorCode } from '@grove/wire';
 import { Field } from '../memory/znode-columns';
+import { Mark } from '../policy/grants';
+import { POLICY_IN_MULTI } from '../policy/policy-znode';
 import { LAST_RESERVED_ROW, ROOT_ROW } from '../state/tree-state';
 import type { ZnodeStore } from '../state/znode-store';
 import { SUBTREE_DELETIONS_MAX } from '../tree-limits';
@@ -32,6 +34,11 @@ export class ZnodeDeletion {
     if (!commands.isValidPath(buffer, pathStart, pathEnd, false)) {
       return commands.badArguments('invalid path');
     }
+    // With something hidden or kept below, NOTEMPTY or a count would tell of it.
+    const needed = operation.subtree ? Right.delete | Right.read : Right.delete;
+    if ((this.access.rules.at(buffer, pathStart, pathEnd) & (needed | Mark.hidesBelow | Mark.keepsBelow)) !== needed) {
+      return ErrorCode.NOAUTH;
+    }
     const parent = pathEnd - pathStart === 1 ? ROOT_ROW : commands.parentRow(buffer, pathStart);
     const row = index.find(buffer, pathStart, pathEnd, commands.scan.hash);
     if (row !== 0 && row <= LAST_RESERVED_ROW) {
@@ -48,6 +55,13 @@ export class ZnodeDeletion {
     }
     if (!commands.isVersion(operation.version, columns.get(row, Field.version))) {
       return ErrorCode.BADVERSION;
+    }
+    if (row === this.access.policyZnode.row) {
+      // It opens the whole tree, so it never happens by the way.
+      if (commands.undo !== null) return commands.badArguments(POLICY_IN_MULTI);
+      if (operation.version < 0) return commands.badArguments('the access policy is deleted only with its version');
+      if (columns.get(row, Field.childCount) > 0) return ErrorCode.NOTEMPTY;
+      this.access.policyZnode.set(0, null);
     }
     if (columns.get(row, Field.childCount) > 0) {
       return operation.subtree ? this.deleteSubtree(row) : ErrorCode.NOTEMPTY;

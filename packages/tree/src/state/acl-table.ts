@@ -2,7 +2,7 @@ import type { ByteArena } from '../memory/byte-arena';
 import { finalMix } from '../memory/final-mix';
 import { notThere } from '../memory/not-there';
 import { readUtf8 } from '../memory/utf8';
-import { parseIdentity, type AclIdentity } from './identity';
+import { parseAnyIdentity, type AclIdentity } from './identity';
 
 /**
  * Every access control list that is in use, once, under a number: the znodes of one list share it, and so do the change records
@@ -319,7 +319,7 @@ function decodeAcl(bytes: Uint8Array, start: number, end: number): readonly AclE
     const rights = bytes[at] ?? 0;
     const length = (bytes[at + 1] ?? 0) | ((bytes[at + 2] ?? 0) << 8);
     at += 3;
-    const identity = parseIdentity(readUtf8(bytes, at, at + length));
+    const identity = parseAnyIdentity(readUtf8(bytes, at, at + length));
     if (identity === null) {
       throw new Error('an access control list holds an identity of no known form');
     }

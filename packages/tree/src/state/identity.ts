@@ -1,4 +1,5 @@
 import { contains, parseBlock, type AddressBlock } from './address-block';
+import { decodeLogin, isLogin } from './login';
 
 /**
  * Identities as `scheme:id`, and when one in an access control list stands for a caller's: as in ZooKeeper's authentication providers, with
@@ -41,6 +42,14 @@ export function parseIdentity(identity: string): AclIdentity | null {
   }
 }
 
+/** The schemes that came with the access policy. */
+const POLICY_IDENTITY = /^(?:user:|sasl:|role:|oidc:|group:|k8s:|spiffe:\/\/)./s;
+
+/** As `parseIdentity`, with the schemes that came with the access policy. */
+export function parseAnyIdentity(identity: string): AclIdentity | null {
+  return POLICY_IDENTITY.test(identity) ? { identity, block: null } : parseIdentity(identity);
+}
+
 /** The address that was parsed last: one caller is asked about many entries. */
 let lastAddress: { readonly identity: string; readonly block: AddressBlock | null } = { identity: '', block: null };
 
@@ -62,9 +71,18 @@ export function isSuper(identity: string): boolean {
   return identity === SUPER_SCHEME || identity.startsWith(`${SUPER_SCHEME}:`);
 }
 
-/** What `auth` in a list stands for: identities that somebody has proved, which an address is not. */
-export function isProved(identity: string): boolean {
-  return identity.startsWith('digest:') || identity.startsWith('x509:');
+/**
+ * What `auth` in a list stands for: the names that a caller has proved, which an address or a group is not. A certificate counts by its
+ * subject, as in ZooKeeper, and by its SPIFFE id where it has none.
+ */
+export function provedNames(identities: readonly string[]): string[] {
+  const names: string[] = [];
+  for (const identity of identities) {
+    if (identity.startsWith('digest:') || identity.startsWith('x509:')) names.push(identity);
+    else if (isLogin(identity)) names.push(...decodeLogin(identity).identities.slice(0, 1));
+    else if (identity.startsWith('spiffe:') && !identities.some((other) => other.startsWith('x509:'))) names.push(identity);
+  }
+  return names;
 }
 
 /** `user:hash`, with one colon. */

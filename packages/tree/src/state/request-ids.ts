@@ -1,6 +1,6 @@
 import { notThere } from '../memory/not-there';
 import { ItemSeed, type DigestSum, type ItemHasher } from './digest';
-import { isProved } from './identity';
+import { provedNames } from './identity';
 
 /**
  * The answers of unary writes that carried a request id, so that one that is sent again gets the first one's answer and is not done
@@ -84,12 +84,10 @@ export class RequestIds {
     const { hasher } = this;
     hasher.begin(ItemSeed.requestId);
     hasher.number(sessionId);
-    for (const identity of caller) {
-      if (isProved(identity)) {
-        hasher.word(identity.length);
-        for (let i = 0; i < identity.length; i += 1) {
-          hasher.word(identity.charCodeAt(i));
-        }
+    for (const identity of provedNames(caller)) {
+      hasher.word(identity.length);
+      for (let i = 0; i < identity.length; i += 1) {
+        hasher.word(identity.charCodeAt(i));
       }
     }
     for (let i = start; i < end; i += 1) {

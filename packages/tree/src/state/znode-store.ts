@@ -1,6 +1,6 @@
 import { ByteArena } from '../memory/byte-arena';
 import { PathIndex } from '../memory/path-index';
-import type { PathScan } from '../memory/path-scan';
+import { PathScan } from '../memory/path-scan';
 import { Field, HASHED_START, NO_DATA_LOW, NumberField, RowKind, STRIDE, ZnodeColumns } from '../memory/znode-columns';
 import { AclTable } from './acl-table';
 import type { DigestSum, ItemHasher } from './digest';
@@ -32,6 +32,7 @@ export class ZnodeStore {
   readonly acls = new AclTable(this.arena);
   readonly index = new PathIndex(this.columns, this.arena);
   readonly reapable = new ReapableZnodes(this.columns);
+  private readonly scan = new PathScan();
   znodeCount = 0;
   saver: RowSaver | null = null;
   follower: RowFollower | null = null;
@@ -41,6 +42,18 @@ export class ZnodeStore {
     private readonly sum: DigestSum,
     private readonly hasher: ItemHasher,
   ) {}
+
+  /** 0 where there is none, or the path is not valid. */
+  rowOf(path: Uint8Array): number {
+    return this.scan.scan(path, 0, path.length, false) ? this.index.find(path, 0, path.length, this.scan.hash) : 0;
+  }
+
+  /** A view, valid until the next change. */
+  pathOf(row: number): Uint8Array {
+    const pathRef = this.columns.get(row, Field.pathRef) >>> 0;
+    const start = this.arena.offsetOf(pathRef);
+    return this.arena.bytesOf(pathRef).subarray(start, start + this.columns.get(row, Field.pathLength));
+  }
 
   beginChange(row: number): void {
     this.columns.revision += 1;

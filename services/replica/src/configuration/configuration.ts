@@ -2,6 +2,7 @@ import { Command, CommanderError, InvalidArgumentError, Option } from 'commander
 import { isIP } from 'node:net';
 import { defaultEngineOptions, type EngineOptions } from '@grove/engine';
 import type { LogLevelName } from '@grove/telemetry';
+import { auditSettings, tokenSettings, type AuditSettings, type TokenSettings } from './access';
 import { parseOrigins } from './browser-origins';
 import { ConfigurationMistake } from './configuration-mistake';
 import { ANY_ADDRESS } from './listen-host';
@@ -23,6 +24,9 @@ export interface Configuration {
   readonly peerPort: number;
   readonly httpPort: number;
   readonly zooKeeper: ZooKeeperSettings;
+  readonly tokens: TokenSettings;
+  /** Null: there is no audit log. */
+  readonly audit: AuditSettings | null;
   readonly peer: PeerSettings;
   readonly client: ClientSettings;
   /** Null: the members are changed by command alone. */
@@ -99,6 +103,10 @@ const unset = {
   'otlp-endpoint': '',
   'superuser-digest': '',
   'superuser-x509': '',
+  'token-issuer': '',
+  'token-keys': '',
+  'token-kubernetes': false,
+  'audit-log': '',
   'browser-origins': '',
   'client-tls-cert': '',
   'client-tls-key': '',
@@ -335,6 +343,8 @@ function check(
     clientPort: values['client-port'],
     peerPort: values['peer-port'],
     httpPort: values['http-port'],
+    tokens: tokenSettings(values, environment),
+    audit: auditSettings(values),
     zooKeeper: {
       isOn: values.zookeeper,
       port: values['zookeeper-port'],

@@ -246,6 +246,24 @@ export const settingGroups = {
       'SUBJECT',
       "A client with every right, by its certificate's subject: CN=name,O=organization. By default nobody.",
     ),
+    'token-issuer': text('', 'URL', 'Bearer tokens of this OpenID Connect issuer are taken: their `iss`, exactly. By default none.'),
+    'token-keys': file(
+      'The public keys of --token-issuer as a JSON Web Key Set; read again when it changes. By default the issuer is asked.',
+    ),
+    'token-kubernetes': {
+      kind: 'switch',
+      initial: false,
+      help: "Projected tokens of this Kubernetes cluster's service accounts are taken.",
+    },
+    'token-audience': text('grove', 'NAME', 'A token must be made for this audience (`aud`).'),
+    'token-name-claim': text('sub', 'CLAIM', "The claim of --token-issuer's tokens that becomes the identity oidc:NAME."),
+    'token-groups-claim': text('groups', 'CLAIM', 'The claim whose values become identities group:NAME.'),
+    'audit-log': text(
+      '',
+      'FILE',
+      'Record who changed what and who was refused, as JSON lines: in this file (relative to --data-dir), or `stdout`. By default nowhere.',
+    ),
+    'audit-log-max-bytes': number(gibibyte, 100_000, 1024 * gibibyte, 'Of --audit-log and the nine older files beside it, together.'),
     'browser-origins': text(
       '',
       'LIST',

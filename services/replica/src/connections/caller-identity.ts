@@ -10,7 +10,7 @@ const subjects = new Map<string, string | null>();
 const subjectsKept = 1_000;
 
 /**
- * What a connection proves, whose TLS handshake is over where it has one: the address of its other end, and the subject of its certificate where that
+ * What a connection proves, whose TLS handshake is over where it has one: the address of its other end, and subject and SPIFFE id of its certificate where that
  * was verified.
  */
 export function callerOf(socket: Socket): Caller {
@@ -21,8 +21,27 @@ export function callerOf(socket: Socket): Caller {
     const certificate = socket.getPeerCertificate();
     const subject = certificate.raw === undefined ? null : subjectOf(certificate.fingerprint256, certificate.raw);
     if (subject !== null) identities.push(`x509:${subject}`);
+    const spiffeId = spiffeIdOf(certificate.subjectaltname ?? '');
+    if (spiffeId !== null) identities.push(spiffeId);
   }
   return address === null ? { identities } : { identities, address: remoteEnd(socket) };
+}
+
+/** The caller of one call, with the token or password in its `authorization` header. Other schemes are not meant for Grove. */
+export function withAuthorization(caller: Caller, header: string | undefined): Caller {
+  if (header === undefined) return caller;
+  const [start = '', scheme = ''] = /^(bearer|basic)(?: +|$)/i.exec(header) ?? [];
+  if (start === '') return caller;
+  const isToken = scheme.toLowerCase() === 'bearer';
+  const credential = Buffer.from(header.slice(start.length), isToken ? 'latin1' : 'base64');
+  return { ...caller, authorization: { scheme: isToken ? 'bearer' : 'password', credential } };
+}
+
+/** A certificate with a SPIFFE id has no other URI. Node escapes the commas within a name, so none can pose as two. */
+export function spiffeIdOf(alternativeNames: string): string | null {
+  const [uri = '', ...others] = alternativeNames.split(', ').filter((name) => name.startsWith('URI:'));
+  const isId = others.length === 0 && uri.length <= identityBytesMax && /^URI:spiffe:\/\/[a-z0-9._-]+(\/[\w.-]+)+$/.test(uri);
+  return isId ? uri.slice('URI:'.length) : null;
 }
 
 /** IPv4 in an IPv6 socket as IPv4. Null where the connection is gone already. */

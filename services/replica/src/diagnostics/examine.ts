@@ -1,8 +1,8 @@
 import type { DiagnosisApi } from '@grove/engine';
 import { ErrorCode, decodeListMembersRequest, encodeExamination } from '@grove/wire';
 import type { UnaryHandler } from '../grpc/unary-method';
+import { whenPermitted } from '../grpc/when-permitted';
 import type { Examiner } from './examiner';
-import { mayAsk } from './may-ask';
 
 /** The request has the one field of a ListMembersRequest. */
 export function examineHandler(diagnosis: DiagnosisApi, examiner: Examiner): UnaryHandler {
@@ -12,13 +12,14 @@ export function examineHandler(diagnosis: DiagnosisApi, examiner: Examiner): Una
       reply.malformed();
       return;
     }
-    if (!mayAsk(diagnosis, { ...call, caller }, reply)) return;
-    examiner.examine().then(
-      (examination) => reply.ok(encodeExamination(examination)),
-      (error: unknown) => {
-        const message = `the figures could not be read: ${String(error)}`;
-        reply.failed({ code: ErrorCode.RUNTIMEINCONSISTENCY, message, path: '', zxid: 0, retryAfterMs: 0 });
-      },
-    );
+    whenPermitted(diagnosis, { ...call, caller }, 'examine', reply, () => {
+      examiner.examine().then(
+        (examination) => reply.ok(encodeExamination(examination)),
+        (error: unknown) => {
+          const message = `the figures could not be read: ${String(error)}`;
+          reply.failed({ code: ErrorCode.RUNTIMEINCONSISTENCY, message, path: '', zxid: 0, retryAfterMs: 0 });
+        },
+      );
+    });
   };
 }

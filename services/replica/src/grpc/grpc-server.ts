@@ -4,7 +4,7 @@ import type { Caller } from '@grove/engine';
 import { Connection, ReadingTurns, type ByteCall, type CallEvents, type ConnectionOptions, type Headers } from '@grove/http2';
 import { GrpcStatus } from '@grove/wire';
 import { listenerOptions, type ClientCertificate, type Tls } from '../configuration/tls';
-import { callerOf } from '../connections/caller-identity';
+import { callerOf, withAuthorization } from '../connections/caller-identity';
 import { ConnectionAcceptor } from '../connections/connection-acceptor';
 import { awaitFirstBytes } from '../connections/first-bytes';
 import { Http1Server } from '../connections/http1-server';
@@ -146,7 +146,8 @@ export class GrpcServer {
 
   private other(request: Omit<OtherRequest, 'messageBytesMax' | 'methodOf'>): CallEvents {
     const { messageBytesMax } = this.options;
-    return this.takeOther({ ...request, messageBytesMax, methodOf: (path) => this.methods.get(path) });
+    const caller = withAuthorization(request.caller, request.headers.get('authorization'));
+    return this.takeOther({ ...request, caller, messageBytesMax, methodOf: (path) => this.methods.get(path) });
   }
 
   private takeHttp2(socket: Socket): void {
@@ -154,7 +155,7 @@ export class GrpcServer {
     const connection: Connection = new Connection(socket, 'server', this.options, {
       onCall: (byteCall, headers, isCut) => {
         if (!isGrpc.test(headers.get('content-type') ?? '')) return this.other({ call: byteCall, headers, isCut, isHttp1: false, caller });
-        const call = new GrpcCall(byteCall, caller, this.surroundings);
+        const call = new GrpcCall(byteCall, withAuthorization(caller, headers.get('authorization')), this.surroundings);
         const path = headers.get(':path') ?? '';
         if (isCut) call.fail({ code: GrpcStatus.RESOURCE_EXHAUSTED, details: 'more metadata than is taken' });
         else call.begin(this.methods.get(path), path, headers);

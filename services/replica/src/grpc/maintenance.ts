@@ -15,6 +15,7 @@ import {
 import { version } from '../version';
 import { statusReport } from '../process/status-report';
 import type { UnaryHandler, UnaryReply } from './unary-method';
+import { whenPermitted } from './when-permitted';
 
 /** grove.v1.MaintenanceService. */
 export function maintenanceCalls(engine: EngineApi): Readonly<Record<string, UnaryHandler>> {
@@ -41,13 +42,12 @@ export function maintenanceCalls(engine: EngineApi): Readonly<Record<string, Una
       }
       const failed = (failure: { readonly code: number; readonly message: string }): void =>
         reply.failed({ ...failure, path: '', zxid: 0, retryAfterMs: 0 });
-      const refusal = engine.diagnosis.refusalOf({ ...request.call, caller });
-      if (refusal !== null) failed(refusal);
-      else
+      whenPermitted(engine.diagnosis, { ...request.call, caller }, 'transferLeadership', reply, () => {
         engine.transferLeadership(request.number === 0 ? null : request.number, (result) => {
           if (result.ok) reply.ok(encodeNewLeader(result.value));
           else failed(result);
         });
+      });
     },
     SaveSnapshot: (bytes, reply, caller) => {
       const call = decodeSaveSnapshotRequest(bytes);

@@ -20,7 +20,7 @@ export function preflightFields(headers: Headers): readonly HeaderField[] {
     { name: 'access-control-allow-methods', value: 'POST' },
     {
       name: 'access-control-allow-headers',
-      value: 'content-type, connect-protocol-version, connect-timeout-ms, grpc-timeout, x-grpc-web, x-user-agent',
+      value: 'authorization, content-type, connect-protocol-version, connect-timeout-ms, grpc-timeout, x-grpc-web, x-user-agent',
     },
     { name: 'access-control-max-age', value: String(ASKED_S) },
   ];

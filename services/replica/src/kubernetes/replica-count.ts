@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
-import { request } from 'node:https';
 import { join } from 'node:path';
 import type { StatefulSet } from '../configuration/stateful-set';
+import { httpGet, type Reply } from '../connections/http-get';
 
 /** What the API says of the StatefulSet. */
 export type ReplicaCount =
@@ -14,11 +14,6 @@ export type ReplicaCount =
 const TIMEOUT_MS = 5_000;
 /** A StatefulSet has some tens of KiB, most of them who changed what. */
 const BODY_BYTES_MAX = 4 * 1024 * 1024;
-
-interface Reply {
-  readonly code: number;
-  readonly text: string;
-}
 
 /** Asks the API server how many replicas the StatefulSet is to have. */
 export class ReplicaCounter {
@@ -51,29 +46,14 @@ export class ReplicaCounter {
 
   private get(token: string, ca: string, namespace: string): Promise<Reply> {
     const { api, name } = this.statefulSet;
-    return new Promise((resolve, reject) => {
-      const signal = AbortSignal.timeout(TIMEOUT_MS);
-      const path = `/apis/apps/v1/namespaces/${encodeURIComponent(namespace)}/statefulsets/${encodeURIComponent(name)}`;
-      const headers = { authorization: `Bearer ${token}`, accept: 'application/json' };
-      const sent = request({ ...api, path, ca, headers, signal, agent: false }, (response) => {
-        const parts: Buffer[] = [];
-        let bytes = 0;
-        response.on('data', (part: Buffer) => {
-          bytes += part.length;
-          if (bytes > BODY_BYTES_MAX) sent.destroy(new Error('an answer without end'));
-          else parts.push(part);
-        });
-        response.once('error', reject);
-        response.once('end', () => resolve({ code: response.statusCode ?? 0, text: Buffer.concat(parts).toString() }));
-      });
-      sent.once('error', (error) => reject(signal.aborted ? new Error(`nothing came within ${TIMEOUT_MS} ms`) : error));
-      sent.end();
-    });
+    const path = `/apis/apps/v1/namespaces/${encodeURIComponent(namespace)}/statefulsets/${encodeURIComponent(name)}`;
+    const headers = { authorization: `Bearer ${token}`, accept: 'application/json' };
+    return httpGet({ ...api, path, ca, headers }, TIMEOUT_MS, BODY_BYTES_MAX);
   }
 
-  private judge({ code, text }: Reply, namespace: string): ReplicaCount {
+  private judge({ code, body }: Reply, namespace: string): ReplicaCount {
     const { name } = this.statefulSet;
-    const answer = fieldsOf(parsed(text));
+    const answer = fieldsOf(parsed(body.toString()));
     const { kind, reason, message } = answer;
     if (code === 401 || code === 403) {
       return unknown(`the pod may not read its StatefulSet (${code}): apply deploy/kubernetes/access.yaml`);

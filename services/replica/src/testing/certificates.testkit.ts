@@ -81,6 +81,7 @@ function certificate(
 }
 
 function alternativeName(host: string): Buffer {
+  if (host.includes('://')) return der(0x86, Buffer.from(host));
   if (isIP(host) === 0) return der(0x82, Buffer.from(host));
   if (isIP(host) === 4) return der(0x87, Buffer.from(host.split('.').map(Number)));
   const [before = [], after = []] = host.split('::').map((half) => half.split(':').filter((group) => group !== ''));

@@ -184,8 +184,10 @@ export class FakeEngine implements EngineApi {
     return this.inspection;
   }
 
+  policyZxid = 0;
+
   diagnosis: DiagnosisApi = {
-    refusalOf: () => null,
+    judge: (_call, _operation, done) => done(null),
     sessions: () => ({ sessions: [], nextAfter: 0 }),
     traffic: () => ({
       periodMs: 0,

@@ -18,6 +18,11 @@ export class SilentLogger implements Logger {
     this.lines.push({ level: 'error', message, fields: { error: error.message } });
   }
 
+  writeLines(text: string): boolean {
+    this.log('info', text);
+    return true;
+  }
+
   flush(): void {
     // Nothing is buffered.
   }

@@ -82,6 +82,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
   /** When the frame at hand came. */
   private nowMs = 0;
   private isReadOnly = false;
+  /** The client was told that a credential is refused. */
+  private wasRefused = false;
   private heldBytes = 0;
   private isPaused = false;
   /** Packets of the last piece of input are still to be read. */
@@ -309,6 +311,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
       waitsForRoom: true,
       listBytesMax: host.answerBytesMax,
       takesAnyDigest: true,
+      checkSasl: (response, secretOf) => this.admission.sasl?.check(response, secretOf) ?? null,
     });
     this.stream.receive(start);
   }
@@ -400,7 +403,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     const note = pending.headNote();
     this.statistics.answered(xid, type, answer.zxid, this.nowMs - pending.headAtMs());
     pending.pop();
-    if (type === OpCode.auth && answer.code !== 0 && answer.code !== ErrorCode.AUTHFAILED) {
+    if ((type === OpCode.auth || type === OpCode.sasl) && answer.code !== 0 && answer.code !== ErrorCode.AUTHFAILED) {
       // A client looks for AUTHFAILED alone, and would believe that it was proven. It comes back, and tries again.
       this.leaveAtLast();
       return;
@@ -409,8 +412,12 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
       this.leaveAtLast();
       return;
     }
-    if (answer.code === ErrorCode.AUTHFAILED) this.statistics.all.refused('auth_failed');
+    if (answer.code === ErrorCode.AUTHFAILED) {
+      this.wasRefused = true;
+      this.statistics.all.refused('auth_failed');
+    }
     if (type === OpCode.auth) writeBareReply(this.writer, xid, 0, answer.code);
+    else if (type === OpCode.sasl) this.writeSaslReply(xid, answer.code, this.admission.sasl?.confirmation ?? null);
     else this.replies.reply(xid, type, answer, note);
     if (pending.length > 0 && pending.headAnswerer() >= Answerer.here) this.answerHere();
   }
@@ -423,6 +430,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
 
   onEnded(code: number): void {
     if (this.phase === 'starting' && isSessionGone(code)) writeSessionGone(this.writer, this.knowsReadOnly);
+    // A login has lapsed. Clients take this reply at any time, and report AUTH_FAILED instead of connecting again and again.
+    else if (code === ErrorCode.AUTHFAILED && !this.wasRefused) writeBareReply(this.writer, Xid.auth, 0, code);
   }
 
   /** Answers what the engine was not asked and whose turn has come. */
@@ -441,17 +450,22 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
       const error = pending.headError();
       pending.pop();
       if (error === ErrorCode.AUTHFAILED) this.statistics.all.refused('auth_failed');
-      if (type === OpCode.sasl) {
-        const at = writer.beginPacket();
-        writeReplyHeader(writer, xid, 0, error);
-        writer.null();
-        writer.endPacket(at);
-      } else writeBareReply(writer, xid, type === OpCode.auth ? 0 : this.lastZxid, zooKeeperErrorOf(error));
+      if (type === OpCode.sasl) this.writeSaslReply(xid, error, this.admission.sasl?.challenge ?? null);
+      else writeBareReply(writer, xid, type === OpCode.auth ? 0 : this.lastZxid, zooKeeperErrorOf(error));
       if (isLast) {
         this.leaveAtLast();
         return;
       }
     }
+  }
+
+  private writeSaslReply(xid: number, error: number, token: Uint8Array | null): void {
+    const { writer } = this;
+    const at = writer.beginPacket();
+    writeReplyHeader(writer, xid, 0, error);
+    if (error === 0 && token !== null) writer.range(token);
+    else writer.null();
+    writer.endPacket(at);
   }
 
   /** Ends behind what was answered. The engine may be just speaking: it hears of it in a turn of its own. */

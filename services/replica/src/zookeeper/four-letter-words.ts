@@ -41,6 +41,10 @@ export class FourLetterWords {
   }
 
   private text(word: string): string | Promise<string> {
+    // They name paths, and whoever asks has proved nothing.
+    if (this.engine.policyZxid !== 0 && ['dump', 'wchc', 'wchp'].includes(word)) {
+      return `${word} is not executed because the cluster has an access policy; use grove sessions.\n`;
+    }
     switch (word) {
       case 'ruok':
         return 'imok';

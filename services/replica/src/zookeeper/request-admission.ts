@@ -2,6 +2,7 @@ import type { Caller } from '@grove/engine';
 import { ErrorCode, OperationField, type ByteWriter, type MembershipChange } from '@grove/wire';
 import { OpCode } from '@grove/zookeeper-wire';
 import type { ConnectionServices } from './connection-services';
+import { DigestMd5 } from './digest-md5';
 import { Answerer, type PendingReplies } from './pending-replies';
 import { membershipChangeOf } from './reconfig';
 import type { RequestTranslation } from './request-translation';
@@ -18,6 +19,7 @@ const WRITES: ReadonlyMap<number, number> = new Map([
   [OpCode.multi, OperationField.multi],
   [OpCode.check, OperationField.multi],
   [OpCode.auth, OperationField.addAuth],
+  [OpCode.sasl, OperationField.addAuth],
   [OpCode.closeSession, OperationField.close],
 ]);
 
@@ -30,6 +32,8 @@ export function endsWhenThrottled(type: number): boolean {
 export class RequestAdmission {
   /** A change of the members that waits for its turn, or is under way: nothing behind it is read. */
   change: MembershipChange | null = null;
+  /** Null until the client has asked for a challenge. */
+  sasl: DigestMd5 | null = null;
 
   constructor(
     private readonly requests: RequestTranslation,
@@ -55,7 +59,7 @@ export class RequestAdmission {
     const { view } = requests;
     if (view.type === OpCode.auth) return this.auth(writer, size, nowMs);
     if (view.type === OpCode.sasl) {
-      pending.push(view.xid, OpCode.sasl, Answerer.hereAtLast, ErrorCode.AUTHFAILED, size, nowMs, null);
+      this.saslStep(writer, size, nowMs);
       return true;
     }
     if (view.type === OpCode.closeSession && !hasSession) {
@@ -98,14 +102,28 @@ export class RequestAdmission {
     pending.push(requests.view.xid, OpCode.reconfig, Answerer.members, 0, size, nowMs, null);
   }
 
-  /** A proof of the scheme digest goes to the session; those that the connection itself proves are known already. */
+  /** DIGEST-MD5 begins with an empty token, which other mechanisms do not. The answer to the challenge is a credential of the session. */
+  private saslStep(writer: ByteWriter, size: number, nowMs: number): void {
+    const { requests, pending } = this;
+    const isWhole = requests.read() === 0;
+    const { xid, data } = requests.view;
+    if (isWhole && this.sasl !== null) {
+      requests.credential(writer, pending.nextId, 'sasl');
+      pending.push(xid, OpCode.sasl, Answerer.engine, 0, size, nowMs, null);
+    } else if (isWhole && data.start === data.end && this.host.engine.policyZxid !== 0) {
+      this.sasl = new DigestMd5();
+      pending.push(xid, OpCode.sasl, Answerer.here, 0, size, nowMs, null);
+    } else pending.push(xid, OpCode.sasl, Answerer.hereAtLast, ErrorCode.AUTHFAILED, size, nowMs, null);
+  }
+
+  /** A password or token goes to the session; those that the connection itself proves are known already. */
   private auth(writer: ByteWriter, size: number, nowMs: number): boolean {
     const { requests, pending } = this;
     const scheme = requests.authScheme();
     if (scheme === null) return false;
     const { xid } = requests.view;
-    if (scheme === 'digest') {
-      requests.credential(writer, pending.nextId);
+    if (scheme === 'digest' || scheme === 'password' || scheme === 'bearer') {
+      requests.credential(writer, pending.nextId, scheme);
       pending.push(xid, OpCode.auth, Answerer.engine, 0, size, nowMs, null);
       return true;
     }

@@ -79,12 +79,12 @@ export class RequestTranslation {
     return TEXT.decode(this.reader.buffer.subarray(start, end));
   }
 
-  /** Behind `authScheme`. */
-  credential(writer: ByteWriter, id: number): void {
+  /** Behind `authScheme`, or behind `read` of a SASL packet. */
+  credential(writer: ByteWriter, id: number, scheme: string): void {
     const request = beginRequest(writer, id);
     const operation = writer.beginMessage(OperationField.addAuth);
     const credential = writer.beginMessage(1);
-    this.range(writer, 1, this.view.path);
+    writer.stringField(1, scheme);
     this.range(writer, 2, this.view.data);
     writer.endMessage(credential);
     writer.endMessage(operation);

@@ -5,6 +5,7 @@ import { freePorts } from '../../../cluster/ports';
 import { newDataFolder, repositoryRoot } from '../../../cluster/repository';
 import { ServerProcess } from '../../../cluster/server-process';
 import { runProgram } from '../run-program';
+import { SASL_USER, withSaslCluster } from '../sasl-cluster';
 
 export const KAFKA_FOLDER = join(repositoryRoot, 'test', 'clients', 'zookeeper', 'kafka');
 
@@ -26,10 +27,11 @@ export async function kafkaMessages(
   classPath: string,
   endpoints: readonly string[],
   cluster: GroveCluster | null,
+  isSecured = false,
 ): Promise<readonly string[]> {
   const folder = newDataFolder('kafka');
   const ports = await freePorts(BROKERS);
-  const brokers = ports.map((port, n) => startBroker(join(folder, `broker-${n + 1}`), n + 1, port, endpoints, classPath));
+  const brokers = ports.map((port, n) => startBroker(join(folder, `broker-${n + 1}`), n + 1, port, endpoints, classPath, isSecured));
   let isOver = false;
   try {
     const addresses = ports.map((port) => `127.0.0.1:${port}`).join(',');
@@ -49,7 +51,25 @@ export async function kafkaMessages(
   }
 }
 
-function startBroker(folder: string, id: number, port: number, endpoints: readonly string[], classPath: string): ServerProcess {
+/** The same with SASL DIGEST-MD5 and `zookeeper.set.acl=true`, on replicas that serve no anonymous callers. */
+export function securedKafkaMessages(classPath: string): Promise<readonly string[]> {
+  return withSaslCluster('/kafka', async (cluster, root) => {
+    const oks = await kafkaMessages(classPath, cluster.zooKeeperEndpoints(), cluster, true);
+    const { acl } = await root.getAcl('/kafka/brokers/topics');
+    const list = acl.map(({ rights, identity }) => `${identity.scheme}:${identity.id}:${rights}`).join();
+    if (list !== `sasl:${SASL_USER.name}:31,world:anyone:1`) throw new Error(`Kafka's znodes have the list ${list}`);
+    return [...oks, `ok its znodes have the list ${list}`];
+  });
+}
+
+function startBroker(
+  folder: string,
+  id: number,
+  port: number,
+  endpoints: readonly string[],
+  classPath: string,
+  isSecured: boolean,
+): ServerProcess {
   mkdirSync(folder, { recursive: true });
   const config = join(folder, 'server.properties');
   const lines = [
@@ -59,12 +79,17 @@ function startBroker(folder: string, id: number, port: number, endpoints: readon
     `log.dirs=${join(folder, 'data')}`,
     `offsets.topic.replication.factor=${BROKERS}`,
     'offsets.topic.num.partitions=4',
+    `zookeeper.set.acl=${isSecured}`,
   ];
+  const jaas = join(folder, 'jaas.conf');
+  const login = `username="${SASL_USER.name}" password="${SASL_USER.password}"`;
+  writeFileSync(jaas, `Client { org.apache.zookeeper.server.auth.DigestLoginModule required ${login}; };\n`);
+  const jvm = isSecured ? [...SMALL_JVM, `-Djava.security.auth.login.config=${jaas}`] : SMALL_JVM;
   writeFileSync(config, `${lines.join('\n')}\n`);
   return new ServerProcess({
     name: `broker ${id}`,
     file: 'java',
-    args: [...SMALL_JVM, `-Dlog4j.configuration=file:${join(KAFKA_FOLDER, 'log4j.properties')}`, '-cp', classPath, 'kafka.Kafka', config],
+    args: [...jvm, `-Dlog4j.configuration=file:${join(KAFKA_FOLDER, 'log4j.properties')}`, '-cp', classPath, 'kafka.Kafka', config],
     logFile: join(folder, 'log'),
   });
 }

@@ -1,0 +1,67 @@
+import { createHash, randomBytes, scrypt } from 'node:crypto';
+import { ErrorCode, PASSWORD_COST, POLICY_ACL, POLICY_PATH, SASL_REALM, decodePolicy, encodePolicy } from '@grove/wire';
+import type { AccessPolicy, AccessUser } from '@grove/wire';
+import type { GroveClient } from './client';
+import { GroveError } from './session';
+
+/** Users, roles and rules, for administrators. */
+
+const PASSWORD_BYTES_MAX = 512;
+
+/** Sets the first policy; it takes the superuser. NODEEXISTS where there is one, INVALIDACL below feature level 3. */
+export async function createPolicy(client: GroveClient, policy: AccessPolicy): Promise<void> {
+  await client.create(POLICY_PATH, encodePolicy(policy), { acl: POLICY_ACL });
+}
+
+/** NONODE where there is none. */
+export async function readPolicy(client: GroveClient): Promise<{ readonly policy: AccessPolicy; readonly version: number }> {
+  const [{ data, stat }, { acl, stat: ofList }] = await Promise.all([
+    client.getData(POLICY_PATH, { consistency: 'linearizable' }),
+    client.getAcl(POLICY_PATH),
+  ]);
+  const [{ rights, identity } = { rights: 0, identity: null }] = acl;
+  const isMarked = POLICY_ACL.every(
+    (mark) => mark.rights === rights && mark.identity.scheme === identity?.scheme && mark.identity.id === identity.id,
+  );
+  if (acl.length !== 1 || !isMarked || ofList.czxid !== stat.czxid)
+    throw new GroveError(ErrorCode.NONODE, POLICY_PATH, 'this znode is no access policy');
+  const policy = decodePolicy(data);
+  if (typeof policy === 'string') throw new GroveError(ErrorCode.MARSHALLINGERROR, POLICY_PATH, policy);
+  return { policy, version: stat.version };
+}
+
+/** Replaces the policy in one write. `change` is called again where another administrator was faster. BADARGUMENTS names a mistake. */
+export async function changePolicy(client: GroveClient, change: (policy: AccessPolicy) => AccessPolicy): Promise<void> {
+  for (;;) {
+    const { policy, version } = await readPolicy(client);
+    try {
+      await client.setData(POLICY_PATH, encodePolicy(change(policy)), { version });
+      return;
+    } catch (error) {
+      if (!(error instanceof GroveError) || error.code !== ErrorCode.BADVERSION) throw error;
+    }
+  }
+}
+
+/** A user for a policy. The password is hashed here. `sasl` adds the much weaker hash that DIGEST-MD5 needs. */
+export async function newUser(name: string, password: string, { sasl = false } = {}): Promise<AccessUser> {
+  if (password === '' || Buffer.byteLength(password) > PASSWORD_BYTES_MAX) {
+    throw new GroveError(ErrorCode.BADARGUMENTS, '', `a password has 1 to ${PASSWORD_BYTES_MAX} bytes`);
+  }
+  if (sasl && !/^[ -~]+$/.test(password)) {
+    throw new GroveError(ErrorCode.BADARGUMENTS, '', 'a password for SASL is ASCII: clients encode other characters differently');
+  }
+  const { ln, p } = PASSWORD_COST;
+  const salt = randomBytes(16);
+  const hash = await new Promise<Buffer>((resolve, reject) => {
+    scrypt(password, salt, 32, { N: 2 ** ln, r: 8, p, maxmem: 2 ** (ln + 11) }, (error, key) =>
+      error === null ? resolve(key) : reject(error),
+    );
+  });
+  return {
+    name,
+    id: randomBytes(8).toString('hex'),
+    password: [`$scrypt$ln=${ln},r=8,p=${p}`, ...[salt, hash].map((bytes) => bytes.toString('base64').replace(/=+$/, ''))].join('$'),
+    ...(sasl && { sasl: createHash('md5').update(`${name}:${SASL_REALM}:${password}`).digest('hex') }),
+  };
+}

@@ -1,0 +1,194 @@
+import { Feature, LOGIN_LENGTH_MAX, encodeLogin, isLogin, withoutReplaced } from '@grove/tree';
+import type { Principal, ReadCaller, TreeApi } from '@grove/tree';
+import { ErrorCode, decodeUtf8, encodeUtf8 } from '@grove/wire';
+import { fixedLimits } from '../defaults';
+import type { Caller, Credential, EnginePorts, StreamManner } from '../ports';
+import { refused, type CallerIdentities, type CallerResult } from './caller';
+
+export const ANONYMOUS = 'this cluster serves no anonymous callers: send a password, a token or a client certificate';
+const EXPIRED = 'the token has expired: send a new one';
+const WRONG_PASSWORD = 'no such user, or not its password';
+const PASSWORD_BYTES_MAX = 1024;
+const COLON = 0x3a;
+const OWN_MANNER: StreamManner = {};
+
+type Done = (result: CallerResult) => void;
+
+export interface LoginState {
+  tree(): TreeApi;
+  /** Brings the state up to the leader's, where there is one. */
+  catchUp(then: () => void): void;
+}
+
+/** Turns passwords and tokens into logins, and says when these have lapsed. All of it happens before anything is logged. */
+export class Logins {
+  constructor(
+    private readonly callers: CallerIdentities,
+    private readonly ports: Pick<EnginePorts, 'clock' | 'verifier' | 'audit'>,
+    private readonly state: LoginState,
+  ) {}
+
+  /** What the connection itself proves. */
+  ofConnection(caller: Caller | undefined): readonly string[] {
+    const proven = this.callers.ofConnection(caller);
+    const spiffe = caller?.identities.find((identity) => identity.startsWith('spiffe:'));
+    return spiffe !== undefined && this.isSupported ? [...proven, spiffe] : proven;
+  }
+
+  /** What connection, header and credentials prove together. Answers from within the call where nothing has to be waited for. */
+  ofCall(caller: Caller | undefined, credentials: readonly Credential[] | undefined, done: Done): void {
+    if (credentials !== undefined && credentials.length > fixedLimits.maxIdentities) {
+      done({ ok: false, code: ErrorCode.BADARGUMENTS, message: `at most ${fixedLimits.maxIdentities} credentials` });
+      return;
+    }
+    const header = caller?.authorization;
+    const all = header !== undefined && this.isMeant(header) ? [header, ...(credentials ?? [])] : credentials;
+    const goOn = (at: number, identities: readonly string[]): void => {
+      const credential = all?.[at];
+      if (credential === undefined) {
+        done({ ok: true, identities });
+        return;
+      }
+      this.ofCredential(credential, caller, OWN_MANNER, (result) => {
+        if (result.ok) goOn(at + 1, joined(identities, result.identities));
+        else done(result);
+      });
+    };
+    goOn(0, this.ofConnection(caller));
+  }
+
+  /** AUTHFAILED where it is refused, CONNECTIONLOSS where it cannot be checked now. */
+  ofCredential(credential: Credential, caller: Caller | undefined, manner: StreamManner, done: Done): void {
+    const { scheme, credential: proof } = credential;
+    const address = caller?.identities[0] ?? '';
+    const settle = (result: CallerResult, user = ''): void => {
+      // Only names that exist: another one may be a password in the wrong place.
+      const name = this.users?.has(user) === true ? user : '';
+      if (!result.ok)
+        this.record(name === '' ? 'login' : `login ${name}`, { sessionId: 0, identities: this.ofConnection(caller) }, result.code);
+      done(result);
+    };
+    if (scheme === 'bearer') this.ofToken(proof, address, settle);
+    else if (scheme === 'password') this.ofPassword(proof, address, true, settle);
+    else if (scheme === 'sasl' && manner.checkSasl !== undefined) this.ofSasl(proof, manner.checkSasl, settle);
+    else settle(this.callers.ofCredential(credential, manner.takesAnyDigest));
+  }
+
+  /** Why a login of this caller no longer counts; null: all do. */
+  lapseOf({ isRevoked, expiresAtMs }: Principal): string | null {
+    if (isRevoked) return 'the user was removed';
+    return expiresAtMs !== Infinity && expiresAtMs <= this.ports.clock.wallMs() ? EXPIRED : null;
+  }
+
+  /** Why the caller is not served at all (AUTHFAILED), which is recorded; null: it is. */
+  refusalOf(caller: ReadCaller): string | null {
+    const { callers } = this.state.tree();
+    if (callers.policy === null && caller.sessionId === 0 && !caller.identities.some(isLogin)) return null;
+    const principal = callers.principalOf(caller);
+    const refusal = this.lapseOf(principal) ?? (principal.isAdmitted ? null : ANONYMOUS);
+    if (refusal !== null) this.record('login', caller, ErrorCode.AUTHFAILED);
+    return refusal;
+  }
+
+  /** Puts into the audit log what the tree does not decide. */
+  record(operation: string, caller: ReadCaller, code: number, path = ''): void {
+    const { audit } = this.ports;
+    if (audit === undefined) return;
+    const { callers, appliedZxid: zxid } = this.state.tree();
+    const buffer = encodeUtf8(path);
+    const principal = callers.principalOf(caller);
+    audit.record({
+      principal,
+      sessionId: caller.sessionId,
+      zxid,
+      timeMs: 0,
+      operation,
+      code,
+      buffer,
+      pathStart: 0,
+      pathEnd: buffer.length,
+    });
+  }
+
+  private get isSupported(): boolean {
+    return this.state.tree().featureLevel >= Feature.accessPolicy;
+  }
+
+  private get users() {
+    return this.state.tree().callers.policy?.users;
+  }
+
+  /** A header for which nothing is set up here is meant for a proxy on the way. */
+  private isMeant({ scheme }: Credential): boolean {
+    return scheme === 'bearer' ? this.ports.verifier?.takesTokens === true : this.users !== undefined;
+  }
+
+  private ofToken(token: Uint8Array, address: string, done: Done): void {
+    const { verifier, clock } = this.ports;
+    if (verifier?.takesTokens !== true) done(refused('this replica takes no tokens: it needs --token-issuer or --token-kubernetes'));
+    else if (!this.isSupported) done(refused(`tokens need feature level ${Feature.accessPolicy}: see grove member raise`));
+    else {
+      verifier.token(token, address, (verdict) => {
+        if (verdict.type !== 'valid') {
+          done(failureOf(verdict));
+          return;
+        }
+        const login = encodeLogin({ ...verdict.proved, userId: '' });
+        if (verdict.proved.expiresAtMs <= clock.wallMs()) done(refused(EXPIRED));
+        else if (login.length > LOGIN_LENGTH_MAX)
+          done(refused(`subject and groups of a token have at most ${LOGIN_LENGTH_MAX} characters`));
+        else done({ ok: true, identities: [login] });
+      });
+    }
+  }
+
+  private ofPassword(proof: Uint8Array, address: string, mayBeBehind: boolean, done: (result: CallerResult, user?: string) => void): void {
+    const { verifier } = this.ports;
+    const colon = proof.indexOf(COLON);
+    const name = colon > 0 && proof.length <= PASSWORD_BYTES_MAX ? decodeUtf8(proof, 0, colon) : null;
+    if (name === null || verifier === undefined) {
+      done(refused(`the credential is not \`user:password\` in UTF-8, of at most ${PASSWORD_BYTES_MAX} bytes`));
+      return;
+    }
+    const user = this.users?.get(name);
+    verifier.password(proof.subarray(colon + 1), user?.password ?? null, address, (verdict) => {
+      if (verdict.type === 'valid' && user !== undefined) done(userLogin([`user:${name}`, `sasl:${name}`], user.id));
+      else if (verdict.type === 'unavailable') done(failureOf(verdict), name);
+      else if (!mayBeBehind) done(refused(WRONG_PASSWORD), name);
+      else {
+        // The user or the password may be newer than this replica's state.
+        this.state.catchUp(() => {
+          if (this.users?.get(name)?.password === user?.password) done(refused(WRONG_PASSWORD), name);
+          else this.ofPassword(proof, address, false, done);
+        });
+      }
+    });
+  }
+
+  private ofSasl(
+    proof: Uint8Array,
+    check: NonNullable<StreamManner['checkSasl']>,
+    done: (result: CallerResult, user: string) => void,
+  ): void {
+    let claimed = '';
+    const name = check(proof, (asked) => {
+      claimed = asked;
+      return this.users?.get(asked)?.sasl;
+    });
+    const user = name === null ? undefined : this.users?.get(name);
+    done(user === undefined ? refused(WRONG_PASSWORD) : userLogin([`sasl:${user.name}`, `user:${user.name}`], user.id), claimed);
+  }
+}
+
+/** Each identity once, and one token. */
+export function joined(identities: readonly string[], newer: readonly string[]): readonly string[] {
+  return [...new Set([...withoutReplaced(identities, newer), ...newer])];
+}
+
+function userLogin(identities: readonly string[], userId: string): CallerResult {
+  return { ok: true, identities: [encodeLogin({ identities, expiresAtMs: 0, userId })] };
+}
+
+function failureOf({ type, reason }: { readonly type: string; readonly reason: string }): CallerResult {
+  return type === 'refused' ? refused(reason) : { ok: false, code: ErrorCode.CONNECTIONLOSS, message: reason };
+}

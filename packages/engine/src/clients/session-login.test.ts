@@ -1,0 +1,168 @@
+import {
+  ErrorCode,
+  POLICY_ACL,
+  POLICY_PATH,
+  decodeUtf8,
+  decodeWatchResponse,
+  encodePolicy,
+  encodeUtf8,
+  errorName,
+  rightNames,
+} from '@grove/wire';
+import type { AccessRule, Operation } from '@grove/wire';
+import type { Verifier } from '../ports';
+import { TestClient, TestCluster, create } from '../testing/test-cluster';
+
+const who = 'oidc:ann';
+const ALL: AccessRule = { path: '/app', who, allow: rightNames };
+const HIDDEN: AccessRule = { path: '/app/hidden', who, deny: rightNames };
+const NO_WATCHES = { dataPaths: [], existsPaths: [], childPaths: [], persistentPaths: [], persistentRecursivePaths: [] };
+const get: Operation = { type: 'getData', path: '/app', watch: false };
+const set = (path: string, data: Uint8Array = encodeUtf8('new')): Operation => ({ type: 'setData', path, data, version: null });
+const policyOf = (rules: readonly AccessRule[]) =>
+  encodePolicy({ anonymous: false, users: [], roles: [{ name: 'admin', members: ['oidc:boss'] }], rules });
+/** A token of the fake issuer is the time of the cluster's clock at which it expires. */
+const tokenUntil = (ms: number | 'unknown') => ({ scheme: 'bearer', credential: encodeUtf8(String(ms)) });
+
+function closed(rules: readonly AccessRule[], seed = 1) {
+  const cluster = new TestCluster(3, { superuserX509: 'CN=root', snapshotEveryEntries: 40, logKeepEntries: 5 }, seed);
+  const verifier: Verifier = {
+    takesTokens: true,
+    password: (_password, _hash, _address, done) => done({ type: 'refused', reason: '' }),
+    token: (token, _address, done) => {
+      const proved = { identities: [who], expiresAtMs: 1_700_000_000_000 + Number(decodeUtf8(token)) };
+      cluster.clock.after(30, () =>
+        done(Number.isNaN(proved.expiresAtMs) ? { type: 'unavailable', reason: 'no keys' } : { type: 'valid', proved }),
+      );
+    },
+  };
+  for (const replica of cluster.replicas) replica.access = { verifier };
+  cluster.start();
+  cluster.untilReady();
+  const root = new TestClient(cluster, { identities: ['x509:CN=root'] }).open(1, 40_000);
+  root.do(create('/app'));
+  root.do({ type: 'create', path: POLICY_PATH, data: policyOf(rules), acl: POLICY_ACL, kind: 'persistent', sequential: false });
+  const bearer = (untilMs = 1e9) => new TestClient(cluster, { identities: [], authorization: tokenUntil(untilMs) }).open(1, 40_000);
+  return { cluster, root, bearer };
+}
+
+test('P2 requests behind a credential wait until it is checked, and those before it do not profit', () => {
+  const client = new TestClient(closed([ALL]).cluster).open(2);
+  for (const operation of [get, set('/app'), { type: 'addAuth', credential: tokenUntil(1e9) } as const, get, set('/app')])
+    client.add(operation);
+  client.flush();
+  client.do(get);
+  expect(client.answers.map(({ id, code }) => `${id} ${errorName(code)}`)).toEqual([
+    '1 NOAUTH',
+    '2 NOAUTH',
+    '3 OK',
+    '4 OK',
+    '5 OK',
+    '6 OK',
+  ]);
+});
+
+test('a credential that cannot be checked sends the client elsewhere, and uses no number', () => {
+  const client = new TestClient(closed([ALL]).cluster).open(2);
+  expect(() => client.do({ type: 'addAuth', credential: tokenUntil('unknown') })).toThrow('no keys');
+  expect(client.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
+  expect(client.attach(3).do({ type: 'addAuth', credential: tokenUntil(1e9) }, { sequence: 1 }).code).toBe(0);
+});
+
+test('an expired token ends the stream at every replica; a new one continues the session, in time or afterwards', () => {
+  const { cluster, bearer } = closed([ALL]);
+  const [late, timely] = [bearer(5_000), bearer(5_000)];
+  late.do(create('/app/mine', '', 'ephemeral'));
+  late.do({ type: 'addAuth', credential: tokenUntil(5_001) });
+  timely.do({ type: 'addAuth', credential: tokenUntil(1e9) });
+  cluster.clock.until(() => late.ended !== null);
+  expect(cluster.clock.nowMs).toBeLessThan(6_100);
+  expect(timely.do(get).code).toBe(0);
+  late.caller = { identities: [] };
+  expect(() => late.attach(2).do(get)).toThrow('the token has expired');
+  late.caller = { identities: [], authorization: tokenUntil(1e9) };
+  expect(late.attach(3).do(set('/app/mine')).code).toBe(0);
+});
+
+test('a session that does not log in is ended', () => {
+  const { cluster } = closed([{ ...ALL, who: 'world:anyone' }]);
+  const client = new TestClient(cluster).open(1, 40_000);
+  expect(client.do(get).code).toBe(ErrorCode.NOAUTH);
+  cluster.clock.until(() => client.ended !== null, 13_000);
+  expect(client.ended?.message).toContain('no anonymous callers');
+});
+
+test('S47 a hidden child neither fires nor uses up a watch of its parent, live or when the watch is set again', () => {
+  const { root, bearer } = closed([ALL, HIDDEN]);
+  const [live, moved] = [bearer(), bearer()];
+  const { zxid: relativeZxid } = live.do({ type: 'getChildren', path: '/app', watch: true });
+  root.do(create('/app/hidden'));
+  const hidden = ['/app/hidden', '/app/hidden/missing'];
+  moved.do({ type: 'setWatches', ...NO_WATCHES, relativeZxid, childPaths: ['/app', ...hidden], dataPaths: hidden, existsPaths: hidden });
+  const { zxid } = root.do(create('/app/shown'));
+  for (const client of [live, moved]) {
+    client.do(get);
+    expect(client.events).toEqual([{ type: 'childrenChanged', path: '/app', zxid }]);
+  }
+});
+
+test('S47 events and history show no name, value or count of what is hidden, and nothing after the grant is taken away', () => {
+  const { cluster, root, bearer } = closed([ALL, HIDDEN]);
+  const client = bearer();
+  const values = { withData: true, withPreviousData: true };
+  const watch = { type: 'addWatch', path: '/', mode: 'persistentRecursive', ...values } as const;
+  const { zxid: relativeZxid } = client.do(watch);
+  expect(client.do({ ...watch, path: '/other' }).code).toBe(ErrorCode.NOAUTH);
+  const streamed: string[] = [];
+  cluster.replica(1).engine?.openWatch(
+    { path: '/app', recursive: true, startCursor: new Uint8Array(0), types: [], minZxid: 0, ...values, credentials: [tokenUntil(1e9)] },
+    {
+      send: (bytes) => streamed.push(...(decodeWatchResponse(bytes)?.events.map(({ path }) => path) ?? [])),
+      backlogBytes: () => 0,
+      end: (code) => streamed.push(errorName(code)),
+    },
+  );
+  const replayed = (): TestClient => {
+    const again = bearer();
+    again.do({ type: 'setWatches', ...NO_WATCHES, relativeZxid, persistentWatches: [watch] });
+    return again;
+  };
+  replayed();
+  for (const operation of [create('/app/hidden', 'old'), set('/app/hidden'), create('/other'), set('/'), set('/app')]) root.do(operation);
+  const before = replayed();
+  root.do(set(POLICY_PATH, policyOf([])));
+  root.do(set('/app'));
+  expect(replayed().events).toEqual([]);
+  for (const { events, details } of [client, before]) {
+    expect(events).toMatchObject([{ type: 'dataChanged', path: '/app' }]);
+    expect(details).toMatchObject([{ stat: { version: 1, numChildren: 0, cversion: 0, pzxid: 0 } }]);
+  }
+  expect(streamed).toEqual(['/app', 'NOAUTH']);
+});
+
+test.each([1, 2, 3])(
+  'P11 seed %i: each write is judged by the policy at its zxid, on replicas that crash, load snapshots and have wrong clocks',
+  (seed) => {
+    const { cluster, root, bearer } = closed([], seed);
+    const client = bearer();
+    client.do(get);
+    cluster.replica(2).wallOffsetMs = 2e9;
+    const granted = [{ zxid: 0, isGranted: false }];
+    for (let round = 0; round < 6; round += 1) {
+      const victim = cluster.replica(2 + (round % 2));
+      victim.crash();
+      for (let step = 0; step < 30; step += 1) {
+        const isGranted = cluster.random() < 0.5;
+        const id = client.add(set('/app'));
+        cluster.clock.after(cluster.random(), () => client.flush());
+        granted.unshift({ zxid: root.do(set(POLICY_PATH, policyOf(isGranted ? [ALL] : []))).zxid, isGranted });
+        const { zxid, code } = client.answerTo(id);
+        expect(code).toBe(granted.find((change) => change.zxid < zxid)?.isGranted === true ? 0 : ErrorCode.NOAUTH);
+      }
+      victim.start();
+      cluster.untilReady();
+      cluster.untilConverged();
+    }
+    cluster.assertHealthy();
+  },
+);

@@ -1,0 +1,73 @@
+import { ErrorCode, type RequestView } from '@grove/wire';
+import type { CallerResult } from '../admission/caller';
+import { ANONYMOUS } from '../admission/logins';
+import type { Credential, StreamManner } from '../ports';
+import type { SessionConnection } from './session-connection';
+import type { SessionServices } from './session-services';
+
+/** Clients log in after their session has started, so an anonymous one is borne this long. It has no right meanwhile. */
+const ANONYMOUS_MS_MAX = 10_000;
+
+/** The credentials of one stream: the requests behind one wait while it is checked (P2), and the stream ends when a login lapses. */
+export class SessionLogin {
+  isChecking = false;
+  private waiting: { readonly frame: Uint8Array; readonly request: RequestView }[] = [];
+  private waitingBytes = 0;
+  private anonymousSinceMs: number | null = null;
+
+  constructor(
+    private readonly host: SessionServices,
+    private readonly connection: SessionConnection,
+    private readonly manner: StreamManner,
+  ) {}
+
+  /** What the connection and the call's header prove. Where that is refused, the stream ends. */
+  begin(then: (identities: readonly string[]) => void): void {
+    const { connection } = this;
+    this.host.logins.ofCall(connection.caller, undefined, (result) => {
+      if (!result.ok) connection.end(result.code, result.message);
+      else if (connection.isStarting) then(result.identities);
+    });
+  }
+
+  /** Where the credential cannot be checked now, the stream ends, and the client sends it again elsewhere. */
+  check(credential: Credential, then: (result: CallerResult) => void): void {
+    const { connection } = this;
+    this.isChecking = true;
+    this.host.logins.ofCredential(credential, connection.caller, this.manner, (result) => {
+      const { waiting } = this;
+      this.isChecking = false;
+      this.waiting = [];
+      this.waitingBytes = 0;
+      if (!result.ok && result.code === ErrorCode.CONNECTIONLOSS) connection.end(result.code, result.message);
+      if (!connection.isServed) return;
+      // Its entry takes a moment.
+      if (result.ok && credential.scheme !== 'digest') this.anonymousSinceMs = null;
+      then(result);
+      for (const { frame, request } of waiting) connection.onRequest(frame, request);
+    });
+  }
+
+  /** A request that came while `isChecking`. */
+  hold(frame: Uint8Array, request: RequestView): void {
+    const { maxOutstandingRequests, maxClientBacklogBytes } = this.host.limits;
+    if (this.waiting.at(-1)?.frame !== frame) this.waitingBytes += frame.length;
+    this.waiting.push({ frame, request: { ...request } });
+    if (this.waiting.length > 2 * maxOutstandingRequests || this.waitingBytes > maxClientBacklogBytes) {
+      this.waiting = [];
+      this.connection.end(ErrorCode.THROTTLEDOP, 'too many requests wait behind a credential');
+    }
+  }
+
+  /** Ends the stream of a caller that may no longer be served. The session stays until its timeout, and can be attached with a new token. */
+  judge(): void {
+    const { host, connection } = this;
+    const principal = host.tree().callers.principalOf(connection.reader);
+    this.anonymousSinceMs = principal.isAdmitted ? null : (this.anonymousSinceMs ?? host.nowMs());
+    const isOverdue = this.anonymousSinceMs !== null && !this.isChecking && host.nowMs() - this.anonymousSinceMs > ANONYMOUS_MS_MAX;
+    const refusal = host.logins.lapseOf(principal) ?? (isOverdue ? ANONYMOUS : null);
+    if (refusal === null) return;
+    host.logins.record('login', connection.reader, ErrorCode.AUTHFAILED);
+    connection.end(ErrorCode.AUTHFAILED, refusal);
+  }
+}

@@ -1,0 +1,59 @@
+import { ErrorCode, OperationField } from '@grove/wire';
+import { writeUtf8 } from '../memory/utf8';
+import { Mark } from '../policy/grants';
+import type { RuledPrincipal } from '../policy/principals';
+import type { SessionTable } from '../state/session-table';
+import { Sight, type CallersApi, type EntryView, type PolicyView, type ReadCaller } from '../types';
+import { Right, type AccessCheck } from './access-check';
+import { rightToRead } from './command-executor';
+import { isRead } from './operation';
+import type { OperationDecoder } from './operation-decoder';
+
+const NOBODY: readonly string[] = [];
+
+/** What the policy says of callers outside of an operation: for events, logins, and answers that are given again. */
+export class CallerViews implements CallersApi {
+  /** One change is shown to many watchers. */
+  private path = '';
+  private pathBytes = new Uint8Array(1024);
+  private pathLength = 0;
+
+  constructor(
+    private readonly sessions: SessionTable,
+    private readonly access: AccessCheck,
+    private readonly decoder: OperationDecoder,
+  ) {}
+
+  get policy(): PolicyView | null {
+    return this.access.policyZnode.policy;
+  }
+
+  principalOf({ sessionId, identities }: ReadCaller): RuledPrincipal {
+    return this.access.policyZnode.principals.of(this.sessions.get(sessionId)?.identities ?? NOBODY, identities);
+  }
+
+  sightOf(path: string, caller: ReadCaller): number {
+    const grants = this.policy === null ? null : this.principalOf(caller).grants;
+    if (grants === null) return Sight.whole;
+    if (path !== this.path) {
+      if (this.pathBytes.length < path.length * 3) this.pathBytes = new Uint8Array(path.length * 3);
+      this.pathLength = writeUtf8(path, this.pathBytes, 0);
+      this.path = path;
+    }
+    const bits = grants.at(this.pathBytes, 0, this.pathLength);
+    if ((bits & Right.read) === 0) return (bits & Mark.leads) === 0 ? Sight.none : Sight.name;
+    const hidesChildren = (bits & Mark.hidesBelow) !== 0 && grants.exceptionsBelow(this.pathBytes, 0, this.pathLength, false).length > 0;
+    return hidesChildren ? Sight.someChildren : Sight.whole;
+  }
+
+  /** The entry is a multi with a read that the rules now refuse to its caller. */
+  readsHidden({ sessionId, caller, buffer, operationStart, operationEnd }: EntryView): boolean {
+    const { decoder } = this;
+    const grants = this.policy === null ? null : this.principalOf({ sessionId, identities: caller }).grants;
+    if (grants === null || decoder.decode(buffer, operationStart, operationEnd) !== ErrorCode.OK) return false;
+    const parts = decoder.operation.field === OperationField.multi ? decoder.parts.slice(0, decoder.partCount) : [];
+    return parts.some(
+      ({ field, pathStart, pathEnd }) => isRead(field) && (grants.at(buffer, pathStart, pathEnd) & rightToRead(field)) === 0,
+    );
+  }
+}

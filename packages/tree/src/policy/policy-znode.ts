@@ -1,0 +1,43 @@
+import { POLICY_PATH, Right } from '@grove/wire';
+import { utf8Bytes } from '../memory/utf8';
+import { Field, NumberField } from '../memory/znode-columns';
+import type { ZnodeStore } from '../state/znode-store';
+import { ADMIN, Policy } from './policy';
+import { Principals } from './principals';
+
+const PATH = utf8Bytes(POLICY_PATH);
+/** A change of the policy is not undone. */
+export const POLICY_IN_MULTI = 'the access policy cannot be changed in a multi';
+
+/** The policy in force, which follows the data of its znode. So snapshots, backups and the digest need nothing of their own for it. */
+export class PolicyZnode {
+  /** 0: there is no policy. */
+  row = 0;
+  policy: Policy | null = null;
+  principals = new Principals(null);
+
+  /** @throws Error where the stored policy is not valid: going on without it would open the tree. */
+  constructor(store: ZnodeStore) {
+    const { columns, arena, acls } = store;
+    const row = store.rowOf(PATH);
+    const acl = row === 0 ? 0 : columns.get(row, Field.acl);
+    const entries = acl === 0 ? [] : acls.entries(acl);
+    if (entries.length !== 1 || entries[0]?.identity !== ADMIN || entries[0].rights !== Right.all) return;
+    const dataRef = columns.get(row, Field.dataRef) >>> 0;
+    const start = arena.offsetOf(dataRef);
+    const data = arena.bytesOf(dataRef).subarray(start, start + columns.get(row, Field.dataLength));
+    const policy = Policy.of(data, columns.getNumber(row, NumberField.mzxid));
+    if (typeof policy === 'string') throw new Error(`the stored access policy is not valid: ${policy}`);
+    this.set(row, policy);
+  }
+
+  set(row: number, policy: Policy | null): void {
+    this.row = row;
+    this.policy = policy;
+    this.principals = new Principals(policy);
+  }
+}
+
+export function isPolicyPath(bytes: Uint8Array, start: number, end: number): boolean {
+  return end - start === PATH.length && PATH.every((byte, at) => bytes[start + at] === byte);
+}

@@ -1,0 +1,175 @@
+import { ErrorCode, POLICY_ACL, POLICY_PATH, encodePolicy, encodeUtf8, errorName, rightNames } from '@grove/wire';
+import type { AccessPolicy, AccessRule, Operation } from '@grove/wire';
+import { encodeLogin } from '../state/login';
+import { SeededRandom, TEST_LIMITS, TreeDriver, loadSnapshot } from '../testing/tree-driver';
+import { Tree } from '../tree';
+
+const LIMITS = { ...TEST_LIMITS, maxDataBytes: 1 << 20 };
+const ROOT = { caller: ['super:'] };
+const who = 'x509:CN=ann';
+const ANN = { caller: [who] };
+const READER = { sessionId: 0, identities: [who] };
+const data = new Uint8Array(0);
+const BASE: AccessPolicy = { anonymous: false, users: [], roles: [{ name: 'admin', members: ['x509:CN=boss'] }], rules: [] };
+const FIRST = { data: encodePolicy(BASE), acl: POLICY_ACL };
+
+function atLevel(level: number): TreeDriver {
+  const driver = new TreeDriver(new Tree(LIMITS));
+  driver.raiseFeatureLevel(level);
+  return driver;
+}
+
+function ruled(rules: readonly AccessRule[]): TreeDriver {
+  const driver = atLevel(3);
+  expect(driver.create(POLICY_PATH, { ...FIRST, data: encodePolicy({ ...BASE, rules }) }, ROOT).code).toBe(0);
+  return driver;
+}
+
+const setPolicy = (change: object) =>
+  ({ type: 'setData', path: POLICY_PATH, data: encodeUtf8(JSON.stringify({ ...BASE, ...change })), version: null }) as const;
+const reloaded = ({ tree }: TreeDriver): TreeDriver => new TreeDriver(loadSnapshot(tree.beginSnapshot(), [], LIMITS));
+
+describe('the znode of the policy', () => {
+  test('is made by a superuser alone, from feature level 3 on', () => {
+    expect(atLevel(2).create(POLICY_PATH, FIRST, ROOT).code).toBe(ErrorCode.INVALIDACL);
+    expect(atLevel(3).create(POLICY_PATH, FIRST, ANN).code).toBe(ErrorCode.NOAUTH);
+    expect(atLevel(3).create(POLICY_PATH, { ...FIRST, kind: 'container' }, ROOT).code).toBe(ErrorCode.BADARGUMENTS);
+  });
+
+  test('cannot be planted: not before an upgrade, by a later list, or as a missing parent', () => {
+    const early = atLevel(2);
+    early.create(POLICY_PATH, { data: FIRST.data });
+    early.raiseFeatureLevel(3);
+    expect(early.write({ type: 'setAcl', path: POLICY_PATH, acl: POLICY_ACL, aversion: null }).code).toBe(ErrorCode.BADARGUMENTS);
+    const parent = atLevel(3);
+    expect(parent.create(`${POLICY_PATH}/x`, { ...FIRST, parents: true }).code).toBe(ErrorCode.BADARGUMENTS);
+    expect([early, parent].map((driver) => reloaded(driver).tree.callers.policy)).toEqual([null, null]);
+  });
+
+  test.each<Operation>([
+    { type: 'multi', parts: [setPolicy({ anonymous: true })] },
+    { type: 'multi', parts: [{ type: 'delete', path: POLICY_PATH, version: 0 }] },
+    { type: 'delete', path: POLICY_PATH, version: null },
+    { type: 'setAcl', path: POLICY_PATH, acl: [{ rights: 31, identity: { scheme: 'world', id: 'anyone' } }], aversion: null },
+  ])('is not changed by the way: $type', (operation) => {
+    expect(ruled([]).write(operation, ROOT).code).toBe(ErrorCode.BADARGUMENTS);
+  });
+
+  test.each([
+    [{ anonymous: 'no' }, 'anonymous: true or false'],
+    [{ roles: [] }, 'needs a member'],
+    [{ roles: [{ name: 'admin', members: ['world:anyone'] }] }, 'takes no members of world'],
+    [{ rules: [{ path: '/a/', who, allow: [] }] }, 'rules[0]: invalid path'],
+    [{ rules: [{ path: '/a', who: 'role:nobody', deny: ['read'] }] }, 'no such role'],
+    [{ rules: [{ path: '/a', who: 'ip:1.2.3', deny: ['read'] }] }, 'not of its form'],
+    [{ rules: [{ path: '/a', who, allow: ['read'], denny: ['read'] }] }, 'no other fields'],
+    [{ users: [{ name: 'a', id: '0'.repeat(16), password: 'plain' }] }, 'a hash is wanted'],
+    [{ rules: Array(10_001).fill({ path: '/a', who, allow: [] }) }, 'at most 10000'],
+  ])('refuses mistake %#, and names it', (change, words) => {
+    expect(ruled([]).write(setPolicy(change), ROOT).answer?.message).toContain(words);
+  });
+});
+
+test('a grant on a path reaches neither its parents nor names that begin like it', () => {
+  const driver = ruled([{ path: '/teams/a', who, allow: rightNames }]);
+  expect(driver.create('/teams/a/x', { parents: true }, ANN).code).toBe(ErrorCode.NOAUTH);
+  driver.create('/teams', {}, ROOT);
+  const made = [
+    driver.create('/teams/a/x', { parents: true }, ANN),
+    driver.create('/teams/ab', {}, ANN),
+    driver.create('/teams/a', { sequential: true }, ANN),
+  ];
+  expect(made.map(({ code }) => errorName(code))).toEqual(['OK', 'NOAUTH', 'NOAUTH']);
+});
+
+test('a kept answer is not given again after the right to read it was taken away, nor to another bearer', () => {
+  const driver = ruled([{ path: '/', who: 'auth:', allow: ['read'] }]);
+  const read: Operation = { type: 'multi', parts: [{ type: 'getData', path: '/' }] };
+  const as = (name: string, expiresAtMs: number) => ({
+    requestId: new Uint8Array(16).fill(1),
+    caller: [encodeLogin({ identities: [name], expiresAtMs, userId: '' })],
+  });
+  const numbered = { sessionId: driver.open(1, 10_000, [who]), sequence: 1 };
+  const { zxid } = driver.write(read, as('oidc:a', 1));
+  driver.write(read, numbered);
+  expect(driver.write(read, as('oidc:a', 2)).answer).toMatchObject({ code: 0, zxid });
+  expect(driver.write(read, as('oidc:b', 2)).code).toBe(ErrorCode.BADARGUMENTS);
+  driver.write(setPolicy({}), ROOT);
+  for (const again of [as('oidc:a', 1), numbered])
+    expect(driver.write(read, again).answer).toMatchObject({ code: ErrorCode.OUTCOMEUNKNOWN, result: null });
+});
+
+const NAMES = ['/a', '/ab', '/é'];
+const PATHS = NAMES.flatMap((top) => [top, ...NAMES.flatMap((middle) => [top + middle, top + middle + '/a'])]);
+const covers = (above: string, path: string): boolean => above === '/' || `${path}/`.startsWith(`${above}/`);
+
+test.each(Array.from({ length: 25 }, (_, seed) => seed))(
+  'S47 random rules %i: a caller reads what they allow, and nothing that it is told depends on the rest',
+  (seed) => {
+    const random = new SeededRandom(seed);
+    const rules: AccessRule[] = [
+      { path: seed % 2 === 0 ? '/' : random.of(NAMES), who: 'auth:', allow: rightNames },
+      ...[1, 2].map(() => ({ path: random.of(PATHS), who, allow: ['read'] as const })),
+      ...[1, 2, 3].map(() => ({ path: random.of(PATHS), who, deny: rightNames })),
+    ];
+    const mayRead = (path: string): boolean =>
+      rules.some((rule) => covers(rule.path, path)) && !rules.some((rule) => rule.deny && covers(rule.path, path));
+    const isVisible = (path: string): boolean => PATHS.some((below) => covers(path, below) && mayRead(below));
+    // The same zxids and times in both, but the second has nothing hidden.
+    const [full, bare] = [true, false].map((hasHidden) => {
+      const built = ruled(rules);
+      for (const path of PATHS) {
+        built.create(hasHidden || isVisible(path) ? path : '/', { data: encodeUtf8(hasHidden || mayRead(path) ? path : '') }, ROOT);
+        const quota = { countHard: 99, countSoft: -1, bytesHard: -1, bytesSoft: -1 };
+        built.write({ type: 'setQuota', path, quota }, ROOT);
+      }
+      const driver = hasHidden ? reloaded(built) : built;
+      driver.timeMs = built.timeMs;
+      expect(PATHS.filter((path) => driver.read({ type: 'getData', path, watch: false }, READER).code === 0)).toEqual(
+        PATHS.filter(mayRead),
+      );
+      const read = ['/', '/zookeeper', '/zookeeper/quota/a', ...PATHS].flatMap((path) =>
+        readsOf(path).map((operation) => ({ path, ...driver.read(operation, READER), rows: 0 })),
+      );
+      return JSON.stringify(
+        [read, [...PATHS].reverse().flatMap((path) => writesOf(path).map((operation) => driver.write(operation, ANN).answer))],
+        null,
+        1,
+      );
+    });
+    expect(full).toBe(bare);
+  },
+);
+
+function readsOf(path: string): Operation[] {
+  return [
+    ...(['exists', 'getData', 'getChildren'] as const).map((type) => ({ type, path, watch: true })),
+    ...(['getAcl', 'getAllChildrenNumber', 'listQuotas'] as const).map((type) => ({ type, path })),
+    { type: 'getChildren', path, watch: false, withData: true, withStat: true, pageSize: 9 },
+    {
+      type: 'multiRead',
+      parts: [
+        { type: 'getChildren', path },
+        { type: 'getData', path },
+      ],
+    },
+  ];
+}
+
+function writesOf(path: string): Operation[] {
+  return [
+    { type: 'multi', parts: [{ type: 'checkNotExists', path }] },
+    {
+      type: 'multi',
+      parts: [
+        { type: 'exists', path },
+        { type: 'getChildren', path },
+      ],
+    },
+    { type: 'setData', path, data, version: 0 },
+    { type: 'create', path, data, kind: 'persistent', sequential: false },
+    { type: 'removeQuota', path },
+    { type: 'delete', path, version: null },
+    { type: 'delete', path, version: null, subtree: true },
+  ];
+}

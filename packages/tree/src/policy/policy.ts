@@ -1,0 +1,112 @@
+import { ADMIN_ROLE, POLICY_PATH, Right, decodePolicy, type AccessPolicy, type AccessUser, type RightName } from '@grove/wire';
+import { PathScan } from '../memory/path-scan';
+import { utf8Bytes } from '../memory/utf8';
+import { ANYONE, matches, parseAnyIdentity, type AclIdentity } from '../state/identity';
+import { QUOTA_ROOT } from '../state/quota-znodes';
+import { Grants, type PlacedRule } from './grants';
+import { RulePaths } from './rule-paths';
+
+/** In a rule or role: every caller that is not anonymous. */
+export const AUTHENTICATED = 'auth:';
+export const ADMIN = `role:${ADMIN_ROLE}`;
+const GRANTS_KEPT = 1_024;
+
+/** The access policy in the form in which callers are looked up. It never changes: a write makes another one. */
+export class Policy {
+  readonly admitsAnonymous: boolean;
+  readonly users: ReadonlyMap<string, AccessUser>;
+  private readonly paths = new RulePaths();
+  private readonly rulesOf = new Map<string, PlacedRule[]>();
+  private readonly rolesOf = new Map<string, string[]>();
+  private readonly blocks: AclIdentity[];
+  private readonly grants = new Map<string, Grants>();
+  /** ZooKeeper's clients read the members by themselves. */
+  private readonly showsConfig = { place: this.paths.add('/zookeeper/config'), allow: Right.read, deny: 0 };
+  private readonly hidesPolicy = { place: this.paths.add(POLICY_PATH), allow: 0, deny: Right.all };
+  /** The znodes of quotas repeat names and sizes of the whole tree. */
+  private readonly hidesQuotas = { place: this.paths.add(QUOTA_ROOT), allow: 0, deny: Right.all };
+  /** Of a caller that is not admitted. */
+  readonly noGrants: Grants;
+
+  private constructor(
+    document: AccessPolicy,
+    /** Of the write that made it. */
+    readonly zxid: number,
+  ) {
+    this.admitsAnonymous = document.anonymous;
+    this.users = new Map(document.users.map((user) => [user.name, user]));
+    for (const { name, members } of document.roles) for (const member of members) append(this.rolesOf, member, `role:${name}`);
+    for (const { path, who, allow, deny } of document.rules) {
+      append(this.rulesOf, who, { place: this.paths.add(path), allow: bitsOf(allow), deny: bitsOf(deny) });
+    }
+    const named = new Set([...this.rolesOf.keys(), ...this.rulesOf.keys()]);
+    this.blocks = [...named].flatMap((who) => (who.startsWith('ip:') ? (parseAnyIdentity(who) ?? []) : []));
+    this.noGrants = new Grants(this.paths, []);
+  }
+
+  /** The policy in a znode's data, or its first mistake. */
+  static of(data: Uint8Array, zxid: number): Policy | string {
+    const document = decodePolicy(data);
+    return typeof document === 'string' ? document : (mistakeOf(document) ?? new Policy(document, zxid));
+  }
+
+  names(identity: string): boolean {
+    return this.rolesOf.has(identity) || this.rulesOf.has(identity);
+  }
+
+  /** All names under which rules concern a caller with these identities, its roles included. */
+  subjectsOf(identities: readonly string[], isAnonymous: boolean): string[] {
+    const blocks = this.blocks.filter((block) => identities.some((identity) => matches(block, identity)));
+    const own = [ANYONE, ...(isAnonymous ? [] : [AUTHENTICATED]), ...identities, ...blocks.map(({ identity }) => identity)];
+    return [...new Set([...own, ...own.flatMap((subject) => this.rolesOf.get(subject) ?? [])])];
+  }
+
+  /** Callers whom the same rules concern share them. */
+  grantsOf(subjects: readonly string[]): Grants {
+    const ruled = subjects.filter((subject) => this.rulesOf.has(subject));
+    const key = ruled.join('\n');
+    let grants = this.grants.get(key);
+    if (grants === undefined) {
+      const rules = ruled.flatMap((subject) => this.rulesOf.get(subject) ?? []);
+      const readsAll = rules.some(({ place, allow }) => place === 0 && allow & Right.read) && !rules.some(({ deny }) => deny & Right.read);
+      grants = new Grants(this.paths, [...rules, this.showsConfig, this.hidesPolicy, ...(readsAll ? [] : [this.hidesQuotas])]);
+      if (this.grants.size >= GRANTS_KEPT) this.grants.clear();
+      this.grants.set(key, grants);
+    }
+    return grants;
+  }
+}
+
+/** A denial for a misspelt role or user would deny nothing, so both must exist. */
+function mistakeOf({ users, roles, rules }: AccessPolicy): string | null {
+  const known = new Set([...users.flatMap(({ name }) => [`user:${name}`, `sasl:${name}`]), ...roles.map(({ name }) => `role:${name}`)]);
+  const faultOf = (who: string): string | null => {
+    if (who !== AUTHENTICATED && parseAnyIdentity(who) === null) return 'unknown scheme, or an id that is not of its form';
+    return /^(user|sasl|role):/.test(who) && !known.has(who) ? `there is no such ${who.startsWith('role:') ? 'role' : 'user'}` : null;
+  };
+  for (const [at, { members }] of roles.entries()) {
+    for (const [index, member] of members.entries()) {
+      const fault = member.startsWith('role:') ? 'a role cannot be a member' : faultOf(member);
+      if (fault !== null) return `roles[${at}].members[${index}]: ${fault}`;
+    }
+  }
+  const scan = new PathScan();
+  for (const [at, { path, who }] of rules.entries()) {
+    const bytes = utf8Bytes(path);
+    const fault = scan.scan(bytes, 0, bytes.length, false) ? faultOf(who) : 'invalid path';
+    if (fault !== null) return `rules[${at}]: ${fault}`;
+  }
+  const admins = roles.find(({ name }) => name === ADMIN_ROLE)?.members ?? [];
+  if (admins.length === 0) return `the role ${ADMIN_ROLE} needs a member`;
+  return admins.some((who) => /^(world|auth|ip):/.test(who)) ? `the role ${ADMIN_ROLE} takes no members of world, auth or ip` : null;
+}
+
+function bitsOf(names: readonly RightName[] = []): number {
+  return names.reduce((bits, name) => bits | Right[name], 0);
+}
+
+function append<Value>(lists: Map<string, Value[]>, key: string, value: Value): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [value]);
+  else list.push(value);
+}

@@ -1,0 +1,96 @@
+import { SUPER_SCHEME, isSuper, provedNames } from '../state/identity';
+import { decodeLogin, isLogin, withoutReplaced } from '../state/login';
+import type { Principal } from '../types';
+import type { Grants } from './grants';
+import { ADMIN, type Policy } from './policy';
+
+export interface RuledPrincipal extends Principal {
+  /** Null: no rule limits it. */
+  readonly grants: Grants | null;
+}
+
+const NOBODY: readonly string[] = [];
+/** Of the identities by which principals are remembered, together. */
+const KEY_LENGTH_KEPT = 1024 * 1024;
+
+/** Callers as one policy, or none, sees them. All that is remembered here goes with that policy. */
+export class Principals {
+  /** Sessions and streams keep their lists of identities, so a list finds its principal without being read. */
+  private readonly byList = new WeakMap<readonly string[], { readonly session: readonly string[]; readonly principal: RuledPrincipal }>();
+  private readonly byText = new Map<string, RuledPrincipal>();
+  private keyLength = 0;
+  private lastSession = NOBODY;
+  private lastCaller = NOBODY;
+  private last: RuledPrincipal;
+
+  constructor(readonly policy: Policy | null) {
+    this.last = principalOf(NOBODY, policy);
+  }
+
+  /** Of a session's identities and those of the call beside them. Neither list may ever change. */
+  of(session: readonly string[], caller: readonly string[]): RuledPrincipal {
+    if (session !== this.lastSession || caller !== this.lastCaller) {
+      this.last = this.lookUp(session, caller);
+      this.lastSession = session;
+      this.lastCaller = caller;
+    }
+    return this.last;
+  }
+
+  private lookUp(session: readonly string[], caller: readonly string[]): RuledPrincipal {
+    const list = caller.length === 0 ? session : caller;
+    const known = this.byList.get(list);
+    if (known?.session === session) return known.principal;
+    const proofs = [...withoutReplaced(session, caller), ...caller];
+    const key = JSON.stringify(proofs);
+    let principal = this.byText.get(key);
+    if (principal === undefined) {
+      principal = principalOf(proofs, this.policy);
+      this.keyLength += key.length;
+      if (this.keyLength > KEY_LENGTH_KEPT) {
+        this.byText.clear();
+        this.keyLength = key.length;
+      }
+      this.byText.set(key, principal);
+    }
+    this.byList.set(list, { session, principal });
+    return principal;
+  }
+}
+
+function principalOf(proofs: readonly string[], policy: Policy | null): RuledPrincipal {
+  const identities = new Set<string>();
+  let expiresAtMs = Infinity;
+  let isRevoked = false;
+  let isAnonymous = true;
+  for (const proof of proofs) {
+    if (!isLogin(proof)) {
+      identities.add(proof);
+      // Any password makes a digest: it proves something only where the policy names it.
+      if (/^(x509|spiffe|super):/.test(proof) || (proof.startsWith('digest:') && policy?.names(proof) === true)) isAnonymous = false;
+      continue;
+    }
+    const login = decodeLogin(proof);
+    const [name = ''] = login.identities;
+    if (login.userId !== '' && policy?.users.get(name.slice(name.indexOf(':') + 1))?.id !== login.userId) {
+      isRevoked = true;
+      continue;
+    }
+    for (const identity of login.identities) identities.add(identity);
+    if (login.expiresAtMs !== 0) expiresAtMs = Math.min(expiresAtMs, login.expiresAtMs);
+    isAnonymous = false;
+  }
+  const isAdmitted = !isRevoked && (!isAnonymous || (policy?.admitsAnonymous ?? true));
+  const subjects = isAdmitted ? (policy?.subjectsOf([...identities], isAnonymous) ?? []) : [];
+  for (const subject of subjects) if (subject.startsWith('role:')) identities.add(subject);
+  if (subjects.includes(ADMIN)) identities.add(`${SUPER_SCHEME}:`);
+  const isSuperuser = [...identities].some(isSuper);
+  const grants = policy === null || isSuperuser ? null : isAdmitted ? policy.grantsOf(subjects) : policy.noGrants;
+  const address =
+    proofs
+      .filter((proof) => proof.startsWith('ip:'))
+      .pop()
+      ?.slice('ip:'.length) ?? '';
+  const names = [...new Set([...provedNames(proofs), ...proofs.filter((proof) => proof.startsWith('spiffe:'))])];
+  return { identities: [...identities], names, address, isSuperuser, isAdmitted, isRevoked, expiresAtMs, grants };
+}

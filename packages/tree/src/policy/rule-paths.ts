@@ -1,0 +1,75 @@
+import { utf8Bytes } from '../memory/utf8';
+
+const SLASH = 0x2f;
+/** The words of a node of the trie. `place`: the number of the path that ends here; 0 for none. */
+const Node = { byte: 0, firstChild: 1, nextSibling: 2, place: 3, words: 4 } as const;
+
+/** A path that a rule names, or one above it. */
+export interface Place {
+  readonly path: string;
+  /** Lower than its own number; the root, 0, is its own parent. */
+  readonly parent: number;
+  readonly children: number[];
+}
+
+/** The paths of all rules, as a trie of bytes: a request's path is looked up without a string or a hash, however many rules there are. */
+export class RulePaths {
+  readonly places: Place[] = [{ path: '/', parent: 0, children: [] }];
+  /** Of the last `find`: the path is the place itself, and not below it. */
+  isExact = false;
+  private readonly numbers = new Map([['/', 0]]);
+  private nodes = new Int32Array(1024);
+  private used: number = Node.words;
+
+  /** The number of a valid path, which is added with all above it. */
+  add(path: string): number {
+    const known = this.numbers.get(path);
+    if (known !== undefined) return known;
+    const parent = this.add(path.slice(0, Math.max(1, path.lastIndexOf('/'))));
+    const number = this.places.push({ path, parent, children: [] }) - 1;
+    this.places[parent]?.children.push(number);
+    this.numbers.set(path, number);
+    let node = 0;
+    for (const byte of utf8Bytes(path.slice(1))) node = this.childOf(node, byte) || this.addChild(node, byte);
+    this.nodes[node + Node.place] = number;
+    return number;
+  }
+
+  /** The lowest place at or above the path bytes[start, end). */
+  find(bytes: Uint8Array, start: number, end: number): number {
+    const { nodes } = this;
+    let place = 0;
+    let node = 0;
+    this.isExact = false;
+    for (let at = start + 1; at < end; at += 1) {
+      const byte = bytes[at] ?? 0;
+      if (byte === SLASH) place = nodes[node + Node.place] || place;
+      node = this.childOf(node, byte);
+      if (node === 0) return place;
+    }
+    const own = nodes[node + Node.place] ?? 0;
+    this.isExact = own !== 0 || node === 0;
+    return own || place;
+  }
+
+  private childOf(node: number, byte: number): number {
+    const { nodes } = this;
+    let child = nodes[node + Node.firstChild] ?? 0;
+    while (child !== 0 && nodes[child + Node.byte] !== byte) child = nodes[child + Node.nextSibling] ?? 0;
+    return child;
+  }
+
+  private addChild(node: number, byte: number): number {
+    const child = this.used;
+    this.used += Node.words;
+    if (this.used > this.nodes.length) {
+      const larger = new Int32Array(2 * this.nodes.length);
+      larger.set(this.nodes);
+      this.nodes = larger;
+    }
+    this.nodes[child + Node.byte] = byte;
+    this.nodes[child + Node.nextSibling] = this.nodes[node + Node.firstChild] ?? 0;
+    this.nodes[node + Node.firstChild] = child;
+    return child;
+  }
+}

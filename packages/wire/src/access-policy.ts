@@ -1,0 +1,157 @@
+import { Right, type Acl } from './acl';
+import { decodeUtf8, encodeUtf8 } from './utf8';
+
+/**
+ * The access policy: one JSON document, which is the data of one znode. Replicas check it when they apply its write, so what is valid
+ * here, and the words of each mistake, may change only with a feature level.
+ */
+
+export const POLICY_PATH = '/zookeeper/access';
+/** Its members are superusers. */
+export const ADMIN_ROLE = 'admin';
+/** The list that makes the znode at POLICY_PATH the policy. No earlier feature level accepts it, so no earlier znode becomes one. */
+export const POLICY_ACL: readonly Acl[] = [{ rights: Right.all, identity: { scheme: 'role', id: ADMIN_ROLE } }];
+/** ZooKeeper's clients use this realm, and this name for every server, in DIGEST-MD5. */
+export const SASL_REALM = 'zk-sasl-md5';
+
+export const RULES_MAX = 10_000;
+const RULE_PATH_LENGTH_MAX = 1_024;
+const RULE_DEPTH_MAX = 32;
+
+export const rightNames = ['read', 'write', 'create', 'delete', 'admin'] as const;
+export type RightName = (typeof rightNames)[number];
+
+/** Rights on a path and everything below it. A denial wins over every grant. */
+export interface AccessRule {
+  readonly path: string;
+  /** `scheme:id`. */
+  readonly who: string;
+  readonly allow?: readonly RightName[];
+  readonly deny?: readonly RightName[];
+}
+
+export interface AccessRole {
+  readonly name: string;
+  /** `scheme:id` each; no roles. */
+  readonly members: readonly string[];
+}
+
+export interface AccessUser {
+  readonly name: string;
+  /** Random. Logins are bound to it, so those of a removed user do not return with the name. */
+  readonly id: string;
+  /** `$scrypt$ln=…,r=8,p=…$SALT$HASH`. */
+  readonly password: string;
+  /** MD5 of `name:realm:password`, hexadecimal. Absent: the user cannot log in by SASL. */
+  readonly sasl?: string;
+}
+
+export interface AccessPolicy {
+  /** Whether callers that have proved no identity are served. */
+  readonly anonymous: boolean;
+  readonly users: readonly AccessUser[];
+  readonly roles: readonly AccessRole[];
+  readonly rules: readonly AccessRule[];
+}
+
+/** Captures the logarithm of the cost, the parallelism, salt and hash. The bounds keep one check below 64 MiB. */
+export const PASSWORD_HASH = /^\$scrypt\$ln=(1[0-6]),r=8,p=([1-5])\$([A-Za-z0-9+/]{22})\$([A-Za-z0-9+/]{43})$/;
+/** Of new hashes: 32 MiB, three times over. */
+export const PASSWORD_COST = { ln: 15, p: 3 } as const;
+const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.@/-]{0,127}$/;
+const NAME_FORM = 'a name has 1 to 128 letters, digits and _ . @ / -';
+
+class Mistake extends Error {}
+
+export function encodePolicy(policy: AccessPolicy): Uint8Array {
+  return encodeUtf8(JSON.stringify(policy));
+}
+
+/** The policy, or its first mistake in less than 128 characters of ASCII. The tree judges paths and identities. */
+export function decodePolicy(bytes: Uint8Array): AccessPolicy | string {
+  let value: unknown;
+  try {
+    value = JSON.parse(decodeUtf8(bytes) ?? '');
+  } catch {
+    return 'the policy is no JSON in UTF-8';
+  }
+  return policyOf(value);
+}
+
+/** As `decodePolicy`, of parsed JSON. */
+export function policyOf(value: unknown): AccessPolicy | string {
+  try {
+    const { anonymous, users = [], roles, rules = [] } = fields(value, 'the policy', ['anonymous', 'users', 'roles', 'rules']);
+    if (typeof anonymous !== 'boolean') return 'anonymous: true or false is wanted';
+    const policy = {
+      anonymous,
+      users: list(users, 'users', userOf),
+      roles: list(roles, 'roles', roleOf),
+      rules: list(rules, 'rules', ruleOf),
+    };
+    if (policy.rules.length > RULES_MAX) return `rules: at most ${RULES_MAX}`;
+    for (const key of ['users', 'roles'] as const) {
+      if (new Set(policy[key].map(({ name }) => name)).size < policy[key].length) return `${key}: a name is used twice`;
+    }
+    return policy;
+  } catch (error) {
+    if (error instanceof Mistake) return error.message;
+    throw error;
+  }
+}
+
+function userOf(value: unknown, at: string): AccessUser {
+  const { name, id, password, sasl } = fields(value, at, ['name', 'id', 'password', 'sasl']);
+  return {
+    name: text(name, `${at}.name`, NAME, NAME_FORM),
+    id: text(id, `${at}.id`, /^[0-9a-f]{16}$/, '16 hexadecimal digits are wanted'),
+    password: text(password, `${at}.password`, PASSWORD_HASH, 'a hash is wanted, as `grove access user add` makes it'),
+    ...(sasl !== undefined && { sasl: text(sasl, `${at}.sasl`, /^[0-9a-f]{32}$/, '32 hexadecimal digits are wanted') }),
+  };
+}
+
+function roleOf(value: unknown, at: string): AccessRole {
+  const { name, members } = fields(value, at, ['name', 'members']);
+  return { name: text(name, `${at}.name`, NAME, NAME_FORM), members: list(members, `${at}.members`, identityOf) };
+}
+
+function ruleOf(value: unknown, at: string): AccessRule {
+  const { path, who, allow, deny } = fields(value, at, ['path', 'who', 'allow', 'deny']);
+  if (typeof path !== 'string' || path.length > RULE_PATH_LENGTH_MAX || path.split('/').length > RULE_DEPTH_MAX + 1) {
+    throw new Mistake(`${at}.path: a path of at most ${RULE_PATH_LENGTH_MAX} characters and ${RULE_DEPTH_MAX} levels is wanted`);
+  }
+  if (allow === undefined && deny === undefined) throw new Mistake(`${at}: allow or deny is wanted`);
+  return {
+    path,
+    who: identityOf(who, `${at}.who`),
+    ...(allow !== undefined && { allow: list(allow, `${at}.allow`, rightOf) }),
+    ...(deny !== undefined && { deny: list(deny, `${at}.deny`, rightOf) }),
+  };
+}
+
+function identityOf(value: unknown, at: string): string {
+  return text(value, at, /^[a-z0-9]{1,16}:(?! )[^\n\r]{0,1000}(?<! )$/, 'SCHEME:ID is wanted, without spaces around the id');
+}
+
+function rightOf(value: unknown, at: string): RightName {
+  const right = rightNames.find((name) => name === value);
+  if (right === undefined) throw new Mistake(`${at}: one of ${rightNames.join(', ')} is wanted`);
+  return right;
+}
+
+/** An unknown field is a mistake: a misspelt `deny` must not pass as no denial. */
+function fields<Name extends string>(value: unknown, at: string, names: readonly Name[]): Partial<Record<Name, unknown>> {
+  const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
+  if (isObject && Object.keys(value).every((key) => names.some((name) => name === key))) return value;
+  throw new Mistake(`${at}: an object with no other fields than ${names.join(', ')} is wanted`);
+}
+
+function list<Item>(value: unknown, at: string, itemOf: (item: unknown, at: string) => Item): Item[] {
+  if (!Array.isArray(value)) throw new Mistake(`${at}: a list is wanted`);
+  return value.map((item, index) => itemOf(item, `${at}[${index}]`));
+}
+
+function text(value: unknown, at: string, form: RegExp, wanted: string): string {
+  if (typeof value === 'string' && form.test(value)) return value;
+  throw new Mistake(`${at}: ${wanted}`);
+}

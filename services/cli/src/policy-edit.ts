@@ -1,0 +1,28 @@
+import { ErrorCode, GroveError, changePolicy, type AccessPolicy, type GroveClient } from '@grove/client';
+import { withClient, type Context } from './context';
+import { Failure } from './failure';
+
+const explanations: ReadonlyMap<number, string> = new Map([
+  [ErrorCode.NONODE, 'this cluster has no access policy; `grove access init` makes one'],
+  [ErrorCode.NOAUTH, 'only administrators see and change the access policy; log in by --auth password:USER:PASSWORD or GROVE_AUTH'],
+  [ErrorCode.DATATOOLARGE, 'the policy would be larger than a znode (1 MiB); use roles and groups to shorten it'],
+]);
+
+/** Runs `work`, and tells its errors as those of the policy and not of a znode. */
+export function withPolicy<T>(
+  context: Context,
+  work: (client: GroveClient) => Promise<T>,
+  own: ReadonlyMap<number, string> = new Map(),
+): Promise<T> {
+  return withClient(context, work).catch((error: unknown) => {
+    if (!(error instanceof GroveError)) throw error;
+    const explanation = own.get(error.code) ?? explanations.get(error.code);
+    if (explanation !== undefined) throw new Failure(explanation);
+    throw error.code === ErrorCode.BADARGUMENTS ? new Failure(`${error.message} (nothing was changed; see grove access --help)`) : error;
+  });
+}
+
+/** Replaces the parts of the policy that `change` answers. */
+export function editPolicy(context: Context, change: (policy: AccessPolicy) => Partial<AccessPolicy>): Promise<void> {
+  return withPolicy(context, (client) => changePolicy(client, (policy) => ({ ...policy, ...change(policy) })));
+}

@@ -1,0 +1,93 @@
+import { ErrorCode, createPolicy, newUser, readPolicy } from '@grove/client';
+import { ADMIN_ROLE, POLICY_PATH, policyOf, rightNames } from '@grove/wire';
+import { bytesOfFile, type Context } from '../context';
+import { usage } from '../failure';
+import { json, table } from '../format';
+import { jsonOfFile } from '../json-file';
+import { editPolicy, withPolicy } from '../policy-edit';
+import { withoutRights } from './access-rules';
+import { withPassword, type PasswordOptions } from './access-users';
+
+const EVERYBODY = 'world:anyone';
+
+const initFailures: ReadonlyMap<number, string> = new Map([
+  [
+    ErrorCode.NOAUTH,
+    'only the superuser makes the first administrator. Start the replicas with GROVE_SUPERUSER_DIGEST="super:$(printf super:SECRET | ' +
+      'openssl dgst -binary -sha1 | openssl base64)", and add --auth digest:super:SECRET here',
+  ],
+  [
+    ErrorCode.NODEEXISTS,
+    `${POLICY_PATH} exists already; \`grove access show\` prints the policy. If it finds none, delete that znode first`,
+  ],
+  [ErrorCode.INVALIDACL, 'an access policy needs feature level 3: upgrade all replicas, then run `grove member raise`'],
+]);
+
+export async function initAccess(
+  context: Context,
+  administrator = ADMIN_ROLE,
+  options: PasswordOptions & { readonly closed?: boolean } = {},
+): Promise<void> {
+  const name = administrator.replace(/^user:/, '');
+  const isOpen = options.closed !== true;
+  const create = (password?: string): Promise<void> =>
+    withPolicy(
+      context,
+      async (client) =>
+        createPolicy(client, {
+          anonymous: isOpen,
+          users: password === undefined ? [] : [await newUser(name, password)],
+          roles: [{ name: ADMIN_ROLE, members: [password === undefined ? name : `user:${name}`] }],
+          rules: isOpen ? [{ path: '/', who: EVERYBODY, allow: rightNames }] : [],
+        }),
+      initFailures,
+    );
+  await (name.includes(':') ? create() : withPassword(context, name, options, create));
+  if (isOpen) context.terminal.note('The tree is still open to everybody. Grant what your clients need, then run `grove access close`.');
+}
+
+export async function showPolicy(context: Context): Promise<void> {
+  const { terminal } = context;
+  const { policy } = await withPolicy(context, readPolicy);
+  const users = policy.users.map(({ name, sasl }) => ({ name, sasl: sasl !== undefined }));
+  const rules = [...policy.rules].sort((one, other) => one.path.localeCompare(other.path));
+  if (context.output === 'json') {
+    terminal.out(json({ ...policy, users, rules }));
+    return;
+  }
+  terminal.out(`Anonymous callers are ${policy.anonymous ? 'served' : 'refused'}.\n`);
+  for (const rows of [
+    [['USER', 'LOGS IN BY'], ...users.map(({ name, sasl }) => [name, sasl ? 'password, SASL' : 'password'])],
+    [
+      ['ROLE', 'MEMBER'],
+      ...policy.roles.flatMap(({ name, members }) => (members.length === 0 ? ['-'] : members).map((who) => [name, who])),
+    ],
+    [
+      ['PATH', 'WHO', 'ALLOW', 'DENY'],
+      ...rules.map(({ path, who, allow, deny }) => [path, who, allow?.join() ?? '-', deny?.join() ?? '-']),
+    ],
+  ]) {
+    terminal.out('\n');
+    terminal.out(table(rows));
+  }
+}
+
+export async function applyPolicy(context: Context, file: string): Promise<void> {
+  const value = jsonOfFile(file === '-' ? await context.terminal.readStdin() : bytesOfFile('the policy', file), file);
+  const given = policyOf(typeof value === 'object' ? { ...value, users: [] } : value);
+  if (typeof given === 'string') throw usage(`${file}: ${given}`);
+  await editPolicy(context, ({ users }) => ({ ...given, users }));
+}
+
+export function closeAccess(context: Context): Promise<void> {
+  return editPolicy(context, ({ rules }) => ({ anonymous: false, rules: withoutRights(rules, '/', EVERYBODY, rightNames, []) }));
+}
+
+export function setAnonymous(context: Context, served: 'on' | 'off'): Promise<void> {
+  return editPolicy(context, () => ({ anonymous: served === 'on' }));
+}
+
+export async function removePolicy(context: Context, { force }: { readonly force?: boolean }): Promise<void> {
+  if (force !== true) throw usage('this deletes all users, roles and rules, and opens the tree to everybody; add --force to do it');
+  await withPolicy(context, async (client) => client.delete(POLICY_PATH, { version: (await readPolicy(client)).version }));
+}

@@ -1,0 +1,84 @@
+import { rightNames, type AccessRule, type RightName } from '@grove/wire';
+import { checkPath, type Context } from '../context';
+import { Failure, usage } from '../failure';
+import { editPolicy } from '../policy-edit';
+
+export const grant = adding('allow');
+export const deny = adding('deny');
+
+function adding(effect: 'allow' | 'deny') {
+  return (context: Context, path: string, who: string, text = 'all'): Promise<void> => {
+    checkPath(path);
+    checkWho(who);
+    const rights = parseRights(text);
+    return editPolicy(context, ({ rules }) => {
+      const before = rules.find((rule) => rule.path === path && rule.who === who);
+      const joined = rightNames.filter((right) => rights.includes(right) || before?.[effect]?.includes(right));
+      return { rules: [...rules.filter((rule) => rule !== before), { ...before, path, who, [effect]: joined }] };
+    });
+  };
+}
+
+export function revoke(context: Context, path: string, who: string, text = 'all'): Promise<void> {
+  const rights = parseRights(text);
+  return editPolicy(context, ({ rules }) => {
+    const left = withoutRights(rules, checkPath(path), who, rights, rights);
+    const count = (all: readonly AccessRule[]): number => all.flatMap(({ allow = [], deny = [] }) => [...allow, ...deny]).length;
+    if (count(left) === count(rules)) {
+      throw new Failure(
+        `no rule at ${path} has these rights for ${who}; \`grove access deny\` takes away what is granted above or through a role`,
+      );
+    }
+    return { rules: left };
+  });
+}
+
+/** A rule with nothing left goes. */
+export function withoutRights(
+  rules: readonly AccessRule[],
+  path: string,
+  who: string,
+  allowed: readonly RightName[],
+  denied: readonly RightName[],
+): AccessRule[] {
+  return rules.flatMap((rule) => {
+    if (rule.path !== path || rule.who !== who) return [rule];
+    const allow = (rule.allow ?? []).filter((right) => !allowed.includes(right));
+    const deny = (rule.deny ?? []).filter((right) => !denied.includes(right));
+    return allow.length + deny.length === 0 ? [] : [{ path, who, ...(allow.length > 0 && { allow }), ...(deny.length > 0 && { deny }) }];
+  });
+}
+
+export function addToRole(context: Context, name: string, members: readonly string[]): Promise<void> {
+  members.forEach(checkWho);
+  return editPolicy(context, ({ roles }) => {
+    const before = roles.find((role) => role.name === name);
+    return {
+      roles: [...roles.filter((role) => role !== before), { name, members: [...new Set([...(before?.members ?? []), ...members])] }],
+    };
+  });
+}
+
+export function removeFromRole(context: Context, name: string, members: readonly string[]): Promise<void> {
+  return editPolicy(context, ({ roles, rules }) => {
+    const role = roles.find((each) => each.name === name);
+    if (role === undefined) throw new Failure(`there is no role ${name}; \`grove access show\` lists them`);
+    const stranger = members.find((member) => !role.members.includes(member));
+    if (stranger !== undefined) throw new Failure(`${stranger} is no member of ${name}`);
+    const others = roles.filter((each) => each !== role);
+    if (members.length === 0) return { roles: others, rules: rules.filter(({ who }) => who !== `role:${name}`) };
+    return { roles: [...others, { name, members: role.members.filter((member) => !members.includes(member)) }] };
+  });
+}
+
+function checkWho(who: string): void {
+  if (!who.includes(':')) throw usage(`"${who}" needs a scheme, for example user:${who} or role:${who}; grove access --help lists them`);
+}
+
+function parseRights(text: string): RightName[] {
+  return text.split(',').flatMap((word) => {
+    const rights = rightNames.filter((right) => ['all', right].includes(word.trim().toLowerCase()));
+    if (rights.length === 0) throw usage(`"${word}" is no right: ${rightNames.join(', ')} or all, with commas between`);
+    return rights;
+  });
+}

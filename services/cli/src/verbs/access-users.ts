@@ -1,0 +1,75 @@
+import { randomBytes } from 'node:crypto';
+import { changePolicy, newUser, readPolicy, type AccessPolicy, type AccessUser } from '@grove/client';
+import { bytesOfFile, type Context } from '../context';
+import { Failure, usage } from '../failure';
+import { json } from '../format';
+import { editPolicy, withPolicy } from '../policy-edit';
+import { textOfFile } from '../text-file';
+
+export interface PasswordOptions {
+  readonly passwordFile?: string;
+  readonly sasl?: boolean;
+}
+
+/** Hands `store` the given password or a new one, and prints a new one when it is stored. */
+export async function withPassword(
+  { terminal, output }: Context,
+  name: string,
+  { passwordFile: file }: PasswordOptions,
+  store: (password: string) => Promise<void>,
+): Promise<void> {
+  if (file !== undefined) {
+    const bytes = file === '-' ? await terminal.readStdin() : bytesOfFile('--password-file', file);
+    const password = textOfFile(bytes, `--password-file: ${file}`).trim();
+    if (password === '' || /[\r\n]/.test(password)) throw usage(`--password-file: ${file} must hold one line, the password`);
+    return store(password);
+  }
+  const password = randomBytes(16).toString('hex');
+  await store(password);
+  terminal.note(`The password of ${name} is shown only now. Log in by GROVE_AUTH=password:${name}:PASSWORD`);
+  terminal.out(output === 'json' ? json({ name, password }) : `${password}\n`);
+}
+
+export function addUser(context: Context, name: string, options: PasswordOptions): Promise<void> {
+  return withPassword(context, name, options, (password) =>
+    withPolicy(context, async (client) => {
+      const user = await newUser(name, password, options);
+      await changePolicy(client, (policy) => {
+        if (policy.users.some((each) => each.name === name))
+          throw new Failure(`the user ${name} exists; \`grove access user password\` sets its password`);
+        return { ...policy, users: [...policy.users, user] };
+      });
+    }),
+  );
+}
+
+export function setPassword(context: Context, name: string, options: PasswordOptions): Promise<void> {
+  return withPassword(context, name, options, (password) =>
+    withPolicy(context, async (client) => {
+      const hadSasl = userOf((await readPolicy(client)).policy, name).sasl !== undefined;
+      const user = await newUser(name, password, { sasl: options.sasl ?? hadSasl });
+      await changePolicy(client, (policy) => {
+        const before = userOf(policy, name);
+        return { ...policy, users: policy.users.map((each) => (each === before ? { ...user, id: before.id } : each)) };
+      });
+    }),
+  );
+}
+
+export function removeUser(context: Context, name: string): Promise<void> {
+  const isOther = (who: string): boolean => who !== `user:${name}` && who !== `sasl:${name}`;
+  return editPolicy(context, (policy) => {
+    const user = userOf(policy, name);
+    return {
+      users: policy.users.filter((each) => each !== user),
+      roles: policy.roles.map((role) => ({ ...role, members: role.members.filter(isOther) })),
+      rules: policy.rules.filter(({ who }) => isOther(who)),
+    };
+  });
+}
+
+function userOf({ users }: AccessPolicy, name: string): AccessUser {
+  const user = users.find((each) => each.name === name);
+  if (user === undefined) throw new Failure(`there is no user ${name}; \`grove access show\` lists them`);
+  return user;
+}

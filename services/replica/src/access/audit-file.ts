@@ -1,0 +1,78 @@
+import { mkdir, open, rename, type FileHandle } from 'node:fs/promises';
+import { dirname } from 'node:path';
+
+const FILES = 10;
+/** Longer than any line. */
+const TAIL_BYTES = 256 * 1024;
+
+/** A file of lines that moves to FILE.1 … FILE.9 as it fills. After a failed write it is opened again, which libraries' streams are not. */
+export class AuditFile {
+  private handle: FileHandle | null = null;
+  private size = 0;
+
+  constructor(
+    private readonly path: string,
+    private readonly bytesMax: number,
+  ) {}
+
+  /** Answers the highest zxid that was written before; Infinity where there was no audit log. */
+  async begin(): Promise<number> {
+    const tails = await Promise.all([this.path, `${this.path}.1`].map(tailOf));
+    await this.open();
+    if (tails.every((tail) => tail === null)) return Infinity;
+    return [...tails.join('').matchAll(/"zxid":(\d+)\}\n/g)].reduce((most, [, zxid]) => Math.max(most, Number(zxid)), 0);
+  }
+
+  /** One call at a time. */
+  async write(lines: Uint8Array): Promise<void> {
+    try {
+      if (this.size > 0 && this.size + lines.length > this.bytesMax / FILES) await this.rotate();
+      await (this.handle ?? (await this.open())).appendFile(lines);
+      this.size += lines.length;
+    } catch (error) {
+      await this.close();
+      throw error;
+    }
+  }
+
+  async close(): Promise<void> {
+    const { handle } = this;
+    this.handle = null;
+    this.size = 0;
+    await handle?.close();
+  }
+
+  private async open(): Promise<FileHandle> {
+    await mkdir(dirname(this.path), { recursive: true });
+    const handle = await open(this.path, 'a', 0o640);
+    this.handle = handle;
+    this.size = (await handle.stat()).size;
+    // A line that a crash or a full disk has cut must not spoil the next one.
+    if (this.size > 0 && (await tailOf(this.path))?.endsWith('\n') === false) await handle.appendFile('\n');
+    return handle;
+  }
+
+  private async rotate(): Promise<void> {
+    await this.close();
+    for (let age = FILES - 1; age > 0; age -= 1) {
+      await rename(age === 1 ? this.path : `${this.path}.${age - 1}`, `${this.path}.${age}`).catch(unlessMissing);
+    }
+  }
+}
+
+async function tailOf(path: string): Promise<string | null> {
+  const handle = await open(path, 'r').catch(unlessMissing);
+  if (handle === null) return null;
+  try {
+    const { size } = await handle.stat();
+    const { buffer, bytesRead } = await handle.read(Buffer.alloc(TAIL_BYTES), 0, TAIL_BYTES, Math.max(0, size - TAIL_BYTES));
+    return buffer.toString('latin1', 0, bytesRead);
+  } finally {
+    await handle.close();
+  }
+}
+
+function unlessMissing(error: NodeJS.ErrnoException): null {
+  if (error.code === 'ENOENT') return null;
+  throw error;
+}

@@ -1,0 +1,37 @@
+/**
+ * Runs one piece of work at a time, by turns of the callers' addresses. Cryptography runs in the threads that write the log too, so a
+ * flood of wrong credentials gets one of them, and delays another address by one check.
+ */
+export class FairQueue {
+  private readonly lanes = new Map<string, (() => Promise<void>)[]>();
+  private waiting = 0;
+  private isRunning = false;
+
+  constructor(
+    private readonly laneMax: number,
+    private readonly waitingMax: number,
+  ) {}
+
+  /** Null: too much waits already. */
+  run<Result>(address: string, work: () => Promise<Result>): Promise<Result> | null {
+    const lane = this.lanes.get(address) ?? [];
+    // The second half is kept for addresses of which nothing waits.
+    if (lane.length >= this.laneMax || this.waiting >= (lane.length === 0 ? this.waitingMax : this.waitingMax / 2)) return null;
+    this.lanes.set(address, lane);
+    this.waiting += 1;
+    const result = new Promise<Result>((resolve, reject) => lane.push(() => work().then(resolve, reject)));
+    if (!this.isRunning) void this.drain();
+    return result;
+  }
+
+  private async drain(): Promise<void> {
+    this.isRunning = true;
+    for (const [address, lane] of this.lanes) {
+      await lane.shift()?.();
+      this.waiting -= 1;
+      this.lanes.delete(address);
+      if (lane.length > 0) this.lanes.set(address, lane);
+    }
+    this.isRunning = false;
+  }
+}

@@ -1,0 +1,83 @@
+import { readFile } from 'node:fs/promises';
+import type { RequestOptions } from 'node:https';
+import { join } from 'node:path';
+import { urlToHttpOptions } from 'node:url';
+import { isSafeSource, keysIn, type TokenSettings } from '../configuration/access';
+import { httpGet } from '../connections/http-get';
+
+const TIMEOUT_MS = 5_000;
+const BODY_BYTES_MAX = 1024 * 1024;
+const DISCOVERY_PATH = '/.well-known/openid-configuration';
+/** A withdrawn key counts for so much longer. */
+const REFRESH_MS = { file: 2_000, server: 60_000 };
+const NAME = /^\P{Cc}{1,1000}$/u;
+
+/** Who signs tokens: where its keys are, and what its claims mean. */
+export interface Issuer {
+  /** Its `iss`, where that is known before `load`. */
+  readonly name: string | null;
+  readonly refreshMs: number;
+  load(): Promise<{ readonly name: string; readonly keys: object[] }>;
+  /** `scheme:id`, the bearer's own name first; or why the claims name nobody. */
+  identitiesOf(claims: Readonly<Record<string, unknown>>): string[] | string;
+}
+
+export function issuersOf({ oidc, kubernetes }: TokenSettings): Issuer[] {
+  return [...(kubernetes === null ? [] : [kubernetesIssuer(kubernetes)]), ...(oidc === null ? [] : [oidcIssuer(oidc)])];
+}
+
+function oidcIssuer({ issuer: name, keysFile, nameClaim, groupsClaim }: NonNullable<TokenSettings['oidc']>): Issuer {
+  return {
+    name,
+    refreshMs: keysFile === null ? REFRESH_MS.server : REFRESH_MS.file,
+    async load() {
+      if (keysFile !== null) return { name, keys: keysIn(await readFile(keysFile)) };
+      const { issuer, jwks_uri: url } = await discover(name.replace(/\/$/, ''));
+      if (issuer !== name) throw new Error(`it calls itself ${issuer}: --token-issuer must be exactly that`);
+      if (typeof url !== 'string' || !isSafeSource(url)) throw new Error('its jwks_uri does not begin with https://');
+      return { name, keys: keysIn(await get(url)) };
+    },
+    identitiesOf(claims) {
+      const own = claims[nameClaim];
+      const groups = [claims[groupsClaim] ?? []].flat();
+      if (!isName(own)) return `the token has no name in its claim ${nameClaim}`;
+      if (nameClaim === 'email' && (claims['email_verified'] ?? true) !== true) return 'the e-mail address in the token is not verified';
+      // Leaving one out could lift a denial.
+      if (!groups.every(isName)) return `the claim ${groupsClaim} of the token is no list of names`;
+      return [`oidc:${own}`, ...groups.map((group) => `group:${group}`)];
+    },
+  };
+}
+
+/** Every service account may read the API server's keys, so the pod needs no role for it. */
+function kubernetesIssuer({ url, accountDir }: NonNullable<TokenSettings['kubernetes']>): Issuer {
+  return {
+    name: null,
+    refreshMs: REFRESH_MS.server,
+    async load() {
+      const token = await readFile(join(accountDir, 'token'), 'utf8');
+      const options = { ca: await readFile(join(accountDir, 'ca.crt')), headers: { authorization: `Bearer ${token.trim()}` } };
+      return { name: (await discover(url, options)).issuer, keys: keysIn(await get(`${url}/openid/v1/jwks`, options)) };
+    },
+    identitiesOf({ sub }) {
+      const [, namespace, account] = (isName(sub) && /^system:serviceaccount:([a-z0-9-]+):([a-z0-9.-]+)$/.exec(sub)) || [];
+      return account === undefined ? 'the token is of no service account' : [`k8s:${namespace}/${account}`, `k8s:${namespace}/*`];
+    },
+  };
+}
+
+function isName(value: unknown): value is string {
+  return typeof value === 'string' && NAME.test(value);
+}
+
+async function discover(base: string, options?: RequestOptions): Promise<{ readonly issuer: string; readonly jwks_uri: unknown }> {
+  const { issuer, jwks_uri } = JSON.parse((await get(base + DISCOVERY_PATH, options)).toString()) as Record<string, unknown>;
+  if (typeof issuer !== 'string') throw new Error(`${base}${DISCOVERY_PATH} names no issuer`);
+  return { issuer, jwks_uri };
+}
+
+async function get(url: string, options?: RequestOptions): Promise<Buffer> {
+  const { code, body } = await httpGet({ ...urlToHttpOptions(new URL(url)), ...options }, TIMEOUT_MS, BODY_BYTES_MAX);
+  if (code !== 200) throw new Error(`${url} answers ${code}`);
+  return body;
+}

@@ -1,0 +1,34 @@
+import { scrypt, timingSafeEqual } from 'node:crypto';
+import type { Verdict } from '@grove/engine';
+import { PASSWORD_COST, PASSWORD_HASH } from '@grove/wire';
+import { FairQueue } from './fair-queue';
+import { BUSY, VerdictCache } from './verdict-cache';
+
+/** No password has this hash. */
+const OF_NOBODY = `$scrypt$ln=${PASSWORD_COST.ln},r=8,p=${PASSWORD_COST.p}$${'A'.repeat(22)}$${'A'.repeat(43)}`;
+const MEMORY_BYTES_MAX = 80 * 1024 * 1024;
+const WAITING_OF_ADDRESS_MAX = 32;
+const WAITING_MAX = 256;
+
+/** Checks passwords against their scrypt hashes, off the event loop. */
+export class Passwords {
+  private readonly verdicts = new VerdictCache<null>();
+  private readonly queue = new FairQueue(WAITING_OF_ADDRESS_MAX, WAITING_MAX);
+
+  check(password: Uint8Array, hash: string | null, address: string, done: (verdict: Verdict) => void): void {
+    const check = (): Promise<Verdict> => this.queue.run(address, () => compare(password, hash ?? OF_NOBODY)) ?? Promise.resolve(BUSY);
+    this.verdicts.ask(password, hash ?? '', check, done);
+  }
+}
+
+function compare(password: Uint8Array, hash: string): Promise<Verdict> {
+  const [, ln, p, salt = '', stored = ''] = PASSWORD_HASH.exec(hash) ?? [];
+  const expected = Buffer.from(stored, 'base64');
+  const cost = { N: 2 ** Number(ln), r: 8, p: Number(p), maxmem: MEMORY_BYTES_MAX };
+  return new Promise((resolve) => {
+    scrypt(password, Buffer.from(salt, 'base64'), expected.length, cost, (error, derived) => {
+      if (error !== null) resolve({ type: 'unavailable', reason: `the password could not be checked: ${error.message}` });
+      else resolve(timingSafeEqual(derived, expected) ? { type: 'valid', proved: null } : { type: 'refused', reason: 'wrong password' });
+    });
+  });
+}

@@ -1,0 +1,57 @@
+import { writeFileSync } from 'node:fs';
+import type { TokenClaims, Verdict } from '@grove/engine';
+import { isSafeSource, keysIn } from '../configuration/access';
+import { filesOf } from '../testing/certificates.testkit';
+import { TestSigner } from '../testing/signer.testkit';
+import { SilentLogger } from '../testing/silent-logger.testkit';
+import { Tokens } from './tokens';
+
+const signer = new TestSigner('https://login.example');
+const files = filesOf({ keys: signer.keySet });
+const oidc = { issuer: signer.issuer, keysFile: files.file('keys'), nameClaim: 'email', groupsClaim: 'groups' };
+const tokens = new Tokens({ audience: 'grove', oidc, kubernetes: null }, new SilentLogger());
+const check = (token: string) => new Promise<Verdict<TokenClaims>>((resolve) => tokens.check(Buffer.from(token), '', resolve));
+const email = 'ann@example.org';
+
+afterAll(() => {
+  tokens.stop();
+  files.remove();
+});
+
+test.each([
+  ['another audience', signer.token({ email, aud: 'other' })],
+  ['another issuer', signer.token({ email, iss: 'https://other.example' })],
+  ['claim exp', signer.token({ email, exp: undefined })],
+  ['claim nbf', signer.token({ email, nbf: Date.now() / 1000 + 600 })],
+  ['has expired', signer.token({ email, exp: 1 })],
+  ['no name', signer.token({ email: 'ann\nsuper:' })],
+  ['no list of names', signer.token({ email, groups: ['a\nrole:admin'] })],
+  ['not verified', signer.token({ email, email_verified: false })],
+  ['public-key algorithm', signer.token({ email }, { alg: 'none' }).replace(/[^.]*$/, '')],
+  ['public-key algorithm', signer.token({ email }, { alg: 'HS256' })],
+  ['at most', 'x'.repeat(40_000)],
+])('a token is refused: %s', async (words, token) => {
+  expect(await check(token)).toEqual({ type: 'refused', reason: expect.stringContaining(words) as string });
+});
+
+test('a new key counts with its first token, the withdrawn one no longer, and a broken file changes nothing', async () => {
+  const old = signer.token({ email, groups: 'dev' });
+  expect(await check(old)).toMatchObject({ proved: { identities: [`oidc:${email}`, 'group:dev'] } });
+  const next = new TestSigner(signer.issuer, signer.kid);
+  writeFileSync(files.file('keys'), `\ufeff${next.keySet}\r\n`, 'utf16le');
+  expect((await check(next.token({ email }))).type).toBe('valid');
+  expect((await check(old)).type).toBe('refused');
+  writeFileSync(files.file('keys'), '{"keys":');
+  expect((await check(old)).type).toBe('unavailable');
+  expect((await check(next.token({ email }))).type).toBe('valid');
+}, 20_000);
+
+test('keys are public, and come by TLS or from this machine', () => {
+  expect(() => keysIn(Buffer.from('{"keys":[{"kty":"oct","k":"c2VjcmV0"}]}'))).toThrow('only public keys');
+  expect(['https://a.example', 'http://127.0.0.1:1', 'http://a.example', 'http://127.0.0.1.example'].map(isSafeSource)).toEqual([
+    true,
+    true,
+    false,
+    false,
+  ]);
+});

@@ -1,0 +1,91 @@
+import type { TokenClaims, Verdict } from '@grove/engine';
+import type { Logger } from '@grove/telemetry';
+import type { TokenSettings } from '../configuration/access';
+import { FairQueue } from './fair-queue';
+import { IssuerKeys } from './issuer-keys';
+import { issuersOf } from './issuers';
+import { BUSY, VerdictCache } from './verdict-cache';
+
+const TOKEN_BYTES_MAX = 32 * 1024;
+const WAITING_OF_ADDRESS_MAX = 2_000;
+const WAITING_MAX = 10_000;
+/** For `nbf`, where the issuer's clock is ahead. The engine judges the expiry exactly. */
+const CLOCK_TOLERANCE_S = 60;
+const ALGORITHMS = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256', 'ES384', 'ES512', 'EdDSA', 'Ed25519'];
+
+/** Newer keys may change this verdict. */
+const NOT_SIGNED = { type: 'refused', reason: 'the token is not signed by a key of its issuer' } as const;
+const NO_KEYS = { type: 'unavailable', reason: "the keys of the token's issuer cannot be loaded; the replica's log says why" } as const;
+
+/** Checks JSON Web Tokens, by `jose`. */
+export class Tokens {
+  private readonly verdicts = new VerdictCache<TokenClaims>();
+  private readonly queue = new FairQueue(WAITING_OF_ADDRESS_MAX, WAITING_MAX);
+  private readonly issuers: readonly IssuerKeys[];
+
+  constructor(
+    private readonly settings: TokenSettings,
+    logger: Logger,
+  ) {
+    this.issuers = issuersOf(settings).map((issuer) => new IssuerKeys(issuer, logger, () => this.verdicts.forget()));
+  }
+
+  get hasIssuer(): boolean {
+    return this.issuers.length > 0;
+  }
+
+  check(token: Uint8Array, address: string, done: (verdict: Verdict<TokenClaims>) => void): void {
+    if (token.length > TOKEN_BYTES_MAX) done({ type: 'refused', reason: `a token has at most ${TOKEN_BYTES_MAX} bytes` });
+    else this.verdicts.ask(token, '', () => this.judge(Buffer.from(token).toString().trim(), address).catch(refusalOf), done);
+  }
+
+  stop(): void {
+    for (const issuer of this.issuers) issuer.stop();
+  }
+
+  private async judge(token: string, address: string): Promise<Verdict<TokenClaims>> {
+    const { iss } = (await import('jose')).decodeJwt(token);
+    const from = this.issuers.find(({ name }) => name === iss) ?? this.issuers.find(({ name }) => name === null);
+    if (from === undefined) return { type: 'refused', reason: 'the token is of another issuer (iss)' };
+    const verify = () => this.queue.run(address, () => this.verify(token, from).catch(refusalOf)) ?? BUSY;
+    const first = await verify();
+    if (first !== NOT_SIGNED) return first;
+    // The caller waits for the issuer's newest keys, so that no call fails when they rotate.
+    await from.refresh();
+    return from.problem === null ? verify() : NO_KEYS;
+  }
+
+  private async verify(token: string, { name, keys, issuer }: IssuerKeys): Promise<Verdict<TokenClaims>> {
+    if (name === null || keys === null) return NOT_SIGNED;
+    const { jwtVerify } = await import('jose');
+    const { audience } = this.settings;
+    const options = { issuer: name, audience, algorithms: ALGORITHMS, requiredClaims: ['exp'], clockTolerance: CLOCK_TOLERANCE_S };
+    const { payload } = await jwtVerify(token, keys, options);
+    const identities = issuer.identitiesOf(payload);
+    if (typeof identities === 'string') return { type: 'refused', reason: identities };
+    return { type: 'valid', proved: { identities, expiresAtMs: Math.floor((payload.exp ?? 0) * 1000) } };
+  }
+}
+
+function refusalOf(error: unknown): Verdict<never> {
+  const { code, claim } = error as { readonly code?: string; readonly claim?: string };
+  switch (code) {
+    case 'ERR_JWKS_NO_MATCHING_KEY':
+    case 'ERR_JWS_SIGNATURE_VERIFICATION_FAILED':
+      return NOT_SIGNED;
+    case 'ERR_JWKS_MULTIPLE_MATCHING_KEYS':
+      return { type: 'refused', reason: 'the token does not say which key has signed it (kid)' };
+    case 'ERR_JWT_EXPIRED':
+      return { type: 'refused', reason: 'the token has expired: send a new one' };
+    case 'ERR_JWT_CLAIM_VALIDATION_FAILED':
+      return {
+        type: 'refused',
+        reason:
+          claim === 'aud'
+            ? 'the token is for another audience (aud; see --token-audience)'
+            : `the token's claim ${claim} is missing or not valid`,
+      };
+    default:
+      return { type: 'refused', reason: 'the token is no JSON Web Token signed with a public-key algorithm' };
+  }
+}

@@ -1,0 +1,47 @@
+import { createHmac, randomBytes } from 'node:crypto';
+import type { Verdict } from '@grove/engine';
+
+const KEPT_MAX = 10_000;
+/** Calls that wait for a check, each with its request in memory. */
+const WAITING_MAX = 10_000;
+
+export const BUSY = { type: 'unavailable', reason: 'too many credentials wait to be checked at this replica' } as const;
+
+/** Remembers which proofs were valid, since unary callers send theirs with every call. It keeps keyed hashes, not the proofs. */
+export class VerdictCache<Proved> {
+  private readonly secret = randomBytes(32);
+  private valid = new Map<string, Verdict<Proved>>();
+  private readonly underWay = new Map<string, Promise<Verdict<Proved>>>();
+  private waiting = 0;
+
+  /** `against`: what the verdict depends on beside the proof. `check` never rejects. */
+  ask(proof: Uint8Array, against: string, check: () => Promise<Verdict<Proved>>, done: (verdict: Verdict<Proved>) => void): void {
+    const key = createHmac('sha256', this.secret).update(`${against}\n`).update(proof).digest('base64');
+    const known = this.valid.get(key) ?? (this.waiting >= WAITING_MAX ? BUSY : undefined);
+    if (known !== undefined) {
+      done(known);
+      return;
+    }
+    const { valid } = this;
+    const checked =
+      this.underWay.get(key) ??
+      check().then((verdict) => {
+        this.underWay.delete(key);
+        if (verdict.type === 'valid') valid.set(key, verdict);
+        const [oldest] = valid.size > KEPT_MAX ? valid.keys() : [];
+        if (oldest !== undefined) valid.delete(oldest);
+        return verdict;
+      });
+    this.underWay.set(key, checked);
+    this.waiting += 1;
+    void checked.then((verdict) => {
+      this.waiting -= 1;
+      done(verdict);
+    });
+  }
+
+  /** Checks that are under way are not remembered either. */
+  forget(): void {
+    this.valid = new Map();
+  }
+}

@@ -1,0 +1,80 @@
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { ConfigurationMistake } from './configuration-mistake';
+import type { SettingValues } from './settings';
+import { apiOf } from './stateful-set';
+
+export interface TokenSettings {
+  readonly audience: string;
+  /** An OpenID Connect issuer. `keysFile`: null where it is asked for its keys. */
+  readonly oidc: {
+    readonly issuer: string;
+    readonly keysFile: string | null;
+    readonly nameClaim: string;
+    readonly groupsClaim: string;
+  } | null;
+  /** The API server whose service accounts are taken. */
+  readonly kubernetes: { readonly url: string; readonly accountDir: string } | null;
+}
+
+export interface AuditSettings {
+  /** Null: standard output. */
+  readonly file: string | null;
+  /** Of the file and the older ones together. */
+  readonly bytesMax: number;
+}
+
+export function tokenSettings(values: SettingValues, environment: Readonly<Record<string, string | undefined>>): TokenSettings {
+  const issuer = values['token-issuer'].trim();
+  const audience = values['token-audience'].trim();
+  const keysFile = values['token-keys'] === '' ? null : values['token-keys'];
+  if (audience === '') throw new ConfigurationMistake('--token-audience must not be empty.');
+  if (keysFile !== null) {
+    if (issuer === '') throw new ConfigurationMistake('--token-keys needs --token-issuer: the `iss` of the tokens.');
+    try {
+      keysIn(readFileSync(keysFile));
+    } catch (error) {
+      throw new ConfigurationMistake(`--token-keys: ${keysFile}: ${(error as Error).message}`);
+    }
+  } else if (issuer !== '' && !isSafeSource(issuer)) {
+    throw new ConfigurationMistake(
+      '--token-issuer must begin with https:// (http:// on loopback only), or its keys must be in --token-keys.',
+    );
+  }
+  const { host, port } = apiOf(environment);
+  const url = `https://${host.includes(':') ? `[${host}]` : host}:${port}`;
+  return {
+    audience,
+    oidc: issuer === '' ? null : { issuer, keysFile, nameClaim: values['token-name-claim'], groupsClaim: values['token-groups-claim'] },
+    kubernetes: values['token-kubernetes'] ? { url, accountDir: values['kubernetes-account-dir'] } : null,
+  };
+}
+
+export function auditSettings(values: SettingValues): AuditSettings | null {
+  const to = values['audit-log'];
+  const isOutput = ['-', 'stdout', '/dev/stdout'].includes(to);
+  return to === '' ? null : { file: isOutput ? null : resolve(values['data-dir'], to), bytesMax: values['audit-log-max-bytes'] };
+}
+
+/** Whoever can change keys on their way can be anybody. */
+export function isSafeSource(url: string): boolean {
+  const { protocol = '', hostname = '' } = URL.canParse(url) ? new URL(url) : {};
+  return protocol === 'https:' || (protocol === 'http:' && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname));
+}
+
+/** The keys of a JSON Web Key Set, in UTF-8 or UTF-16. @throws Error that says what is wrong, and repeats nothing of the content. */
+export function keysIn(bytes: Buffer): object[] {
+  const [first, second] = bytes;
+  const encoding = first === 0xfe || first === 0 ? 'utf-16be' : first === 0xff || second === 0 ? 'utf-16le' : 'utf-8';
+  let keys: unknown;
+  try {
+    ({ keys } = JSON.parse(new TextDecoder(encoding).decode(bytes)) as { keys?: unknown });
+  } catch {
+    throw new Error('it is no JSON; a JSON Web Key Set is wanted: {"keys": [...]}');
+  }
+  if (!Array.isArray(keys) || !keys.every((key): key is object => typeof key === 'object' && key !== null && 'kty' in key)) {
+    throw new Error('it is no JSON Web Key Set: {"keys": [{"kty": ...}]}');
+  }
+  if (keys.some((key) => 'd' in key || 'k' in key)) throw new Error('it holds a private or shared key; only public keys belong here');
+  return keys;
+}

@@ -1,0 +1,28 @@
+import { request as plainRequest } from 'node:http';
+import { request as tlsRequest, type RequestOptions } from 'node:https';
+
+export interface Reply {
+  readonly code: number;
+  readonly body: Buffer;
+}
+
+/** One GET, by TLS unless `options.protocol` is `http:`, bounded in time and size. It follows no redirection. */
+export function httpGet(options: RequestOptions, timeoutMs: number, bytesMax: number): Promise<Reply> {
+  return new Promise((resolve, reject) => {
+    const signal = AbortSignal.timeout(timeoutMs);
+    const request = options.protocol === 'http:' ? plainRequest : tlsRequest;
+    const sent = request({ ...options, signal, agent: false }, (response) => {
+      const parts: Buffer[] = [];
+      let bytes = 0;
+      response.on('data', (part: Buffer) => {
+        bytes += part.length;
+        if (bytes > bytesMax) sent.destroy(new Error('an answer without end'));
+        else parts.push(part);
+      });
+      response.once('error', reject);
+      response.once('end', () => resolve({ code: response.statusCode ?? 0, body: Buffer.concat(parts) }));
+    });
+    sent.once('error', (error) => reject(signal.aborted ? new Error(`nothing came within ${timeoutMs} ms`) : error));
+    sent.end();
+  });
+}

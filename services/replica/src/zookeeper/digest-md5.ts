@@ -1,0 +1,62 @@
+import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
+import { SASL_REALM } from '@grove/wire';
+
+/** RFC 2831, 2.1.2. */
+const RESPONSE_BYTES_MAX = 4_096;
+const FIRST_USE = '00000001';
+const DIRECTIVE = /\s*([\w-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s",]+))\s*(?:,|$)/gy;
+
+/** The server's side of one DIGEST-MD5 exchange (RFC 2831): authentication alone, as in ZooKeeper. */
+export class DigestMd5 {
+  /** The server's proof that it knows the password too; null until a response was accepted. */
+  confirmation: Uint8Array | null = null;
+  private isAnswered = false;
+
+  constructor(
+    private readonly realm = SASL_REALM,
+    private readonly uri = `zookeeper/${SASL_REALM}`,
+    private readonly nonce = randomBytes(24).toString('base64'),
+  ) {}
+
+  get challenge(): Uint8Array {
+    return Buffer.from(`realm="${this.realm}",nonce="${this.nonce}",qop="auth",charset=utf-8,algorithm=md5-sess`);
+  }
+
+  /** The user that the response proves, or null. `secretOf`: MD5 of `user:realm:password`, hexadecimal. A challenge has one answer. */
+  check(response: Uint8Array, secretOf: (user: string) => string | undefined): string | null {
+    const said = this.isAnswered || response.length > RESPONSE_BYTES_MAX ? null : directivesOf(Buffer.from(response).toString('latin1'));
+    this.isAnswered = true;
+    const user = said?.get('username');
+    const cnonce = said?.get('cnonce');
+    if (said === null || user === undefined || cnonce === undefined) return null;
+    const secret = secretOf(user);
+    const actsFor = said.get('authzid');
+    // Nonce, count, quality and address are the server's own: a response with others does not match.
+    const key = md5(Buffer.from(secret ?? '', 'hex'), `:${this.nonce}:${cnonce}${actsFor === undefined ? '' : `:${actsFor}`}`);
+    const proofFor = (method: string): string => md5(`${key}:${this.nonce}:${FIRST_USE}:${cnonce}:auth:${md5(`${method}:${this.uri}`)}`);
+    const expected = Buffer.from(proofFor('AUTHENTICATE'));
+    const given = Buffer.from(said.get('response') ?? '');
+    const matches = given.length === expected.length && timingSafeEqual(given, expected);
+    if (!matches || secret === undefined || (actsFor ?? user) !== user) return null;
+    this.confirmation = Buffer.from(`rspauth=${proofFor('')}`);
+    return user;
+  }
+}
+
+/** Null where the text is no list of directives, or has one twice. */
+function directivesOf(text: string): Map<string, string> | null {
+  const directives = new Map<string, string>();
+  let length = 0;
+  for (const [whole, name = '', quoted, plain = ''] of text.matchAll(DIRECTIVE)) {
+    if (directives.has(name.toLowerCase())) return null;
+    directives.set(name.toLowerCase(), quoted?.replace(/\\(.)/g, '$1') ?? plain);
+    length += whole.length;
+  }
+  return length === text.length ? directives : null;
+}
+
+function md5(...parts: readonly (string | Uint8Array)[]): string {
+  return parts
+    .reduce((hash, part) => hash.update(typeof part === 'string' ? Buffer.from(part, 'latin1') : part), createHash('md5'))
+    .digest('hex');
+}

@@ -1,0 +1,32 @@
+/** An OpenID Connect provider on loopback. It sends its address to its parent; POST /rotate makes it sign with a new key at once, without announcing it. */
+import { generateKeyPairSync, randomUUID } from 'node:crypto';
+import { createServer } from 'node:http';
+import Provider from 'oidc-provider';
+
+const accessTokenTTL = Number(process.argv[2]);
+const keys = [];
+let serve;
+
+function rotate() {
+  keys.unshift({ ...generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ format: 'jwk' }), kid: randomUUID() });
+  const resource = { scope: '', audience: 'grove', accessTokenTTL, accessTokenFormat: 'jwt', jwt: { sign: { kid: keys[0].kid } } };
+  serve = new Provider(`http://127.0.0.1:${server.address().port}`, {
+    jwks: { keys },
+    clients: [{ client_id: 'app', client_secret: 'secret', grant_types: ['client_credentials'], redirect_uris: [], response_types: [] }],
+    ttl: { ClientCredentials: accessTokenTTL },
+    features: {
+      devInteractions: { enabled: false },
+      clientCredentials: { enabled: true },
+      resourceIndicators: { defaultResource: () => 'urn:grove', getResourceServerInfo: () => resource },
+    },
+  }).callback();
+}
+
+const server = createServer((request, response) => {
+  if (request.url === '/rotate') response.end(rotate());
+  else serve(request, response);
+}).listen(0, '127.0.0.1', () => {
+  rotate();
+  process.send(`http://127.0.0.1:${server.address().port}`);
+});
+process.once('disconnect', () => process.exit());

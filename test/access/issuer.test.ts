@@ -1,0 +1,75 @@
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { connect, createPolicy } from '@grove/client';
+import { rightNames } from '@grove/wire';
+import { repositoryRoot } from '../cluster/repository';
+import { superuser } from '../cluster/superuser';
+import { pause, until } from '../cluster/until';
+import { withCluster } from '../cluster/with-cluster';
+import { ways } from './ways-in';
+
+const TOKEN_SECONDS = 10;
+const ROTATIONS = 4;
+
+test('while a real issuer changes its keys and tokens expire, no call with a valid token fails, and a session without a new one is told', async () => {
+  const program = join(repositoryRoot, 'test', 'access', 'issuer.mjs');
+  const child = fork(program, [String(TOKEN_SECONDS)], { stdio: ['ignore', 'ignore', 'ignore', 'ipc'], execArgv: [] });
+  const [issuer] = (await once(child, 'message')) as [string];
+  const signingKeys = new Set<string>();
+  const newToken = async (): Promise<string> => {
+    const body = new URLSearchParams({ grant_type: 'client_credentials' });
+    const response = await fetch(`${issuer}/token`, { method: 'POST', headers: { authorization: `Basic ${btoa('app:secret')}` }, body });
+    const { access_token: token } = (await response.json()) as { access_token: string };
+    signingKeys.add(token.split('.')[0] ?? '');
+    return token;
+  };
+
+  await withCluster({ name: 'issuer', zooKeeper: true, flags: { ...superuser.flags, 'token-issuer': issuer } }, async (cluster) => {
+    const endpoints = cluster.endpoints();
+    const root = await connect({ endpoints, auth: superuser.auth });
+    const rules = [{ path: '/', who: 'oidc:app', allow: rightNames }];
+    await createPolicy(root, { anonymous: false, users: [], roles: [{ name: 'admin', members: ['oidc:boss'] }], rules });
+    await Promise.all([root.create('/load', ''), root.create('/watched', ''), root.close()]);
+
+    const renewing = await connect({ endpoints, auth: [{ scheme: 'bearer', credential: newToken }] });
+    const changes = renewing.watchStream('/watched');
+    await changes.live();
+    const lapsing = await connect({ endpoints, auth: [{ scheme: 'bearer', credential: await newToken() }] });
+    const answers: string[] = [];
+    let isOver = false;
+    const inSession = async (): Promise<void> => {
+      for (; !isOver; await pause(10)) {
+        const { zxid } = await renewing.setData('/watched', '');
+        answers.push((await changes.next()).value?.zxid === zxid ? 'OK' : 'another event');
+      }
+    };
+    const withNewTokens = Object.entries(ways).map(async ([name, open]) => {
+      for (let round = 0; !isOver; round += 1) {
+        const endpoint = (name === 'zookeeper' ? cluster.zooKeeperEndpoints() : endpoints)[round % 3] ?? '';
+        const way = await open(endpoint, { scheme: 'bearer', credential: await newToken() });
+        answers.push(...(await Promise.all(Array.from({ length: 20 }, (_, n) => way.do(n % 2 === 0 ? 'setData' : 'getData', '/load')))));
+        await Promise.all([way.close(), pause(100)]);
+      }
+    });
+    const rotating = async (): Promise<void> => {
+      for (let rotation = 1; rotation <= ROTATIONS; rotation += 1) {
+        await pause(2_000);
+        await fetch(`${issuer}/rotate`, { method: 'POST' });
+        await until('the new key is in use', 20_000, () => signingKeys.size > rotation);
+      }
+      await until('the first tokens have expired', 20_000, () => lapsing.state === 'AUTH_FAILED');
+      await pause(500);
+      isOver = true;
+    };
+    try {
+      await Promise.all([inSession(), rotating(), ...withNewTokens]);
+      await expect(lapsing.getData('/load')).rejects.toThrow('the token has expired');
+      process.stderr.write(`${answers.length} calls with ${signingKeys.size} signing keys\n`);
+      expect(new Set(answers)).toEqual(new Set(['OK']));
+    } finally {
+      isOver = true;
+      await Promise.all([changes.return(), renewing.close(), lapsing.close()]);
+    }
+  }).finally(() => child.kill());
+}, 120_000);

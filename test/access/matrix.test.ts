@@ -1,0 +1,125 @@
+import { createServer as createTlsServer } from 'node:https';
+import { createServer, type AddressInfo, type Server } from 'node:net';
+import { dirname } from 'node:path';
+import { pipeline } from 'node:stream';
+import { connect as connectTls } from 'node:tls';
+import { connect, createPolicy, digestIdentity, newUser, openAcl, readOnlyAcl, type GroveClient } from '@grove/client';
+import { TestAuthority, filesOf } from '../../services/replica/src/testing/certificates.testkit';
+import { TestSigner } from '../../services/replica/src/testing/signer.testkit';
+import { GroveCluster } from '../cluster/grove-cluster';
+import { superuser } from '../cluster/superuser';
+import { areas, expected, rules, table, visibleAreas, type Standing } from './matrix';
+import { ways, type Proof } from './ways-in';
+
+jest.setTimeout(60_000);
+
+const authority = new TestAuthority('CN=root');
+const own = authority.issue('CN=grove');
+const oidc = new TestSigner('https://login.example');
+const kubernetes = new TestSigner('https://kubernetes.default.svc');
+const bearer = (credential: string): Proof => ({ scheme: 'bearer', credential });
+
+const callers: readonly { name: string; standing: Standing; proof?: Proof; certificate?: typeof own }[] = [
+  { name: 'a password', standing: 'team', proof: { scheme: 'password', credential: 'ann:of ann' } },
+  { name: 'SASL', standing: 'team', proof: { scheme: 'sasl', credential: 'ann:of ann' } },
+  { name: "a token's subject", standing: 'team', proof: bearer(oidc.token({ sub: 'bo' })) },
+  { name: "a token's group", standing: 'team', proof: bearer(oidc.token({ sub: 'cy', groups: ['other', 'dev'] })) },
+  { name: 'a service account', standing: 'team', proof: bearer(kubernetes.token({ sub: 'system:serviceaccount:shop:cart' })) },
+  { name: "a certificate's subject", standing: 'team', certificate: authority.issue('CN=di') },
+  { name: 'a SPIFFE id', standing: 'team', certificate: authority.issue('O=SPIRE', authority.cert, {}, ['spiffe://example.org/ed']) },
+  { name: 'a digest in the policy', standing: 'team', proof: { scheme: 'digest', credential: 'flo:of flo' } },
+  { name: 'an administrator', standing: 'admin', proof: bearer(oidc.token({ sub: 'boss' })) },
+  { name: "another issuer's service account", standing: 'stranger', proof: bearer(oidc.token({ sub: 'system:serviceaccount:shop:cart' })) },
+  { name: 'nobody', standing: 'anonymous' },
+  { name: 'any other digest', standing: 'anonymous', proof: { scheme: 'digest', credential: 'flo:guess' } },
+  { name: 'an expired token', standing: 'refused', proof: bearer(oidc.token({ sub: 'bo', exp: Date.now() / 1000 - 1 })) },
+  { name: 'a wrong password by SASL', standing: 'refused', proof: { scheme: 'sasl', credential: 'ann:guess' } },
+];
+const members = [
+  'user:ann',
+  'oidc:bo',
+  'group:dev',
+  'k8s:shop/cart',
+  'x509:CN=di',
+  'spiffe://example.org/ed',
+  `digest:${digestIdentity('flo', 'of flo').id}`,
+];
+
+const files = filesOf({ cert: own.cert, key: own.key, 'ca.crt': authority.cert, token: 'of-the-pod\n', keys: oidc.keySet });
+const servers: Server[] = [];
+let cluster: GroveCluster;
+let root: GroveClient;
+
+async function listening(server: Server): Promise<number> {
+  servers.push(server);
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  return (server.address() as AddressInfo).port;
+}
+
+/** An endpoint in plain text that goes on by TLS with this certificate, so that every protocol's client can show one. */
+async function relayTo(endpoint: string, certificate?: typeof own): Promise<string> {
+  const to = { host: '127.0.0.1', port: Number(endpoint.split(':')[1]), ca: authority.cert, ...certificate };
+  const relay = createServer({ noDelay: true }, (socket) => pipeline(socket, connectTls(to).setNoDelay(), socket, () => undefined));
+  return `127.0.0.1:${await listening(relay)}`;
+}
+
+beforeAll(async () => {
+  const api = createTlsServer(own, ({ url, headers }, response) => {
+    if (headers.authorization !== 'Bearer of-the-pod') response.writeHead(401).end();
+    else response.end(url === '/openid/v1/jwks' ? kubernetes.keySet : JSON.stringify({ issuer: kubernetes.issuer }));
+  });
+  cluster = await GroveCluster.start({
+    name: 'access-matrix',
+    zooKeeper: true,
+    env: { GROVE_TOKEN_KUBERNETES: 'true', KUBERNETES_SERVICE_HOST: '127.0.0.1', KUBERNETES_SERVICE_PORT: String(await listening(api)) },
+    flags: {
+      ...superuser.flags,
+      'client-tls-cert': files.file('cert'),
+      'client-tls-key': files.file('key'),
+      'client-tls-ca': files.file('ca.crt'),
+      'token-issuer': oidc.issuer,
+      'token-keys': files.file('keys'),
+      'kubernetes-account-dir': dirname(files.file('token')),
+    },
+  });
+  root = await connect({ endpoints: [cluster.endpoint(1)], tls: { ca: authority.cert }, auth: superuser.auth });
+  const roles = [
+    { name: 'admin', members: ['oidc:boss'] },
+    { name: 'team', members },
+  ];
+  await createPolicy(root, { anonymous: false, users: [await newUser('ann', 'of ann', { sasl: true })], roles, rules });
+});
+
+afterAll(async () => {
+  await root.close();
+  await cluster.close();
+  for (const server of servers) server.close();
+  files.remove();
+});
+
+describe.each(Object.entries(ways))('by %s', (wayName, open) => {
+  const fitting = callers.filter(({ proof }) => proof?.scheme !== 'sasl' || wayName === 'zookeeper');
+  test.each(fitting)('S47 $name is answered as $standing', async ({ name, standing, proof, certificate }) => {
+    const pathOf = (area: string, row: number): string => `/m/${area}/in/${wayName} ${name} ${row}`;
+    const made = (area: string, row: number) =>
+      root.create(pathOf(area, row), '', { parents: true, acl: area === 'listed' ? readOnlyAcl : openAcl });
+    await Promise.all(table.flatMap(([, exists], row) => (exists ? areas.map((area) => made(area, row)) : [])));
+    const [endpoint = ''] = wayName === 'zookeeper' ? cluster.zooKeeperEndpoints() : cluster.endpoints();
+    const way = await open(await relayTo(endpoint, certificate), proof);
+    try {
+      for (const [row, [verb, exists, ...answers]] of table.entries()) {
+        const got = await Promise.all(areas.map((area) => way.do(verb, pathOf(area, row))));
+        expect([verb, exists, ...got]).toEqual([verb, exists, ...expected(standing, ['stream', 'zookeeper'].includes(wayName), answers)]);
+      }
+      if (standing !== 'team') return;
+      const [children, count] = await way.list('/m');
+      expect([[...children].sort(), count]).toEqual([visibleAreas, visibleAreas.length]);
+    } finally {
+      await way.close();
+    }
+  });
+});
+
+test('all replicas have decided alike', async () => {
+  expect((await cluster.waitSameDigest()).digestZxid).toBeGreaterThan(0);
+});

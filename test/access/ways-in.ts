@@ -1,0 +1,191 @@
+import { createHash } from 'node:crypto';
+import { ZooKeeperConnection } from '@grove/cli/dist/zookeeper/connection';
+import { GroveError, connect, errorName, openAcl } from '@grove/client';
+import type { ZooKeeperRequest } from '@grove/zookeeper-wire';
+import { CallError, UnaryClient } from '../cluster/unary-client';
+
+/** The same operations by each protocol. */
+
+export type Verb =
+  | 'exists'
+  | 'getData'
+  | 'getChildren'
+  | 'getAcl'
+  | 'count'
+  | 'check'
+  | 'setData'
+  | 'create'
+  | 'sequential'
+  | 'multiCreate'
+  | 'delete'
+  | 'setAcl';
+
+export interface Proof {
+  readonly scheme: 'password' | 'bearer' | 'digest' | 'sasl';
+  readonly credential: string;
+}
+
+export interface Way {
+  /** `OK`, or the name of the error. */
+  do(verb: Verb, path: string): Promise<string>;
+  /** The children, and their number by the parent's Stat. */
+  list(path: string): Promise<readonly [readonly string[], number]>;
+  close(): unknown;
+}
+
+export const ways = { unary, stream, zookeeper, json };
+
+const refusing = (name: string): Way => ({
+  do: () => Promise.resolve(name),
+  list: () => Promise.reject(new Error(name)),
+  close: () => undefined,
+});
+
+function nameOf(error: unknown): string {
+  if (error instanceof GroveError) return errorName(error.code);
+  if (error instanceof CallError) return error.reason;
+  throw error;
+}
+
+function callOf(verb: Verb, path: string): readonly [string, object] {
+  const calls = {
+    exists: ['Exists', { path }],
+    getData: ['GetData', { path }],
+    getChildren: ['GetChildren', { path }],
+    getAcl: ['GetAcl', { path }],
+    count: ['GetAllChildrenNumber', { path }],
+    check: ['Multi', { parts: [{ check: { path } }] }],
+    setData: ['SetData', { path }],
+    create: ['Create', { path }],
+    sequential: ['Create', { path, sequential: true }],
+    multiCreate: ['Multi', { parts: [{ create: { path } }] }],
+    delete: ['Delete', { path }],
+    setAcl: ['SetAcl', { path, acl: openAcl }],
+  } as const;
+  return calls[verb];
+}
+
+export function headerOf(proof?: Proof): string | undefined {
+  if (proof === undefined || proof.scheme === 'digest') return undefined;
+  return proof.scheme === 'bearer' ? `Bearer ${proof.credential}` : `Basic ${btoa(proof.credential)}`;
+}
+
+function byCalls(send: (method: string, request: object) => Promise<unknown>, close: () => void, proof?: Proof): Way {
+  const call = { credentials: proof?.scheme === 'digest' ? [{ scheme: 'digest', credential: btoa(proof.credential) }] : [] };
+  return {
+    do: (verb, path) => {
+      const [method, request] = callOf(verb, path);
+      return send(method, { ...request, call }).then(() => 'OK', nameOf);
+    },
+    list: async (path) => {
+      const { children = [], stat } = (await send('GetChildren', { path, call })) as { children?: string[]; stat: Record<string, number> };
+      return [children, stat['num_children'] ?? stat['numChildren'] ?? 0];
+    },
+    close,
+  };
+}
+
+function unary(endpoint: string, proof?: Proof): Promise<Way> {
+  const client = new UnaryClient(endpoint, headerOf(proof));
+  return Promise.resolve(
+    byCalls(
+      (method, request) => client.call(method, request),
+      () => client.close(),
+      proof,
+    ),
+  );
+}
+
+/** One call as JSON. `method`: with its service, where that is not CoordinationService. @throws CallError */
+export async function post(endpoint: string, method: string, request: object, proof?: Proof): Promise<unknown> {
+  const authorization = headerOf(proof);
+  const response = await fetch(`http://${endpoint}/grove.v1.${method.includes('/') ? '' : 'CoordinationService/'}${method}`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json', ...(authorization !== undefined && { authorization }) },
+    body: JSON.stringify(request),
+  });
+  const answer = (await response.json()) as { readonly message: string };
+  if (!response.ok) throw new CallError(response.status, answer.message.split(':')[0] ?? '', '', {}, answer.message);
+  return answer;
+}
+
+function json(endpoint: string, proof?: Proof): Promise<Way> {
+  return Promise.resolve(
+    byCalls(
+      (method, request) => post(endpoint, method, request, proof),
+      () => undefined,
+      proof,
+    ),
+  );
+}
+
+async function stream(endpoint: string, proof?: Proof): Promise<Way> {
+  const client = await connect({ endpoints: [endpoint], auth: proof === undefined ? [] : [proof] }).catch(nameOf);
+  if (typeof client === 'string') return refusing(client);
+  const calls: Record<Verb, (path: string) => Promise<unknown>> = {
+    exists: (path) => client.exists(path),
+    getData: (path) => client.getData(path),
+    getChildren: (path) => client.getChildren(path),
+    getAcl: (path) => client.getAcl(path),
+    count: (path) => client.getAllChildrenNumber(path),
+    check: (path) => client.multi([{ type: 'check', path, version: null }]),
+    setData: (path) => client.setData(path, ''),
+    create: (path) => client.create(path, ''),
+    sequential: (path) => client.create(path, '', { sequential: true }),
+    multiCreate: (path) => client.multi([{ type: 'create', path, data: '', kind: 'persistent', sequential: false }]),
+    delete: (path) => client.delete(path),
+    setAcl: (path) => client.setAcl(path, openAcl),
+  };
+  return {
+    do: (verb, path) => calls[verb](path).then((result) => (result === null ? 'NONODE' : 'OK'), nameOf),
+    list: (path) => client.getChildren(path).then(({ children, stat }) => [children, stat.numChildren]),
+    close: () => client.close(),
+  };
+}
+
+async function zookeeper(endpoint: string, proof?: Proof): Promise<Way> {
+  const [host = '', port] = endpoint.split(':');
+  const connection = await ZooKeeperConnection.open({ host, port: Number(port), openTimeoutMs: 10_000, lastZxidSeen: 0 });
+  const refusal = proof === undefined ? 0 : await logIn(connection, proof);
+  if (refusal !== 0) return refusing(errorName(refusal));
+  const acl = [{ rights: 31, scheme: 'world', id: 'anyone' }];
+  const requestsOf = (path: string): Record<Verb, ZooKeeperRequest> => ({
+    exists: { type: 'exists', path, watch: false },
+    getData: { type: 'getData', path, watch: false },
+    getChildren: { type: 'getChildren2', path, watch: false },
+    getAcl: { type: 'getAcl', path },
+    count: { type: 'getAllChildrenNumber', path },
+    check: { type: 'multi', parts: [{ type: 'check', path, version: -1 }] },
+    setData: { type: 'setData', path, data: null, version: -1 },
+    create: { type: 'create', path, data: null, acl, flags: 0 },
+    sequential: { type: 'create', path, data: null, acl, flags: 2 },
+    multiCreate: { type: 'multi', parts: [{ type: 'create', path, data: null, acl, flags: 0 }] },
+    delete: { type: 'delete', path, version: -1 },
+    setAcl: { type: 'setAcl', path, acl, version: -1 },
+  });
+  return {
+    do: async (verb, path) => {
+      const { error, result } = await connection.request(requestsOf(path)[verb]);
+      const [part] = result?.type === 'multi' ? result.results : [];
+      return errorName(part !== undefined && 'error' in part ? part.error : error);
+    },
+    list: async (path) => {
+      const { error, result } = await connection.request(requestsOf(path).getChildren);
+      if (result?.type !== 'getChildren2') throw new Error(errorName(error));
+      return [result.children, result.stat.numChildren];
+    },
+    close: () => connection.close(),
+  };
+}
+
+async function logIn(connection: ZooKeeperConnection, { scheme, credential }: Proof): Promise<number> {
+  if (scheme !== 'sasl') return (await connection.request({ type: 'auth', scheme, proof: Buffer.from(credential) })).error;
+  const [user, password] = credential.split(':');
+  const { result } = await connection.request({ type: 'sasl', token: new Uint8Array(0) });
+  const nonce = /nonce="(.*?)"/.exec(Buffer.from((result?.type === 'sasl' && result.token) || []).toString())?.[1];
+  const md5 = (text: string, as: 'hex' | 'binary' = 'hex'): string => createHash('md5').update(text, 'latin1').digest(as);
+  const key = md5(`${md5(`${user}:zk-sasl-md5:${password}`, 'binary')}:${nonce}:c`);
+  const response = md5(`${key}:${nonce}:00000001:c:auth:${md5('AUTHENTICATE:zookeeper/zk-sasl-md5')}`);
+  const token = Buffer.from(`username="${user}",nonce="${nonce}",cnonce="c",nc=00000001,qop=auth,response=${response}`);
+  return (await connection.request({ type: 'sasl', token })).error;
+}
