@@ -4,10 +4,18 @@ import { newDataFolder } from '../cluster/repository';
 import { until } from '../cluster/until';
 import { etcd } from './targets/etcd';
 import { baseline, grove, groveZooKeeper } from './targets/grove';
+import { groveAccess } from './targets/grove-access';
 import { SERVERS, type RunningTarget, type Target, type TargetName, type TargetOptions } from './targets/target';
 import { zookeeper } from './targets/zookeeper';
 
-export const TARGETS: Readonly<Record<TargetName, Target>> = { grove, baseline, 'grove-zookeeper': groveZooKeeper, zookeeper, etcd };
+export const TARGETS: Readonly<Record<TargetName, Target>> = {
+  grove,
+  baseline,
+  'grove-access': groveAccess,
+  'grove-zookeeper': groveZooKeeper,
+  zookeeper,
+  etcd,
+};
 
 const SERVES_MS = 60_000;
 

@@ -28,8 +28,12 @@ export interface Measurement {
 /** Creates what the workloads work on. */
 export async function prepare(target: RunningTarget, dataBytes: number, generator: GeneratorOptions): Promise<void> {
   const { parent } = znodePaths(dataBytes);
-  const { protocol, endpoints } = target;
-  await resultOf('filled', { type: 'fill', protocol, endpoints, root: parent, from: 0, to: ZNODES, perParent: 0, dataBytes }, generator);
+  const { protocol, endpoints, entry } = target;
+  await resultOf(
+    'filled',
+    { type: 'fill', protocol, endpoints, entry, root: parent, from: 0, to: ZNODES, perParent: 0, dataBytes },
+    generator,
+  );
 }
 
 export async function measure(
@@ -46,7 +50,7 @@ export async function measure(
   }
 }
 
-function endpointsOf({ at }: Workload, target: RunningTarget, leader: number): readonly string[] {
+export function endpointsOf({ at }: Workload, target: RunningTarget, leader: number): readonly string[] {
   if (at === undefined) return target.endpoints;
   if (at === 'leader') return [endpointOf(target, leader)];
   return [endpointOf(target, SERVERS.find((server) => server !== leader) ?? 0)];
@@ -62,7 +66,7 @@ async function measureOnce(
   let cpuBeforeMs = 0;
   let cpuAfterMs = 0;
   let load: LoadResult | undefined;
-  await runJob({ type: 'run', protocol, endpoints, workload, warmUpMs, measureMs }, generator, (report) => {
+  await runJob({ type: 'run', protocol, endpoints, entry: target.entry, workload, warmUpMs, measureMs }, generator, (report) => {
     if (report.type === 'measuring') cpuBeforeMs = cpuOf(target);
     if (report.type === 'measured') {
       cpuAfterMs = cpuOf(target);
@@ -98,6 +102,6 @@ export function residentBytesOf(target: RunningTarget): number[] {
   return target.pids.map((pid) => processUsage(pid)?.residentBytes ?? 0);
 }
 
-function cpuOf(target: RunningTarget): number {
+export function cpuOf(target: RunningTarget): number {
   return target.pids.reduce((sum, pid) => sum + (processUsage(pid)?.cpuMs ?? 0), 0);
 }

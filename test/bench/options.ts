@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util';
 import { backupSuite } from './backup';
 import { clientSuite } from './client';
+import { compareSuite } from './compare';
 import { recoverySuite } from './recovery';
 import { scaleSuite } from './scale';
 import { steadySuite } from './steady';
@@ -12,6 +13,7 @@ import { WORKLOADS } from './workloads';
 
 export const SUITES: Readonly<Record<string, Suite>> = {
   throughput: throughputSuite,
+  compare: compareSuite,
   recovery: recoverySuite,
   scale: scaleSuite,
   steady: steadySuite,
@@ -21,7 +23,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   tree: treeSuite,
 };
 
-const TARGET_NAMES: readonly TargetName[] = ['grove', 'baseline', 'grove-zookeeper', 'zookeeper', 'etcd'];
+const TARGET_NAMES: readonly TargetName[] = ['grove', 'baseline', 'grove-access', 'grove-zookeeper', 'zookeeper', 'etcd'];
 /** Grove by ZooKeeper's wire protocol is measured where it is asked for. */
 const DEFAULT_TARGETS: readonly TargetName[] = ['grove', 'zookeeper', 'etcd'];
 /** Each of the same length of line below it in --help. */
@@ -34,7 +36,8 @@ ${Object.entries(SUITES)
   .map(([name, { summary }]) => `                       ${name.padEnd(NAME_WIDTH)}  ${summary}`)
   .join('\n')}
   --targets A,B      of ${TARGET_NAMES.join(', ')} (default: ${DEFAULT_TARGETS.join(', ')});
-                     grove-zookeeper is Grove by ZooKeeper's wire protocol, baseline the checkout in GROVE_BENCH_BASELINE;
+                     grove-zookeeper is Grove by ZooKeeper's wire protocol, baseline the checkout in GROVE_BENCH_BASELINE,
+                     grove-access has 1,000 rules and the audit log;
                      one that is not installed is left out, and it is said how to install it
   --rounds N         measurements of each thing and target, in turn (default: the suite's own)
   --seconds S        length of one measurement (throughput, unary: default 5; tree: 2), after a warm-up of 0.4 of it

@@ -17,3 +17,12 @@ export function spread(values: readonly number[]): Spread {
   }
   return { median: (lower + upper) / 2, min, max };
 }
+
+/** Of values that were taken in pairs: the ratio of their sums as `median`, and two standard errors to each side as `min` and `max`. */
+export function ratioOfSums(values: readonly number[], bases: readonly number[]): Spread {
+  const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);
+  const ratio = sum(values) / sum(bases);
+  const squares = sum(values.map((value, at) => (value - ratio * (bases[at] ?? 0)) ** 2));
+  const error = Math.sqrt((squares * values.length) / Math.max(1, values.length - 1)) / sum(bases);
+  return { median: ratio, min: ratio - 2 * error, max: ratio + 2 * error };
+}

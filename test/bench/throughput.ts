@@ -20,7 +20,7 @@ const BASES = ['zookeeper', 'baseline', 'grove'] as const;
  */
 export const throughputSuite: Suite = {
   summary: 'three replicas under load beside their peers: throughput, latency, CPU, memory',
-  targets: ['grove', 'baseline', 'grove-zookeeper', 'zookeeper', 'etcd'],
+  targets: ['grove', 'baseline', 'grove-access', 'grove-zookeeper', 'zookeeper', 'etcd'],
   run: (context) =>
     measureInTurn(
       'throughput',

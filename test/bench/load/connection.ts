@@ -1,3 +1,7 @@
+import { connect, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import type { Entry } from './job';
+
 /** The znodes that a load works on, known before, so that requests can be encoded ahead. */
 export interface ZnodeSet {
   readonly paths: readonly string[];
@@ -37,4 +41,10 @@ export interface LoadConnection {
   drop(): void;
 }
 
-export type Connect = (endpoint: string, znodes: ZnodeSet, events: ConnectionEvents) => Promise<LoadConnection>;
+export type Connect = (endpoint: string, znodes: ZnodeSet, events: ConnectionEvents, entry?: Entry) => Promise<LoadConnection>;
+
+export function dial(endpoint: string, { ca }: Entry = {}): Socket {
+  const colon = endpoint.lastIndexOf(':');
+  const place = { host: endpoint.slice(0, colon), port: Number(endpoint.slice(colon + 1)) };
+  return (ca === undefined ? connect(place) : connectTls({ ...place, ca })).setNoDelay();
+}

@@ -2,6 +2,7 @@
  * The load generator: a process of its own, so that its work neither hides in nor disturbs the servers' figures. It
  * takes one Job over IPC, reports, and ends.
  */
+import { alternate } from './alternate';
 import { fill } from './fill';
 import type { Job, JobReport, Word } from './job';
 import { list } from './list';
@@ -30,6 +31,8 @@ function work(job: Job): Promise<JobReport> {
       return fill(job);
     case 'run':
       return run(job, report);
+    case 'alternate':
+      return alternate(job, report);
     case 'probe':
       return probe(job, report, heard);
     case 'watchers':

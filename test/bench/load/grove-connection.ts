@@ -1,7 +1,6 @@
-import { connect } from 'node:net';
 import { Connection as Http2Connection, type ByteCall, type CallEvents } from '@grove/http2';
 import { BytesWriter, varintLength } from './bytes-writer';
-import type { Connect, ConnectionEvents, LoadConnection, ZnodeSet } from './connection';
+import { dial, type Connect, type ConnectionEvents, type LoadConnection, type ZnodeSet } from './connection';
 
 /**
  * grove.v1's session stream, written and read by hand: a load generator must cost less than what it measures. Only
@@ -23,6 +22,7 @@ const SEQUENCE_TAG = tag(2, VARINT);
 const OPERATION_CREATE = 16;
 const OPERATION_SET_DATA = 18;
 const OPERATION_CLOSE = 20;
+const OPERATION_ADD_AUTH = 24;
 const OPERATION_EXISTS = 32;
 const OPERATION_GET_DATA = 33;
 const OPERATION_GET_CHILDREN = 34;
@@ -42,14 +42,17 @@ const DAY_MS = 86_400_000;
  * Opens a Grove session on a connection of its own, as separate client processes would have. Frames go by the repository's own HTTP/2, as ZooKeeper's packets go by a bare
  * socket: with grpc-js here, half of what the machine did at reads of 1 KiB was the generator's work.
  */
-export const connectGrove: Connect = (endpoint, znodes, events) =>
+export const connectGrove: Connect = (endpoint, znodes, events, entry) =>
   new Promise((resolve, reject) => {
-    const colon = endpoint.lastIndexOf(':');
-    const socket = connect({ host: endpoint.slice(0, colon), port: Number(endpoint.slice(colon + 1)), noDelay: true });
+    const socket = dial(endpoint, entry);
     let started = false;
     const onLost = (error: Error): void => {
       if (started) events.onLost(error);
       else reject(error);
+    };
+    const start = (): void => {
+      started = true;
+      resolve(connection);
     };
     const http2 = new Http2Connection(
       socket,
@@ -69,14 +72,14 @@ export const connectGrove: Connect = (endpoint, znodes, events) =>
       endpoint,
       znodes,
       {
-        onAnswers: (count, failures) => events.onAnswers(count, failures),
+        onAnswers: (count, failures) => {
+          if (started) events.onAnswers(count, failures);
+          else if (failures === 0) start();
+        },
         onLost,
         onWatchEvents: (count) => events.onWatchEvents?.(count),
       },
-      () => {
-        started = true;
-        resolve(connection);
-      },
+      () => (entry?.password === undefined ? start() : connection.logIn(entry.password)),
     );
   });
 
@@ -122,6 +125,11 @@ class GroveConnection implements LoadConnection {
       onLost: () => this.onEnd(new Error('Grove broke the stream off')),
     });
     this.call.sendMessage(message(1, varintField(1, SESSION_TIMEOUT_MS)));
+  }
+
+  logIn(password: string): void {
+    this.request(message(OPERATION_ADD_AUTH, message(1, text(1, 'password'), text(2, password))), true);
+    this.flush();
   }
 
   create(path: string, data: Buffer): void {

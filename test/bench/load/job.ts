@@ -4,11 +4,20 @@ import type { Workload } from '../workloads';
 export type Protocol =
   'grove' | 'grove-unary' | 'grove-zookeeper' | 'zookeeper' | 'etcd' | 'grove-client' | 'zookeeper-java' | 'zookeeper-node';
 
+/** What a connection needs to be let in. */
+export interface Entry {
+  /** `user:password`. */
+  readonly password?: string;
+  /** The servers speak TLS; their authority, in PEM. */
+  readonly ca?: string;
+}
+
 /** Where a generator works. */
-interface Place {
+export interface Place {
   readonly protocol: Protocol;
   /** host:port; sessions are spread over them in turn. */
   readonly endpoints: readonly string[];
+  readonly entry?: Entry | undefined;
 }
 
 /** Creates znodes that are not there yet. */
@@ -30,6 +39,16 @@ export interface RunJob extends Place {
   readonly workload: Workload;
   readonly warmUpMs: number;
   readonly measureMs: number;
+}
+
+/** The same load on its own place and on others, in short turns. */
+export interface AlternateJob extends Place {
+  readonly type: 'alternate';
+  readonly others: readonly Place[];
+  readonly workload: Workload;
+  readonly turnMs: number;
+  /** In each every place has two turns. */
+  readonly rounds: number;
 }
 
 /** Writes at an even rate, whatever becomes of the servers. The word `next` says that a fault is there, `stop` ends it. */
@@ -57,7 +76,7 @@ export interface ListJob extends Place {
 }
 
 /** What a generator process is told to do. */
-export type Job = FillJob | RunJob | ProbeJob | WatchersJob | ListJob;
+export type Job = FillJob | RunJob | AlternateJob | ProbeJob | WatchersJob | ListJob;
 
 export interface LoadResult {
   readonly operations: number;
@@ -89,6 +108,8 @@ export type JobReport =
   | { readonly type: 'filled'; readonly durationMs: number; readonly longestGapMs: number }
   | { readonly type: 'measuring' }
   | { readonly type: 'measured'; readonly result: LoadResult }
+  /** By round and place. */
+  | { readonly type: 'alternated'; readonly rounds: readonly (readonly { readonly operations: number; readonly ms: number }[])[] }
   | { readonly type: 'probing' }
   /** A write that was sent after the word `next` was accepted. */
   | { readonly type: 'recovered' }

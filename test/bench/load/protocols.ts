@@ -1,7 +1,7 @@
 import { connectGroveClient } from './client-connection';
 import type { Connect, ConnectionEvents, LoadConnection, ZnodeSet } from './connection';
 import { connectGrove } from './grove-connection';
-import type { Job, Protocol } from './job';
+import type { Place, Protocol } from './job';
 import { connectEtcd, connectGroveUnary } from './unary-connection';
 import { connectZooKeeper } from './zookeeper-connection';
 import { connectZooKeeperNode } from './zookeeper-node-connection';
@@ -21,7 +21,7 @@ const isUnary = (protocol: Protocol): boolean => protocol === 'etcd' || protocol
 
 /** Opens the n-th session of a load: on the endpoints in turn. */
 export function connectTo(
-  { protocol, endpoints }: Pick<Job, 'protocol' | 'endpoints'>,
+  { protocol, endpoints, entry }: Place,
   n: number,
   znodes: ZnodeSet,
   events: ConnectionEvents,
@@ -29,7 +29,7 @@ export function connectTo(
   const endpoint = endpoints[n % endpoints.length];
   if (endpoint === undefined) throw new Error('no endpoints');
   if (protocol === 'zookeeper-java') throw new Error('it does no more than run');
-  return CONNECT[protocol](endpoint, znodes, events);
+  return CONNECT[protocol](endpoint, znodes, events, entry);
 }
 
 /** Unary calls have no order: each place of the window is a lane of its own. */

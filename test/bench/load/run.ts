@@ -1,34 +1,49 @@
-import { ZNODES, znodePaths } from '../workloads';
+import { ZNODES, znodePaths, type Workload } from '../workloads';
 import type { LoadConnection } from './connection';
-import type { JobReport, RunJob } from './job';
+import type { JobReport, Place, RunJob } from './job';
 import { LoadCounters } from './load-counters';
 import { LoadSession } from './load-session';
 import { connectTo, lanesOf } from './protocols';
 
 const DRAIN_MS = 10_000;
 
+/** The sessions of one workload at one place. */
+export interface Load {
+  readonly counters: LoadCounters;
+  readonly start: () => void;
+  /** Sends nothing more, and waits for what is under way. */
+  readonly drain: () => Promise<void>;
+  readonly close: () => Promise<unknown>;
+}
+
+export async function openLoad(place: Place, workload: Workload, fail: (error: Error) => void): Promise<Load> {
+  const counters = new LoadCounters();
+  const lanes = lanesOf(place.protocol, workload.sessions, workload.outstanding);
+  const znodes = { paths: znodePaths(workload.dataBytes).paths, data: Buffer.alloc(workload.dataBytes, 'y') };
+  const mix = { readShare: workload.readShare, outstanding: lanes.outstanding, znodes: ZNODES };
+  const all: { readonly session: LoadSession; readonly connection: LoadConnection }[] = [];
+  for (let n = 0; n < lanes.count; n++) {
+    const session = new LoadSession(mix, counters, 0x9e3779b9 ^ (n + 1), fail);
+    all.push({ session, connection: await connectTo(place, n, znodes, session) });
+  }
+  return {
+    counters,
+    start: () => all.forEach(({ session, connection }) => session.run(connection)),
+    drain: async () => {
+      for (const { session } of all) session.stop();
+      for (let waited = 0; waited < DRAIN_MS && !all.every(({ session }) => session.idle); waited += 2) await passed(2);
+    },
+    close: () => Promise.all(all.map(({ connection }) => connection.close())),
+  };
+}
+
 /** Keeps every session's window of requests full; measures between warm-up and end. */
 export async function run(job: RunJob, report: (news: JobReport) => void): Promise<JobReport> {
-  const { workload } = job;
-  const counters = new LoadCounters();
   let fail: (error: Error) => void = () => undefined;
   const broken = new Promise<never>((_, reject) => (fail = reject));
-  const lanes = lanesOf(job.protocol, workload.sessions, workload.outstanding);
-  const znodes = { paths: znodePaths(workload.dataBytes).paths, data: Buffer.alloc(workload.dataBytes, 'y') };
-
-  const sessions: LoadSession[] = [];
-  const connections: LoadConnection[] = [];
   const work = async (): Promise<JobReport> => {
-    for (let n = 0; n < lanes.count; n++) {
-      const mix = { readShare: workload.readShare, outstanding: lanes.outstanding, znodes: ZNODES };
-      const session = new LoadSession(mix, counters, 0x9e3779b9 ^ (n + 1), fail);
-      connections.push(await connectTo(job, n, znodes, session));
-      sessions.push(session);
-    }
-    sessions.forEach((session, n) => {
-      const connection = connections[n];
-      if (connection !== undefined) session.run(connection);
-    });
+    const { counters, start, drain, close } = await openLoad(job, job.workload, fail);
+    start();
     await passed(job.warmUpMs);
     const startMs = performance.now();
     counters.begin(startMs);
@@ -52,9 +67,8 @@ export async function run(job: RunJob, report: (news: JobReport) => void): Promi
         cpuMs: (cpu.user + cpu.system) / 1000,
       },
     });
-    for (const session of sessions) session.stop();
-    for (let waited = 0; waited < DRAIN_MS && !sessions.every((session) => session.idle); waited += 10) await passed(10);
-    await Promise.all(connections.map((connection) => connection.close()));
+    await drain();
+    await close();
     return { type: 'done' };
   };
   return Promise.race([work(), broken]);

@@ -1,6 +1,6 @@
-import { connect as connectTcp, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { BytesWriter } from './bytes-writer';
-import type { Connect, ConnectionEvents, LoadConnection, ZnodeSet } from './connection';
+import { dial, type Connect, type ConnectionEvents, type LoadConnection, type ZnodeSet } from './connection';
 
 /** ZooKeeper's wire format (jute): big-endian, each packet behind its length. */
 const OP_CREATE = 1;
@@ -21,10 +21,9 @@ const SESSION_TIMEOUT_MS = 30_000;
 const ERROR_OFFSET = 12;
 
 /** Opens a ZooKeeper session. */
-export const connectZooKeeper: Connect = (endpoint, znodes, events) =>
+export const connectZooKeeper: Connect = (endpoint, znodes, events, entry) =>
   new Promise((resolve, reject) => {
-    const [host, port] = endpoint.split(':');
-    const socket = connectTcp({ host: host ?? '', port: Number(port), noDelay: true });
+    const socket = dial(endpoint, entry);
     socket.once('error', reject);
     socket.once('connect', () => socket.write(connectRequest()));
     const connection = new ZooKeeperConnection(socket, znodes, events, () => {

@@ -1,6 +1,6 @@
-import type { Protocol } from '../load/job';
+import type { Entry, Protocol } from '../load/job';
 
-export type TargetName = 'grove' | 'baseline' | 'grove-zookeeper' | 'zookeeper' | 'etcd';
+export type TargetName = 'grove' | 'baseline' | 'grove-access' | 'grove-zookeeper' | 'zookeeper' | 'etcd';
 
 /** A cluster of three servers on one machine, data on the same disk as every other target's, fsync on. Servers are named by 0, 1, 2. */
 export interface RunningTarget {
@@ -8,6 +8,7 @@ export interface RunningTarget {
   readonly protocol: Protocol;
   /** Where clients connect, host:port, one for each server. */
   readonly endpoints: readonly string[];
+  readonly entry?: Entry;
   /** Process ids of the servers that run. */
   readonly pids: readonly number[];
   pidOf(server: number): number;

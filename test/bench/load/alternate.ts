@@ -1,0 +1,35 @@
+import { setTimeout as passed } from 'node:timers/promises';
+import type { AlternateJob, JobReport } from './job';
+import { openLoad, type Load } from './run';
+
+const WARM_UP_ROUNDS = 2;
+
+/** Loads one place at a time, in the order A B B A, so that every change in the machine's speed meets all alike. */
+export function alternate(job: AlternateJob, report: (news: JobReport) => void): Promise<JobReport> {
+  return new Promise((resolve, reject) => {
+    const work = async (): Promise<JobReport> => {
+      const loads: Load[] = [];
+      for (const place of [job, ...job.others]) loads.push(await openLoad(place, job.workload, reject));
+      const rounds = [];
+      for (let round = -WARM_UP_ROUNDS; round < job.rounds; round++) {
+        if (round === 0) report({ type: 'measuring' });
+        const sums = loads.map((load) => ({ load, operations: 0, ms: 0 }));
+        for (const sum of [...sums, ...[...sums].reverse()]) {
+          const { counters, start, drain } = sum.load;
+          counters.begin(performance.now());
+          start();
+          await passed(job.turnMs);
+          await drain();
+          if (counters.failed > 0) throw new Error(`${counters.failed} of ${counters.answered} requests failed`);
+          sum.operations += counters.answered;
+          sum.ms += counters.lastMs - counters.beganMs;
+        }
+        if (round >= 0) rounds.push(sums.map(({ operations, ms }) => ({ operations, ms })));
+      }
+      report({ type: 'alternated', rounds });
+      await Promise.all(loads.map((load) => load.close()));
+      return { type: 'done' };
+    };
+    work().then(resolve, reject);
+  });
+}
