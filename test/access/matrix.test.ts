@@ -8,6 +8,7 @@ import { TestAuthority, filesOf } from '../../services/replica/src/testing/certi
 import { TestSigner } from '../../services/replica/src/testing/signer.testkit';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { superuser } from '../cluster/superuser';
+import { pause } from '../cluster/until';
 import { areas, expected, rules, table, visibleAreas, type Standing } from './matrix';
 import { ways, type Proof } from './ways-in';
 
@@ -118,6 +119,18 @@ describe.each(Object.entries(ways))('by %s', (wayName, open) => {
       await way.close();
     }
   });
+});
+
+test('a session whose token expires while it has no connection goes on with the next token', async () => {
+  const expiresAtMs = Date.now() + 3_000;
+  let token = oidc.token({ sub: 'bo', exp: expiresAtMs / 1000 });
+  const auth = [{ scheme: 'bearer', credential: () => token }] as const;
+  const client = await connect({ endpoints: [cluster.endpoint(2)], tls: { ca: authority.cert }, sessionTimeoutMs: 30_000, auth });
+  await cluster.kill(2);
+  token = oidc.token({ sub: 'bo' });
+  await pause(expiresAtMs - Date.now());
+  cluster.startReplica(2);
+  expect(await client.whoAmI().finally(() => client.close())).toContainEqual({ scheme: 'oidc', id: 'bo' });
 });
 
 test('all replicas have decided alike', async () => {

@@ -35,7 +35,7 @@ export const table: readonly (readonly [Verb, boolean, ...string[]])[] = [
   ['setData',     true,  NO,  NO,   OK,   NO,    NO,    NO,   OK,   NO,     NO,    NO],
   ['setData',     false, NO,  NO,   MISS, NO,    NO,    NO,   MISS, NO,     NO,    MISS],
   ['create',      false, NO,  NO,   NO,   OK,    NO,    NO,   OK,   OK,     NO,    NO],
-  ['create',      true,  NO,  NO,   NO,   DUP,   NO,    NO,   DUP,  DUP,    NO,    NO],
+  ['create',      true,  NO,  DUP,  NO,   DUP,   NO,    NO,   DUP,  DUP,    NO,    NO],
   ['sequential',  false, NO,  NO,   NO,   OK,    NO,    NO,   OK,   OK,     NO,    NO],
   ['multiCreate', false, NO,  NO,   NO,   OK,    NO,    NO,   OK,   OK,     NO,    NO],
   ['delete',      true,  NO,  NO,   NO,   NO,    OK,    NO,   OK,   OK,     NO,    NO],

@@ -9,7 +9,7 @@ const LIST_OF_NOBODY = 'digest:nobody:Wb0H/Gk1p3gVtVRGD+EhYQ9PZ2c=';
 const acl = (scheme: string, id: string, rights = 31): Acl => ({ rights, identity: { scheme, id } });
 
 const INVALID_LISTS: readonly (readonly [string, readonly Acl[]])[] = [
-  ['a scheme that is not there', [acl('sasl', 'user')]],
+  ['a scheme that is not there', [acl('ldap', 'user')]],
   ['a scheme without a name', [acl('', 'anyone')]],
   ['world for somebody', [acl('world', 'somebody')]],
   ['a digest without a user', [acl('digest', ':hash')]],

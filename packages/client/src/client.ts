@@ -109,6 +109,7 @@ export class GroveClient {
   constructor(
     private readonly core: SessionCore,
     private readonly streamOptions: Pick<WatchStreamOptions, 'endpoints' | 'credentials'>,
+    private readonly transport: Pick<GrpcTransport, 'token'> = { token: null },
   ) {}
 
   get state(): SessionState {
@@ -274,7 +275,10 @@ export class GroveClient {
     const first = await source.credential();
     await this.prove({ scheme, credential: first }, () => {
       this.remember(source);
-      this.stopRenewal = renewToken(source, first, (credential) => this.prove({ scheme, credential }));
+      this.stopRenewal = renewToken(source, first, (credential) => {
+        this.transport.token = credential;
+        return this.prove({ scheme, credential }).finally(() => (this.transport.token = null));
+      });
       this.onState((state) => {
         if (state === 'CLOSED' || state === 'EXPIRED' || state === 'AUTH_FAILED') this.stopRenewal?.();
       });
@@ -443,7 +447,8 @@ export class GroveClient {
 /** Opens a session at one of the replicas. Rejects with a GroveError (CONNECTIONLOSS) that says what each attempt met. */
 export async function connect(options: ConnectOptions): Promise<GroveClient> {
   const credentials = channelCredentials(options);
-  const ports: SessionPorts = { clock: nodeClock, random: nodeRandom, transport: new GrpcTransport(credentials) };
+  const transport = new GrpcTransport(credentials);
+  const ports: SessionPorts = { clock: nodeClock, random: nodeRandom, transport };
   const core = new SessionCore({ ...defaultSessionOptions, ...options }, ports);
   const connectTimeoutMs = options.connectTimeoutMs ?? 10_000;
   await new Promise<void>((resolve, reject) => {
@@ -465,7 +470,7 @@ export async function connect(options: ConnectOptions): Promise<GroveClient> {
     });
     core.start();
   });
-  const client = new GroveClient(core, { endpoints: options.endpoints, ...(credentials !== undefined && { credentials }) });
+  const client = new GroveClient(core, { endpoints: options.endpoints, ...(credentials !== undefined && { credentials }) }, transport);
   await authenticate(client, options.auth ?? []);
   return client;
 }

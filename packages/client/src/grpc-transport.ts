@@ -1,3 +1,4 @@
+import type { HeaderField } from '@grove/http2';
 import { Metadata } from '@grpc/grpc-js';
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import { asBuffer, identity, methods, openChannel, reasonOf } from './grpc-channel';
@@ -7,18 +8,26 @@ import { tlsSettingsOf } from './tls';
 
 /** Session streams, each on a connection of its own. */
 export class GrpcTransport implements ClientTransport {
+  /** A token that the session has not confirmed yet. New streams carry it: the old one may have expired while there was no connection. */
+  token: string | null = null;
+
   constructor(private readonly credentials: ChannelCredentials | undefined) {}
 
   connect(endpoint: string, events: ConnectionEvents): ClientConnection {
     const place = hostAndPort(endpoint);
     const tls = this.credentials === undefined ? undefined : tlsSettingsOf(this.credentials);
-    return place === null || tls === null ? this.openByChannel(endpoint, events) : new SessionStream(endpoint, place, tls, events);
+    const metadata = this.token === null ? [] : [{ name: 'authorization', value: `Bearer ${this.token.trim()}` }];
+    return place === null || tls === null
+      ? this.openByChannel(endpoint, events, metadata)
+      : new SessionStream(endpoint, place, tls, events, metadata);
   }
 
   /** By grpc-js, for credentials and endpoints that it alone understands. Its backoff never holds the next attempt back: that has another channel. */
-  private openByChannel(endpoint: string, events: ConnectionEvents): ClientConnection {
+  private openByChannel(endpoint: string, events: ConnectionEvents, fields: readonly HeaderField[]): ClientConnection {
+    const metadata = new Metadata();
+    for (const { name, value } of fields) metadata.set(name, value);
     const channel = openChannel(endpoint, this.credentials);
-    const call = channel.makeBidiStreamRequest<Buffer, Buffer>(methods.session, identity, identity, new Metadata(), {});
+    const call = channel.makeBidiStreamRequest<Buffer, Buffer>(methods.session, identity, identity, metadata, {});
     let isOver = false;
     const over = (reason: string): void => {
       if (isOver) return;

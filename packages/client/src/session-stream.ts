@@ -2,7 +2,7 @@ import { connect as connectTcp, isIP } from 'node:net';
 import type { Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { Connection } from '@grove/http2';
-import type { ByteCall, CallEvents, Headers } from '@grove/http2';
+import type { ByteCall, CallEvents, HeaderField, Headers } from '@grove/http2';
 import { KEEPALIVE_MS, KEEPALIVE_TIMEOUT_MS, RECEIVE_BYTES_MAX, RECEIVE_WINDOW_BYTES, methods } from './grpc-channel';
 import type { ClientConnection, ConnectionEvents } from './session';
 import type { TlsSettings } from './tls';
@@ -37,6 +37,7 @@ export class SessionStream implements ClientConnection {
     place: HostAndPort,
     tls: TlsSettings | undefined,
     private readonly events: ConnectionEvents,
+    metadata: readonly HeaderField[] = [],
   ) {
     this.http2 = new Connection(
       tls === undefined ? connectTcp({ ...place, noDelay: true }) : secured(place, tls),
@@ -51,16 +52,22 @@ export class SessionStream implements ClientConnection {
       },
       { onCall: () => strangerCall, onClosed: (reason) => this.over(reason) },
     );
-    this.call = this.http2.call(methods.session, endpoint, tls === undefined ? 'http' : 'https', {
-      onHeaders: (headers) => this.onHeaders(headers),
-      onMessage: (frame) => {
-        if (!this.isOver) events.onFrame(frame);
+    this.call = this.http2.call(
+      methods.session,
+      endpoint,
+      tls === undefined ? 'http' : 'https',
+      {
+        onHeaders: (headers) => this.onHeaders(headers),
+        onMessage: (frame) => {
+          if (!this.isOver) events.onFrame(frame);
+        },
+        onFault: (fault, bytes) => this.over(`a message of ${bytes} bytes is ${fault}`),
+        onEnd: () => this.over('the stream ended'),
+        // Where the connection is lost with it, its `onClosed` follows at once and says why.
+        onLost: () => queueMicrotask(() => this.over('the stream was broken off')),
       },
-      onFault: (fault, bytes) => this.over(`a message of ${bytes} bytes is ${fault}`),
-      onEnd: () => this.over('the stream ended'),
-      // Where the connection is lost with it, its `onClosed` follows at once and says why.
-      onLost: () => queueMicrotask(() => this.over('the stream was broken off')),
-    });
+      metadata,
+    );
   }
 
   send(frame: Uint8Array): void {

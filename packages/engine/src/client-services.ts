@@ -85,7 +85,11 @@ export class ClientServices implements SessionServices, UnaryServices {
     this.shares = new TrafficShares(this.nowMsOfClock);
     this.limits = options;
     this.callers = new CallerIdentities(options);
-    this.logins = new Logins(this.callers, ports, { tree: () => this.treeNow, catchUp: (then) => this.unary.catchUp(then) });
+    this.logins = new Logins(this.callers, ports, {
+      tree: () => this.treeNow,
+      isFresh: () => this.isFresh(),
+      catchUp: (then) => this.unary.catchUp(then),
+    });
     treeNow.audit.auditor = ports.audit ?? null;
     const log: Host['log'] = (level, message, fields) => {
       host.log(level, message, fields);
@@ -184,6 +188,8 @@ export class ClientServices implements SessionServices, UnaryServices {
   replaceTree(tree: TreeApi): void {
     this.treeNow = tree;
     tree.audit.auditor = this.ports.audit ?? null;
+    // Writes that were on their way from here may be in the snapshot, and so in no line.
+    this.logins.record('snapshotInstalled', { sessionId: 0, identities: [] }, ErrorCode.OK);
     this.values.onReplaced();
   }
 

@@ -66,7 +66,7 @@ export class SavedSnapshots {
         );
       } else {
         this.savings.add(saving);
-        saving.begin();
+        saving.begin(() => this.replica.unary.permitsSuperuser('saveSnapshot', caller, true));
       }
     });
     return {
@@ -102,7 +102,7 @@ class Saving {
     private readonly over: () => void,
   ) {}
 
-  begin(): void {
+  begin(isPermitted: () => boolean): void {
     const { replica } = this;
     this.startMs = replica.clock.nowMs();
     const fail = (code: number, message: string, retryAfterMs = 0): void => {
@@ -112,6 +112,10 @@ class Saving {
     // Behind this everything is applied here that was acknowledged anywhere before the call.
     replica.unary.whenFresh(NEWEST, fail, () => {
       if (this.isOver) return;
+      if (!isPermitted()) {
+        fail(ErrorCode.NOAUTH, SUPERUSER_ALONE);
+        return;
+      }
       this.clearTimer();
       this.stopWaiting = replica.schedule.want(replica.tree().appliedZxid, (stored) => {
         this.send(stored);

@@ -17,7 +17,7 @@ import {
 } from './frame';
 import { HeaderBlock } from './header-block';
 import { HeaderDecoder, LIST_BYTES_MAX } from './header-codec';
-import type { Headers } from './header-fields';
+import type { HeaderField, Headers } from './header-fields';
 import { Keepalive } from './keepalive';
 import { OpenCall, type CallOwner } from './open-call';
 import { Outbox } from './outbox';
@@ -136,7 +136,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   }
 
   /** A client's call of `path`, `/package.Service/Method`. */
-  call(path: string, authority: string, scheme: 'http' | 'https', events: CallEvents): ByteCall {
+  call(path: string, authority: string, scheme: 'http' | 'https', events: CallEvents, metadata: readonly HeaderField[] = []): ByteCall {
     this.lastCall += 2;
     const call = this.open(this.lastCall, events);
     call.sendHeaders([
@@ -146,6 +146,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
       { name: ':authority', value: authority },
       { name: 'te', value: 'trailers' },
       { name: 'content-type', value: 'application/grpc' },
+      ...metadata,
     ]);
     return call;
   }

@@ -8,6 +8,8 @@ import { refused, type CallerIdentities, type CallerResult } from './caller';
 export const ANONYMOUS = 'this cluster serves no anonymous callers: send a password, a token or a client certificate';
 const EXPIRED = 'the token has expired: send a new one';
 const WRONG_PASSWORD = 'no such user, or not its password';
+/** A refusal is final for a client, so a state that may be old gives none. */
+const BEHIND: CallerResult = { ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'this replica is behind, and cannot confirm the login' };
 const PASSWORD_BYTES_MAX = 1024;
 const COLON = 0x3a;
 const OWN_MANNER: StreamManner = {};
@@ -16,6 +18,8 @@ type Done = (result: CallerResult) => void;
 
 export interface LoginState {
   tree(): TreeApi;
+  /** The state is in step with the leader's. */
+  isFresh(): boolean;
   /** Brings the state up to the leader's, where there is one. */
   catchUp(then: () => void): void;
 }
@@ -39,8 +43,17 @@ export class Logins {
   ofCall(caller: Caller | undefined, credentials: readonly Credential[] | undefined, done: Done): void {
     if (credentials !== undefined && credentials.length > fixedLimits.maxIdentities) {
       done({ ok: false, code: ErrorCode.BADARGUMENTS, message: `at most ${fixedLimits.maxIdentities} credentials` });
-      return;
-    }
+    } else if (this.dependsOnNewerState(caller) && !this.state.isFresh()) this.state.catchUp(() => this.prove(caller, credentials, done));
+    else this.prove(caller, credentials, done);
+  }
+
+  /** The caller shows something that this state ignores, and a newer one may not. */
+  private dependsOnNewerState(caller: Caller | undefined): boolean {
+    if (caller?.authorization?.scheme === 'password' && this.users === undefined) return true;
+    return !this.isSupported && caller?.identities.some((identity) => identity.startsWith('spiffe:')) === true;
+  }
+
+  private prove(caller: Caller | undefined, credentials: readonly Credential[] | undefined, done: Done): void {
     const header = caller?.authorization;
     const all = header !== undefined && this.isMeant(header) ? [header, ...(credentials ?? [])] : credentials;
     const goOn = (at: number, identities: readonly string[]): void => {
@@ -110,6 +123,10 @@ export class Logins {
     });
   }
 
+  private refusedByState(reason: string): CallerResult {
+    return this.state.isFresh() ? refused(reason) : BEHIND;
+  }
+
   private get isSupported(): boolean {
     return this.state.tree().featureLevel >= Feature.accessPolicy;
   }
@@ -126,7 +143,7 @@ export class Logins {
   private ofToken(token: Uint8Array, address: string, done: Done): void {
     const { verifier, clock } = this.ports;
     if (verifier?.takesTokens !== true) done(refused('this replica takes no tokens: it needs --token-issuer or --token-kubernetes'));
-    else if (!this.isSupported) done(refused(`tokens need feature level ${Feature.accessPolicy}: see grove member raise`));
+    else if (!this.isSupported) done(this.refusedByState(`tokens need feature level ${Feature.accessPolicy}: see grove member raise`));
     else {
       verifier.token(token, address, (verdict) => {
         if (verdict.type !== 'valid') {
@@ -158,7 +175,7 @@ export class Logins {
       else {
         // The user or the password may be newer than this replica's state.
         this.state.catchUp(() => {
-          if (this.users?.get(name)?.password === user?.password) done(refused(WRONG_PASSWORD), name);
+          if (this.users?.get(name)?.password === user?.password) done(this.refusedByState(WRONG_PASSWORD), name);
           else this.ofPassword(proof, address, false, done);
         });
       }

@@ -84,6 +84,25 @@ test('an expired token ends the stream at every replica; a new one continues the
   expect(late.attach(3).do(set('/app/mine')).code).toBe(0);
 });
 
+test('a removed administrator gets no backup and changes no member at a replica that has not heard of it', () => {
+  const { cluster, root } = closed([]);
+  root.do(set(POLICY_PATH, encodePolicy({ anonymous: false, users: [], roles: [{ name: 'admin', members: ['x509:CN=ex'] }], rules: [] })));
+  cluster.untilConverged();
+  const behind = cluster.leader?.id === 3 ? 2 : 3;
+  for (const other of [1, 5 - behind]) cluster.partition(behind, other);
+  root.do(set(POLICY_PATH, policyOf([])));
+  const call = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0, caller: { identities: ['x509:CN=ex'] } };
+  const codes: number[] = [];
+  const { engine } = cluster.replica(behind);
+  cluster.heal();
+  engine?.saveSnapshot(call, { send: () => undefined, backlogBytes: () => 0, end: (code) => codes.push(code) });
+  engine?.changeMembers(call, { version: null, joining: [], leaving: [1], members: null }, (result) =>
+    codes.push(result.ok ? 0 : result.code),
+  );
+  cluster.clock.until(() => codes.length === 2);
+  expect(codes).toEqual([ErrorCode.NOAUTH, ErrorCode.NOAUTH]);
+});
+
 test('a session that does not log in is ended', () => {
   const { cluster } = closed([{ ...ALL, who: 'world:anyone' }]);
   const client = new TestClient(cluster).open(1, 40_000);

@@ -3,10 +3,12 @@ import { ErrorCode, OperationField, answerToUnaryResponse, encodeOperation, enco
 import type { Operation } from '@grove/wire';
 import { Admission } from '../admission/admission';
 import { CallerIdentities } from '../admission/caller';
+import { Logins } from '../admission/logins';
 import { TrafficShares } from '../admission/traffic-shares';
 import { defaultEngineOptions } from '../defaults';
 import type { EntryOwner, Forwarder } from '../log/forwarder';
 import type { UnaryCall } from '../ports';
+import type { Clock } from '../ports';
 import type { ReadBarrier } from '../reads/read-barrier';
 import { READ_WORK_PER_TURN, ReadTurn } from '../reads/read-turn';
 import type { SessionReports } from './session-reports';
@@ -30,6 +32,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
   const tree = {
     appliedZxid: 50,
     sessionCount: 0,
+    callers: { policy: null, principalOf: () => ({ isAdmitted: true, expiresAtMs: Infinity }) },
     sessionSecretMatches: () => true,
     session: () => ({}),
     read: (_buffer: Uint8Array, _start: number, _end: number, out: { code: number; answer: Uint8Array }, caller?: ReadCaller) => {
@@ -46,7 +49,11 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
     readTurn,
     reports: { hear: () => undefined } as unknown as SessionReports,
     admission: new Admission(defaultEngineOptions, forwarder, { refused: 0, reason: '' }, () => 0),
-    callers: new CallerIdentities(defaultEngineOptions),
+    logins: new Logins(
+      new CallerIdentities(defaultEngineOptions),
+      { clock: {} as Clock },
+      { tree: () => tree, isFresh: () => true, catchUp: (then) => then() },
+    ),
     tree: () => tree,
     nowMs: () => clock.nowMs,
     negotiateTimeoutMs: (wanted) => wanted,

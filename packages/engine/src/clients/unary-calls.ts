@@ -144,10 +144,10 @@ export class UnaryCalls implements EntryOwner {
     });
   }
 
-  /** Whether the caller may do what superusers alone may. The decision goes into the audit log. */
-  permitsSuperuser(operation: string, caller: ReadCaller): boolean {
+  /** Whether the caller may do what superusers alone may. It is asked at once, and `isFinal` on the leader's state, which may have taken the role away. */
+  permitsSuperuser(operation: string, caller: ReadCaller, isFinal = false): boolean {
     const { isSuperuser } = this.host.tree().callers.principalOf(caller);
-    this.host.logins.record(operation, caller, isSuperuser ? ErrorCode.OK : ErrorCode.NOAUTH);
+    if (isFinal || !isSuperuser) this.host.logins.record(operation, caller, isSuperuser ? ErrorCode.OK : ErrorCode.NOAUTH);
     return isSuperuser;
   }
 

@@ -124,6 +124,10 @@ export class MembershipService {
       }
       // From a state as new as any: what is seen to change later came behind this.
       this.whenFresh(NEWEST, fail, () => {
+        if (call.isOwn !== true && !this.host.unary.permitsSuperuser('changeMembers', caller, true)) {
+          fail(ErrorCode.NOAUTH, SUPERUSER_ALONE);
+          return;
+        }
         this.requests.ask(
           change.featureLevel === -1 ? { ...change, featureLevel: this.host.levelSupported } : change,
           (membership) => {

@@ -2,6 +2,10 @@ import { Tree } from '@grove/tree';
 import type { Outcome } from '@grove/tree';
 import { decodeWatchResponse, encodeOperation, ErrorCode } from '@grove/wire';
 import type { Operation } from '@grove/wire';
+import { CallerIdentities } from '../admission/caller';
+import { Logins } from '../admission/logins';
+import { defaultEngineOptions } from '../defaults';
+import type { Clock } from '../ports';
 import { ReadBarrier } from '../reads/read-barrier';
 import { encodeCursor } from './cursor';
 import { WatchStreams } from './watch-streams';
@@ -30,7 +34,13 @@ class Watched {
     ),
     isFresh: () => this.isFresh,
     tree: () => this.tree,
-    readerOf: () => ({ sessionId: 0, identities: [] }),
+    logins: new Logins(
+      new CallerIdentities(defaultEngineOptions),
+      { clock: {} as Clock },
+      { tree: () => this.tree, isFresh: () => true, catchUp: (then) => then() },
+    ),
+    hashSecret: (secret) => secret,
+    nowMs: () => 0,
     wantFlush: () => undefined,
     countEvents: () => undefined,
     valuesWanted: () => undefined,
@@ -77,7 +87,6 @@ class Watched {
           seen.endCode = code;
         },
       },
-      0,
     );
     return seen;
   }

@@ -1,6 +1,7 @@
 import { Wanted } from '@grove/tree';
 import type { ChangeRecord, ReadCaller, TreeApi } from '@grove/tree';
 import { ByteWriter, ErrorCode, writeWatchEvent } from '@grove/wire';
+import type { CallerResult } from '../admission/caller';
 import type { Logins } from '../admission/logins';
 import type { WatchCall, WatchSink } from '../ports';
 import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/freshness';
@@ -47,6 +48,7 @@ const BOOKMARKS_PER_TURN = 500;
 interface Stream {
   readonly call: WatchCall;
   readonly sink: WatchSink;
+  readonly proven: CallerResult;
   readonly reader: ReadCaller;
   /** Bits of `Wanted`. */
   readonly wanted: number;
@@ -83,9 +85,7 @@ export class WatchStreams {
     let stream: Stream | null = null;
     let isCancelled = false;
     this.host.logins.ofCall(call.caller, call.credentials, (proven) => {
-      if (isCancelled) return;
-      if (proven.ok) stream = this.add(call, sink, { sessionId: call.sessionId ?? 0, identities: proven.identities });
-      else sink.end(proven.code, proven.message);
+      if (!isCancelled) stream = this.add(call, sink, proven);
     });
     return {
       cancel: () => {
@@ -95,13 +95,14 @@ export class WatchStreams {
     };
   }
 
-  private add(call: WatchCall, sink: WatchSink, reader: ReadCaller): Stream {
+  private add(call: WatchCall, sink: WatchSink, proven: CallerResult): Stream {
     const nowMs = this.host.nowMs();
     const wanted = (call.withData === true ? Wanted.data : 0) | (call.withPreviousData === true ? Wanted.previousData : 0);
     const stream: Stream = {
       call,
       sink,
-      reader,
+      proven,
+      reader: { sessionId: call.sessionId ?? 0, identities: proven.ok ? proven.identities : [] },
       wanted,
       position: -1,
       zxid: 0,
@@ -142,9 +143,10 @@ export class WatchStreams {
   /** False: the stream has ended, because its caller may not see its path, or no longer. Silence would look like no change (P7). */
   private judge(stream: Stream): boolean {
     const { logins } = this.host;
-    const { call, reader } = stream;
-    const refusal = logins.refusalOf(reader);
-    if (refusal !== null) this.fail(stream, ErrorCode.AUTHFAILED, refusal);
+    const { call, proven, reader } = stream;
+    const refusal = proven.ok ? logins.refusalOf(reader) : null;
+    if (!proven.ok) this.fail(stream, proven.code, proven.message);
+    else if (refusal !== null) this.fail(stream, ErrorCode.AUTHFAILED, refusal);
     else if (sees(this.host.tree(), reader, call.path, false)) return true;
     else {
       logins.record('watch', reader, ErrorCode.NOAUTH, call.path);
@@ -209,7 +211,8 @@ export class WatchStreams {
     // One budget for all, or a hundred streams that resume together would hold up everybody else.
     let budget = RECORDS_PER_TURN;
     let bookmarks = BOOKMARKS_PER_TURN;
-    let restsUntilMs = Infinity;
+    // Tokens expire while nothing happens.
+    let restsUntilMs = nowMs + PROGRESS_EVERY_MS;
     const served: Stream[] = [];
     for (const stream of this.streams) {
       if (stream.position < 0) {

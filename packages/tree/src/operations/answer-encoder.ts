@@ -171,12 +171,12 @@ export class AnswerEncoder {
   /** GetChildrenResponse{children, stat}; false, and nothing written, where the names take more than `maxBytes`. */
   childrenResult(field: number, row: number, maxBytes: number): boolean {
     const { columns, rules } = this;
-    const first = rules.visibleFrom(columns.get(row, Field.firstChild));
+    const first = columns.get(row, Field.firstChild);
     const parentLength = columns.get(row, Field.pathLength);
     // The root's own slash is the separator of its children.
     const nameStart = parentLength === 1 ? 1 : parentLength + 1;
     let namesLength = 0;
-    for (let child = first; child !== 0; child = rules.visibleFrom(columns.get(child, Field.nextSibling))) {
+    for (let child = rules.firstVisible(first); child !== 0; child = rules.nextVisible(child)) {
       const length = columns.get(child, Field.pathLength) - nameStart;
       namesLength += 1 + varintBytes(length) + length;
       if (namesLength > maxBytes) {
@@ -185,7 +185,7 @@ export class AnswerEncoder {
     }
     this.encodeStat(row);
     this.fieldHeader(field, namesLength + this.statLength + 2);
-    for (let child = first; child !== 0; child = rules.visibleFrom(columns.get(child, Field.nextSibling))) {
+    for (let child = rules.firstVisible(first); child !== 0; child = rules.nextVisible(child)) {
       const length = columns.get(child, Field.pathLength) - nameStart;
       this.putBytes(1, columns.get(child, Field.pathRef), nameStart, length);
     }

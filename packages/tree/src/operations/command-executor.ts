@@ -5,6 +5,7 @@ import { Field, NumberField } from '../memory/znode-columns';
 import { VISIBLE } from '../policy/grants';
 import { Policy } from '../policy/policy';
 import { POLICY_IN_MULTI } from '../policy/policy-znode';
+import { HIDING_STEPS_MAX } from '../policy/rule-check';
 import { ChangeNumber, type ChangeHistory } from '../state/change-history';
 import type { QuotaTable } from '../state/quota-table';
 import type { Session } from '../state/session-table';
@@ -18,6 +19,7 @@ import type { ValueRecorder } from './value-recorder';
 import { ZnodeCreation } from './znode-creation';
 import { ZnodeDeletion } from './znode-deletion';
 
+const HIDES_TOO_MUCH = 'too many parts on paths with many rules below them';
 const VERSION_ANY = -1;
 /** ZooKeeper has no limit of its own but the size of a request, 1 MiB − 1. */
 const PATH_BYTES_MAX = 1024 * 1024 - 1;
@@ -97,6 +99,7 @@ export class CommandExecutor {
 
   /** A write other than multi and close, or any part of a multi. `session` is null for a caller without one. */
   execute(buffer: Uint8Array, operation: Operation, session: Session | null): number {
+    if (this.access.rules.steps > HIDING_STEPS_MAX) return this.badArguments(HIDES_TOO_MUCH);
     return this.orExhausted(this.executeOne(buffer, operation, session));
   }
 
@@ -281,6 +284,7 @@ export class CommandExecutor {
 
   /** The checks of a getData, getChildren or exists within a multi or multiRead. */
   readPart(buffer: Uint8Array, operation: Operation): number {
+    if (this.access.rules.steps > HIDING_STEPS_MAX) return this.badArguments(HIDES_TOO_MUCH);
     return this.orExhausted(this.checkRead(buffer, operation));
   }
 

@@ -64,10 +64,8 @@ export class PagedChildren {
     let count = 0;
     let last = 0;
     const { rules } = this.access;
-    let child = rules.visibleFrom(token === null ? columns.get(parent, Field.firstChild) : this.firstAfter(token, parent));
-    // Hidden children are passed over, which may be all of them.
-    if (rules.mayHide) this.rows += columns.get(parent, Field.childCount);
-    for (; child !== 0 && count < countMax; child = rules.visibleFrom(columns.get(child, Field.nextSibling))) {
+    let child = rules.firstVisible(token === null ? columns.get(parent, Field.firstChild) : this.firstAfter(token, parent));
+    for (; child !== 0 && count < countMax; child = rules.nextVisible(child)) {
       const before = out.length;
       this.rows += 1;
       this.putChild(operation, parent, child, encoder);

@@ -65,7 +65,7 @@ export class Reader {
     if (this.decoder.operation.watch) {
       out.watch = watchOf(buffer, this.decoder.operation, out.code);
     }
-    out.rows = this.rows;
+    out.rows = this.rows + this.access.rules.steps;
     out.answer = encoder.view();
   }
 

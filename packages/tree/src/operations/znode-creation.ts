@@ -2,6 +2,7 @@ import { ErrorCode } from '@grove/wire';
 import { copyBytes } from '../memory/byte-arena';
 import { PathScan } from '../memory/path-scan';
 import { Field, RowKind } from '../memory/znode-columns';
+import { VISIBLE } from '../policy/grants';
 import type { Policy } from '../policy/policy';
 import type { QuotaTable } from '../state/quota-table';
 import type { Session } from '../state/session-table';
@@ -65,7 +66,9 @@ export class ZnodeCreation {
     }
     // The name of a sequential znode is not known yet: its parent's path decides first.
     if (!this.access.rules.allows(buffer, pathStart, operation.sequential ? scan.parentEnd : pathEnd, Right.create)) {
-      return ErrorCode.NOAUTH;
+      // Clients make the parents of their path from the top down, and go on where one exists.
+      const isVisible = !operation.sequential && this.access.rules.allows(buffer, pathStart, pathEnd, VISIBLE);
+      return isVisible && index.find(buffer, pathStart, pathEnd, scan.hash) !== 0 ? ErrorCode.NODEEXISTS : ErrorCode.NOAUTH;
     }
     if (pathEnd - pathStart === 1 && !operation.sequential) {
       return ErrorCode.NODEEXISTS;

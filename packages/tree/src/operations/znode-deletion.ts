@@ -36,7 +36,7 @@ export class ZnodeDeletion {
     }
     // With something hidden or kept below, NOTEMPTY or a count would tell of it.
     const needed = operation.subtree ? Right.delete | Right.read : Right.delete;
-    if ((this.access.rules.at(buffer, pathStart, pathEnd) & (needed | Mark.hidesBelow | Mark.keepsBelow)) !== needed) {
+    if ((this.access.rules.at(buffer, pathStart, pathEnd) & (needed | Mark.keepsBelow)) !== needed) {
       return ErrorCode.NOAUTH;
     }
     const parent = pathEnd - pathStart === 1 ? ROOT_ROW : commands.parentRow(buffer, pathStart);

@@ -7,7 +7,7 @@ export const Mark = {
   leads: 32,
   /** Something below may not be read. */
   hidesBelow: 64,
-  /** Something below may not be deleted. */
+  /** A rule denies reading or deleting something below. */
   keepsBelow: 128,
 } as const;
 
@@ -23,6 +23,8 @@ export interface PlacedRule {
 
 /** What the rules that concern one caller come to, worked out once for every place. */
 export class Grants {
+  /** Places that the last `exceptionsBelow` looked at. */
+  visited = 0;
   private readonly bits: Uint8Array;
 
   constructor(
@@ -44,7 +46,8 @@ export class Grants {
     for (let place = places.length - 1; place > 0; place -= 1) {
       const own = bits[place] ?? 0;
       const parent = places[place]?.parent ?? 0;
-      const marks = (own & Right.read ? Mark.leads : Mark.hidesBelow) | (own & Right.delete ? 0 : Mark.keepsBelow);
+      const marks =
+        (own & Right.read ? Mark.leads : Mark.hidesBelow) | ((denied[place] ?? 0) & (Right.read | Right.delete) ? Mark.keepsBelow : 0);
       bits[parent] = (bits[parent] ?? 0) | marks | (own & ~Right.all);
     }
     this.bits = bits;
@@ -65,8 +68,10 @@ export class Grants {
     const isRead = ((this.bits[top] ?? 0) & Right.read) !== 0;
     const found: string[] = [];
     const open = this.paths.isExact ? [top] : [];
+    this.visited = 0;
     for (const parent of open) {
       for (const child of this.paths.places[parent]?.children ?? []) {
+        this.visited += 1;
         const bits = this.bits[child] ?? 0;
         if (isRead !== ((bits & VISIBLE) !== 0)) found.push(this.paths.places[child]?.path ?? '');
         else if (deep && (bits & Mark.hidesBelow) !== 0) open.push(child);

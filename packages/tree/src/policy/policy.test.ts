@@ -99,6 +99,27 @@ test('a kept answer is not given again after the right to read it was taken away
     expect(driver.write(read, again).answer).toMatchObject({ code: ErrorCode.OUTCOMEUNKNOWN, result: null });
 });
 
+test('a denial admits no digest, and a rule for another caller takes no right away', () => {
+  const driver = ruled([
+    { path: '/c', who: 'auth:', allow: ['delete'] },
+    { path: '/c/z', who: 'digest:bob:HASH', deny: ['read'] },
+  ]);
+  driver.create('/c', {}, ROOT);
+  const codes = [{ caller: ['digest:bob:HASH'] }, ANN].map((by) => driver.write({ type: 'delete', path: '/c', version: null }, by).code);
+  expect(codes).toEqual([ErrorCode.NOAUTH, 0]);
+});
+
+test('hiding is bounded work: hidden children are not walked, and a multi ends where rules cost too much', () => {
+  const many = ruled([3, 250, 251].map((n) => ({ path: `/t/${n}`, who, allow: ['read'] })));
+  for (let n = 0; n < 500; n += 1) many.create(`/t/${n}`, { parents: true }, ROOT);
+  const { result, rows } = many.read({ type: 'getChildren', path: '/t', watch: false, pageSize: 9 }, READER);
+  expect(result).toMatchObject({ children: ['251', '250', '3'] });
+  expect(rows).toBeLessThan(150);
+  const driver = ruled(Array.from({ length: 2_000 }, (_, n) => ({ path: `/${n}`, who, allow: ['read'] })));
+  const parts = Array.from({ length: 20 }, () => ({ type: 'exists', path: '/' }) as const);
+  expect(driver.write({ type: 'multi', parts }, ANN).answer?.message).toContain('many rules');
+});
+
 const NAMES = ['/a', '/ab', '/é'];
 const PATHS = NAMES.flatMap((top) => [top, ...NAMES.flatMap((middle) => [top + middle, top + middle + '/a'])]);
 const covers = (above: string, path: string): boolean => above === '/' || `${path}/`.startsWith(`${above}/`);

@@ -50,8 +50,9 @@ export class Policy {
     return typeof document === 'string' ? document : (mistakeOf(document) ?? new Policy(document, zxid));
   }
 
-  names(identity: string): boolean {
-    return this.rolesOf.has(identity) || this.rulesOf.has(identity);
+  /** A denial alone lets nobody in. */
+  admits(identity: string): boolean {
+    return this.rolesOf.has(identity) || this.rulesOf.get(identity)?.some(({ allow }) => allow !== 0) === true;
   }
 
   /** All names under which rules concern a caller with these identities, its roles included. */

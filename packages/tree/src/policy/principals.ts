@@ -66,8 +66,8 @@ function principalOf(proofs: readonly string[], policy: Policy | null): RuledPri
   for (const proof of proofs) {
     if (!isLogin(proof)) {
       identities.add(proof);
-      // Any password makes a digest: it proves something only where the policy names it.
-      if (/^(x509|spiffe|super):/.test(proof) || (proof.startsWith('digest:') && policy?.names(proof) === true)) isAnonymous = false;
+      // Any password makes a digest: it proves something only where the policy gives it a role or a grant.
+      if (/^(x509|spiffe|super):/.test(proof) || (proof.startsWith('digest:') && policy?.admits(proof) === true)) isAnonymous = false;
       continue;
     }
     const login = decodeLogin(proof);

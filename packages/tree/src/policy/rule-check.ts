@@ -4,6 +4,10 @@ import { Field, NumberField } from '../memory/znode-columns';
 import type { ZnodeStore } from '../state/znode-store';
 import { Mark, VISIBLE, type Grants } from './grants';
 
+/** Beyond it a multi takes no further part: hidden things add work, but no bytes that another limit would count. */
+export const HIDING_STEPS_MAX = 500_000;
+const STEPS_OF_A_LOOKUP = 16;
+
 /** What a Stat may tell in the place of the truth: it is computed from visible children alone. */
 export interface StatMask {
   /** False: nothing of the znode itself is shown. */
@@ -19,13 +23,18 @@ export interface StatMask {
 export class RuleCheck {
   /** One of the paths asked about since `begin` has something to hide. While it is false, Stats and lists are given as they are. */
   mayHide = false;
+  /** What hiding has cost since `begin`, in rows. Equal on all replicas. */
+  steps = 0;
   private grants: Grants | null = null;
+  /** The visible children that the walk at hand has not passed, oldest first. */
+  private ways: number[] | null = null;
 
   constructor(private readonly store: ZnodeStore) {}
 
   begin(grants: Grants | null): void {
     this.grants = grants;
     this.mayHide = false;
+    this.steps = 0;
   }
 
   /** Bits of `Right` and `Mark` for the path bytes[start, end). */
@@ -49,11 +58,38 @@ export class RuleCheck {
     return this.allows(arena.bytesOf(pathRef), start, start + columns.get(row, Field.pathLength), right);
   }
 
-  /** This child or the next sibling that the caller may see; 0 for none. Their parent was asked about. */
-  visibleFrom(child: number): number {
+  /** Begins a walk over siblings: this child or the next that the caller may see; 0 for none. Their parent was asked about. */
+  firstVisible(child: number): number {
+    this.ways = null;
+    return this.visibleFrom(child);
+  }
+
+  nextVisible(child: number): number {
+    return this.visibleFrom(this.store.columns.get(child, Field.nextSibling));
+  }
+
+  private visibleFrom(child: number): number {
+    const { columns } = this.store;
     let row = child;
-    while (this.mayHide && row !== 0 && !this.allowsRow(row, VISIBLE)) row = this.store.columns.get(row, Field.nextSibling);
+    for (; this.mayHide && row !== 0 && !this.allowsRow(row, VISIBLE); row = columns.get(row, Field.nextSibling)) {
+      // Below a readable parent each hidden child has a rule of its own. Below another one there may be millions.
+      const parent = columns.get(row, Field.parent);
+      if (!this.allowsRow(parent, Right.read)) return this.wayAfter(parent, row);
+      this.steps += 1;
+    }
     return row;
+  }
+
+  /** The next sibling behind a hidden one, found from the rules. */
+  private wayAfter(parent: number, hidden: number): number {
+    const { columns } = this.store;
+    const byAge = (one: number, other: number): number =>
+      columns.getNumber(one, NumberField.czxid) - columns.getNumber(other, NumberField.czxid) ||
+      columns.get(one, Field.createOrdinal) - columns.get(other, Field.createOrdinal);
+    this.ways ??= this.rowsOf(this.exceptionsBelow(parent, false)).sort(byAge);
+    let next = this.ways.at(-1);
+    for (; next !== undefined && byAge(next, hidden) > 0; next = this.ways.at(-1)) this.ways.pop();
+    return next ?? 0;
   }
 
   /** Of a znode that may be read. */
@@ -81,7 +117,9 @@ export class RuleCheck {
 
   private exceptionsBelow(row: number, deep: boolean): string[] {
     const path = this.store.pathOf(row);
-    return this.grants?.exceptionsBelow(path, 0, path.length, deep) ?? [];
+    const paths = this.grants?.exceptionsBelow(path, 0, path.length, deep) ?? [];
+    this.steps += (this.grants?.visited ?? 0) + STEPS_OF_A_LOOKUP * paths.length;
+    return paths;
   }
 
   private rowsOf(paths: readonly string[]): number[] {

@@ -2,6 +2,7 @@ import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ErrorCode, GroveError } from '@grove/client';
 import type { GroveClient } from '@grove/client';
+import { POLICY_PATH } from '@grove/wire';
 import { checkPath, withClient } from '../context';
 import type { Context } from '../context';
 import { Failure } from '../failure';
@@ -63,6 +64,8 @@ async function plan(client: GroveClient, path: string): Promise<{ folders: strin
   const folders: string[] = [];
   const files: ExportedFile[] = [];
   await walkTree(client, path, ({ path: each, stat }) => {
+    // It holds hashes of passwords, and an administrator would not expect them among the files.
+    if (each === POLICY_PATH && stat.numChildren === 0) return;
     const below = each.slice(path === '/' ? 0 : path.length);
     const znode = below === '/' ? '' : below;
     const kind = znode === '' && stat.dataLength === 0 ? 'folder' : kindOf(stat);

@@ -5,6 +5,8 @@ import { errorName } from '@grove/wire';
 const PATH_BYTES_MAX = 4_096;
 /** Time, numbers, operation and result, and a path of which every byte is escaped. */
 const REST_BYTES_MAX = 512 + 6 * PATH_BYTES_MAX;
+/** A caller chooses the names of its digests freely. */
+const DIGEST_NAME_MAX = 64;
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 const BRACE = 0x7d;
@@ -51,6 +53,13 @@ export class AuditLines {
     this.count += 1;
   }
 
+  /** A line about the log itself. */
+  note(operation: string, count: number): void {
+    this.reserve(0);
+    this.put(noteOf(operation, count));
+    this.count += 1;
+  }
+
   /** The buffer with the lines so far; the next ones go into `next`. */
   take(next: Buffer): Buffer {
     const { bytes } = this;
@@ -82,7 +91,9 @@ export class AuditLines {
     let bytes = this.callers.get(principal);
     if (bytes === undefined) {
       // A digest's hash is as good as its password to whoever has time.
-      const identity = principal.names.map((name) => (name.startsWith('digest:') ? name.slice(0, name.lastIndexOf(':')) : name));
+      const identity = principal.names.map((name) =>
+        name.startsWith('digest:') ? name.slice(0, Math.min(DIGEST_NAME_MAX, name.lastIndexOf(':'))) : name,
+      );
       const fields = { identity, ...(principal.isSuperuser && { superuser: true }), address: principal.address };
       bytes = Buffer.from(`${JSON.stringify(fields).slice(1, -1)},"session":`);
       this.callers.set(principal, bytes);
@@ -141,4 +152,8 @@ export class AuditLines {
     const needed = this.length + headBytes + REST_BYTES_MAX;
     if (needed > this.bytes.length) this.bytes = Buffer.concat([this.bytes], 2 * needed);
   }
+}
+
+export function noteOf(operation: string, count: number): Buffer {
+  return Buffer.from(`${JSON.stringify({ time: new Date().toISOString(), operation, count })}\n`);
 }

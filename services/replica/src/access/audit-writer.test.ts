@@ -66,6 +66,21 @@ test('what a failing or slow disk loses is counted, in the metric and in the log
   expect(lines.length + lost).toBe(5_000);
 });
 
+test('a flood of refusals is counted, and costs neither a write nor another address its line', async () => {
+  const logger = new SilentLogger();
+  const audit = await AuditWriter.open({ file: null, bytesMax: 0 }, logger, () => undefined);
+  const refusal = { ...write('x'.repeat(4_000)), code: -102 };
+  for (let line = 0; line < 5_000; line += 1) audit.record(refusal);
+  audit.record({ ...refusal, principal: { ...principal, address: '::2' } });
+  audit.record(write('/a'));
+  await audit.close();
+  expect(parsed(logger.lines[0]?.message ?? '').slice(16)).toMatchObject([
+    { address: '::2' },
+    { path: '/a' },
+    { operation: 'refusalsOmitted', count: 4_984 },
+  ]);
+});
+
 test('the file rotates among ten, and a start finds its last whole line', async () => {
   const files = filesOf({ audit: '' });
   const path = files.file('audit');

@@ -1,13 +1,16 @@
 import type { AuditedOperation, AuditLog } from '@grove/engine';
 import type { Logger } from '@grove/telemetry';
+import { ErrorCode } from '@grove/wire';
 import type { AuditSettings } from '../configuration/access';
 import { AuditFile } from './audit-file';
-import { AuditLines } from './audit-lines';
+import { AuditLines, noteOf } from './audit-lines';
 
 const FLUSH_MS = 100;
 const FLUSH_BYTES = 256 * 1024;
 /** Lines that wait for a slow disk. Beyond it they are lost and counted: the audit log never holds up the cluster. */
 const WAITING_BYTES_MAX = 16 * 1024 * 1024;
+/** Bytes a second for refusals, which anybody can cause: they must not push the writes out of the buffer or the files. */
+const REFUSAL_BYTES = { ofAddress: 64 * 1024, ofAll: 256 * 1024 };
 
 export type AuditSink = Pick<AuditFile, 'write' | 'close'>;
 
@@ -18,6 +21,9 @@ export class AuditWriter implements AuditLog {
   private writing: Promise<void> | null = null;
   /** Since the log last said so. */
   private lost = 0;
+  /** Of this second. */
+  private refusals = { byAddress: new Map<string, number>(), bytes: 0, omitted: 0 };
+  private readonly eachSecond = setInterval(() => this.renewBudget(), 1_000).unref();
   private readonly timer = setInterval(() => void this.flush(), FLUSH_MS).unref();
 
   constructor(
@@ -37,16 +43,39 @@ export class AuditWriter implements AuditLog {
   }
 
   record(operation: Readonly<AuditedOperation>): void {
+    const { code, principal } = operation;
     if (this.lines.length >= WAITING_BYTES_MAX) this.lose(1, 'it is written too slowly');
+    else if (code === ErrorCode.NOAUTH || code === ErrorCode.AUTHFAILED || !principal.isAdmitted) this.addRefusal(operation);
     else this.lines.add(operation);
     if (this.lines.length >= FLUSH_BYTES) void this.flush();
   }
 
   async close(): Promise<void> {
     clearInterval(this.timer);
+    clearInterval(this.eachSecond);
+    this.renewBudget();
     await this.writing;
     await this.flush();
     await this.sink.close();
+  }
+
+  private addRefusal(operation: Readonly<AuditedOperation>): void {
+    const { refusals, lines } = this;
+    const { address } = operation.principal;
+    const spent = refusals.byAddress.get(address) ?? 0;
+    if (spent >= REFUSAL_BYTES.ofAddress || refusals.bytes >= REFUSAL_BYTES.ofAll) {
+      refusals.omitted += 1;
+      return;
+    }
+    const before = lines.length;
+    lines.add(operation);
+    refusals.byAddress.set(address, spent + lines.length - before);
+    refusals.bytes += lines.length - before;
+  }
+
+  private renewBudget(): void {
+    if (this.refusals.omitted > 0) this.lines.note('refusalsOmitted', this.refusals.omitted);
+    this.refusals = { byAddress: new Map(), bytes: 0, omitted: 0 };
   }
 
   private flush(): Promise<void> | null {
@@ -58,8 +87,7 @@ export class AuditWriter implements AuditLog {
     const { length, count } = this.lines;
     const bytes = this.lines.take(this.spare);
     const { lost } = this;
-    const note =
-      lost === 0 ? null : Buffer.from(`${JSON.stringify({ time: new Date().toISOString(), operation: 'linesLost', count: lost })}\n`);
+    const note = lost === 0 ? null : noteOf('linesLost', lost);
     try {
       await this.sink.write(note === null ? bytes.subarray(0, length) : Buffer.concat([bytes.subarray(0, length), note]));
       this.lost -= lost;

@@ -12,11 +12,16 @@ export class FairQueue {
     private readonly waitingMax: number,
   ) {}
 
+  isFull(address: string): boolean {
+    const own = this.lanes.get(address)?.length ?? 0;
+    // The second half is kept for addresses of which nothing waits.
+    return own >= this.laneMax || this.waiting >= (own === 0 ? this.waitingMax : this.waitingMax / 2);
+  }
+
   /** Null: too much waits already. */
   run<Result>(address: string, work: () => Promise<Result>): Promise<Result> | null {
     const lane = this.lanes.get(address) ?? [];
-    // The second half is kept for addresses of which nothing waits.
-    if (lane.length >= this.laneMax || this.waiting >= (lane.length === 0 ? this.waitingMax : this.waitingMax / 2)) return null;
+    if (this.isFull(address)) return null;
     this.lanes.set(address, lane);
     this.waiting += 1;
     const result = new Promise<Result>((resolve, reject) => lane.push(() => work().then(resolve, reject)));

@@ -17,7 +17,9 @@ export class Passwords {
 
   check(password: Uint8Array, hash: string | null, address: string, done: (verdict: Verdict) => void): void {
     const check = (): Promise<Verdict> => this.queue.run(address, () => compare(password, hash ?? OF_NOBODY)) ?? Promise.resolve(BUSY);
-    this.verdicts.ask(password, hash ?? '', check, done);
+    // Before the cache is asked: otherwise a full queue would tell a right guess from a wrong one, at no cost.
+    if (this.queue.isFull(address) || this.verdicts.isFull(address)) done(BUSY);
+    else this.verdicts.ask(password, hash ?? '', address, check, done);
   }
 }
 

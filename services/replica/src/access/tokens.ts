@@ -36,7 +36,7 @@ export class Tokens {
 
   check(token: Uint8Array, address: string, done: (verdict: Verdict<TokenClaims>) => void): void {
     if (token.length > TOKEN_BYTES_MAX) done({ type: 'refused', reason: `a token has at most ${TOKEN_BYTES_MAX} bytes` });
-    else this.verdicts.ask(token, '', () => this.judge(Buffer.from(token).toString().trim(), address).catch(refusalOf), done);
+    else this.verdicts.ask(token, '', address, () => this.judge(Buffer.from(token).toString().trim(), address).catch(refusalOf), done);
   }
 
   stop(): void {

@@ -2,7 +2,7 @@ import { createHmac, randomBytes } from 'node:crypto';
 import type { Verdict } from '@grove/engine';
 
 const KEPT_MAX = 10_000;
-/** Calls that wait for a check, each with its request in memory. */
+/** Calls of one address that wait for a check, each with its request in memory. */
 const WAITING_MAX = 10_000;
 
 export const BUSY = { type: 'unavailable', reason: 'too many credentials wait to be checked at this replica' } as const;
@@ -12,12 +12,22 @@ export class VerdictCache<Proved> {
   private readonly secret = randomBytes(32);
   private valid = new Map<string, Verdict<Proved>>();
   private readonly underWay = new Map<string, Promise<Verdict<Proved>>>();
-  private waiting = 0;
+  private readonly waiting = new Map<string, number>();
+
+  isFull(address: string): boolean {
+    return (this.waiting.get(address) ?? 0) >= WAITING_MAX;
+  }
 
   /** `against`: what the verdict depends on beside the proof. `check` never rejects. */
-  ask(proof: Uint8Array, against: string, check: () => Promise<Verdict<Proved>>, done: (verdict: Verdict<Proved>) => void): void {
+  ask(
+    proof: Uint8Array,
+    against: string,
+    address: string,
+    check: () => Promise<Verdict<Proved>>,
+    done: (verdict: Verdict<Proved>) => void,
+  ): void {
     const key = createHmac('sha256', this.secret).update(`${against}\n`).update(proof).digest('base64');
-    const known = this.valid.get(key) ?? (this.waiting >= WAITING_MAX ? BUSY : undefined);
+    const known = this.valid.get(key) ?? (this.isFull(address) ? BUSY : undefined);
     if (known !== undefined) {
       done(known);
       return;
@@ -33,11 +43,17 @@ export class VerdictCache<Proved> {
         return verdict;
       });
     this.underWay.set(key, checked);
-    this.waiting += 1;
+    this.count(address, 1);
     void checked.then((verdict) => {
-      this.waiting -= 1;
+      this.count(address, -1);
       done(verdict);
     });
+  }
+
+  private count(address: string, more: number): void {
+    const waiting = (this.waiting.get(address) ?? 0) + more;
+    if (waiting === 0) this.waiting.delete(address);
+    else this.waiting.set(address, waiting);
   }
 
   /** Checks that are under way are not remembered either. */

@@ -77,7 +77,7 @@ describe('configuration', () => {
         ? ['--kubernetes-service', 'peers', '--data-dir', '/tmp/grove']
         : flag === 'data-max-bytes'
           ? [...enough, '--frame-max-bytes', '9000000']
-          : enough;
+          : [...enough, '--audit-log', 'stdout'];
       expect({ flag, found: JSON.stringify(accepted([...args, `--${flag}`, String(value)])).includes(`:${value}`) }).toEqual({
         flag,
         found: true,
