@@ -3,7 +3,7 @@
  *
  * By hand: `node .config/bundle.mjs`, behind the build. It builds the page of the console as well (page.mjs).
  */
-import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ensurePageBuilt } from './page.mjs';
@@ -17,6 +17,31 @@ export async function ensureBundled() {
   if (existsSync(bundle) && statSync(bundle).mtimeMs > newestInput()) return;
   const { build } = await import('esbuild');
   await build({ ...bundleOptions(), entryPoints: [join(replica, 'src', 'main.ts')], outfile: bundle });
+  await restoreConstants(bundle);
+}
+
+/** esbuild makes a `var` of every constant at the top of a module, which V8 then loads at each use instead of compiling it in. */
+export async function restoreConstants(file) {
+  /** Of the source at hand; null for a library, which stays as it is. */
+  let variables = null;
+  const lines = readFileSync(file, 'utf8')
+    .split('\n')
+    .map((line) => {
+      const source = /^\/\/ (\S+\.\w+)$/.exec(line)?.[1];
+      if (source !== undefined) variables = /^(packages|services)\/.*\.ts$/.test(source) ? variablesOf(source) : null;
+      const name = /^var (\w+|\{.*?\}) = /.exec(line)?.[1];
+      // esbuild appends a number to a name that two modules use.
+      const isConstant = name !== undefined && variables?.every((variable) => !name.startsWith(variable));
+      return isConstant ? line.replace('var', 'const') : line;
+    });
+  const text = lines.join('\n');
+  // A constant that is assigned to fails the build.
+  await (await import('esbuild')).transform(text, { logOverride: { 'assign-to-constant': 'error' } });
+  writeFileSync(file, text);
+}
+
+function variablesOf(source) {
+  return readFileSync(join(repositoryRoot, source), 'utf8').match(/(?<=^(?:export )?let )\w+/gm) ?? [];
 }
 
 /** How esbuild puts a program of ours into one file. */

@@ -9,6 +9,21 @@ const rootDir = join(__dirname, '..');
 const shared = {
   rootDir,
   testEnvironment: 'node',
+  // Each look-up of a global passes the sandbox, and takes longer than most of what is done with it.
+  sandboxInjectedGlobals: [
+    'Math',
+    'Number',
+    'Object',
+    'Array',
+    'String',
+    'Symbol',
+    'Map',
+    'Set',
+    'Uint8Array',
+    'Int32Array',
+    'DataView',
+    'Infinity',
+  ],
   modulePathIgnorePatterns: ['<rootDir>/dist/', '<rootDir>/.*/dist/', '<rootDir>/.grove/'],
   moduleNameMapper: {
     '^@grove/(replica|cli)/dist/(.*)$': '<rootDir>/services/$1/src/$2',
@@ -21,7 +36,11 @@ const shared = {
   transform: {
     '\\.ts$|/node_modules/jose/.+\\.js$': [
       '@swc/jest',
-      { jsc: { target: 'es2022', parser: { syntax: 'typescript' } }, module: { type: 'commonjs' }, sourceMaps: 'inline' },
+      {
+        jsc: { target: 'es2022', parser: { syntax: 'typescript' }, transform: { useDefineForClassFields: false } },
+        module: { type: 'commonjs' },
+        sourceMaps: 'inline',
+      },
     ],
   },
 };
@@ -66,6 +85,8 @@ module.exports = {
     {
       ...shared,
       displayName: 'cluster',
+      // V8's optimizing compiler would take two fifths of these replicas' short lives. Those of `load`, `long` and chaos have it.
+      globals: { replicaNodeArgs: ['--no-opt'] },
       testMatch: ['<rootDir>/test/**/*.test.ts'],
       testPathIgnorePatterns: ['/node_modules/', ...withoutCluster, ...underLoad, ...long],
     },

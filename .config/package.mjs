@@ -7,7 +7,7 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, relative } from 'node:path';
-import { bundleOptions } from './bundle.mjs';
+import { bundleOptions, restoreConstants } from './bundle.mjs';
 import { buildPage } from './page.mjs';
 import { ensureCompiled, ensureInstalled, repositoryRoot as root } from './setup.mjs';
 import { writeNotices } from './notices.mjs';
@@ -44,6 +44,7 @@ async function main() {
   await bundle(join(clientTarget, 'index.js'), exporting(exportClient));
   await bundle(join(target, 'cli', 'dist', 'main.js'), from('services', 'cli', 'src', 'main.ts'));
   await bundle(join(target, 'replica', 'dist', 'replica.js'), from('services', 'replica', 'src', 'main.ts'));
+  await restoreConstants(join(target, 'replica', 'dist', 'replica.js'));
   for (const thread of ['reflection-worker', 'json-worker']) {
     await bundle(join(target, 'replica', 'dist', `${thread}.js`), from('services', 'replica', 'src', `${thread}.ts`));
   }

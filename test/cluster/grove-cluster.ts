@@ -9,6 +9,8 @@ import { Hopeless, until } from './until';
 const START_MS = 30_000;
 const STOP_MS = 20_000;
 const STATUS_MS = 2_000;
+/** Set by jest's configuration for tests whose replicas live for seconds. */
+const NODE_ARGS = (globalThis as { replicaNodeArgs?: readonly string[] }).replicaNodeArgs ?? [];
 
 /** What `/status` answers, as far as tests read it. */
 export interface ReplicaStatus {
@@ -171,6 +173,7 @@ export class GroveCluster {
     const [file = process.execPath, ...args] = [
       ...this.host(id).launcher,
       process.execPath,
+      ...NODE_ARGS,
       ...(this.options.nodeArgs ?? []),
       ...(this.options.nodeArgsOf?.(id) ?? []),
       program,

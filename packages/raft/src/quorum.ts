@@ -21,8 +21,13 @@ export function reachedByQuorum(electorate: Electorate, valueOf: (voter: Replica
   let reached = Infinity;
   for (const voters of electorate) {
     const values: number[] = [];
-    for (const voter of voters) values.push(valueOf(voter));
-    values.sort((a, b) => b - a);
+    // Sorted by insertion, highest first: `sort` takes longer to begin than this takes for nine values.
+    for (const voter of voters) {
+      const value = valueOf(voter);
+      let at = values.length;
+      for (; at > 0 && (values[at - 1] ?? 0) < value; at -= 1) values[at] = values[at - 1] ?? 0;
+      values[at] = value;
+    }
     reached = Math.min(reached, values[Math.floor(voters.length / 2)] ?? 0);
   }
   return reached;

@@ -1,4 +1,4 @@
-import { encodeOperation, SessionRequestBuilder, type Operation } from '@grove/wire';
+import { encodeOperation, type Operation } from '@grove/wire';
 import { TrafficShares } from './traffic-shares';
 
 let nowMs = 0;
@@ -56,32 +56,6 @@ test('of much traffic a sample gives the same picture', () => {
   expect(clients[0]?.name).toBe('loud:1');
   expect(Math.abs((clients[0]?.reads ?? 0) - 75_000)).toBeLessThan(12_000);
   expect(clients).toHaveLength(5);
-});
-
-test('a frame of requests counts like those that it holds, one by one', () => {
-  const frameOf = (count: number): Uint8Array => {
-    const builder = new SessionRequestBuilder();
-    for (let n = 0; n < count; n++) {
-      builder.request(n, 0, 0, 0, encodeOperation({ type: 'getData', path: n % 10 === 0 ? '/hot' : `/cold-${n}`, watch: false }));
-    }
-    return builder.take();
-  };
-  const caller = { identities: [], address: 'a:1' };
-  shares.countFrame(3, frameOf(3), 7, caller);
-  expect(shares.tell(0).paths.map(({ name, reads }) => [name, reads])).toEqual([
-    ['/hot', 1],
-    ['/cold-1', 1],
-    ['/cold-2', 1],
-  ]);
-  const hundred = frameOf(100);
-  for (let n = 0; n < 3_000; n++) {
-    nowMs += 0.5;
-    shares.countFrame(100, hundred, 7, caller);
-  }
-  const { paths, total } = shares.tell(5);
-  expect(Math.abs(total.reads - 300_000)).toBeLessThan(10_000);
-  expect(paths[0]?.name).toBe('/hot');
-  expect(Math.abs((paths[0]?.reads ?? 0) - 30_000)).toBeLessThan(8_000);
 });
 
 test('what is long past does not count', () => {

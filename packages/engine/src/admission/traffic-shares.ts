@@ -1,5 +1,5 @@
-import { pathOfOperation, visitSessionRequest } from '@grove/wire';
-import type { RequestView, SessionRequestVisitor, Traffic, TrafficShare } from '@grove/wire';
+import { pathOfOperation } from '@grove/wire';
+import type { Traffic, TrafficShare } from '@grove/wire';
 import type { Caller } from '../ports';
 import { isWrite } from './admission';
 import { Heaviest } from './heaviest';
@@ -48,23 +48,6 @@ export class TrafficShares {
   count(field: number, buffer: Uint8Array, start: number, end: number, sessionId: number, caller: Caller | undefined): void {
     this.left -= 1;
     if (this.left <= 0) this.look(field, buffer, start, end, sessionId, caller);
-  }
-
-  /** A session's frame came, with so many requests: they are counted together, since a call for each would cost a read a twentieth of its time. */
-  countFrame(requests: number, frame: Uint8Array, sessionId: number, caller: Caller | undefined): void {
-    this.left -= requests;
-    if (this.left <= 0 && requests > 0) this.lookInto(requests, frame, sessionId, caller);
-  }
-
-  private lookInto(requests: number, frame: Uint8Array, sessionId: number, caller: Caller | undefined): void {
-    const operations = new Operations();
-    visitSessionRequest(frame, operations);
-    while (this.left <= 0) {
-      const behind = this.left;
-      const { field, start, end } = operations.all[requests + behind - 1] ?? { field: 0, start: 0, end: 0 };
-      this.look(field, frame, start, end, sessionId, caller);
-      this.left += behind;
-    }
   }
 
   /** `limit`: of clients, and of paths; 0: 20. */
@@ -128,26 +111,5 @@ export class TrafficShares {
     this.seed ^= this.seed >>> 17;
     this.seed ^= this.seed << 5;
     return (this.seed >>> 0) / 2 ** 32;
-  }
-}
-
-/** Where the operations of a frame lie. */
-class Operations implements SessionRequestVisitor {
-  readonly all: { readonly field: number; readonly start: number; readonly end: number }[] = [];
-
-  onRequest(_frame: Uint8Array, { operationField, operationStart, operationEnd }: RequestView): void {
-    this.all.push({ field: operationField, start: operationStart, end: operationEnd });
-  }
-  onOpen(): void {
-    // No request.
-  }
-  onAttach(): void {
-    // No request.
-  }
-  onAcknowledged(): void {
-    // No request.
-  }
-  onPing(): void {
-    // No request.
   }
 }

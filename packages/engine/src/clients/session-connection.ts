@@ -70,8 +70,6 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private isSending = false;
   /** The sink told of room meanwhile. */
   private wasDrained = false;
-  /** Requests that were let in. */
-  private taken = 0;
 
   /** Who reads. The identities of a session are replicated with it; a read-only connection has but its own. */
   reader: ReadCaller;
@@ -163,11 +161,9 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   private visit(frame: Uint8Array, visitor: SessionRequestVisitor): boolean {
-    if (this.isServed) this.login.judge();
-    const takenBefore = this.taken;
+    if (this.isServed) this.login.judgeFrame();
     const isWhole = visitSessionRequest(frame, visitor);
-    if (isWhole) this.host.shares.countFrame(this.taken - takenBefore, frame, this.sessionId, this.caller);
-    else this.end(ErrorCode.MARSHALLINGERROR, 'the frame is not a SessionRequest');
+    if (!isWhole) this.end(ErrorCode.MARSHALLINGERROR, 'the frame is not a SessionRequest');
     return isWhole;
   }
 
@@ -287,9 +283,12 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       this.end(ErrorCode.THROTTLEDOP, `more than ${2 * this.host.limits.maxOutstandingRequests} requests without waiting for an answer`);
       return;
     }
-    this.taken += 1;
-    if (this.login.isChecking) this.login.hold(frame, request);
-    else if (this.phase === 'readOnly') this.takeReadOnly(frame, request);
+    if (this.login.isChecking) {
+      this.login.hold(frame, request);
+      return;
+    }
+    this.host.shares.count(request.operationField, frame, request.operationStart, request.operationEnd, this.sessionId, this.caller);
+    if (this.phase === 'readOnly') this.takeReadOnly(frame, request);
     else if (request.operationField === OperationField.addAuth) this.takeCredential(frame, request);
     else if (isWrite(request.operationField)) this.takeWrite(frame, request);
     else this.reads.take(frame, request);
@@ -331,6 +330,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     const identities = joined(this.reader.identities, result.ok ? result.identities : NOBODY);
     const fits = identities.length <= fixedLimits.maxIdentities;
     if (fits) this.reader = { ...this.reader, identities };
+    this.login.onIdentities();
     this.reads.fail(request.id, !result.ok ? result.code : fits ? ErrorCode.OK : ErrorCode.BADARGUMENTS, '');
   }
 
@@ -386,6 +386,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     if (this.queue.length === 0 || this.queue.headKind() !== QueuedKind.write) {
       throw new Error(`session ${this.sessionId}: the answer to request ${requestId} found no write at the head of its queue`);
     }
+    if (this.queue.headField() === OperationField.addAuth) this.login.onIdentities();
     this.writes.popApplied();
     this.host.countAnswer();
     // A repeat whose answer the client had acknowledged has none: a client that asks again has lost count.

@@ -1,3 +1,4 @@
+import type { PolicyView } from '@grove/tree';
 import { ErrorCode, type RequestView } from '@grove/wire';
 import type { CallerResult } from '../admission/caller';
 import { ANONYMOUS } from '../admission/logins';
@@ -13,6 +14,8 @@ export class SessionLogin {
   isChecking = false;
   private waiting: { readonly frame: Uint8Array; readonly request: RequestView }[] = [];
   private waitingBytes = 0;
+  /** The policy under which the caller was admitted without an expiry; undefined: it must be judged. */
+  private admittedBy: PolicyView | null | undefined = undefined;
   private anonymousSinceMs: number | null = null;
 
   constructor(
@@ -59,10 +62,21 @@ export class SessionLogin {
     }
   }
 
+  /** The session's identities may have changed. */
+  onIdentities(): void {
+    this.admittedBy = undefined;
+  }
+
+  /** `judge`, where its result can have changed. */
+  judgeFrame(): void {
+    if (this.admittedBy !== this.host.tree().callers.policy) this.judge();
+  }
+
   /** Ends the stream of a caller that may no longer be served. The session stays until its timeout, and can be attached with a new token. */
   judge(): void {
     const { host, connection } = this;
     const principal = host.tree().callers.principalOf(connection.reader);
+    this.admittedBy = principal.isAdmitted && principal.expiresAtMs === Infinity ? host.tree().callers.policy : undefined;
     this.anonymousSinceMs = principal.isAdmitted ? null : (this.anonymousSinceMs ?? host.nowMs());
     const isOverdue = this.anonymousSinceMs !== null && !this.isChecking && host.nowMs() - this.anonymousSinceMs > ANONYMOUS_MS_MAX;
     const refusal = host.logins.lapseOf(principal) ?? (isOverdue ? ANONYMOUS : null);

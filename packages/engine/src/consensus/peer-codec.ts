@@ -35,12 +35,25 @@ export function encodeRaftMessage(message: Message, { newest, agreed }: DigestNe
     case 'timeoutNow':
       return { channel: 'control', bytes: encodeControl(message) };
     case 'heartbeat':
+      // Field by field: a spread with more fields behind it takes V8's slow path, and each commit notice comes here.
       return {
         channel: 'control',
-        bytes: encodeControl({ ...message, digestZxid, digest, agreedZxid: agreed?.zxid ?? 0, agreedDigest: agreed?.digest ?? '' }),
+        bytes: encodeControl({
+          type: 'heartbeat',
+          term: message.term,
+          commitIndex: message.commitIndex,
+          round: message.round,
+          digestZxid,
+          digest,
+          agreedZxid: agreed?.zxid ?? 0,
+          agreedDigest: agreed?.digest ?? '',
+        }),
       };
     case 'heartbeatReply':
-      return { channel: 'control', bytes: encodeControl({ ...message, digestZxid, digest }) };
+      return {
+        channel: 'control',
+        bytes: encodeControl({ type: 'heartbeatReply', term: message.term, round: message.round, digestZxid, digest }),
+      };
     case 'append':
       return {
         channel: 'append',

@@ -86,12 +86,18 @@ export function copyBytes(source: Uint8Array, start: number, end: number, target
   }
 }
 
+/** A shorter source has too few values to pay for a view of it. */
+const VIEWED_BYTES_MIN = 1024;
+
 export class ByteArena {
   private readonly slabs: (Slab | undefined)[] = [undefined];
   private readonly freeNumbers: number[] = [];
   private readonly pool: Slab[] = [];
   /** For each class the slabs that have room. */
   private readonly roomy: (Slab | null)[] = new Array<Slab | null>(CLASS_COUNT).fill(null);
+  /** What was copied from last: a block of the log or a chunk of a snapshot has many values. */
+  private source: Uint8Array | null = null;
+  private sourceView: DataView = new DataView(new ArrayBuffer(0));
   /** Bytes of all slabs, used or not. */
   reservedBytes = 0;
 
@@ -162,29 +168,27 @@ export class ByteArena {
       return 0;
     }
     const reference = this.allocate(length);
-    copyBytes(source, start, end, this.bytesOf(reference), this.offsetOf(reference));
+    this.copyIn(reference, source, start, end);
     return reference;
   }
 
-  /** As `store`, by words that need not be aligned: for bytes that come by the million. `view` shows the memory of `source`. */
-  storeByWords(source: Uint8Array, view: DataView, start: number, end: number): number {
-    const length = end - start;
-    if (length === 0) {
-      return 0;
-    }
-    const reference = this.allocate(length);
-    const slab = this.slabOf(reference);
+  /** By words that need not be aligned, which takes a third of the time of a loop over bytes. */
+  private copyIn(reference: number, source: Uint8Array, start: number, end: number): void {
+    const { bytes, words } = this.slabOf(reference);
     const offset = this.offsetOf(reference);
-    if (length > SMALL_BYTES_MAX || end + 3 > source.length) {
-      copyBytes(source, start, end, slab.bytes, offset);
-      return reference;
+    if (end - start > SMALL_BYTES_MAX || source.length < VIEWED_BYTES_MIN || end + 3 > source.length) {
+      copyBytes(source, start, end, bytes, offset);
+      return;
+    }
+    if (source !== this.source) {
+      this.source = source;
+      this.sourceView = new DataView(source.buffer, source.byteOffset, source.length);
     }
     // The last word may have up to three bytes that follow in the source: they stay within the block, and nobody looks at them.
-    const { words } = slab;
+    const view = this.sourceView;
     for (let from = start, to = offset >>> 2; from < end; from += 4, to += 1) {
       words[to] = view.getInt32(from, true);
     }
-    return reference;
   }
 
   /** Frees the old bytes and stores the new ones, in the same block where they fit its class. */
@@ -197,7 +201,7 @@ export class ByteArena {
       oldLength <= CLASSED_BYTES_MAX &&
       sizeClassOf(length) === sizeClassOf(oldLength)
     ) {
-      copyBytes(source, start, end, this.bytesOf(reference), this.offsetOf(reference));
+      this.copyIn(reference, source, start, end);
       return reference;
     }
     this.free(reference, oldLength);

@@ -19,14 +19,18 @@ export function varintBytes(value: number): number {
 
 /** A non-negative safe integer. */
 export function writeVarint(bytes: Uint8Array, position: number, value: number): number {
-  let rest = value;
-  while (rest > 0x7fffffff) {
-    bytes[position++] = (rest & 0x7f) | 0x80;
-    rest = floor(rest / 0x80);
+  let rest = value | 0;
+  if (value > 0x7fffffff) {
+    // Every time stamp comes here: one division, and the rest in 32 bits.
+    bytes[position++] = rest | 0x80;
+    bytes[position++] = (rest >> 7) | 0x80;
+    bytes[position++] = (rest >> 14) | 0x80;
+    bytes[position++] = (rest >> 21) | 0x80;
+    rest = (value / 0x10000000) | 0;
   }
   while (rest >= 0x80) {
     bytes[position++] = (rest & 0x7f) | 0x80;
-    rest >>>= 7;
+    rest >>= 7;
   }
   bytes[position++] = rest;
   return position;

@@ -12,7 +12,7 @@ import type { RuleCheck, StatMask } from '../policy/rule-check';
 const INITIAL_BYTES = 64 * 1024;
 /** A Stat has 13 fields: five 64-bit numbers of at most 8 bytes, four int32 of at most 10, and the rest, with tags 109 bytes. */
 const STAT_BYTES_MAX = 120;
-const CACHED_VIEW_BYTES_MAX = 1024;
+const CACHED_VIEW_BYTES_MAX = 2048;
 const TAG_ZXID = 0x10;
 const TAG_CODE = 0x18;
 const TAG_MESSAGE = 0x22;

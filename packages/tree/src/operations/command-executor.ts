@@ -185,14 +185,11 @@ export class CommandExecutor {
     if (dataFault !== ErrorCode.OK) {
       return dataFault;
     }
-    if (!this.access.rules.allows(buffer, pathStart, pathEnd, Right.write)) {
-      return ErrorCode.NOAUTH;
-    }
     const row = this.store.index.find(buffer, pathStart, pathEnd, this.scan.hash);
     if (row === 0) {
-      return ErrorCode.NONODE;
+      return this.access.rules.allows(buffer, pathStart, pathEnd, Right.write) ? ErrorCode.NONODE : ErrorCode.NOAUTH;
     }
-    if (!this.access.allows(row, Right.write)) {
+    if (!this.access.rules.allowsRow(row, Right.write) || !this.access.allows(row, Right.write)) {
       return ErrorCode.NOAUTH;
     }
     if (!this.quotas.admitsData(row, dataEnd - dataStart)) {

@@ -105,14 +105,11 @@ export class Reader {
     if (!this.commands.isValidPath(buffer, pathStart, pathEnd, false)) {
       return this.badArguments('invalid path');
     }
-    if (!this.access.rules.allows(buffer, pathStart, pathEnd, rightToRead(field))) {
-      return ErrorCode.NOAUTH;
-    }
     const row = store.index.find(buffer, pathStart, pathEnd, this.commands.scan.hash);
     if (row === 0) {
-      return ErrorCode.NONODE;
+      return this.access.rules.allows(buffer, pathStart, pathEnd, rightToRead(field)) ? ErrorCode.NONODE : ErrorCode.NOAUTH;
     }
-    if (!this.access.allows(row, Right.read)) {
+    if (!this.access.rules.allowsRow(row, rightToRead(field)) || !this.access.allows(row, Right.read)) {
       return ErrorCode.NOAUTH;
     }
     switch (field) {

@@ -55,8 +55,17 @@ export class Grants {
 
   /** Bits of `Right` and `Mark` for the path bytes[start, end). */
   at(bytes: Uint8Array, start: number, end: number): number {
-    const bits = this.bits[this.paths.find(bytes, start, end)] ?? 0;
-    return this.paths.isExact ? bits : bits & Right.all;
+    return this.atSpot(this.spotOf(bytes, start, end));
+  }
+
+  /** Where a path lies among the rules, alike for all callers: twice its place, and one more where it is the place itself. */
+  spotOf(bytes: Uint8Array, start: number, end: number): number {
+    return 2 * this.paths.find(bytes, start, end) + (this.paths.isExact ? 1 : 0);
+  }
+
+  atSpot(spot: number): number {
+    const bits = this.bits[spot >> 1] ?? 0;
+    return (spot & 1) === 1 ? bits : bits & Right.all;
   }
 
   /**

@@ -1,4 +1,5 @@
 import { POLICY_PATH, Right } from '@grove/wire';
+import { RowNotes } from '../memory/row-notes';
 import { utf8Bytes } from '../memory/utf8';
 import { Field, NumberField } from '../memory/znode-columns';
 import type { ZnodeStore } from '../state/znode-store';
@@ -17,7 +18,7 @@ export class PolicyZnode {
   principals = new Principals(null);
 
   /** @throws Error where the stored policy is not valid: going on without it would open the tree. */
-  constructor(store: ZnodeStore) {
+  constructor(private readonly store: ZnodeStore) {
     const { columns, arena, acls } = store;
     const row = store.rowOf(PATH);
     const acl = row === 0 ? 0 : columns.get(row, Field.acl);
@@ -33,6 +34,7 @@ export class PolicyZnode {
 
   set(row: number, policy: Policy | null): void {
     this.row = row;
+    this.store.rulePlaces = policy === null ? null : new RowNotes();
     this.policy = policy;
     this.principals = new Principals(policy);
   }

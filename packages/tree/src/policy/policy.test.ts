@@ -99,6 +99,18 @@ test('a kept answer is not given again after the right to read it was taken away
     expect(driver.write(read, again).answer).toMatchObject({ code: ErrorCode.OUTCOMEUNKNOWN, result: null });
 });
 
+test('a row that gets another path, and a path under another policy, are judged anew', () => {
+  const driver = ruled([{ path: '/a', who, allow: ['read'] }]);
+  const read = (path: string): string => errorName(driver.read({ type: 'getData', path, watch: false }, READER).code);
+  driver.create('/a', {}, ROOT);
+  expect(read('/a')).toBe('OK');
+  driver.write({ type: 'delete', path: '/a', version: null }, ROOT);
+  driver.create('/b', {}, ROOT);
+  expect(read('/b')).toBe('NOAUTH');
+  driver.write(setPolicy({ rules: [{ path: '/b', who, allow: ['read'] }] }), ROOT);
+  expect(read('/b')).toBe('OK');
+});
+
 test('a denial admits no digest, and a rule for another caller takes no right away', () => {
   const driver = ruled([
     { path: '/c', who: 'auth:', allow: ['delete'] },

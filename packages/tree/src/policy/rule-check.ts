@@ -17,7 +17,7 @@ export interface StatMask {
 }
 
 /**
- * What the rules let the caller at hand do and see. They are asked by path, before the znode is looked up, so that no error tells whether
+ * What the rules let the caller at hand do and see. They are asked for a missing znode too, so that no error tells whether
  * something hidden exists.
  */
 export class RuleCheck {
@@ -39,8 +39,10 @@ export class RuleCheck {
 
   /** Bits of `Right` and `Mark` for the path bytes[start, end). */
   at(bytes: Uint8Array, start: number, end: number): number {
-    if (this.grants === null) return Right.all;
-    const bits = this.grants.at(bytes, start, end);
+    return this.grants === null ? Right.all : this.noted(this.grants.at(bytes, start, end));
+  }
+
+  private noted(bits: number): number {
     if ((bits & (Right.read | Mark.hidesBelow)) !== Right.read) this.mayHide = true;
     return bits;
   }
@@ -51,11 +53,19 @@ export class RuleCheck {
   }
 
   allowsRow(row: number, right: number): boolean {
-    if (this.grants === null) return true;
+    const { grants } = this;
+    if (grants === null) return true;
+    const spot = this.store.rulePlaces?.get(row) ?? -1;
+    return (this.noted(grants.atSpot(spot < 0 ? this.spotOf(row, grants) : spot)) & right) !== 0;
+  }
+
+  private spotOf(row: number, grants: Grants): number {
     const { columns, arena } = this.store;
     const pathRef = columns.get(row, Field.pathRef) >>> 0;
     const start = arena.offsetOf(pathRef);
-    return this.allows(arena.bytesOf(pathRef), start, start + columns.get(row, Field.pathLength), right);
+    const spot = grants.spotOf(arena.bytesOf(pathRef), start, start + columns.get(row, Field.pathLength));
+    this.store.rulePlaces?.set(row, spot);
+    return spot;
   }
 
   /** Begins a walk over siblings: this child or the next that the caller may see; 0 for none. Their parent was asked about. */

@@ -258,7 +258,7 @@ export class StateLoader {
     // Without placeholders it can only be new, or there twice, which the digest tells: the index need not be asked.
     let row = this.placeholders === 0 ? 0 : index.find(reader.bytes, pathStart, pathEnd, this.scan.hash);
     if (row === 0) {
-      row = this.addPlaceholder(arena.storeByWords(reader.bytes, reader.view, pathStart, pathEnd), pathEnd - pathStart, this.scan);
+      row = this.addPlaceholder(arena.store(reader.bytes, pathStart, pathEnd), pathEnd - pathStart, this.scan);
     } else {
       if (columns.get(row, Field.kind) !== RowKind.placeholder) {
         throw new Error(`znode ${readUtf8(reader.bytes, pathStart, pathEnd)} is in the snapshot twice`);
@@ -270,7 +270,7 @@ export class StateLoader {
     reader.blob();
     const words = columns.words(row);
     const base = columns.base(row);
-    words[base + Field.dataRef] = arena.storeByWords(reader.bytes, reader.view, reader.blobStart, reader.blobEnd);
+    words[base + Field.dataRef] = arena.store(reader.bytes, reader.blobStart, reader.blobEnd);
     words[base + Field.dataLength] = reader.blobEnd - reader.blobStart;
     words[base + Field.version] = reader.int32();
     words[base + Field.creations] = reader.int32();

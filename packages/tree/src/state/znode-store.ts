@@ -1,6 +1,7 @@
 import { ByteArena } from '../memory/byte-arena';
 import { PathIndex } from '../memory/path-index';
 import { PathScan } from '../memory/path-scan';
+import type { RowNotes } from '../memory/row-notes';
 import { Field, HASHED_START, NO_DATA_LOW, NumberField, RowKind, STRIDE, ZnodeColumns } from '../memory/znode-columns';
 import { AclTable } from './acl-table';
 import type { DigestSum, ItemHasher } from './digest';
@@ -33,6 +34,8 @@ export class ZnodeStore {
   readonly index = new PathIndex(this.columns, this.arena);
   readonly reapable = new ReapableZnodes(this.columns);
   private readonly scan = new PathScan();
+  /** Where rows lie among the paths of the access policy; null without one. */
+  rulePlaces: RowNotes | null = null;
   znodeCount = 0;
   saver: RowSaver | null = null;
   follower: RowFollower | null = null;
@@ -246,6 +249,7 @@ export class ZnodeStore {
     this.arena.free(columns.get(row, Field.pathRef) >>> 0, columns.get(row, Field.pathLength));
     this.arena.free(columns.get(row, Field.dataRef) >>> 0, columns.get(row, Field.dataLength));
     this.acls.release(columns.get(row, Field.acl));
+    this.rulePlaces?.forget(row);
     columns.release(row);
   }
 
