@@ -9,21 +9,6 @@ const rootDir = join(__dirname, '..');
 const shared = {
   rootDir,
   testEnvironment: 'node',
-  // Each look-up of a global passes the sandbox, and takes longer than most of what is done with it.
-  sandboxInjectedGlobals: [
-    'Math',
-    'Number',
-    'Object',
-    'Array',
-    'String',
-    'Symbol',
-    'Map',
-    'Set',
-    'Uint8Array',
-    'Int32Array',
-    'DataView',
-    'Infinity',
-  ],
   modulePathIgnorePatterns: ['<rootDir>/dist/', '<rootDir>/.*/dist/', '<rootDir>/.grove/'],
   moduleNameMapper: {
     '^@grove/(replica|cli)/dist/(.*)$': '<rootDir>/services/$1/src/$2',
