@@ -388,7 +388,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   }
 
   onLevelApplied(index: number, term: number): void {
-    this.ports.host.log('info', 'the feature level of the cluster', { level: this.tree().featureLevel });
+    this.ports.host.log('info', 'the feature level of the cluster', { featureLevel: this.tree().featureLevel });
     this.membership.onLevelApplied(this.committedConfig, index, term);
   }
 

@@ -89,13 +89,16 @@ export interface PeerEvents {
   onPeerReset(peer: ReplicaId, process?: string): void;
 }
 
+/** Every line has these three already; a field of the same name would replace them. */
+type LogFields = Record<string, string | number | boolean | null> & { level?: never; time?: never; message?: never };
+
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
 /** What the engine tells its host; all but `fatal` may do nothing. */
 export interface Host {
   /** The disk failed or an invariant broke: the process must end at once with a non-zero exit. Nothing may be sent afterwards. */
   fatal(reason: string, error: Error | null): void;
-  log(level: LogLevel, message: string, fields?: Record<string, string | number | boolean | null>): void;
+  log(level: LogLevel, message: string, fields?: LogFields): void;
   /** Measurements, one call per batch or event, never per request. */
   readonly observe: EngineObserver;
 }
