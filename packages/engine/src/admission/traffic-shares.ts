@@ -6,7 +6,7 @@ import { Heaviest } from './heaviest';
 import { shortened } from '../log/shortened';
 
 /** About so many requests a second are looked at, however many there are. */
-const LOOKS_PER_SECOND = 1_000;
+const LOOKS_PER_SECOND = 250;
 /** The pace follows the traffic this often. */
 const PACE_MS = 100;
 /** What is told reaches back one to two of these. */

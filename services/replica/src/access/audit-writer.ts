@@ -36,8 +36,8 @@ export class AuditWriter implements AuditLog {
   static async open({ file, bytesMax }: AuditSettings, logger: Logger, countLost: (lines: number) => void): Promise<AuditWriter> {
     if (file === null) return new AuditWriter(outputOf(logger), Infinity, logger, countLost);
     const sink = new AuditFile(file, bytesMax);
-    const recordedZxid = await sink.begin().catch((error: Error) => {
-      throw new Error(`--audit-log cannot be written: ${error.message}`);
+    const recordedZxid = await sink.begin().catch((error: unknown) => {
+      throw new Error(`--audit-log cannot be written: ${(error as Error).message}`);
     });
     return new AuditWriter(sink, recordedZxid, logger, countLost);
   }

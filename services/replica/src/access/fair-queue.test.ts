@@ -3,7 +3,7 @@ import { FairQueue } from './fair-queue';
 test('a flood from one address is bounded, and delays another address by one piece of work', async () => {
   const queue = new FairQueue(3, 100);
   const order: string[] = [];
-  const results = [...'aaaaab'].map((address) => queue.run(address, () => Promise.resolve(order.push(address))));
+  const results = ['a', 'a', 'a', 'a', 'a', 'b'].map((address) => queue.run(address, () => Promise.resolve(order.push(address))));
   expect(results.indexOf(null)).toBe(4);
   await Promise.all(results.filter((result) => result !== null));
   expect(order.join('')).toBe('abaaa');
