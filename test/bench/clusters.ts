@@ -6,6 +6,7 @@ import { etcd } from './targets/etcd';
 import { baseline, grove, groveZooKeeper } from './targets/grove';
 import { groveAccess } from './targets/grove-access';
 import { SERVERS, type RunningTarget, type Target, type TargetName, type TargetOptions } from './targets/target';
+import { withFiveServers, withTls } from './targets/variants';
 import { zookeeper } from './targets/zookeeper';
 
 export const TARGETS: Readonly<Record<TargetName, Target>> = {
@@ -13,7 +14,11 @@ export const TARGETS: Readonly<Record<TargetName, Target>> = {
   baseline,
   'grove-access': groveAccess,
   'grove-zookeeper': groveZooKeeper,
+  'grove-tls': withTls('grove-tls', grove),
+  'grove-five': withFiveServers('grove-five', grove),
   zookeeper,
+  'zookeeper-tls': withTls('zookeeper-tls', zookeeper),
+  'zookeeper-five': withFiveServers('zookeeper-five', zookeeper),
   etcd,
 };
 
@@ -35,7 +40,7 @@ export interface ClustersOptions {
   readonly start?: Omit<TargetOptions, 'folder'>;
 }
 
-/** Three servers of each target while `work` runs; stopped, and their data removed, however it ends. */
+/** The servers of each target while `work` runs; stopped, and their data removed, however it ends. */
 export async function withClusters<T>(options: ClustersOptions, work: (running: readonly RunningTarget[]) => Promise<T>): Promise<T> {
   const { say, signal } = options;
   const folder = newDataFolder('bench');
@@ -43,7 +48,7 @@ export async function withClusters<T>(options: ClustersOptions, work: (running: 
   try {
     for (const name of installed(options.targets, say)) {
       signal.throwIfAborted();
-      say(`${name}: starting three servers`);
+      say(`${name}: starting its servers`);
       const own = join(folder, name);
       mkdirSync(own);
       running.push(await TARGETS[name].start({ ...options.start, folder: own }));

@@ -5,7 +5,7 @@ import { cpuOf, endpointsOf, measure, prepare } from './measure';
 import { shown, type Row } from './report';
 import { ratioOfSums } from './statistics';
 import type { Suite, SuiteContext } from './suite';
-import type { RunningTarget } from './targets/target';
+import { GROVE_TARGETS, type RunningTarget } from './targets/target';
 import { QUICK_WORKLOADS, SIZES, WORKLOADS, workload, type Workload } from './workloads';
 
 const ROUNDS = 20;
@@ -19,7 +19,7 @@ const WARM_UP = workload('warm-up', 100, 0.5, { sessions: 30, outstanding: 100 }
  */
 export const compareSuite: Suite = {
   summary: 'the workloads of throughput, each target over the first, in short turns; min and max bound a 95 % interval',
-  targets: ['grove', 'baseline', 'grove-access', 'grove-zookeeper'],
+  targets: GROVE_TARGETS,
   run(context) {
     const workloads = (context.quick ? QUICK_WORKLOADS : WORKLOADS).filter(({ name }) => name.includes(context.only));
     if (workloads.length === 0) throw new RangeError(`no workload's name contains "${context.only}"`);

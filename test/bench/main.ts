@@ -21,7 +21,7 @@ async function main(): Promise<void> {
     const targets = options.targets.filter((target) => suite.targets.includes(target));
     if (targets.length === 0) throw new UsageError(`--targets: the suite ${name} is of ${suite.targets.join(', ')} alone`);
     const rows = await suite.run({ ...context, targets });
-    process.stdout.write(`${table(rows)}\n`);
+    process.stdout.write(`${(suite.table ?? table)(rows)}\n`);
     keep(rows, options);
   }
 }

@@ -2,7 +2,10 @@ import { readOptions, SUITES, UsageError } from './options';
 
 describe('the command line of the benchmark', () => {
   test.each([
-    [['--suite', 'speed'], '--suite: "speed" is none of throughput, compare, recovery, scale, steady, unary, client, backup, tree'],
+    [
+      ['--suite', 'speed'],
+      '--suite: "speed" is none of headline, throughput, compare, recovery, scale, steady, unary, client, backup, tree',
+    ],
     [['--suite', 'toString'], '--suite: "toString" is none of'],
     [['--targets', 'grove,consul'], '--targets: "consul" is none of grove, '],
     [['--rounds', '1.5'], '--rounds: "1.5" is no whole number'],

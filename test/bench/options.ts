@@ -2,16 +2,18 @@ import { parseArgs } from 'node:util';
 import { backupSuite } from './backup';
 import { clientSuite } from './client';
 import { compareSuite } from './compare';
+import { headlineSuite } from './headline';
 import { recoverySuite } from './recovery';
 import { scaleSuite } from './scale';
 import { steadySuite } from './steady';
 import type { Suite } from './suite';
-import type { TargetName } from './targets/target';
+import { TARGET_NAMES, type TargetName } from './targets/target';
 import { throughputSuite, unarySuite } from './throughput';
 import { treeSuite } from './tree';
 import { WORKLOADS } from './workloads';
 
 export const SUITES: Readonly<Record<string, Suite>> = {
+  headline: headlineSuite,
   throughput: throughputSuite,
   compare: compareSuite,
   recovery: recoverySuite,
@@ -23,7 +25,6 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   tree: treeSuite,
 };
 
-const TARGET_NAMES: readonly TargetName[] = ['grove', 'baseline', 'grove-access', 'grove-zookeeper', 'zookeeper', 'etcd'];
 /** Grove by ZooKeeper's wire protocol is measured where it is asked for. */
 const DEFAULT_TARGETS: readonly TargetName[] = ['grove', 'zookeeper', 'etcd'];
 /** Each of the same length of line below it in --help. */
@@ -31,13 +32,14 @@ const NAME_WIDTH = Math.max(...Object.keys(SUITES).map((name) => name.length));
 
 const HELP = `npm run bench -- [options]
 
-  --suite A,B        one or several, one after the other (default throughput):
+  --suite A,B        one or several, one after the other (default: throughput; with --quick: headline):
 ${Object.entries(SUITES)
   .map(([name, { summary }]) => `                       ${name.padEnd(NAME_WIDTH)}  ${summary}`)
   .join('\n')}
-  --targets A,B      of ${TARGET_NAMES.join(', ')} (default: ${DEFAULT_TARGETS.join(', ')});
+  --targets A,B      of ${TARGET_NAMES.join(', ')}
+                     (default: ${DEFAULT_TARGETS.join(', ')});
                      grove-zookeeper is Grove by ZooKeeper's wire protocol, baseline the checkout in GROVE_BENCH_BASELINE,
-                     grove-access has 1,000 rules and the audit log;
+                     grove-access has 1,000 rules and the audit log, -tls has TLS on all connections, -five has five servers;
                      one that is not installed is left out, and it is said how to install it
   --rounds N         measurements of each thing and target, in turn (default: the suite's own)
   --seconds S        length of one measurement (throughput, unary: default 5; tree: 2), after a warm-up of 0.4 of it
@@ -80,7 +82,7 @@ export function readOptions(args: readonly string[]): BenchOptions | string {
   const rounds = optionalNumber('rounds', values.rounds);
   if (rounds !== undefined && !Number.isInteger(rounds)) throw new UsageError(`--rounds: "${values.rounds}" is no whole number`);
   return {
-    suites: values.suite.split(',').map((name) => {
+    suites: (values.suite ?? (values.quick ? 'headline' : 'throughput')).split(',').map((name) => {
       const suite = Object.hasOwn(SUITES, name) ? SUITES[name] : undefined;
       if (suite === undefined) throw new UsageError(`--suite: "${name}" is none of ${Object.keys(SUITES).join(', ')}`);
       return [name, suite] as const;
@@ -106,7 +108,7 @@ function parse(args: readonly string[]) {
     return parseArgs({
       args: [...args],
       options: {
-        suite: { type: 'string', default: 'throughput' },
+        suite: { type: 'string' },
         targets: { type: 'string', default: DEFAULT_TARGETS.join(',') },
         rounds: { type: 'string' },
         seconds: { type: 'string' },

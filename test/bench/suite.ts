@@ -34,6 +34,8 @@ export interface Suite {
   /** Of each target; those left out by the suite and why stand in its summary or are said. */
   readonly targets: readonly TargetName[];
   run(context: SuiteContext): Promise<Row[]>;
+  /** How its rows are printed, if not one to a line. */
+  readonly table?: (rows: readonly Row[]) => string;
 }
 
 /** Gathers the values of a suite's metrics over its rounds, in the order in which they first came. */

@@ -2,7 +2,7 @@ import { withClusters } from './clusters';
 import { measure, noteMeasurement, prepare, type MeasureOptions } from './measure';
 import type { LoadResult, Protocol } from './load/job';
 import { Figures, type Suite, type SuiteContext } from './suite';
-import type { RunningTarget } from './targets/target';
+import { TARGET_NAMES, type RunningTarget } from './targets/target';
 import { QUICK_WORKLOADS, WORKLOADS, workload, type Workload } from './workloads';
 import type { Row } from './report';
 
@@ -12,7 +12,7 @@ const ROUNDS = 3;
 const WARM_UP_SHARE = 0.4;
 const WARM_UP_MS_MIN = 4_000;
 /** Ratios are taken against the first of these that is measured. */
-const BASES = ['zookeeper', 'baseline', 'grove'] as const;
+const BASES = ['zookeeper', 'zookeeper-tls', 'zookeeper-five', 'baseline', 'grove'] as const;
 
 /**
  * The same work against three servers of each target, in turn (A B C C B A …) for each workload, so that what the machine
@@ -20,7 +20,7 @@ const BASES = ['zookeeper', 'baseline', 'grove'] as const;
  */
 export const throughputSuite: Suite = {
   summary: 'three replicas under load beside their peers: throughput, latency, CPU, memory',
-  targets: ['grove', 'baseline', 'grove-access', 'grove-zookeeper', 'zookeeper', 'etcd'],
+  targets: TARGET_NAMES,
   run: (context) =>
     measureInTurn(
       'throughput',

@@ -35,9 +35,9 @@ export const WORKLOADS: readonly Workload[] = SHAPES.flatMap((shape) =>
   SIZES.flatMap((dataBytes) => MIXES.map(({ label, readShare }) => workload(label, dataBytes, readShare, shape))),
 );
 
-/** What --quick measures: each kind once. */
+/** What --quick measures: six throughputs, and one write alone. */
 export const QUICK_WORKLOADS: readonly Workload[] = WORKLOADS.filter(
-  ({ sessions, dataBytes, readShare }) => sessions === 30 || (sessions === 1 && dataBytes === 100 && readShare !== 0.9),
+  ({ sessions, dataBytes, readShare }) => sessions === 30 || (sessions === 1 && dataBytes === 100 && readShare === 0),
 );
 
 export function workload(

@@ -11,7 +11,7 @@ const FETCH_MS = 180_000;
 export type ClassPath = { readonly classPath: string } | { readonly missing: string };
 
 /** Debian's package; the jar's manifest names the other jars that it needs. A class path of several is fine. */
-export const INSTALLED_CLASS_PATH = process.env['GROVE_BENCH_ZOOKEEPER_JAR'] ?? '/usr/share/java/zookeeper.jar';
+const INSTALLED_CLASS_PATH = process.env['GROVE_BENCH_ZOOKEEPER_JAR'] ?? '/usr/share/java/zookeeper.jar';
 
 /** The ZooKeeper that this machine has: server and command line, no more. */
 export function installedZooKeeper(): ClassPath {
@@ -24,6 +24,13 @@ export function installedZooKeeper(): ClassPath {
 /** The release whose behaviour Grove follows, with Curator: fetched once as the pom says, and kept under `.grove/`. */
 export function fetchedZooKeeper(): ClassPath {
   return fetchedJars('zookeeper', POM);
+}
+
+/** For the benchmark: the one that the environment names, else the newest from Maven, else this machine's. */
+export function newestZooKeeper(): ClassPath {
+  if (process.env['GROVE_BENCH_ZOOKEEPER_JAR'] !== undefined) return installedZooKeeper();
+  const fetched = fetchedJars('zookeeper', join(repositoryRoot, 'test', 'bench', 'targets', 'pom.xml'));
+  return [fetched, installedZooKeeper()].find((jars) => 'classPath' in jars) ?? fetched;
 }
 
 /** What a pom names, with all that it needs. */

@@ -2,7 +2,8 @@ import { setTimeout as passed } from 'node:timers/promises';
 import type { AlternateJob, JobReport } from './job';
 import { openLoad, type Load } from './run';
 
-const WARM_UP_ROUNDS = 2;
+/** For each place: another workload makes V8 compile again. */
+const WARM_UP_MS = 2_000;
 
 /** Loads one place at a time, in the order A B B A, so that every change in the machine's speed meets all alike. */
 export function alternate(job: AlternateJob, report: (news: JobReport) => void): Promise<JobReport> {
@@ -11,7 +12,7 @@ export function alternate(job: AlternateJob, report: (news: JobReport) => void):
       const loads: Load[] = [];
       for (const place of [job, ...job.others]) loads.push(await openLoad(place, job.workload, reject));
       const rounds = [];
-      for (let round = -WARM_UP_ROUNDS; round < job.rounds; round++) {
+      for (let round = -Math.ceil(WARM_UP_MS / (2 * job.turnMs)); round < job.rounds; round++) {
         if (round === 0) report({ type: 'measuring' });
         const sums = loads.map((load) => ({ load, operations: 0, ms: 0 }));
         for (const sum of [...sums, ...[...sums].reverse()]) {

@@ -5,7 +5,7 @@ import { REPLICA_PROGRAM, whyNotRunnable } from '../../cluster/replica-program';
 import { freePorts } from '../../cluster/ports';
 import { repositoryRoot } from '../../cluster/repository';
 import { hangDisk, shimOf } from './shim';
-import { SERVERS, hostOf, type Target, type TargetName } from './target';
+import { SERVERS, hostOf, type Target, type TargetName, type TlsFiles } from './target';
 
 const METRICS_MS = 2_000;
 
@@ -27,6 +27,10 @@ export const baseline: Target = {
       : 'set GROVE_BENCH_BASELINE to another checkout of Grove, and run `node .config/setup.mjs` there',
 };
 
+function tlsFlags({ cert, key }: TlsFiles): Record<string, string> {
+  return { 'client-tls-cert': cert, 'client-tls-key': key, 'peer-tls-cert': cert, 'peer-tls-key': key, 'peer-tls-ca': cert };
+}
+
 function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
   const protocol = name === 'grove-zookeeper' ? name : 'grove';
   return {
@@ -35,7 +39,8 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
     missing: whyNotRunnable,
 
     async start(options) {
-      const { folder, profileFolder, shim, snapshotEvery, flags = {} } = options;
+      const { folder, profileFolder, shim, snapshotEvery, tls, servers = SERVERS.length } = options;
+      const flags = { ...options.flags, ...(tls === undefined ? {} : tlsFlags(tls)) };
       const ports = protocol === 'grove' ? [] : await freePorts(SERVERS.length);
       const portOf = (id: number): Record<string, string> =>
         protocol === 'grove' ? {} : { GROVE_ZOOKEEPER: 'true', GROVE_ZOOKEEPER_PORT: String(ports[id - 1]) };
@@ -43,6 +48,7 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
         name: 'bench',
         folder,
         program,
+        replicas: servers,
         nodeArgs: profileFolder === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${join(profileFolder, 'replicas')}`],
         flags: snapshotEvery === undefined ? flags : { ...flags, 'snapshot-every-entries': snapshotEvery },
         hostOf: (id) => hostOf(options, id - 1),

@@ -1,8 +1,10 @@
 import type { Entry, Protocol } from '../load/job';
 
-export type TargetName = 'grove' | 'baseline' | 'grove-access' | 'grove-zookeeper' | 'zookeeper' | 'etcd';
+export const GROVE_TARGETS = ['grove', 'baseline', 'grove-access', 'grove-tls', 'grove-five', 'grove-zookeeper'] as const;
+export const TARGET_NAMES = [...GROVE_TARGETS, 'zookeeper', 'zookeeper-tls', 'zookeeper-five', 'etcd'] as const;
+export type TargetName = (typeof TARGET_NAMES)[number];
 
-/** A cluster of three servers on one machine, data on the same disk as every other target's, fsync on. Servers are named by 0, 1, 2. */
+/** A cluster on one machine, data on the same disk as every other target's, fsync on. Servers are numbered from 0. */
 export interface RunningTarget {
   readonly name: TargetName;
   readonly protocol: Protocol;
@@ -39,6 +41,13 @@ export interface Host {
   readonly launcher: readonly string[];
 }
 
+/** A certificate that is its own authority, its key, and both in one file. */
+export interface TlsFiles {
+  readonly cert: string;
+  readonly key: string;
+  readonly both: string;
+}
+
 export interface TargetOptions {
   /** An empty folder for the data and the logs of all its servers. */
   readonly folder: string;
@@ -50,6 +59,10 @@ export interface TargetOptions {
   readonly shim?: string;
   /** A snapshot after about so many writes; the target's own default where absent. */
   readonly snapshotEvery?: number;
+  /** Three where absent. Not for etcd. */
+  readonly servers?: number;
+  /** TLS for clients and between the servers. Not for etcd. */
+  readonly tls?: TlsFiles;
   /** More flags of Grove's replicas. */
   readonly flags?: Readonly<Record<string, string>>;
 }

@@ -2,11 +2,11 @@ import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '../../cluster/ports';
 import { until } from '../../cluster/until';
-import { INSTALLED_CLASS_PATH, installedZooKeeper } from '../../cluster/zookeeper-jars';
+import { newestZooKeeper } from '../../cluster/zookeeper-jars';
 import { fourLetters } from '../../cluster/zookeeper-server';
 import { ServerSet, launched } from './server-set';
 import { hangDisk, shimOf } from './shim';
-import { SERVERS, hostOf, type Target } from './target';
+import { SERVERS, hostOf, type Target, type TlsFiles } from './target';
 
 const START_MS = 60_000;
 const ZXIDS_PER_EPOCH = 2 ** 32;
@@ -19,17 +19,21 @@ export const zookeeper: Target = {
   name: 'zookeeper',
 
   missing() {
-    const installed = installedZooKeeper();
-    return 'missing' in installed ? installed.missing : null;
+    const jars = newestZooKeeper();
+    return 'missing' in jars ? jars.missing : null;
   },
 
   async start(options) {
-    const ports = await freePorts(3 * SERVERS.length);
-    const portOf = (server: number, which: 0 | 1 | 2): string => String(ports[3 * server + which]);
+    const jars = newestZooKeeper();
+    if ('missing' in jars) throw new Error(jars.missing);
+    const { tls } = options;
+    const all = Array.from({ length: options.servers ?? SERVERS.length }, (_, server) => server);
+    const ports = await freePorts(4 * all.length);
+    const portOf = (server: number, which: 0 | 1 | 2 | 3): string => String(ports[4 * server + which]);
     const homeOf = (server: number): string => join(options.folder, String(server + 1));
     const addressOf = (server: number): string => hostOf(options, server).address;
-    const ensemble = SERVERS.map((server) => `server.${server + 1}=${addressOf(server)}:${portOf(server, 1)}:${portOf(server, 2)}`);
-    const commands = SERVERS.map((server) => {
+    const ensemble = all.map((server) => `server.${server + 1}=${addressOf(server)}:${portOf(server, 1)}:${portOf(server, 2)}`);
+    const commands = all.map((server) => {
       const home = homeOf(server);
       mkdirSync(home, { recursive: true });
       writeFileSync(join(home, 'myid'), String(server + 1));
@@ -45,17 +49,11 @@ export const zookeeper: Target = {
         'admin.enableServer=false',
         '4lw.commands.whitelist=srvr',
         ...ensemble,
+        ...(tls === undefined ? [] : tlsConfig(tls, addressOf(server), portOf(server, 3))),
       ];
       writeFileSync(configFile, `${config.join('\n')}\n`);
       const snapshots = options.snapshotEvery === undefined ? [] : [`-Dzookeeper.snapCount=${options.snapshotEvery}`];
-      const args = [
-        '-Xmx1000m',
-        ...snapshots,
-        '-cp',
-        INSTALLED_CLASS_PATH,
-        'org.apache.zookeeper.server.quorum.QuorumPeerMain',
-        configFile,
-      ];
+      const args = ['-Xmx1000m', ...snapshots, '-cp', jars.classPath, 'org.apache.zookeeper.server.quorum.QuorumPeerMain', configFile];
       return {
         name: `ZooKeeper ${server + 1}`,
         ...launched(hostOf(options, server).launcher, 'java', args),
@@ -64,12 +62,12 @@ export const zookeeper: Target = {
       };
     });
     const servers = new ServerSet(commands);
-    const endpoints = SERVERS.map((server) => `${addressOf(server)}:${portOf(server, 0)}`);
-    const answerOf = (server: number): Promise<string> => fourLetters(endpoints[server] ?? '', 'srvr');
-    const answers = async (): Promise<string[]> => Promise.all(SERVERS.map((server) => answerOf(server).catch(() => '')));
+    const endpoints = all.map((server) => `${addressOf(server)}:${portOf(server, tls === undefined ? 0 : 3)}`);
+    const answerOf = (server: number): Promise<string> => fourLetters(`${addressOf(server)}:${portOf(server, 0)}`, 'srvr');
+    const answers = async (): Promise<string[]> => Promise.all(all.map((server) => answerOf(server).catch(() => '')));
     const serves = async (server: number): Promise<boolean> => /Mode: (leader|follower)/.test(await answerOf(server));
     try {
-      for (const server of SERVERS) await until(`ZooKeeper serves at ${endpoints[server]}`, START_MS, () => serves(server));
+      for (const server of all) await until(`ZooKeeper serves at ${endpoints[server]}`, START_MS, () => serves(server));
     } catch (error) {
       await servers.stop();
       throw error;
@@ -93,7 +91,7 @@ export const zookeeper: Target = {
       serves,
       snapshots: () =>
         Promise.resolve(
-          SERVERS.flatMap((server) => readdirSync(join(homeOf(server), 'version-2'))).filter((name) => name.startsWith('snapshot.')).length,
+          all.flatMap((server) => readdirSync(join(homeOf(server), 'version-2'))).filter((name) => name.startsWith('snapshot.')).length,
         ),
       loopStallMs: () => Promise.resolve(null),
       kill: (server) => servers.kill(server),
@@ -104,3 +102,14 @@ export const zookeeper: Target = {
     };
   },
 };
+
+function tlsConfig({ cert, both }: TlsFiles, address: string, port: string): string[] {
+  return [
+    `secureClientPort=${port}`,
+    `secureClientPortAddress=${address}`,
+    'serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory',
+    'sslQuorum=true',
+    'ssl.clientAuth=none',
+    ...['ssl', 'ssl.quorum'].flatMap((side) => [`${side}.keyStore.location=${both}`, `${side}.trustStore.location=${cert}`]),
+  ];
+}

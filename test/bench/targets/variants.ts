@@ -1,0 +1,24 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Target, TargetName } from './target';
+
+export function withFiveServers(name: TargetName, target: Target): Target {
+  return { ...target, name, start: async (options) => Object.assign(await target.start({ ...options, servers: 5 }), { name }) };
+}
+
+export function withTls(name: TargetName, target: Target): Target {
+  return {
+    name,
+    missing: () => (spawnSync('openssl', ['version']).status === 0 ? target.missing() : 'no openssl on the PATH: apt-get install openssl'),
+    async start(options) {
+      const { folder } = options;
+      const tls = { cert: join(folder, 'cert.pem'), key: join(folder, 'key.pem'), both: join(folder, 'both.pem') };
+      const request = 'req -x509 -newkey rsa:2048 -nodes -days 90 -subj /CN=bench -addext subjectAltName=IP:127.0.0.1,DNS:localhost';
+      execFileSync('openssl', [...request.split(' '), '-keyout', tls.key, '-out', tls.cert], { stdio: 'pipe' });
+      const ca = readFileSync(tls.cert, 'utf8');
+      writeFileSync(tls.both, readFileSync(tls.key, 'utf8') + ca);
+      return Object.assign(await target.start({ ...options, tls }), { name, entry: { ca } });
+    },
+  };
+}
