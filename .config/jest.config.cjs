@@ -40,17 +40,27 @@ const underLoad = ['integration/leader-failure', 'integration/ephemerals-100000'
   (file) => `<rootDir>/test/${file}.test.ts`,
 );
 
-/** Clients in other languages, which are fetched and built first, the repetition of one event for its statistics, and pods that are replaced one after another. */
+/** What fetches and builds other programs, repeats one event for its statistics, or acts out at length what a shorter test covers: test/README.md. */
 const long = [
   'clients/grpc/grpc',
   'clients/python',
   'clients/recipes/configuration',
   'clients/recipes/recipes',
   'deploy/pods/disruptions',
+  'deploy/pods/ipv6',
+  'integration/background-errors',
+  'integration/certificate-renewal',
+  'integration/diagnosis',
+  'integration/full-cluster',
   'integration/leader-killed-20',
+  'integration/recipes-faults',
   'integration/recipes-kazoo',
   'integration/watcher-moved-20',
+  'integration/zookeeper-counters',
 ].map((file) => `<rootDir>/test/${file}.test.ts`);
+
+/** These run in `cluster` too, without their `longTest`s. */
+const partlyLong = ['<rootDir>/test/browser/tree.test.ts'];
 
 module.exports = {
   rootDir,
@@ -76,6 +86,6 @@ module.exports = {
       testPathIgnorePatterns: ['/node_modules/', ...withoutCluster, ...underLoad, ...long],
     },
     { ...shared, displayName: 'load', testMatch: underLoad },
-    { ...shared, displayName: 'long', testMatch: long },
+    { ...shared, displayName: 'long', globals: { isLongRun: true }, testMatch: [...long, ...partlyLong] },
   ],
 };

@@ -5,7 +5,7 @@
  * replicas, three files at a time; then those that judge replicas under load by time, one after another, so that nothing
  * competes with them. Arguments go to all: `npm test -- vote`.
  *
- * `--long` runs what takes minutes instead: clients in other languages, and one event twenty times over (`npm run test:long`).
+ * `--long` runs what takes minutes instead (`npm run test:long`).
  * `--sample` runs the unit tests and one file with a cluster, for a look at another Node.
  * `--summary FILE` writes `{ passed, failed }` there instead of printing the last line, for .ci/run.
  */
@@ -21,7 +21,7 @@ const exitGraceMs = 30_000;
 
 const runs = [
   { title: 'unit tests', args: ['--selectProjects', 'unit', '--maxWorkers', '2'] },
-  { title: 'simulation', args: ['--selectProjects', 'simulation', '--runInBand'] },
+  { title: 'simulation', args: ['--selectProjects', 'simulation', '--runInBand', '--maxConcurrency', '2'] },
   { title: 'tests with whole clusters', args: ['--selectProjects', 'cluster', '--maxWorkers', '3'] },
   { title: 'clusters under load', args: ['--selectProjects', 'load', '--runInBand'] },
 ];
@@ -38,6 +38,8 @@ function runJest(args, resultFile) {
     const child = spawn(
       process.execPath,
       [
+        // Tests make much short-lived garbage; jest's workers inherit the option.
+        '--max-semi-space-size=64',
         tool('jest', 'bin/jest.js'),
         '--config',
         '.config/jest.config.cjs',
@@ -117,9 +119,10 @@ async function main() {
   rmSync(folder, { recursive: true, force: true });
 
   if (args.length > 0) console.log(`Only a part was run: ${args.join(' ')}`);
+  if (chosen === runs) console.log('The long tests were not run: npm run test:long (test/README.md lists them).');
   console.log(
     skipped.length === 0
-      ? 'Nothing was skipped.'
+      ? 'No test of this run was skipped.'
       : `Skipped (what a test needs stands in its name, or in a line above):\n${skipped.join('\n')}`,
   );
   if (failures.length > 0) console.log(`Failed:\n${failures.join('\n')}`);

@@ -29,6 +29,8 @@ const checks = [
   { name: 'types of the page (tsc)', command: node(tool('typescript', 'bin/tsc'), '-p', 'packages/console/page') },
   {
     name: 'lint (eslint)',
+    // It takes as long as all others together, and needs no build.
+    besideTheOthers: true,
     command: node(tool('eslint', 'bin/eslint.js'), '--config', '.config/eslint.config.mjs', '--max-warnings', '0', '.'),
   },
   {
@@ -64,13 +66,16 @@ async function main() {
   ensureNodeVersion();
   await ensureInstalled();
   const results = [];
-  for (const { name, command } of checks) {
-    console.log(`── ${name}`);
-    const startedAt = performance.now();
-    const passed = await run(command);
-    results.push({ passed, line: `${passed ? 'ok    ' : 'FAILED'}  ${name}, ${((performance.now() - startedAt) / 1000).toFixed(1)} s` });
-    console.log(results.at(-1).line);
-  }
+  const runInTurn = async (some) => {
+    for (const { name, command } of some) {
+      console.log(`── ${name}`);
+      const startedAt = performance.now();
+      const passed = await run(command);
+      results.push({ passed, line: `${passed ? 'ok    ' : 'FAILED'}  ${name}, ${((performance.now() - startedAt) / 1000).toFixed(1)} s` });
+      console.log(results.at(-1).line);
+    }
+  };
+  await Promise.all([checks.filter((check) => check.besideTheOthers), checks.filter((check) => !check.besideTheOthers)].map(runInTurn));
   const failed = results.filter((result) => !result.passed).length;
   console.log(`\n${results.map((result) => result.line).join('\n')}`);
   if (failed > 0) console.log('\n`npm run fix` repairs layout, some lint and generated code.');

@@ -6,6 +6,7 @@ import { describeInBrowser, startBrowser } from './chromium';
 import { RunningConsole } from './running-console';
 
 const minutes = 60_000;
+const longTest = 'isLongRun' in globalThis ? test : test.skip;
 
 describeInBrowser('the console in a browser', () => {
   let cluster: GroveCluster;
@@ -209,8 +210,8 @@ describeInBrowser('the console in a browser', () => {
     minutes,
   );
 
-  test(
-    'a hundred thousand children open, and only those on the screen are in the document',
+  longTest(
+    'a hundred thousand children open, and only those on the screen are in the document (npm run test:long)',
     async () => {
       await createChildren('/many', 100_000);
       await line('many').waitFor();

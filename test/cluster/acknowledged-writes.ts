@@ -2,7 +2,9 @@ import { CallError, UnaryClient } from './unary-client';
 import { pause } from './until';
 
 const PAUSE_AFTER_FAILURE_MS = 20;
-const READS_UNDER_WAY = 64;
+/** About so much is read in one call. */
+const READ_BYTES = 100_000;
+const BYTES_BESIDE_DATA = 200;
 
 export interface WriteLoadOptions {
   readonly endpoints: readonly string[];
@@ -74,19 +76,16 @@ export async function missingWrites(endpoint: string, acknowledged: ReadonlyMap<
   try {
     await client.sync();
     const missing: string[] = [];
-    const left = acknowledged.entries();
-    const read = async (): Promise<void> => {
-      for (const [path, data] of left) {
-        try {
-          const found = await client.getData(path);
-          if (found.data.toString() !== data) missing.push(path);
-        } catch (error) {
-          if (!(error instanceof CallError) || error.reason !== 'NONODE') throw error;
-          missing.push(path);
-        }
-      }
-    };
-    await Promise.all(Array.from({ length: READS_UNDER_WAY }, read));
+    const all = [...acknowledged];
+    const largest = all.reduce((most, [, data]) => Math.max(most, data.length), 0);
+    const step = Math.ceil(READ_BYTES / (largest + BYTES_BESIDE_DATA));
+    for (let at = 0; at < all.length; at += step) {
+      const some = all.slice(at, at + step);
+      const { results } = await client.call<{ results: { get_data?: { data: Buffer } }[] }>('MultiRead', {
+        parts: some.map(([path]) => ({ get_data: { path } })),
+      });
+      for (const [n, [path, data]] of some.entries()) if (results[n]?.get_data?.data.toString() !== data) missing.push(path);
+    }
     return missing;
   } finally {
     client.close();

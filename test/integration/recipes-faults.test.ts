@@ -8,7 +8,7 @@ import { until } from '../cluster/until';
 import { withCluster } from '../cluster/with-cluster';
 import { overlaps, tokensOutOfOrder, type HoldRecord, type RecipeRecord, type WrittenRecord } from './recipes-records';
 
-/** More by hand: `RECIPE_ROUNDS=50 npm test -- test/integration/recipes-faults`. */
+/** More by hand: `RECIPE_ROUNDS=50 npm run test:long -- test/integration/recipes-faults`. */
 const ROUNDS = Number(process.env['RECIPE_ROUNDS'] ?? 4);
 const SESSION_MS = 1_000;
 /** Longer than any session lives: its replica may die with it, and the leader change. */

@@ -49,10 +49,17 @@ describe('the simulation', () => {
     expect(summary.seeds).toBe(SEEDS);
   }, 600_000);
 
-  it.each(PLANTED_FAULTS)(
+  it.concurrent.each(PLANTED_FAULTS)(
     `finds a planted fault within ${SEEDS_FOR_A_FAULT} seeds: %s`,
     async (planted) => {
-      const summary = await runSeeds({ ...run, from: FROM[planted] ?? 1, seeds: SEEDS_FOR_A_FAULT, planted, stopAtFirstViolation: true });
+      const summary = await runSeeds({
+        ...run,
+        from: FROM[planted] ?? 1,
+        seeds: SEEDS_FOR_A_FAULT,
+        jobs: 1,
+        planted,
+        stopAtFirstViolation: true,
+      });
       expect(summary.violations).not.toEqual([]);
       // Found by an invariant, not because the simulation itself fell over.
       expect(summary.violations.map(({ invariant }) => invariant)).not.toContain('exception');
