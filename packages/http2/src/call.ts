@@ -26,6 +26,8 @@ export interface ByteCall {
   sendMessage(bytes: Uint8Array, written?: () => void): void;
   /** The same without a prefix, as HTTP has bodies; some bytes. */
   sendBytes(bytes: Buffer, written?: () => void): void;
+  /** Writes to the socket now, unless other calls of the connection could share that write. */
+  flushIfAlone?(): void;
   /** What comes is no messages with prefixes but one without, to the end of the other half. To be called before any of it has come. */
   takeBody(): void;
   /**

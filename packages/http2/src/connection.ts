@@ -68,6 +68,8 @@ const PING_BYTES = 8;
 const FAREWELL = Buffer.from('farewell', 'latin1');
 /** How long its answer is waited for. */
 const FAREWELL_MS = 1_000;
+/** The head and the data of one frame: most reads bring no more, and need no look at the time. */
+const STEPS_WITHOUT_CLOCK = 2;
 const PRIORITY_BYTES = 5;
 const noBytes = Buffer.alloc(0);
 
@@ -149,6 +151,10 @@ export class Connection implements FrameEvents, Reader, CallOwner {
       ...metadata,
     ]);
     return call;
+  }
+
+  get hasOneCall(): boolean {
+    return this.calls.size === 1;
   }
 
   /** Gives what was sent to the socket now, and not behind the callback that runs. */
@@ -251,7 +257,8 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     this.isWaitingForTurn = false;
     if (this.isClosed) return;
     const { turns } = this.options;
-    const mayGoOn = (): boolean => this.holds === 0 && !this.isClosed && turns?.isOver !== true;
+    let steps = 0;
+    const mayGoOn = (): boolean => this.holds === 0 && !this.isClosed && (steps++ < STEPS_WITHOUT_CLOCK || turns?.isOver !== true);
     try {
       let rest = this.unread ?? noBytes;
       if (this.prefaceLeft.length > 0) rest = this.takePreface(rest);

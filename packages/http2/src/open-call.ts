@@ -15,6 +15,7 @@ const noTrailers: readonly HeaderField[] = [];
 /** What an open call needs of its connection. */
 export interface CallOwner {
   readonly outbox: Outbox;
+  readonly hasOneCall: boolean;
   readonly unfinished: UnfinishedShare;
   /** This half has ended, or the call is broken off. */
   readonly localEnd: (call: OpenCall) => void;
@@ -91,7 +92,11 @@ export class OpenCall implements ByteCall, MessageEvents {
 
   sendMessage(bytes: Uint8Array, written?: () => void): void {
     if (this.isGone || this.isLocalEnded) return;
-    this.queue.message(Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength), written);
+    this.queue.message(bytes, written);
+  }
+
+  flushIfAlone(): void {
+    if (this.owner.hasOneCall) this.owner.outbox.flush();
   }
 
   sendBytes(bytes: Buffer, written?: () => void): void {

@@ -59,11 +59,11 @@ export class SendQueue {
     return this.limits.callWindowBytes + this.windowBytes;
   }
 
-  message(bytes: Buffer, written?: () => void): void {
+  message(bytes: Uint8Array, written?: () => void): void {
     const length = MESSAGE_PREFIX_BYTES + bytes.length;
     const { limits } = this;
     if (this.waiting.length > 0 || length > limits.frameBytesMax || length > limits.windowBytes || length > this.mayBytes) {
-      this.waiting.push({ bytes, sent: 0, written });
+      this.waiting.push({ bytes: asBuffer(bytes), sent: 0, written });
       limits.waitingBytes += length;
       limits.waiting.add(this);
       if (this.waiting.length === 1) this.pump();
@@ -81,7 +81,7 @@ export class SendQueue {
       this.outbox.push(head, written);
     } else {
       this.outbox.push(head);
-      this.outbox.push(bytes, written);
+      this.outbox.push(asBuffer(bytes), written);
     }
   }
 
@@ -175,4 +175,9 @@ function prefixOf(bytes: Buffer): Buffer {
   const prefix = Buffer.alloc(MESSAGE_PREFIX_BYTES);
   prefix.writeUInt32BE(bytes.length, 1);
   return prefix;
+}
+
+/** Only for what is not copied: asking a small array for its `buffer` makes V8 move it out of the heap. */
+function asBuffer(bytes: Uint8Array): Buffer {
+  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

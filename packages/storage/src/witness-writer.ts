@@ -6,6 +6,7 @@ import { encodeWitness, type Witness } from './witness-codec';
  * written a little later, with all that changes until then: handed to a thread for each block it cost a twentieth of a lone write.
  */
 export class WitnessWriter {
+  private readonly current: Witness;
   private dirty = false;
   private underWay = false;
   private isScheduled = false;
@@ -15,19 +16,21 @@ export class WitnessWriter {
 
   constructor(
     private readonly file: WitnessFile,
-    private current: Witness,
+    first: Witness,
     private readonly onError: (error: Error) => void,
     /** Runs it in a little while. */
     private readonly later: (run: () => void) => void,
-  ) {}
+  ) {
+    this.current = { ...first };
+  }
 
   get witness(): Witness {
-    return this.current;
+    return { ...this.current };
   }
 
   /** Changes fields, to be written soon. With `synced` it is called after they are on disk. */
   update(change: Partial<Witness>, synced: (() => void) | null): void {
-    this.current = { ...this.current, ...change };
+    Object.assign(this.current, change);
     this.dirty = true;
     if (synced !== null) this.waiting.push(synced);
     if (this.underWay) return;

@@ -1,5 +1,6 @@
 import { collectDefaultMetrics, Counter, Gauge, Registry } from 'prom-client';
 import { EventLoopLagMonitor } from './event-loop-lag';
+import { SumCounter } from './sum-counter';
 import { TallyCounter } from './tally-counter';
 import { WeightedHistogram } from './weighted-histogram';
 
@@ -75,7 +76,7 @@ export function createMetrics(gauges: () => ReplicaGauges | null, registry: Regi
       registry.removeSingleMetric(metric.name);
     }
   }
-  const counter = (name: string, help: string): Counter => new Counter({ name, help, registers });
+  const counter = (name: string, help: string): SumCounter => new SumCounter({ name, help, registers });
   const histogram = (name: string, help: string, buckets: number[]): Weighing => new WeightedHistogram({ name, help, buckets, registers });
 
   declareGauges(gauges, registers);

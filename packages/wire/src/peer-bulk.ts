@@ -16,7 +16,8 @@ function wrap(field: number, tailLength: number, tail: (writer: ByteWriter) => v
   writer.varint(length);
   writer.append(shared.view());
   tail(writer);
-  return writer.view();
+  // V8 keeps a small array in its heap until a view is made of it; a copy costs less.
+  return tailLength === 0 ? writer.take() : writer.view();
 }
 
 function fieldLength(bytes: Uint8Array): number {

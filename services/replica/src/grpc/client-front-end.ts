@@ -68,6 +68,7 @@ class ClientStream implements CallHandler, ClientSink, Drained {
     this.metrics.framesSentTotal.inc();
     this.metrics.frameSentBytesTotal.inc(frame.length);
     this.backlog.write(frame);
+    this.call.flush?.();
   }
 
   backlogBytes(): number {

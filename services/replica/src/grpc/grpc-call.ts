@@ -21,6 +21,8 @@ export interface Call {
   readonly caller: Caller;
   /** `message` belongs to the call until `written`, which comes when it has left the process, or never will, in the order of the messages. */
   write(message: Uint8Array, written?: () => void): void;
+  /** Nothing more will be written in this turn: no need to wait for it. */
+  flush?(): void;
   /** Ends the call behind what was sent, as one that did what it was to do. */
   end(): void;
   /** Ends the call behind what was sent. */
@@ -130,6 +132,10 @@ export class GrpcCall implements Call, CallEvents, Expiring {
       this.call.sendHeaders(answerFields);
     }
     this.call.sendMessage(message, written);
+  }
+
+  flush(): void {
+    this.call.flushIfAlone?.();
   }
 
   end(): void {
