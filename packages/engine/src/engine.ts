@@ -264,6 +264,9 @@ export class Engine implements EngineApi {
       receive: (frame) => {
         connection.receive(frame);
       },
+      answerIfAlone: () => {
+        connection.answerIfAlone();
+      },
       drained: () => {
         connection.drained();
       },

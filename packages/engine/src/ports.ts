@@ -248,6 +248,8 @@ export interface SessionStream {
   receive(frame: Uint8Array): void;
   /** Much of what `backlogBytes` told has left the process: who waits for room goes on. Absent: it needs no telling. */
   drained?(): void;
+  /** After `receive`, for a sink that can send now: a client that asks one thing at a time need not wait for the end of the turn. */
+  answerIfAlone?(): void;
   /** The connection is gone. */
   disconnected(): void;
 }

@@ -70,6 +70,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private isSending = false;
   /** The sink told of room meanwhile. */
   private wasDrained = false;
+  private requestsInTurn = 0;
+  private requestsInLastTurn = 0;
 
   /** Who reads. The identities of a session are replicated with it; a read-only connection has but its own. */
   reader: ReadCaller;
@@ -279,6 +281,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       return;
     }
     if (!this.isServed) return;
+    this.requestsInTurn += 1;
     if (this.queue.length >= 2 * this.host.limits.maxOutstandingRequests) {
       this.end(ErrorCode.THROTTLEDOP, `more than ${2 * this.host.limits.maxOutstandingRequests} requests without waiting for an answer`);
       return;
@@ -461,9 +464,15 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   /** Called by the replica at the end of a turn in which something became of this connection. */
   endOfTurn(): void {
+    this.requestsInLastTurn = this.requestsInTurn;
+    this.requestsInTurn = 0;
     if (this.wasDrained) this.drained();
     if (this.held.length > 0) this.takeHeld(() => !this.writes.isWindowFull);
     this.flush();
+  }
+
+  answerIfAlone(): void {
+    if (this.requestsInTurn === 1 && this.requestsInLastTurn === 1 && this.queue.length === 0 && !this.isSending) this.flush();
   }
 
   /** Sends what gathered, however much is on its way already. */

@@ -570,6 +570,10 @@ export class TestClient {
     this.stream?.receive(this.builder.take());
   }
 
+  answerIfAlone(): void {
+    this.stream?.answerIfAlone?.();
+  }
+
   /** Sends one request and waits for its answer. */
   do(operation: Operation, options: { sequence?: number; linearizable?: boolean; minZxid?: number } = {}): TestAnswer {
     const id = this.add(operation, options);

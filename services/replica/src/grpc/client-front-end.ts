@@ -55,6 +55,7 @@ class ClientStream implements CallHandler, ClientSink, Drained {
     this.metrics.framesReceivedTotal.inc();
     this.metrics.frameReceivedBytesTotal.inc(frame.length);
     if (this.engineKnows) this.stream.receive(frame);
+    if (this.engineKnows) this.stream.answerIfAlone?.();
   }
 
   /** The backlog's word that there is room again. */

@@ -1,0 +1,24 @@
+import { TestClient, TestCluster, create } from '../testing/test-cluster';
+
+test('a lone read is answered within its turn; the answers to a client that sends several share a frame', () => {
+  const cluster = new TestCluster(3, {}, 1);
+  cluster.start();
+  cluster.untilReady();
+  const client = new TestClient(cluster).open(1, 40_000);
+  cluster.clock.until(() => client.sessionId > 0);
+  client.do(create('/a'));
+  const answeredEarly = (reads: number): number => {
+    const ids = Array.from({ length: reads }, () => {
+      const id = client.add({ type: 'getData', path: '/a', watch: false });
+      client.flush();
+      client.answerIfAlone();
+      return id;
+    });
+    const answered = (): number => ids.filter((id) => client.answers.some((answer) => answer.id === id)).length;
+    const early = answered();
+    cluster.clock.run(1);
+    expect(answered()).toBe(reads);
+    return early;
+  };
+  expect([1, 3, 3, 1, 1].map(answeredEarly)).toEqual([1, 1, 0, 0, 1]);
+});
