@@ -1,7 +1,13 @@
+import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 
 /** Several pieces up to this together are copied into one: the kernel takes one piece faster than a list. */
 const JOINED_BYTES_MAX = 16_384;
+/** Up to this Node cuts buffers from a pool; each larger one is an allocation. */
+const POOLED_BYTES_MAX = 4_096;
+
+/** For all connections: the kernel has nearly always copied it when `write` returns. */
+let joined = Buffer.allocUnsafeSlow(JOINED_BYTES_MAX);
 
 /** Gathers what is sent while one callback runs, and gives it to the socket in one write behind it. */
 export class Outbox {
@@ -50,6 +56,10 @@ export class Outbox {
     this.written = [];
     this.bytes = 0;
     const done = written.length === 0 ? undefined : whenDone(written);
+    if (pieces.length > 1 && bytes > POOLED_BYTES_MAX && bytes <= JOINED_BYTES_MAX && socket instanceof Socket) {
+      writeJoined(socket, pieces, done);
+      return;
+    }
     if (pieces.length === 1 || bytes <= JOINED_BYTES_MAX) {
       socket.write(pieces.length === 1 ? pieces[0] : Buffer.concat(pieces, bytes), done);
       return;
@@ -58,6 +68,17 @@ export class Outbox {
     pieces.forEach((piece, i) => socket.write(piece, i === pieces.length - 1 ? done : undefined));
     socket.uncork();
   }
+}
+
+function writeJoined(socket: Socket, pieces: readonly Buffer[], done: (() => void) | undefined): void {
+  let length = 0;
+  for (const piece of pieces) {
+    joined.set(piece, length);
+    length += piece.length;
+  }
+  socket.write(joined.subarray(0, length), done);
+  // The socket still needs it.
+  if (socket.writableLength > 0) joined = Buffer.allocUnsafeSlow(JOINED_BYTES_MAX);
 }
 
 function whenDone(written: readonly (() => void)[]): () => void {
