@@ -29,7 +29,7 @@ const checks = [
   { name: 'types of the page (tsc)', command: node(tool('typescript', 'bin/tsc'), '-p', 'packages/console/page') },
   {
     name: 'lint (eslint)',
-    // It takes as long as all others together, and needs no build.
+    // It takes longer than all others together.
     besideTheOthers: true,
     command: node(tool('eslint', 'bin/eslint.js'), '--config', '.config/eslint.config.mjs', '--max-warnings', '0', '.'),
   },
@@ -75,7 +75,12 @@ async function main() {
       console.log(results.at(-1).line);
     }
   };
-  await Promise.all([checks.filter((check) => check.besideTheOthers), checks.filter((check) => !check.besideTheOthers)].map(runInTurn));
+  const [format, build, ...afterBuild] = checks;
+  await Promise.all([runInTurn([format]), runInTurn([build])]);
+  await Promise.all([
+    runInTurn(afterBuild.filter((check) => check.besideTheOthers)),
+    runInTurn(afterBuild.filter((check) => !check.besideTheOthers)),
+  ]);
   const failed = results.filter((result) => !result.passed).length;
   console.log(`\n${results.map((result) => result.line).join('\n')}`);
   if (failed > 0) console.log('\n`npm run fix` repairs layout, some lint and generated code.');
