@@ -18,3 +18,14 @@ test('pieces in a row give the checksum of the whole', () => {
   const all = bytes(1000);
   for (const cut of [0, 1, 63, 64, 500, 999, 1000]) expect(crc32c(all, cut, 1000, crc32c(all, 0, cut))).toBe(crc32c(all));
 });
+
+test.each([12_280, 16_384 + 1_664, 100_000, 1_048_576])(
+  'inputs of about %i bytes, which are folded, give what the library gives',
+  (length) => {
+    const all = bytes(length + 40).map((byte, i) => byte ^ (Math.imul(i, 0x9e3779b1) >>> 24));
+    for (let n = 0; n < 20; n++) {
+      const seed = Math.imul(n, 0x85ebca77);
+      expect(crc32c(all, n, length + 2 * n, seed >>> 0)).toBe(libraryCrc32c(all.subarray(n, length + 2 * n), seed) >>> 0);
+    }
+  },
+);

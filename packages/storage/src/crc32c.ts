@@ -1,5 +1,5 @@
 /**
- * CRC32C (Castagnoli, RFC 3720 appendix B.4), sixteen bytes a step.
+ * CRC32C (Castagnoli, RFC 3720 appendix B.4): by tables, sixteen bytes a step; long inputs are folded first.
  *
  * Own code because blocks are checked on every replica for every write: reading 32-bit words instead of bytes
  * takes two thirds of the time of the `crc-32` package (DESIGN.md), against which the tests compare it.
@@ -57,7 +57,58 @@ function bytewise(crc: number, data: Uint8Array, start: number, end: number): nu
  * CRC of the whole). Unsigned 32 bits.
  */
 export function crc32c(data: Uint8Array, start = 0, end = data.length, seed = 0): number {
-  let c = ~seed;
+  const crc = end - start < FOLDED_BYTES_MIN ? byTables(~seed, data, start, end) : byFolding(~seed, data, start, end);
+  return ~crc >>> 0;
+}
+
+/**
+ * x^209 + x^144 + x^54 + x^39 + x^14 + 1 is a multiple of the polynomial, and so is its 64th power, whose terms lie whole words apart. A word can therefore
+ * be removed by adding it to five later ones, without a table (S. Russell, "Chorba", 2024). The last 209 words then have the CRC of the whole.
+ */
+const SPAN_WORDS = 209;
+const SPAN_BYTES = SPAN_WORDS * 8;
+const TAPS = [0, 14, 39, 54, 144] as const;
+const PIECE_BYTES = 16 * 1024;
+const FOLDED_BYTES_MIN = 12 * 1024;
+/** The 209 words that were removed last, then the piece at hand. */
+const WORDS = new BigInt64Array(SPAN_WORDS + PIECE_BYTES / 8);
+const BYTES = new Uint8Array(WORDS.buffer);
+const HALVES = new Int32Array(WORDS.buffer);
+
+function fold(words: number): void {
+  // The mask changes nothing; it shows V8 that no index overflows.
+  for (let i = 0; i < (words & 0xfff); i++) {
+    WORDS[i + SPAN_WORDS] =
+      (WORDS[i + SPAN_WORDS] as bigint) ^
+      (WORDS[i] as bigint) ^
+      (WORDS[i + 14] as bigint) ^
+      (WORDS[i + 39] as bigint) ^
+      (WORDS[i + 54] as bigint) ^
+      (WORDS[i + 144] as bigint);
+  }
+}
+
+function byFolding(crc: number, data: Uint8Array, start: number, end: number): number {
+  const rest = start + ((end - start - SPAN_BYTES) & ~7);
+  BYTES.fill(0, 0, SPAN_BYTES);
+  // The first word is added to the first of the data alone, and that is where a seed belongs.
+  for (let n = 0; n < 4; n++) BYTES[n] = crc >>> (8 * n);
+  for (let at = start; at < rest; at += PIECE_BYTES) {
+    const length = Math.min(PIECE_BYTES, rest - at);
+    BYTES.set(data.subarray(at, at + length), SPAN_BYTES);
+    fold(length >>> 3);
+    BYTES.copyWithin(0, length, length + SPAN_BYTES);
+  }
+  BYTES.set(data.subarray(rest, end), SPAN_BYTES);
+  for (const tap of TAPS) {
+    for (let from = 2 * tap, to = 2 * SPAN_WORDS; from < 2 * SPAN_WORDS; from++, to++)
+      HALVES[to] = (HALVES[to] as number) ^ (HALVES[from] as number);
+  }
+  return byTables(0, BYTES, SPAN_BYTES, SPAN_BYTES + end - rest);
+}
+
+function byTables(crc: number, data: Uint8Array, start: number, end: number): number {
+  let c = crc;
   let i = start;
   if (LITTLE_ENDIAN && end - start >= 64) {
     const unaligned = (data.byteOffset + i) & 3;
@@ -92,5 +143,5 @@ export function crc32c(data: Uint8Array, start = 0, end = data.length, seed = 0)
     }
     i += words << 2;
   }
-  return ~bytewise(c, data, i, end) >>> 0;
+  return bytewise(c, data, i, end);
 }
