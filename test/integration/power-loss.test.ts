@@ -19,20 +19,27 @@ const REFUSED_MS = 6_000;
 const MANY = { workers: 24, writes: WRITES_A_ROUND };
 const LONE = { workers: 1, writes: LONE_WRITES_A_ROUND };
 
+const SHORT_STRETCHES = { 'snapshot-every-bytes': 256 * 1024 };
+
 const library = buildShim();
 const onThisMachine = library === null ? describe.skip : describe;
 
 /** Processes that are killed leave the page cache behind, so a kill says nothing about fsync: files are cut back to their last sync. */
 onThisMachine('power loss of all replicas at once', () => {
   test(`every acknowledged write is there, ${ROUNDS} rounds on the same data`, async () => {
-    await withPreloadedCluster('power-loss', async (cluster) => {
-      const acknowledged = new Map<string, string>();
-      for (let round = 1; round <= ROUNDS; round++) {
-        await writeAndLosePower(cluster, `/round${round}`, acknowledged);
-        await checkAfterRestart(cluster, acknowledged, READY_MS);
-      }
-      expect(acknowledged.size).toBeGreaterThanOrEqual(ROUNDS * WRITES_A_ROUND);
-    });
+    await withPreloadedCluster(
+      'power-loss',
+      async (cluster) => {
+        const acknowledged = new Map<string, string>();
+        for (let round = 1; round <= ROUNDS; round++) {
+          await writeAndLosePower(cluster, `/round${round}`, acknowledged);
+          await checkAfterRestart(cluster, acknowledged, READY_MS);
+        }
+        expect(acknowledged.size).toBeGreaterThanOrEqual(ROUNDS * WRITES_A_ROUND);
+        expect(readdirSync(join(cluster.dataFolder(1), 'log')).filter((name) => name.startsWith('stretch-')).length).toBeGreaterThan(1);
+      },
+      SHORT_STRETCHES,
+    );
   }, 120_000);
 
   test(`every acknowledged write of a lone writer is there, though nothing but the journal had it, ${ROUNDS} rounds`, async () => {
@@ -148,9 +155,9 @@ onThisMachine('a disk that fails', () => {
   }, 60_000);
 });
 
-function withPreloadedCluster(name: string, body: (cluster: GroveCluster) => Promise<void>): Promise<void> {
+function withPreloadedCluster(name: string, body: (cluster: GroveCluster) => Promise<void>, flags = {}): Promise<void> {
   if (library === null) throw new Error('no library to preload');
-  return withCluster({ name, envOf: (dataFolder) => shimEnvironment(library, shimFiles(dataFolder)) }, body);
+  return withCluster({ name, flags, envOf: (dataFolder) => shimEnvironment(library, shimFiles(dataFolder)) }, body);
 }
 
 async function writeAndLosePower(

@@ -153,11 +153,6 @@ export interface DiskSpace {
   freeBytes(done: (freeBytes: number | null) => void): void;
 }
 
-/** A store that can give back the space of what was deleted in it sooner than it would by itself. */
-export interface ReclaimingStore extends KeyValueStore {
-  reclaim?(): void;
-}
-
 /** Whether a proof holds. `unavailable`: that cannot be told now; another replica may know. A reason never repeats the proof. */
 export type Verdict<Proved = null> =
   { readonly type: 'valid'; readonly proved: Proved } | { readonly type: 'refused' | 'unavailable'; readonly reason: string };
@@ -185,8 +180,8 @@ export interface EnginePorts {
   readonly clock: Clock;
   readonly random: Random;
   readonly transport: PeerTransport;
-  readonly log: ReclaimingStore;
-  readonly snapshots: ReclaimingStore;
+  readonly log: KeyValueStore;
+  readonly snapshots: KeyValueStore;
   readonly witness: WitnessFile;
   /** Makes the log's small writes durable before the store behind it does; absent: the store does. */
   readonly journal?: JournalFile;

@@ -22,3 +22,4 @@ export { LogStore, type LogStoreOptions, type OpenedLog } from './log-store';
 export { openChunk, sealChunk, type OpenedChunk, type SnapshotInfo } from './snapshot-codec';
 export { SnapshotStore, type PartialSnapshot, type SnapshotStoreOptions } from './snapshot-store';
 export { SnapshotWriter } from './snapshot-writer';
+export { StretchedStore } from './stretched-store';

@@ -15,6 +15,7 @@ export const LogKey = {
   journal: named('journal'),
   lineage: named('lineage'),
   committed: named('committed'),
+  stretches: named('stretches'),
 } as const;
 
 const BLOCK_PREFIX = 0x62;
@@ -45,4 +46,9 @@ export function firstIndexOf(key: Uint8Array): number | null {
 
 export function sameKey(a: Uint8Array, b: Uint8Array): boolean {
   return a.length === b.length && a.every((byte, i) => byte === b[i]);
+}
+
+export function isBefore(a: Uint8Array, b: Uint8Array): boolean {
+  const at = a.findIndex((byte, i) => byte !== b[i]);
+  return at < 0 ? a.length < b.length : (a[at] ?? 0) < (b[at] ?? -1);
 }

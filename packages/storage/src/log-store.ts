@@ -334,6 +334,13 @@ export class LogStore {
     });
   }
 
+  /** The state has this feature level, which it may have got by a snapshot and not by a block of this log. */
+  noteLevel(level: number): void {
+    const ops: KeyValueOp[] = [];
+    this.raiseLevel(level, ops);
+    if (ops.length > 0) this.queue.write(ops, true, null, null);
+  }
+
   /** After the installation of a snapshot: the log is empty and starts at `position`, in one synced batch. */
   resetTo(position: LogPosition, config: ClusterConfig, done: (error: Error | null) => void): void {
     const removed = this.index.reset(position);

@@ -33,6 +33,8 @@ export interface KeyValueStore {
   scan(range: ScanRange, done: (error: Error | null, rows: readonly KeyValueRow[]) => void): void;
   /** Deletes every key in [gte, lt); not synced by itself. */
   clear(gte: Uint8Array, lt: Uint8Array, done: (error: Error | null) => void): void;
+  /** Gives back the space of what was deleted sooner than the store would by itself. */
+  reclaim?(): void;
   close(done: (error: Error | null) => void): void;
 }
 
@@ -59,4 +61,16 @@ export interface JournalFile {
   /** Overwrites whole pages; the callback comes after they are on disk. One write at a time. */
   write(pages: Uint8Array, offset: number, done: (error: Error | null) => void): void;
   close(done: (error: Error | null) => void): void;
+}
+
+/** Where the stretches of a log lie: key-value stores with numbers from 1 on. */
+export interface StretchFolder {
+  /** Those that were there at the start. */
+  readonly numbers: readonly number[];
+  /** Opens one for writing, or makes it, durably. Null: there is no room for a new one. */
+  open(number: number, done: (error: Error | null, store: KeyValueStore | null) => void): void;
+  /** Opens a closed one for reading. Null: it is gone or broken. */
+  read(number: number, done: (error: Error | null, store: KeyValueStore | null) => void): void;
+  /** Need not be atomic or durable. */
+  remove(number: number, done: (error: Error | null) => void): void;
 }

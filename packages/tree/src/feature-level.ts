@@ -16,6 +16,8 @@ export const Feature = {
   jointMembership: 2,
   /** The access policy, logins, and their schemes in access control lists. */
   accessPolicy: 3,
+  /** The log lies in several stores. */
+  logStretches: 3,
 } as const;
 
 /** The highest level that this version applies and stores. Level 0 and 1 are the same: the first released version. */

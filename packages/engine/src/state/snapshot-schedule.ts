@@ -72,6 +72,12 @@ export class SnapshotSchedule {
     this.lastIndex = recovered.position.index;
     this.lastMs = clock.nowMs();
     this.timer = this.lookLater();
+    this.noteLevelOf(recovered.tree);
+  }
+
+  /** Of a state that was just loaded. Never one that this version would refuse at its next start. */
+  private noteLevelOf({ featureLevel }: TreeApi): void {
+    if (featureLevel <= this.options.featureLevel) this.log.noteLevel(featureLevel);
   }
 
   get isInstalling(): boolean {
@@ -246,6 +252,7 @@ export class SnapshotSchedule {
         this.lastIndex = meta.index;
         this.lastBytes = this.events.appliedBytes();
         this.applyMs = 0;
+        this.noteLevelOf(tree);
         this.events.replaceState(tree, meta);
         this.finish(meta, true);
         this.host.log('info', 'state taken from a snapshot of the leader', { index: meta.index, znodes: tree.znodeCount });

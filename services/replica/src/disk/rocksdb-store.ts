@@ -22,17 +22,22 @@ const WRITE_BUFFER_SHARE_OF_MEMORY = 1 / 32;
 const WRITE_BUFFER_SHARE_OF_VOLUME = 1 / 64;
 const LOG_WRITE_BUFFER_BYTES_MAX = 64 * 1024 * 1024;
 
-const SETTINGS: Readonly<Record<StoreUse, Readonly<Record<string, unknown>>>> = {
-  // A log is written, seldom read, and deleted from the front: large write buffers let most blocks die in memory.
-  log: {
-    compression: false,
-    cacheSize: 1024 * 1024,
-  },
-  // Chunks are written once and read in order.
-  snapshots: { compression: true, writeBufferSize: 8 * 1024 * 1024, cacheSize: 1024 * 1024 },
-};
+/** A stretch of the log. */
+interface StretchUse {
+  readonly writeBufferSize: number;
+  readonly readOnly?: true;
+}
 
-function logWriteBufferBytes(folder: string): number {
+function settingsOf(folder: string, use: StoreUse | StretchUse): Readonly<Record<string, unknown>> {
+  const common = { compression: false, cacheSize: 1024 * 1024 };
+  if (typeof use === 'object' && use.readOnly === true) return { ...common, ...use, createIfMissing: false };
+  // With a level RocksDB writes a log: the one place that tells why work in the background failed.
+  const written = { ...common, createIfMissing: true, infoLogLevel: 'error' };
+  if (use === 'snapshots') return { ...written, compression: true, writeBufferSize: 8 * 1024 * 1024 };
+  return { ...written, writeBufferSize: use === 'log' ? logWriteBufferBytes(folder) : use.writeBufferSize };
+}
+
+export function logWriteBufferBytes(folder: string): number {
   const { blocks, bsize } = statfsSync(dirname(folder));
   const fitting = Math.min(processMemoryBytes() * WRITE_BUFFER_SHARE_OF_MEMORY, blocks * bsize * WRITE_BUFFER_SHARE_OF_VOLUME);
   return Math.max(1024 * 1024, Math.min(LOG_WRITE_BUFFER_BYTES_MAX, Math.floor(fitting)));
@@ -55,7 +60,7 @@ function view(bytes: Uint8Array): Buffer {
  */
 export function openRocksDb(
   folder: string,
-  use: StoreUse,
+  use: StoreUse | StretchUse,
   onFailure: (error: Error) => void,
   done: (error: Error | null, store: RocksDbStore | null) => void,
 ): void {
@@ -63,9 +68,7 @@ export function openRocksDb(
   const open = createRequire(__filename)(bindingToLoad()) as typeof rocksdb;
   const database = open(folder);
   removeOldLogs(folder);
-  // With a level RocksDB writes a log: the one place that tells why work in the background failed.
-  const settings = use === 'log' ? { ...SETTINGS.log, writeBufferSize: logWriteBufferBytes(folder) } : SETTINGS[use];
-  database.open({ createIfMissing: true, infoLogLevel: 'error', ...settings }, (error) => {
+  database.open(settingsOf(folder, use), (error) => {
     if (error !== null && error !== undefined) return done(error, null);
     const store = new RocksDbStore(database, onFailure);
     store.watchBackground(folder);
@@ -229,4 +232,10 @@ export class RocksDbStore implements KeyValueStore {
   private refuse(error: Error, done: Done): void {
     process.nextTick(done, error);
   }
+}
+
+/** RocksDB's own word for files that contradict themselves; nothing else is told apart by the binding. */
+export function isCorruption(error: unknown): boolean {
+  // Not by class: an error that native code made may be of another realm's Error.
+  return typeof error === 'object' && error !== null && 'message' in error && String(error.message).startsWith('Corruption:');
 }

@@ -1,0 +1,90 @@
+import { BLOCKS_END, BLOCKS_START } from './log-keys';
+import { OneAtATime } from './one-at-a-time';
+import type { KeyValueRow, KeyValueStore, ScanRange, StretchFolder } from './ports';
+import type { StretchList } from './stretch-list';
+
+type Done = (error: Error | null) => void;
+
+/** The number of the log's own store. It stays open for its lock, and keeps its records, by which older versions refuse the volume. */
+export const FIRST_STRETCH = 0;
+
+/** Reads and removes the stretches that are written no more. An open one lies in memory whole, so at most one is open. */
+export class ClosedStretches {
+  private readonly jobs = new OneAtATime();
+  private reader: { readonly number: number; readonly store: KeyValueStore } | null = null;
+
+  constructor(
+    private readonly first: KeyValueStore,
+    private readonly folder: StretchFolder,
+    private readonly onDisk: Set<number>,
+    private readonly onFailure: (error: Error) => void,
+  ) {}
+
+  add(number: number, store: KeyValueStore): void {
+    this.onDisk.add(number);
+    if (number !== FIRST_STRETCH) this.inBackground((done) => store.close(done));
+  }
+
+  /** One that is gone has no rows. */
+  scan(number: number, range: ScanRange, done: (error: Error | null, rows: readonly KeyValueRow[]) => void): void {
+    if (number === FIRST_STRETCH) return this.first.scan(range, done);
+    this.jobs.run((end) => {
+      const answer: typeof done = (error, rows) => {
+        end();
+        done(error, rows);
+      };
+      if (this.reader?.number === number) return this.reader.store.scan(range, answer);
+      this.closeReader((closeError) => {
+        if (closeError !== null) return answer(closeError, []);
+        this.folder.read(number, (error, store) => {
+          if (store === null) return answer(error, []);
+          this.reader = { number, store };
+          store.scan(range, answer);
+        });
+      });
+    });
+  }
+
+  /** Nobody is likely to read on: the memory is given back. */
+  rest(): void {
+    this.inBackground((done) => this.closeReader(done));
+  }
+
+  /** To be called when this list is on disk. */
+  keepOnly(list: StretchList): void {
+    const kept = new Set(list.map(({ number }) => number));
+    for (const number of this.onDisk) {
+      if (kept.has(number)) continue;
+      this.onDisk.delete(number);
+      this.rest();
+      this.inBackground((done) => (number === FIRST_STRETCH ? this.emptyFirst(done) : this.folder.remove(number, done)));
+    }
+  }
+
+  close(done: Done): void {
+    this.jobs.run(() => this.closeReader(done));
+  }
+
+  private emptyFirst(done: Done): void {
+    this.first.clear(BLOCKS_START, BLOCKS_END, (error) => {
+      this.first.reclaim?.();
+      done(error);
+    });
+  }
+
+  private closeReader(done: Done): void {
+    const { reader } = this;
+    this.reader = null;
+    if (reader === null) done(null);
+    else reader.store.close(done);
+  }
+
+  private inBackground(job: (done: Done) => void): void {
+    this.jobs.run((end) =>
+      job((error) => {
+        if (error !== null) this.onFailure(error);
+        end();
+      }),
+    );
+  }
+}

@@ -1,0 +1,43 @@
+import { existsSync, readdirSync, rm, rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { StretchFolder } from '@grove/storage';
+import { NO_SPACE } from './background-errors';
+import { isCorruption, openRocksDb } from './rocksdb-store';
+import { syncFolder } from './sync-folder';
+
+const NAME = /^stretch-([1-9][0-9]*)$/;
+const WHOLE = { recursive: true, force: true };
+
+/** The stretches of a log: each a RocksDB in a folder of its own, within the folder of the log, whose lock must be held. */
+export function stretchFolder(log: string, writeBufferSize: number, onFailure: (error: Error) => void): StretchFolder {
+  const pathOf = (number: number): string => join(log, `stretch-${number}`);
+  const numbers: number[] = [];
+  for (const number of readdirSync(log).flatMap((name) => NAME.exec(name)?.slice(1).map(Number) ?? [])) {
+    if (holdsData(pathOf(number))) numbers.push(number);
+    // Half made or half removed, it might not open.
+    else rmSync(pathOf(number), WHOLE);
+  }
+  return {
+    numbers,
+    open(number, done) {
+      const isNew = !existsSync(pathOf(number));
+      openRocksDb(pathOf(number), { writeBufferSize }, onFailure, (error, store) => {
+        if (store !== null) syncFolder(log, (syncError) => done(syncError, syncError === null ? store : null));
+        else if (isNew && error?.message.includes(NO_SPACE) === true)
+          rm(pathOf(number), WHOLE, (removeError) => done(removeError ?? null, null));
+        else done(error, null);
+      });
+    },
+    read(number, done) {
+      openRocksDb(pathOf(number), { writeBufferSize, readOnly: true }, onFailure, (error, store) => {
+        const isLost = isCorruption(error) || error?.message.includes('No such file') === true;
+        done(isLost ? null : error, store);
+      });
+    },
+    remove: (number, done) => rm(pathOf(number), WHOLE, (error) => done(error ?? null)),
+  };
+}
+
+function holdsData(folder: string): boolean {
+  return readdirSync(folder).some((name) => /\.(log|sst)$/.test(name) && statSync(join(folder, name)).size > 0);
+}
