@@ -139,7 +139,7 @@ function expectBytes(counts: OperationCounts, expected: Partial<ByteCounts>): vo
   expect(found).toEqual(Object.fromEntries(near));
 }
 
-// The witness comes a little later, for all writes until then, and so does the store with what the journal has. What journal and store are given is copied once more by the disk in memory.
+// The witness comes a little later, for all writes until then, and so does the store with what the journal has. What journal and store are given is copied once more by the disk in memory, and a long block once by its checksum.
 describe('what a write of 1 KiB costs three replicas', () => {
   test('alone, at the leader: two appends, two acknowledgements, two words of the commit, one fsync each, two ends of a turn', () => {
     const counts = singleWrite('leader');
@@ -163,7 +163,7 @@ describe('what a write of 1 KiB costs three replicas', () => {
     expectBytes(singleWriteWithValues(), { allocatedBytes: 5678, copiedBytes: 38_763, messageBytes: 2326 });
   });
 
-  test('alone, at a follower: the forward and an end of a turn more, nothing else', () => {
+  test('alone, at a follower: the forward more, nothing else', () => {
     const counts = singleWrite('follower');
     expect(counts).toMatchObject({
       messages: 5,
@@ -172,7 +172,7 @@ describe('what a write of 1 KiB costs three replicas', () => {
       fsyncs: 3,
       journalBytes: 3 * JOURNAL_PAGE_BYTES,
       witnessWrites: 0,
-      deferred: 3,
+      deferred: 2,
       genericMessages: 0,
     });
     expect(counts.views).toBeLessThanOrEqual(34);
@@ -186,7 +186,8 @@ describe('what a write of 1 KiB costs three replicas', () => {
       for (let n = 0; n < PIPELINED; n++) client.do(SET);
       cluster.clock.run(100);
     });
-    expect(counts.fsyncs).toBe(3 * PIPELINED);
+    // The follower that no quorum needs syncs several together.
+    expect(counts.fsyncs).toBe(2 * PIPELINED + 3);
     expect(counts.batches).toBeLessThanOrEqual(3 * 3);
     expect(counts.rows).toBeGreaterThanOrEqual(3 * PIPELINED);
   });
@@ -194,7 +195,7 @@ describe('what a write of 1 KiB costs three replicas', () => {
   test('one behind the other: word of a commit goes by itself where somebody watches, and with the next append where nobody does', () => {
     const unwatched = consecutiveWrites(false);
     const watched = consecutiveWrites(true);
-    expect([unwatched.messages, watched.messages]).toEqual([4 * PIPELINED, 4 * PIPELINED]);
+    expect([unwatched.messages, watched.messages]).toEqual([2 * PIPELINED + 4, 4 * PIPELINED]);
     // The follower whose acknowledgement commits hears at once; that of the other one comes when the next write is on its way to it.
     expect([unwatched.controlMessages, watched.controlMessages]).toEqual([0, PIPELINED]);
   });
@@ -211,7 +212,7 @@ describe('what a write of 1 KiB costs three replicas', () => {
       deferred: 2,
       genericMessages: 0,
     });
-    expectBytes(counts, { messageBytes: 34_252, rowBytes: 51_270, allocatedBytes: 137_277, copiedBytes: 203_612 });
+    expectBytes(counts, { messageBytes: 34_252, rowBytes: 51_270, allocatedBytes: 137_277, copiedBytes: 259_808 });
   });
 
   test('many in one frame at a follower: the same behind its forward', () => {
@@ -226,7 +227,7 @@ describe('what a write of 1 KiB costs three replicas', () => {
       deferred: 3,
       genericMessages: 0,
     });
-    expectBytes(counts, { messageBytes: 51_301, rowBytes: 51_270, allocatedBytes: 154_338, copiedBytes: 220_651 });
+    expectBytes(counts, { messageBytes: 51_301, rowBytes: 51_270, allocatedBytes: 154_338, copiedBytes: 276_847 });
   });
 });
 

@@ -153,7 +153,8 @@ export class PeerInbox {
     const verdict = raft.role === 'leader' && isOther ? NOT_TAKEN : this.host.proposer.add(group);
     if (verdict.taken) {
       this.host.consensus.notices.onForwarded(from, this.host.nowMs());
-      this.host.wantFlush();
+      if (this.host.proposer.isLone) this.host.proposer.pump();
+      if (this.host.proposer.bytesWaiting > 0) this.host.wantFlush();
       return;
     }
     const reply = {

@@ -155,6 +155,10 @@ export class WritePath implements LogEvents, ApplyEvents {
     else this.turn.wantFlush();
   }
 
+  isOnlyAwaitedElsewhere(): boolean {
+    return this.forwarder.pendingCount === 0 && this.proposer.bytesWaiting === 0;
+  }
+
   onCommit(index: number): void {
     this.times.onCommitted(index, this.clients.nowMs());
     this.apply.commitTo(index);

@@ -107,7 +107,12 @@ export class BlockLog {
       block,
     });
     this.cachedBytes += block.bytes.length;
-    while (this.cachedBytes > this.cacheBytesMax) {
+    this.release(durableIndex, this.cacheBytesMax);
+  }
+
+  /** Drops the bytes of the oldest blocks from memory until `keptBytes` are left, but of none behind `durableIndex`. */
+  release(durableIndex: number, keptBytes: number): void {
+    while (this.cachedBytes > keptBytes) {
       const oldest = this.held[this.cachedFrom];
       if (oldest === undefined || oldest.lastIndex > durableIndex) break;
       oldest.block = null;

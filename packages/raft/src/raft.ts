@@ -9,7 +9,7 @@ import { checkQuorum } from './lease';
 import { completeJoint, objectionTo, proposeConfig } from './membership';
 import type { ConfigObjection } from './membership';
 import { askLeader, askReadIndex, onReadIndex, onReadIndexReply, serveReads } from './read-index';
-import { nudge, onAppendReply, onBlocksLoaded, replicate } from './replication';
+import { nudge, onAppendReply, onBlocksLoaded, releaseBlocks, replicate } from './replication';
 import { onChunkStored, onSnapshotChunk, onSnapshotInstalled } from './snapshot-receive';
 import { onChunkLoaded, onSnapshotChunkReply } from './snapshot-send';
 import { checkDisk, driveTransfer, handOver, transferLeadership } from './transfer';
@@ -170,6 +170,11 @@ export class Raft {
   matchIndexOf(peer: ReplicaId): number {
     if (peer === this.core.options.id) return this.core.persists.durableIndex;
     return this.core.leading?.peers.get(peer)?.match ?? 0;
+  }
+
+  /** Whether these and this replica are a quorum of the configuration in force. */
+  isQuorumWith(peers: readonly ReplicaId[]): boolean {
+    return this.core.reachedByQuorum((voter) => (voter === this.core.options.id || peers.includes(voter) ? 1 : 0)) === 1;
   }
 
   /** Leader: whether `peer` was heard within an election timeout. */
@@ -347,6 +352,7 @@ export class Raft {
       replicate(core, leading);
       tellFollowersCommit(core, leading);
     }
+    releaseBlocks(core);
     core.flushHardState();
   }
 }

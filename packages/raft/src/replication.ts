@@ -172,3 +172,14 @@ export function nudge(core: Core, id: ReplicaId): void {
     resumeAt(progress.snapshot, progress.snapshot.wanted);
   }
 }
+
+/** Enough for a follower that reconnects, or a new leader, under light load. */
+const UNNEEDED_BYTES_KEPT = 256 * 1024;
+
+/** Blocks that no follower waits for leave memory at once: a buffer that dies young needs no major garbage collection. */
+export function releaseBlocks(core: Core): void {
+  if (core.log.bytesInMemory <= UNNEEDED_BYTES_KEPT) return;
+  let index = core.toldCommit;
+  if (core.leading !== null) for (const { match } of core.leading.peers.values()) index = Math.min(index, match);
+  core.log.release(index, UNNEEDED_BYTES_KEPT);
+}

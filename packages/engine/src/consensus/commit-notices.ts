@@ -89,7 +89,8 @@ export class CommitNotices {
     this.isNew = false;
   }
 
-  private mayWait(to: ReplicaId, nowMs: number): boolean {
+  /** No client of this follower waits for commits. */
+  mayWait(to: ReplicaId, nowMs: number): boolean {
     return this.unhurried.has(to) && nowMs - (this.forwardedAtMs.get(to) ?? -Infinity) >= FORWARDED_MS;
   }
 }

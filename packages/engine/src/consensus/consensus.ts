@@ -6,6 +6,7 @@ import type { Clock, Host, PeerTransport, TimerHandle } from '../ports';
 import { CommitNotices, isCommitNotice } from './commit-notices';
 import { encodeRaftMessage } from './peer-codec';
 import type { DigestNews } from './peer-codec';
+import { SpareFollowers } from './spare-followers';
 
 /** What becomes of blocks: of every write. */
 export interface LogEvents {
@@ -17,6 +18,8 @@ export interface LogEvents {
   onCommit(index: number): void;
   /** Followers are to hear of a commit at the end of this turn: `sendCommitNotices`. */
   onCommitNotices(): void;
+  /** No write of this replica's own clients is under way, and none waits for a block. */
+  isOnlyAwaitedElsewhere(): boolean;
 }
 
 /** What else consensus tells the replica. */
@@ -54,9 +57,10 @@ export class Consensus {
   private stopped = false;
   private durableToken = 0;
   private held: HeldMessage[] = [];
-  /** The newest append with blocks and its bytes: every follower gets the same, and it is encoded once. */
+  /** The newest append and its bytes: every follower gets the same, and it is encoded once. */
   private newestAppend: { readonly message: Append; readonly bytes: Uint8Array } | null = null;
   readonly notices = new CommitNotices();
+  private readonly spares: SpareFollowers;
   /** Runs while word of a commit waits for an append that takes it along. */
   private noticeTimer: TimerHandle | null = null;
   private timer: TimerHandle | null = null;
@@ -73,12 +77,19 @@ export class Consensus {
     private readonly events: ConsensusEvents,
   ) {
     this.raft = new Raft(options, blockCodec, start, clock.nowMs());
+    this.spares = new SpareFollowers(
+      this.raft,
+      clock,
+      (to, nowMs) => this.notices.mayWait(to, nowMs),
+      (to, append) => this.sendAppend(to, append),
+    );
     this.schedule();
   }
 
   /** Feeds one input. May be called from within an effect: it then runs after the effects at hand. */
   step(input: Input): void {
     if (this.stopped) return;
+    if (input.type === 'message') this.spares.hear(input.from, input.message);
     this.inputs.push(input);
     if (this.running) return;
     this.running = true;
@@ -99,6 +110,7 @@ export class Consensus {
 
   stop(): void {
     this.stopped = true;
+    this.spares.stop();
     if (this.timer !== null) this.clock.clearTimer(this.timer);
     if (this.noticeTimer !== null) this.clock.clearTimer(this.noticeTimer);
     this.timer = null;
@@ -110,6 +122,7 @@ export class Consensus {
    * write has to come before waits for it in `held` anyway.
    */
   private performAll(effects: readonly Effect[]): void {
+    if (effects[0]?.type === 'commit' && effects.length > 1 && this.blocks.isOnlyAwaitedElsewhere() && this.noticesFirst(effects)) return;
     let persist: Effect | null = null;
     for (const effect of effects) {
       if (persist !== null && effect.type !== 'send') {
@@ -120,6 +133,15 @@ export class Consensus {
       else this.perform(effect);
     }
     if (persist !== null) this.perform(persist);
+  }
+
+  /** A follower's client need not wait while the leader applies. False: there is more to do than a commit and its notices. */
+  private noticesFirst([commit, ...rest]: readonly Effect[]): boolean {
+    if (commit === undefined || !rest.every((effect) => effect.type === 'send' && isCommitNotice(effect.message))) return false;
+    for (const notice of rest) this.perform(notice);
+    this.sendCommitNotices();
+    this.perform(commit);
+    return true;
   }
 
   private perform(effect: Effect): void {
@@ -219,8 +241,8 @@ export class Consensus {
     if (message.type === 'heartbeat') this.notices.carriedBy(to, message);
     // Whoever asks for the index of a read waits until it is applied.
     if (message.type === 'readIndexReply') this.sendNoticeNow(to);
-    if (message.type === 'append' && message.blocks.length > 0) {
-      this.sendAppend(to, message);
+    if (message.type === 'append') {
+      this.spares.take(to, message);
       return;
     }
     const beats = message.type === 'heartbeat' || message.type === 'heartbeatReply';
@@ -240,7 +262,7 @@ export class Consensus {
       this.newestAppend = newest;
     }
     this.transport.send(to, 'append', newest.bytes);
-    this.notices.carriedBy(to, message);
+    if (message.blocks.length > 0) this.notices.carriedBy(to, message);
   }
 
   private schedule(): void {

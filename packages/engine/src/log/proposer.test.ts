@@ -19,6 +19,8 @@ interface State {
   uncommitted: boolean;
   unapplied: number;
   leads: boolean;
+  /** The followers commit without this disk. */
+  diskHangs: boolean;
   nowMs: number;
   wallMs: number;
 }
@@ -29,12 +31,12 @@ function proposer(
 ): { made: Proposer; blocks: number[]; stamps: number[]; state: State } {
   const blocks: number[] = [];
   const stamps: number[] = [];
-  const state = { undurable: 0, uncommitted: false, unapplied: 0, leads: true, nowMs: 0, wallMs: 1 };
+  const state = { undurable: 0, uncommitted: false, unapplied: 0, leads: true, diskHangs: false, nowMs: 0, wallMs: 1 };
   const made = new Proposer(
     {
       canPropose: () => state.leads,
       undurableBlocks: () => state.undurable,
-      hasUncommitted: () => state.uncommitted,
+      hasUncommitted: () => state.uncommitted || (state.undurable > 0 && !state.diskHangs),
       unappliedBytes: () => state.unapplied,
       propose: (count, body) => {
         blocks.push(count);
@@ -83,6 +85,16 @@ test('all that came while a block was on its way to the disk is the next block',
   state.undurable = 0;
   made.pump();
   expect(blocks).toEqual([1, 7]);
+});
+
+test('S24 blocks go on while the own disk hangs and the followers commit them', () => {
+  const { made, blocks, state } = proposer();
+  state.diskHangs = true;
+  for (const number of [1, 2, 3]) {
+    made.add(group(2, 1, number, 1));
+    made.pump();
+  }
+  expect(blocks).toEqual([1, 1, 1]);
 });
 
 test('a block has a bound, but holds at least one group', () => {

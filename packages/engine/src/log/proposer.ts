@@ -5,7 +5,7 @@ import type { ReplicaId } from '@grove/raft';
 export interface ProposalTarget {
   /** This replica leads and takes proposals. */
   canPropose(): boolean;
-  /** Writes that are not on this disk yet: a block is made when there is none, so that a batch forms during each fsync. */
+  /** Writes that are not on this disk yet. */
   undurableBlocks(): number;
   /** Bytes of the log that are not applied here: what waits for the majority's disks, or for this replica's own turn. */
   unappliedBytes(): number;
@@ -57,6 +57,7 @@ export class Proposer {
   private waiting: WaitingGroup[] = [];
   private waitingBytes = 0;
   private readonly expected = new Map<ReplicaId, Expected>();
+  private lastBlockEntries = 0;
   private lastStampMs = 0;
   /** The stamp, and the monotonic moment, from which the next ones are bounded: the pair that allows most. */
   private anchorStampMs = 0;
@@ -84,6 +85,11 @@ export class Proposer {
   /** Bytes that wait for a block. */
   get bytesWaiting(): number {
     return this.waitingBytes;
+  }
+
+  /** One entry waits, and the last block had no more: the rest of the turn is unlikely to bring company. */
+  get isLone(): boolean {
+    return this.lastBlockEntries === 1 && this.waiting.length === 1 && this.waiting[0]?.count === 1;
   }
 
   /** A stamp of the log as it was when this process started: later ones are never lower, and nothing tells how long ago it was. */
@@ -157,13 +163,12 @@ export class Proposer {
     });
   }
 
-  /** Makes the next block where none is on its way to the disk here, and none to a majority's that is not full. */
+  /** Makes the next block when a majority has the last one, which need not include this replica: its disk may hang. A full one waits for this disk at most. */
   pump(): void {
     while (
       this.waiting.length > 0 &&
       this.target.canPropose() &&
-      this.target.undurableBlocks() === 0 &&
-      (!this.target.hasUncommitted() || this.waitingBytes >= this.blockBytesMax) &&
+      (!this.target.hasUncommitted() || (this.waitingBytes >= this.blockBytesMax && this.target.undurableBlocks() === 0)) &&
       this.target.unappliedBytes() < this.waitingBytesMax
     ) {
       let bytes = 0;
@@ -178,6 +183,7 @@ export class Proposer {
       const taken = this.waiting.splice(0, groups).map((group) => group.bytes);
       this.waitingBytes -= bytes;
       const body = encodeBlockBody(this.nextStamp(), taken);
+      this.lastBlockEntries = count;
       this.target.propose(count, body);
       this.onProposed(count, body.length);
     }

@@ -1,0 +1,57 @@
+import { UNHURRIED_MS } from './commit-notices';
+import { SpareFollowers } from './spare-followers';
+
+/** A leader whose follower 3 is quicker than 2, after one write that went to both. */
+function leader(hurried: readonly number[] = []) {
+  const raft = { term: 1, commitIndex: 0, lastIndex: 0, isQuorumWith: (peers: readonly number[]) => peers.length > 0 };
+  const clock = { nowMs: () => Date.now(), setTimer: (ms: number, fire: () => void) => setTimeout(fire, ms), clearTimer: () => undefined };
+  const sent: string[] = [];
+  const spares = new SpareFollowers(
+    raft,
+    clock,
+    (follower) => !hurried.includes(follower),
+    (to, { blocks, commitIndex }) => sent.push(`${to} gets ${blocks.map(({ lastIndex }) => lastIndex).join()} commit ${commitIndex}`),
+  );
+  const write = (entries = 1): string[] => {
+    const prev = { index: raft.lastIndex, term: 1, chain: 0 };
+    const index = (raft.lastIndex += entries);
+    const block = { type: 'entries', term: 1, firstIndex: prev.index + 1, lastIndex: index, chain: 0, bytes: new Uint8Array(100) } as const;
+    for (const to of [2, 3]) spares.take(to, { type: 'append', term: 1, prev, commitIndex: raft.commitIndex, blocks: [block] });
+    for (const from of [3, 2])
+      spares.hear(from, { type: 'appendReply', term: 1, accepted: true, index, hintTerm: 1, hintChain: 0, refusedIndex: 0 });
+    raft.commitIndex = index;
+    return sent.splice(0);
+  };
+  expect(write()).toHaveLength(2);
+  return { spares, sent, write };
+}
+
+beforeEach(() => jest.useFakeTimers());
+afterEach(() => jest.useRealTimers());
+
+test('single writes in a row go to the quickest at once and to the other together; after a pause to all', () => {
+  const { write, sent } = leader();
+  expect([write(), write()]).toEqual([['3 gets 2 commit 1'], ['3 gets 3 commit 2']]);
+  jest.advanceTimersByTime(UNHURRIED_MS);
+  expect(sent.splice(0)).toEqual(['2 gets 2,3 commit 3']);
+  expect(write()).toEqual(['2 gets 4 commit 3', '3 gets 4 commit 3']);
+});
+
+test('a follower whose clients wait is never spared', () => {
+  expect(leader([2]).write()).toEqual(['2 gets 2 commit 1']);
+  expect(leader([2, 3]).write()).toHaveLength(2);
+});
+
+test('a block of several entries goes to all, behind what was held', () => {
+  const { write } = leader();
+  write();
+  expect(write(2)).toEqual(['2 gets 2 commit 2', '2 gets 4 commit 2', '3 gets 4 commit 2']);
+});
+
+test('a linearizable read brings its follower up to date at once', () => {
+  const { write, spares, sent } = leader();
+  write();
+  spares.hear(2, { type: 'readIndex', term: 1, token: 1 });
+  expect(sent.splice(0)).toEqual(['2 gets 2 commit 2']);
+  expect(write()).toEqual(['2 gets 3 commit 2']);
+});
