@@ -24,6 +24,7 @@ exports.layouts = [
       'peers',
       'grpc',
       'json',
+      'workers',
       'recipes',
       'diagnostics',
       'zookeeper',

@@ -26,10 +26,11 @@ const READY_MS = 120_000;
 const STAYS_MS = 4_000;
 const SETTLE_MS = 60_000;
 const SMALL_DISK = '192m';
-/** Small, so that snapshots, transfers and truncations come up in a short run; the history must hold a whole run. */
+/** Small, so that snapshots, stretches of the log, transfers and truncations come up in a short run; the history must hold a whole run. */
 const FLAGS = {
   'disk-reserve-bytes': DISK_RESERVE_BYTES,
   'snapshot-every-entries': 1_500,
+  'snapshot-every-bytes': 512 * 1024,
   'log-keep-entries': 300,
   'reap-interval-ms': 500,
   'session-timeout-min-ms': 1_000,
@@ -80,7 +81,7 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
     name: 'chaos',
     folder,
     replicas,
-    flags: FLAGS,
+    flags: { ...FLAGS, 'client-workers': options.seed % 3 === 0 && options.preloadsOf === undefined ? 1 : 0 },
     ...(network instanceof ReplicaNetwork && { hostOf: network.hostOf }),
     ...(options.preloadsOf !== undefined && { program: REPLICA_MODULES }),
     nodeArgsOf: (id) =>

@@ -165,7 +165,12 @@ describe('renewed certificates', () => {
     await renew('first', old, [old], 30);
     const env = { GROVE_CLIENT_TLS_REQUIRE: 'true' };
     await withCluster(
-      { name: 'certificate-renewal', zooKeeper: true, env, envOf: (_folder, id) => folders.environment(id) },
+      {
+        name: 'certificate-renewal',
+        zooKeeper: true,
+        env,
+        envOf: (_folder, id) => ({ ...folders.environment(id), GROVE_CLIENT_WORKERS: id === 1 ? '1' : '0' }),
+      },
       async (cluster) => {
         const startMs = performance.now();
         const ca = Buffer.concat([old.cert, next.cert]);

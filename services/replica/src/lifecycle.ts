@@ -31,12 +31,13 @@ import { gauges, statusReport } from './process/status-report';
 import { TraceExport } from './process/trace-export';
 import { recipeMethods } from './recipes/recipe-methods';
 import { version } from './version';
+import { WorkerPool } from './workers/worker-pool';
 import { ZooKeeperServer } from './zookeeper/server';
 
 /** What the shell puts together, given so that tests can put in something else. */
 export interface ReplicaParts {
   /** `onFailure`: the disk failed, and the process must end. */
-  openStores(dataDir: string, onFailure: (error: Error) => void): Promise<Stores>;
+  openStores(dataDir: string, onFailure: (error: Error) => void, snapshotEveryBytes?: number): Promise<Stores>;
   createEngine(options: EngineOptions, ports: EnginePorts): EngineApi;
   /** Ends the process at once. */
   exit(code: number): void;
@@ -187,7 +188,11 @@ export class Replica {
     const peerDialled = (peer: number): void => transport.peerDialled(peer);
     this.peerServer = new PeerServer(events, () => this.hello(), configuration.peer, messageBytesMax, logger, this.metrics, peerDialled);
     const peerPort = await this.peerServer.listen(listenHost, configuration.peerPort);
-    this.clientServer = new ClientServer(engine, configuration, this.clock, this.metrics);
+    const workers =
+      configuration.client.workers === 0
+        ? undefined
+        : new WorkerPool(configuration, logger, (error) => this.fatal('clients cannot be served', error));
+    this.clientServer = new ClientServer(engine, configuration, this.clock, this.metrics, workers);
     this.clientServer.add('grove.v1.RecipeService', recipeMethods(engine, configuration.client.streamsMax, this.clock, this.metrics));
     this.examiner = new Examiner(engine, this.configuration, this.metrics, () => this.certificates.ends());
     this.clientServer.add(

@@ -6,11 +6,15 @@ import { watchGarbage } from './process/garbage';
 import { setUpV8 } from './process/v8-settings';
 import { runRecovery } from './recovery/run-recovery';
 import { runReplica } from './replica-process';
+import { runWorker } from './workers/run-worker';
+import { WORKER_ARGUMENT } from './workers/worker-orders';
 
 setUpV8();
 watchGarbage();
 if (process.argv[2] === 'recover') {
   runRecovery(process.argv.slice(3));
+} else if (process.argv[2] === WORKER_ARGUMENT && process.connected) {
+  runWorker();
 } else {
   new BackgroundThreads().watch();
   runReplica({ openStores, createEngine: (options, ports) => new Engine(options, ports) });

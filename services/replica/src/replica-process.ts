@@ -46,7 +46,11 @@ export function runReplica(parts: Omit<ReplicaParts, 'exit'>): void {
   process.on('uncaughtException', (error) => fail('fatal: uncaught exception', error));
   process.on('unhandledRejection', (reason) => fail('fatal: unhandled rejection', reason));
   preparePodVolume(configuration, logger);
-  const stores = parts.openStores(configuration.dataDir, (error) => fail('fatal: the disk failed', error));
+  const stores = parts.openStores(
+    configuration.dataDir,
+    (error) => fail('fatal: the disk failed', error),
+    configuration.engine.snapshotEveryBytes,
+  );
   // Whoever waits for them hears it; until then it is no rejection that nobody handles.
   stores.catch(() => undefined);
   const replica = new Replica(configuration, { ...parts, openStores: () => stores, exit: exitNow, onReady: tellSupervisor }, logger);

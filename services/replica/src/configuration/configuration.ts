@@ -50,6 +50,8 @@ export interface ClientSettings {
   readonly streamsMax: number;
   /** Calls and streams on one connection, at a time. */
   readonly connectionStreamsMax: number;
+  /** Processes that hold the connections; 0: this one does. */
+  readonly workers: number;
   readonly keepaliveMs: number;
   readonly keepaliveTimeoutMs: number;
   /** Null: plain text. */
@@ -364,6 +366,7 @@ function check(
     client: {
       connectionsMax: values['client-connections-max'],
       streamsMax: values['client-streams-max'],
+      workers: values['client-workers'],
       connectionStreamsMax: values['client-connection-streams-max'],
       keepaliveMs: values['client-keepalive-ms'],
       keepaliveTimeoutMs: values['client-keepalive-timeout-ms'],

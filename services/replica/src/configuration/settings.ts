@@ -221,6 +221,12 @@ export const settingGroups = {
       1_000_000,
       'Most calls at a time, streams included, on one connection of a client: each may send some before it is read. A client keeps further ones back until there is room.',
     ),
+    'client-workers': number(
+      0,
+      0,
+      16,
+      'Processes that take TLS and HTTP of the client port off the event loop. For many busy connections, where cores are free.',
+    ),
     'client-keepalive-ms': number(20_000, 100, day, "Time between pings on a client's connection."),
     'client-keepalive-timeout-ms': number(10_000, 100, day, "A client's connection whose ping is unanswered for this long is closed."),
   },

@@ -40,12 +40,7 @@ export class ConnectionAcceptor {
     private readonly options: AcceptorOptions,
     private readonly handOn: (socket: Socket) => void,
   ) {
-    this.server = createServer({ pauseOnConnect: true }, (socket) => {
-      // One that breaks before it is handed on has nobody else to listen; its end is seen when its turn comes.
-      socket.on('error', () => undefined);
-      this.waiting.push(socket);
-      this.schedule();
-    });
+    this.server = createServer({ pauseOnConnect: true }, (socket) => this.take(socket));
     this.server.maxConnections = options.connectionsMax;
     this.server.on('drop', () => options.refused?.());
     const failed = (error: Error, socket: TLSSocket): void => options.handshakeFailed?.(error, socket);
@@ -54,14 +49,15 @@ export class ConnectionAcceptor {
 
   /** Answers the port. */
   listen(host: string, port: number): Promise<number> {
-    return new Promise((resolve, reject) => {
-      const failed = (error: Error): void => reject(new Error(`cannot listen on ${host}:${port}: ${error.message}`));
-      this.server.once('error', failed);
-      this.server.listen(port, host, () => {
-        this.server.off('error', failed);
-        resolve((this.server.address() as AddressInfo).port);
-      });
-    });
+    return listenOn(this.server, host, port);
+  }
+
+  /** It must be paused. */
+  take(socket: Socket): void {
+    // One that breaks before it is handed on has nobody else to listen; its end is seen when its turn comes.
+    socket.on('error', () => undefined);
+    this.waiting.push(socket);
+    this.schedule();
   }
 
   /** Connections wait until `open`: accepted, and nothing is said to them. */
@@ -84,8 +80,7 @@ export class ConnectionAcceptor {
   /** Takes no more connections; calls back when the last one is gone. */
   close(done: () => void): void {
     this.stopListening();
-    // Behind the first close, this one only waits.
-    this.server.close(() => done());
+    void Promise.all([...this.sockets].map((socket) => new Promise((resolve) => socket.once('close', resolve)))).then(() => done());
   }
 
   /** Every connection that there is ends at once. */
@@ -127,4 +122,16 @@ export class ConnectionAcceptor {
     if (this.tls === null) this.handOn(socket);
     else this.tls.begin(socket);
   }
+}
+
+/** Answers the port. */
+export function listenOn(server: Server, host: string, port: number): Promise<number> {
+  return new Promise((resolve, reject) => {
+    const failed = (error: Error): void => reject(new Error(`cannot listen on ${host}:${port}: ${error.message}`));
+    server.once('error', failed);
+    server.listen(port, host, () => {
+      server.off('error', failed);
+      resolve((server.address() as AddressInfo).port);
+    });
+  });
 }

@@ -3,9 +3,10 @@ import type { CallEvents } from '@grove/http2';
 import type { Metrics } from '@grove/telemetry';
 import type { Configuration } from '../configuration/configuration';
 import { ClientFrontEnd } from './client-front-end';
+import { clientPort, type ClientPort } from './client-port';
 import { clientServices, methodPath } from './client-protocol';
 import type { Method } from './grpc-call';
-import { GrpcServer, type OtherRequest } from './grpc-server';
+import type { OtherRequest } from './grpc-server';
 import { Health } from './health';
 import { maintenanceCalls } from './maintenance';
 import { Reflection } from './reflection';
@@ -15,36 +16,19 @@ import { operationCalls } from './unary-front-end';
 import { unaryMethod } from './unary-method';
 import { watchMethod } from './watch-front-end';
 
-/** A window of some hundred pipelined writes of a kilobyte fits. It bounds what is on its way in a stream and, in all, on a connection. */
-const RECEIVE_WINDOW_BYTES = 256 * 1024;
-/** What a message that is only promised takes: very many can be. */
-const PROMISED_BYTES_MAX = 2_048;
-
 /** Everything that clients see over gRPC: grove.v1, health and reflection. */
 export class ClientServer {
-  private readonly server: GrpcServer;
   private readonly health = new Health();
   private readonly reflection: Reflection;
 
-  constructor(engine: EngineApi, configuration: Configuration, clock: Clock, metrics: Metrics) {
+  constructor(
+    engine: EngineApi,
+    configuration: Configuration,
+    clock: Clock,
+    metrics: Metrics,
+    private readonly server: ClientPort = clientPort(configuration),
+  ) {
     const messageBytesMax = configuration.engine.maxFrameBytes;
-    const { tls, tlsRequire, connectionsMax, connectionStreamsMax, keepaliveMs, keepaliveTimeoutMs } = configuration.client;
-    this.server = new GrpcServer(
-      {
-        receiveWindowBytes: RECEIVE_WINDOW_BYTES,
-        promisedBytesMax: PROMISED_BYTES_MAX,
-        unfinished: { bytes: 0, bytesMax: configuration.engine.maxBacklogBytes },
-        // Above our own limit, so that what is only a little too large gets a typed error and not a broken stream.
-        messageBytesMax: messageBytesMax * 2 + 1024 * 1024,
-        callsMax: connectionStreamsMax,
-        keepaliveMs,
-        keepaliveTimeoutMs,
-      },
-      tls,
-      tls === null || tls.ca === null ? 'none' : tlsRequire ? 'required' : 'asked',
-      connectionsMax,
-    );
-
     const [coordination, maintenance] = clientServices;
     const limit = new StreamLimit(configuration.client.streamsMax);
     this.server.add(methodPath(coordination, 'Session'), new ClientFrontEnd(engine, limit, metrics).open);

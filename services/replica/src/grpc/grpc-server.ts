@@ -73,6 +73,11 @@ export class GrpcServer {
     return this.acceptor.listen(host, port);
   }
 
+  /** Serves a connection that another process has accepted. */
+  adopt(socket: Socket): void {
+    this.acceptor.take(socket.pause());
+  }
+
   /** Connections that come before `open` wait, unanswered: a client counts them as not yet made. */
   hold(): void {
     this.acceptor.hold();

@@ -15,7 +15,7 @@ export class Health {
   private readonly statuses = new Map<string, number>();
   private readonly watchers = new Map<Call, string>();
 
-  addTo(server: GrpcServer): void {
+  addTo(server: Pick<GrpcServer, 'add'>): void {
     server.add(
       methodPath(SERVICE, 'Check'),
       singleRequest((request, call) => {

@@ -26,7 +26,7 @@ export class Reflection {
   private closed = false;
 
   constructor(
-    server: GrpcServer,
+    server: Pick<GrpcServer, 'add'>,
     private readonly thread = new ReflectionThread(),
   ) {
     for (const service of services) {

@@ -1,0 +1,92 @@
+import type { Call, Method } from '../grpc/grpc-call';
+import { decodeFailure, encodeOpening } from './relay-codec';
+import { RecordKind, RelayReader, RelayWriter } from './relay-records';
+
+/** What only keeps the replica's counts right waits for the next request: so long, and for so many bytes that have left. */
+const LAZY_MS = 2;
+const LAZY_BYTES = 256 * 1024;
+
+interface OpenCall {
+  readonly call: Call;
+  unwritten: number;
+}
+
+/** The worker's end of the relay: methods that hand every call to the replica, in the order in which things came. */
+export class CallRelay {
+  private readonly calls = new Map<number, OpenCall>();
+  private readonly reader = new RelayReader((kind, number, payload) => this.carryOut(kind, number, payload));
+  private readonly writer: RelayWriter;
+  private lastNumber = 0;
+  private isFlushDue = false;
+  private lazyTimer: NodeJS.Timeout | null = null;
+  private untoldBytes = 0;
+
+  constructor(write: (bytes: Uint8Array) => boolean) {
+    this.writer = new RelayWriter(write);
+  }
+
+  method(path: string): Method {
+    return (call) => {
+      do this.lastNumber = (this.lastNumber + 1) | 0;
+      while (this.calls.has(this.lastNumber));
+      const number = this.lastNumber;
+      this.calls.set(number, { call, unwritten: 0 });
+      this.send(RecordKind.open, number, encodeOpening(path, call.caller));
+      return {
+        onMessage: (message) => this.send(RecordKind.message, number, message),
+        onEnd: () => this.send(RecordKind.end, number),
+        onGone: () => {
+          this.calls.delete(number);
+          this.sendLazily(RecordKind.gone, number, 0);
+        },
+      };
+    };
+  }
+
+  /** Bytes from the replica. */
+  take(chunk: Buffer): void {
+    this.reader.push(chunk);
+    while (this.reader.next());
+  }
+
+  private carryOut(kind: number, number: number, payload: Buffer): void {
+    const open = this.calls.get(number);
+    if (open === undefined) return;
+    if (kind === RecordKind.countedMessage) this.writeCounted(number, open, payload);
+    else if (kind === RecordKind.message) open.call.write(Buffer.from(payload));
+    else if (kind === RecordKind.end) open.call.end();
+    else if (kind === RecordKind.fail) open.call.fail(decodeFailure(payload));
+    else open.call.abort();
+  }
+
+  private writeCounted(number: number, open: OpenCall, message: Buffer): void {
+    const { length } = message;
+    open.unwritten += 1;
+    // What waits for a slow reader must not keep the whole chunk alive that it came in.
+    open.call.write(open.unwritten > 1 ? new Uint8Array(message) : message, () => {
+      open.unwritten -= 1;
+      this.sendLazily(RecordKind.written, number, length);
+    });
+  }
+
+  private send(kind: number, number: number, payload?: Uint8Array): void {
+    this.writer.add(kind, number, payload);
+    if (this.isFlushDue) return;
+    this.isFlushDue = true;
+    setImmediate(() => {
+      this.isFlushDue = false;
+      this.untoldBytes = 0;
+      this.writer.flush();
+    });
+  }
+
+  private sendLazily(kind: number, number: number, bytes: number): void {
+    this.untoldBytes += bytes;
+    if (this.untoldBytes >= LAZY_BYTES) return this.send(kind, number);
+    this.writer.add(kind, number);
+    this.lazyTimer ??= setTimeout(() => {
+      this.lazyTimer = null;
+      this.writer.flush();
+    }, LAZY_MS);
+  }
+}

@@ -1,0 +1,28 @@
+import type { Caller } from '@grove/engine';
+import type { CallFailure } from '../grpc/grpc-call';
+
+const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
+
+/** `path` is that of a known method, and JSON has no line ends: nothing that a client sends can begin a line. */
+export function encodeOpening(path: string, { authorization, ...caller }: Caller): Buffer {
+  const proof = authorization === undefined ? '' : `\n${authorization.scheme}\n${base64(authorization.credential)}`;
+  return Buffer.from(`${path}\n${JSON.stringify(caller)}${proof}`);
+}
+
+export function decodeOpening(bytes: Buffer): { readonly path: string; readonly caller: Caller } {
+  const [path = '', json = '', scheme, credential = ''] = bytes.toString().split('\n');
+  const caller = JSON.parse(json) as Caller;
+  return {
+    path,
+    caller: scheme === undefined ? caller : { ...caller, authorization: { scheme, credential: Buffer.from(credential, 'base64') } },
+  };
+}
+
+export function encodeFailure({ code, details, status }: CallFailure): Buffer {
+  return Buffer.from(JSON.stringify([code, details, status === undefined ? null : base64(status)]));
+}
+
+export function decodeFailure(bytes: Buffer): CallFailure {
+  const [code, details, status] = JSON.parse(bytes.toString()) as [number, string, string | null];
+  return { code, details, ...(status !== null && { status: Buffer.from(status, 'base64') }) };
+}

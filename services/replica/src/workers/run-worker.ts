@@ -1,0 +1,54 @@
+import { writeSync } from 'node:fs';
+import { Socket } from 'node:net';
+import { clientPort } from '../grpc/client-port';
+import { ConnectCalls } from '../json/connect-calls';
+import { CallRelay } from './call-relay';
+import { BEAT_MS, FROM_REPLICA, SILENT_BEATS_MAX, TO_REPLICA, type Order, type Report } from './worker-orders';
+
+/** Runs this process as a worker: it speaks TLS and HTTP with the clients that its replica hands it, and knows nothing of the data. */
+export function runWorker(): void {
+  // A terminal or a service manager signals the whole group. The replica needs its workers for its orderly end.
+  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined);
+  process.on('disconnect', () => process.exit(0));
+  process.once('message', serve);
+}
+
+function serve({ settings, paths }: Extract<Order, { type: 'start' }>): void {
+  const server = clientPort(settings);
+  const relay = new CallRelay(writeBlocking);
+  for (const path of paths) server.add(path, relay.method(path));
+  server.serveOthers(new ConnectCalls(settings.client.browserOrigins, (reason) => report({ type: 'jsonThreadLost', reason })).take);
+  server.hold();
+  new Socket({ fd: FROM_REPLICA, writable: false }).on('data', (chunk: Buffer) => relay.take(chunk)).on('error', () => process.exit(0));
+
+  let silentBeats = 0;
+  setInterval(() => (++silentBeats > SILENT_BEATS_MAX ? process.exit(1) : report({ type: 'beat' })), BEAT_MS);
+  const closed = (): void => report({ type: 'connectionClosed' });
+  process.on('message', (order: Order, socket: unknown) => {
+    silentBeats = 0;
+    if (order.type === 'connection') {
+      if (socket instanceof Socket) server.adopt(socket.once('close', closed));
+      else closed();
+    } else if (order.type === 'certificates') Object.assign(settings.client.tls ?? {}, order.tls);
+    else if (order.type === 'open') server.open();
+    else if (order.type === 'leave') server.leave();
+    else if (order.type === 'drain') void server.drain(order.ms).then(() => report({ type: 'drained' }));
+    else if (order.type === 'close') void server.close(order.ms).then(() => process.exit(0));
+  });
+  report({ type: 'started' });
+}
+
+function report(news: Report): void {
+  process.send?.(news, () => undefined);
+}
+
+/** While the replica does not read, neither does the worker: clients are held back by TCP, and nothing piles up here. */
+function writeBlocking(bytes: Uint8Array): true {
+  try {
+    for (let at = 0; at < bytes.length;) at += writeSync(TO_REPLICA, bytes, at);
+  } catch {
+    // The replica is gone.
+    process.exit(1);
+  }
+  return true;
+}

@@ -1,0 +1,113 @@
+import { createServer, type Socket } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
+import { ReadingTurns } from '@grove/http2';
+import type { Logger } from '@grove/telemetry';
+import type { Tls } from '../configuration/tls';
+import { listenOn } from '../connections/connection-acceptor';
+import type { ClientPort, ClientPortSettings } from '../grpc/client-port';
+import type { Method } from '../grpc/grpc-call';
+import type { Order } from './worker-orders';
+import { WorkerProcess } from './worker-process';
+
+/** What a worker may take beyond the time that it was given. */
+const LATE_MS = 500;
+
+/** The clients' port with `--client-workers`: each connection goes to the worker that has fewest (DESIGN.md, "Workers"). */
+export class WorkerPool implements ClientPort {
+  private readonly listener = createServer({ pauseOnConnect: true }, (socket) => this.take(socket));
+  private readonly methods = new Map<string, Method>();
+  private readonly turns = new ReadingTurns();
+  private readonly workers = new Set<WorkerProcess>();
+  /** As the workers have them. */
+  private tls: Tls | null = null;
+  private isHeld = false;
+  private isLeaving = false;
+
+  /** `onFailure`: a worker that ended could not be replaced. */
+  constructor(
+    private readonly settings: ClientPortSettings,
+    private readonly logger: Logger,
+    private readonly onFailure: (error: Error) => void,
+  ) {}
+
+  add(path: string, method: Method): void {
+    this.methods.set(path, method);
+  }
+
+  serveOthers(): void {
+    // Each worker converts JSON itself.
+  }
+
+  async listen(host: string, port: number): Promise<number> {
+    this.followCertificates();
+    await Promise.all(Array.from({ length: this.settings.client.workers }, () => this.startWorker()));
+    return listenOn(this.listener, host, port);
+  }
+
+  hold(): void {
+    this.isHeld = true;
+  }
+
+  open(): void {
+    this.isHeld = false;
+    this.orderAll({ type: 'open' });
+  }
+
+  leave(): void {
+    this.isLeaving = true;
+    this.orderAll({ type: 'leave' });
+  }
+
+  drain(ms: number): Promise<void> {
+    return this.end('drain', ms, (worker) => worker.reports('drained'));
+  }
+
+  async close(ms: number): Promise<void> {
+    await this.end('close', ms, (worker) => worker.ended);
+    for (const worker of this.workers) worker.kill();
+  }
+
+  private async end(type: 'drain' | 'close', ms: number, done: (worker: WorkerProcess) => Promise<unknown>): Promise<void> {
+    this.isLeaving = true;
+    if (this.listener.listening) this.listener.close();
+    this.orderAll({ type, ms });
+    await Promise.race([Promise.all([...this.workers].map(done)), pause(ms + LATE_MS, undefined, { ref: false })]);
+  }
+
+  private async startWorker(): Promise<void> {
+    const { client, engine } = this.settings;
+    const worker = new WorkerProcess(this.methods, this.turns, this.logger);
+    this.workers.add(worker);
+    const limits = { maxFrameBytes: engine.maxFrameBytes, maxBacklogBytes: engine.maxBacklogBytes };
+    worker.order({ type: 'start', settings: { client: { ...client, tls: this.tls }, engine: limits }, paths: [...this.methods.keys()] });
+    if (!this.isHeld) worker.order({ type: 'open' });
+    if (!(await worker.reports('started')) && !this.isLeaving)
+      throw new Error(`a client worker did not start (${await worker.ended}); --client-workers 0 does without`);
+    void worker.ended.then((reason) => {
+      this.workers.delete(worker);
+      if (this.isLeaving) return;
+      this.logger.log('error', 'a client worker has ended: its clients must connect again', { reason });
+      this.startWorker().catch(this.onFailure);
+    });
+  }
+
+  private take(socket: Socket): void {
+    socket.on('error', () => undefined);
+    const workers = [...this.workers].sort((a, b) => a.connections - b.connections);
+    const isFull = workers.reduce((sum, { connections }) => sum + connections, 0) >= this.settings.client.connectionsMax;
+    this.followCertificates();
+    if (workers[0] === undefined || isFull) socket.destroy();
+    else workers[0].handOver(socket);
+  }
+
+  private followCertificates(): void {
+    const { tls } = this.settings.client;
+    if (tls === null || (tls.cert === this.tls?.cert && tls.key === this.tls.key && tls.ca === this.tls.ca)) return;
+    this.tls = { cert: tls.cert, key: tls.key, ca: tls.ca };
+    this.orderAll({ type: 'certificates', tls: this.tls });
+  }
+
+  private orderAll(order: Order): void {
+    for (const worker of this.workers) worker.order(order);
+  }
+}

@@ -1,0 +1,65 @@
+import { fork, type ChildProcess } from 'node:child_process';
+import type { Socket } from 'node:net';
+import type { ReadingTurns } from '@grove/http2';
+import type { Logger } from '@grove/telemetry';
+import type { Method } from '../grpc/grpc-call';
+import { RelayedCalls } from './relayed-calls';
+import { BEAT_MS, FROM_REPLICA, SILENT_BEATS_MAX, TO_REPLICA, WORKER_ARGUMENT, type Order, type Report } from './worker-orders';
+
+/** One worker, as its replica sees it. */
+export class WorkerProcess {
+  connections = 0;
+  /** With the signal, exit code or error. */
+  readonly ended: Promise<string>;
+  private readonly child: ChildProcess;
+  /** Node hands over one socket at a time; these wait. */
+  private readonly unsent = new Set<Socket>();
+
+  constructor(methods: ReadonlyMap<string, Method>, turns: ReadingTurns, logger: Logger) {
+    const child = fork(process.argv[1] ?? '', [WORKER_ARGUMENT], {
+      stdio: ['ignore', 'ignore', 'inherit', 'ipc', 'pipe', 'pipe'],
+      serialization: 'advanced',
+    });
+    this.child = child;
+    const calls = new RelayedCalls(child.stdio.at(TO_REPLICA) as Socket, child.stdio.at(FROM_REPLICA) as Socket, methods, turns);
+    let silentBeats = 0;
+    const beats = setInterval(() => (++silentBeats > SILENT_BEATS_MAX ? this.kill() : this.order({ type: 'beat' })), BEAT_MS);
+    child.on('message', (report: Report) => {
+      silentBeats = 0;
+      if (report.type === 'connectionClosed') this.connections -= 1;
+      if (report.type === 'jsonThreadLost') logger.log('warn', 'the thread that converts JSON was lost', { reason: report.reason });
+    });
+    this.ended = new Promise<string>((resolve) => {
+      child.once('exit', (code, signal) => resolve(signal ?? `exit code ${String(code)}`));
+      child.on('error', ({ message }) => resolve(message));
+    }).finally(() => {
+      clearInterval(beats);
+      this.kill();
+      calls.lose();
+      for (const socket of this.unsent) socket.destroy();
+    });
+  }
+
+  order(order: Order): void {
+    this.child.send(order, () => undefined);
+  }
+
+  /** False: it ended before it said so. */
+  reports(type: Report['type']): Promise<boolean> {
+    const heard = new Promise<boolean>((resolve) => this.child.on('message', (report: Report) => report.type === type && resolve(true)));
+    return Promise.race([heard, this.ended.then(() => false)]);
+  }
+
+  handOver(socket: Socket): void {
+    this.connections += 1;
+    this.unsent.add(socket);
+    this.child.send({ type: 'connection' } satisfies Order, socket, { keepOpen: true }, () => {
+      this.unsent.delete(socket);
+      socket.destroy();
+    });
+  }
+
+  kill(): void {
+    this.child.kill('SIGKILL');
+  }
+}
