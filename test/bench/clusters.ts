@@ -5,6 +5,7 @@ import { until } from '../cluster/until';
 import { etcd } from './targets/etcd';
 import { baseline, grove, groveZooKeeper } from './targets/grove';
 import { groveAccess } from './targets/grove-access';
+import { groveQuotas } from './targets/grove-quotas';
 import { SERVERS, type RunningTarget, type Target, type TargetName, type TargetOptions } from './targets/target';
 import { withFiveServers, withTls } from './targets/variants';
 import { zookeeper } from './targets/zookeeper';
@@ -13,6 +14,7 @@ export const TARGETS: Readonly<Record<TargetName, Target>> = {
   grove,
   baseline,
   'grove-access': groveAccess,
+  'grove-quotas': groveQuotas,
   'grove-zookeeper': groveZooKeeper,
   'grove-tls': withTls('grove-tls', grove),
   'grove-five': withFiveServers('grove-five', grove),
@@ -20,6 +22,8 @@ export const TARGETS: Readonly<Record<TargetName, Target>> = {
   'zookeeper-tls': withTls('zookeeper-tls', zookeeper),
   'zookeeper-five': withFiveServers('zookeeper-five', zookeeper),
   etcd,
+  'etcd-tls': withTls('etcd-tls', etcd),
+  'etcd-five': withFiveServers('etcd-five', etcd),
 };
 
 const SERVES_MS = 60_000;

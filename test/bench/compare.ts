@@ -52,7 +52,7 @@ async function compare(one: Workload, running: readonly RunningTarget[], context
     { type: 'alternate', ...first, others, workload: one, turnMs, rounds: context.rounds ?? ROUNDS },
     context.generator(),
     (report) => {
-      if (report.type === 'measuring') cpuBeforeMs = running.map(cpuOf);
+      if (report.type === 'measuring') cpuBeforeMs = running.map((target) => cpuOf(target));
       if (report.type !== 'alternated') return;
       const turnsOf = (at: number) => report.rounds.flatMap((round) => round[at] ?? []);
       const ratesOf = (at: number): number[] => turnsOf(at).map(({ operations, ms }) => operations / ms);

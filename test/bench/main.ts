@@ -54,7 +54,7 @@ function contextOf(options: BenchOptions): SuiteContext {
       process.exitCode = EXIT_FAILED;
     },
     generator: () => {
-      const unary = options.targets.includes('etcd') || options.suites.some(([name]) => name === 'unary');
+      const unary = options.targets.some((name) => name.startsWith('etcd')) || options.suites.some(([name]) => name === 'unary');
       if (unaryGenerator === undefined) unaryGenerator = unary ? buildUnaryGenerator(say) : null;
       return { unaryGenerator, profileFolder, signal };
     },

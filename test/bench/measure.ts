@@ -21,6 +21,8 @@ export interface Measurement {
   readonly load: LoadResult;
   /** CPU of the three servers while it was measured. */
   readonly serverCpuMs: number;
+  /** Of their main threads alone. */
+  readonly loopCpuMs: number;
   /** Of the largest server. */
   readonly residentBytes: number;
 }
@@ -65,18 +67,23 @@ async function measureOnce(
 ): Promise<Measurement> {
   let cpuBeforeMs = 0;
   let cpuAfterMs = 0;
+  let loopCpuMs = 0;
   let load: LoadResult | undefined;
   await runJob({ type: 'run', protocol, endpoints, entry: target.entry, workload, warmUpMs, measureMs }, generator, (report) => {
-    if (report.type === 'measuring') cpuBeforeMs = cpuOf(target);
+    if (report.type === 'measuring') {
+      cpuBeforeMs = cpuOf(target);
+      loopCpuMs -= cpuOf(target, 'main thread');
+    }
     if (report.type === 'measured') {
       cpuAfterMs = cpuOf(target);
+      loopCpuMs += cpuOf(target, 'main thread');
       load = report.result;
     }
   });
   if (load === undefined) throw new Error(`${target.name}, ${workload.name}: the generator reported nothing`);
   if (load.failures > 0) throw new Error(`${target.name}, ${workload.name}: ${load.failures} of ${load.operations} requests failed`);
   if (load.operations === 0) throw new Error(`${target.name}, ${workload.name}: nothing was answered`);
-  return { load, serverCpuMs: cpuAfterMs - cpuBeforeMs, residentBytes: Math.max(...residentBytesOf(target)) };
+  return { load, loopCpuMs, serverCpuMs: cpuAfterMs - cpuBeforeMs, residentBytes: Math.max(...residentBytesOf(target)) };
 }
 
 /** Notes what every load suite shows. */
@@ -102,6 +109,6 @@ export function residentBytesOf(target: RunningTarget): number[] {
   return target.pids.map((pid) => processUsage(pid)?.residentBytes ?? 0);
 }
 
-export function cpuOf(target: RunningTarget): number {
-  return target.pids.reduce((sum, pid) => sum + (processUsage(pid)?.cpuMs ?? 0), 0);
+export function cpuOf(target: RunningTarget, only?: 'main thread'): number {
+  return target.pids.reduce((sum, pid) => sum + (processUsage(pid, only)?.cpuMs ?? 0), 0);
 }

@@ -4,7 +4,7 @@ describe('the command line of the benchmark', () => {
   test.each([
     [
       ['--suite', 'speed'],
-      '--suite: "speed" is none of headline, throughput, compare, recovery, scale, steady, unary, client, backup, tree',
+      '--suite: "speed" is none of headline, throughput, compare, recovery, scale, growth, workers, steady, unary, client, backup, tree',
     ],
     [['--suite', 'toString'], '--suite: "toString" is none of'],
     [['--targets', 'grove,consul'], '--targets: "consul" is none of grove, '],

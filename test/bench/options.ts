@@ -2,6 +2,7 @@ import { parseArgs } from 'node:util';
 import { backupSuite } from './backup';
 import { clientSuite } from './client';
 import { compareSuite } from './compare';
+import { growthSuite } from './growth';
 import { headlineSuite } from './headline';
 import { recoverySuite } from './recovery';
 import { scaleSuite } from './scale';
@@ -10,6 +11,7 @@ import type { Suite } from './suite';
 import { TARGET_NAMES, type TargetName } from './targets/target';
 import { throughputSuite, unarySuite } from './throughput';
 import { treeSuite } from './tree';
+import { workersSuite } from './workers';
 import { WORKLOADS } from './workloads';
 
 export const SUITES: Readonly<Record<string, Suite>> = {
@@ -18,6 +20,8 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   compare: compareSuite,
   recovery: recoverySuite,
   scale: scaleSuite,
+  growth: growthSuite,
+  workers: workersSuite,
   steady: steadySuite,
   unary: unarySuite,
   client: clientSuite,
@@ -39,7 +43,8 @@ ${Object.entries(SUITES)
   --targets A,B      of ${TARGET_NAMES.join(', ')}
                      (default: ${DEFAULT_TARGETS.join(', ')});
                      grove-zookeeper is Grove by ZooKeeper's wire protocol, baseline the checkout in GROVE_BENCH_BASELINE,
-                     grove-access has 1,000 rules and the audit log, -tls has TLS on all connections, -five has five servers;
+                     grove-access has 1,000 rules and the audit log, grove-quotas lists and quotas,
+                     -tls has TLS on all connections, -five has five servers;
                      one that is not installed is left out, and it is said how to install it
   --rounds N         measurements of each thing and target, in turn (default: the suite's own)
   --seconds S        length of one measurement (throughput, unary: default 5; tree: 2), after a warm-up of 0.4 of it

@@ -49,7 +49,7 @@ const PARTITION = 'leader cut off';
 /** The time from losing the leader until a survivor accepts a write that was sent after that, and what was accepted around it. */
 export const recoverySuite: Suite = {
   summary: 'the leader is killed, stopped, cut off, or its disk hangs: time to the next accepted write (20 rounds, peers 5)',
-  targets: ['grove', 'zookeeper', 'etcd'],
+  targets: ['grove', 'baseline', 'zookeeper', 'etcd'],
   async run(context) {
     const generator = { unaryGenerator: null, signal: context.signal };
     if (standsInHub()) return await partitionSuite(context, generator);
@@ -209,6 +209,10 @@ function note(
 ): void {
   const after = accepted.filter(({ sentMs }) => sentMs > inForceMs).map(({ answeredMs }) => answeredMs - faultMs);
   figures.tell(name, target.name, 'time to the next accepted write', 'ms', Math.min(RECOVERY_MS_MAX, ...after));
+  // The first write may pass and the next ones stand still.
+  const answers = [0, ...after.sort((a, b) => a - b)];
+  const gaps = answers.slice(1).map((ms, n) => ms - (answers[n] ?? 0));
+  figures.note(name, target.name, 'longest time without an accepted write', 'ms', gaps.length === 0 ? RECOVERY_MS_MAX : Math.max(...gaps));
   for (let from = TIMELINE_FROM_MS; from < TIMELINE_TO_MS; from += STEP_MS) {
     const count = accepted.filter(({ answeredMs }) => answeredMs - faultMs >= from && answeredMs - faultMs < from + STEP_MS).length;
     figures.note(name, target.name, `${TIMELINE}${from}`, 'writes/100 ms', count);

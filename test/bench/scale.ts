@@ -6,7 +6,7 @@ import { Figures, type Suite, type SuiteContext } from './suite';
 import { SERVERS, type RunningTarget } from './targets/target';
 import { workload } from './workloads';
 
-const ZNODES = [10_000, 100_000, 1_000_000] as const;
+const ZNODES = [100_000, 1_000_000] as const;
 const QUICK_ZNODES = [30_000] as const;
 const DATA_BYTES = 100;
 const PER_PARENT = 1_000;
@@ -20,6 +20,8 @@ const QUICK_WRITE_MS = 3_000;
 /** Time for several snapshots of a million znodes on a slow disk. */
 const SNAPSHOT_RUNS_MAX = 12;
 const RESTART_MS_MAX = 120_000;
+const RESTARTS = 5;
+const LONG_TURN_MS = 8;
 const SESSIONS = 10_000;
 const QUICK_SESSIONS = 600;
 const WATCHES = 100_000;
@@ -43,8 +45,8 @@ const PARTS: readonly (readonly [string, Part])[] = [
 
 /** What much of something costs: znodes, sessions, watches, watchers of one znode, children of one parent. */
 export const scaleSuite: Suite = {
-  summary: '10,000 to 1,000,000 znodes, 10,000 sessions, 100,000 watches, one change to 10,000 watchers, 100,000 children',
-  targets: ['grove', 'zookeeper', 'etcd'],
+  summary: '100,000 and 1,000,000 znodes, 10,000 sessions, 100,000 watches, one change to 10,000 watchers, 100,000 children',
+  targets: ['grove', 'baseline', 'zookeeper', 'etcd'],
   async run(context) {
     const generator = context.generator();
     const figures = new Figures('scale', context.say);
@@ -98,8 +100,18 @@ async function znodes(target: RunningTarget, figures: Figures, context: SuiteCon
     tell('memory per znode', 'B', (largest(target) - emptyBytes) / count);
     tell('resident memory', 'MiB', largest(target) / 2 ** 20);
     noteStall(tell, 'while created', filled.longestGapMs, fillStallMs);
+    const longTurns = target.watchTurns?.();
     await writesAndSnapshot(target, tell, context, generator);
-    tell('restart until it serves', 'ms', await restartMs(target));
+    if (longTurns !== undefined) {
+      const turnsMs = longTurns();
+      tell(
+        'longest turn (CPU) while written and a snapshot is taken',
+        'ms',
+        turnsMs.reduce((a, b) => Math.max(a, b), 0),
+      );
+      tell(`turns above ${LONG_TURN_MS} ms`, 'turns', turnsMs.filter((ms) => ms > LONG_TURN_MS).length);
+    }
+    for (let n = 0; n < RESTARTS; n++) tell('restart until it serves', 'ms', await restartMs(target));
   }
 }
 

@@ -10,7 +10,9 @@ const SECONDS = 5;
 const QUICK_SECONDS = 1.5;
 const ROUNDS = 3;
 const WARM_UP_SHARE = 0.4;
-const WARM_UP_MS_MIN = 4_000;
+/** Three JVMs on two cores compile for many seconds. */
+const WARM_UP_MS = 30_000;
+const QUICK_WARM_UP_MS = 4_000;
 /** Ratios are taken against the first of these that is measured. */
 const BASES = ['zookeeper', 'zookeeper-tls', 'zookeeper-five', 'baseline', 'grove'] as const;
 
@@ -78,7 +80,11 @@ function measureInTurn(
     }
     for (const target of running) {
       say(`${target.name}: warming up`);
-      const options = { ...optionsOf(target), warmUpMs: 0, measureMs: Math.max(WARM_UP_MS_MIN, measureMs) };
+      const options = {
+        ...optionsOf(target),
+        warmUpMs: 0,
+        measureMs: context.quick || target.protocol === 'etcd' ? QUICK_WARM_UP_MS : WARM_UP_MS,
+      };
       await measure(warmUpOf(workloads), target, options, generator);
     }
     const figures = new Figures(suite, say);

@@ -90,9 +90,9 @@ export class ServerProcess {
 }
 
 /** CPU time used by a process so far, in milliseconds, and its resident memory in bytes (Linux); null where unknown. */
-export function processUsage(pid: number): { readonly cpuMs: number; readonly residentBytes: number } | null {
+export function processUsage(pid: number, only?: 'main thread'): { readonly cpuMs: number; readonly residentBytes: number } | null {
   try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
+    const stat = readFileSync(only === undefined ? `/proc/${pid}/stat` : `/proc/${pid}/task/${pid}/stat`, 'utf8');
     // The command's name, in parentheses, may hold spaces: the fields are counted after it.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     const CLOCK_TICK_MS = 10;

@@ -18,8 +18,8 @@ export const connectGroveUnary = connectUnary(UNARY_METHODS['grove-unary']);
 
 /** Opens lanes: one call at a time. */
 function connectUnary(methods: UnaryMethods): Connect {
-  return (endpoint, znodes, events) => {
-    const client = clientOf(endpoint);
+  return (endpoint, znodes, events, entry) => {
+    const client = clientOf(endpoint, entry?.ca);
     const keys = znodes.paths.map((path) => Buffer.from(path));
     const keyOf = (znode: number): Buffer => {
       const key = keys[znode];
@@ -54,10 +54,12 @@ function connectUnary(methods: UnaryMethods): Connect {
 
 const clients = new Map<string, Client>();
 
-function clientOf(endpoint: string): Client {
+function clientOf(endpoint: string, ca: string | undefined): Client {
   let client = clients.get(endpoint);
   if (client === undefined) {
-    client = new Client(endpoint, credentials.createInsecure(), { 'grpc.max_receive_message_length': -1 });
+    client = new Client(endpoint, ca === undefined ? credentials.createInsecure() : credentials.createSsl(Buffer.from(ca)), {
+      'grpc.max_receive_message_length': -1,
+    });
     clients.set(endpoint, client);
   }
   return client;

@@ -1,10 +1,13 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readdirSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { request } from 'node:http';
+import { request as secureRequest } from 'node:https';
 import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
 import { freePorts } from '../../cluster/ports';
 import { until } from '../../cluster/until';
 import { ServerSet, launched } from './server-set';
-import { SERVERS, hostOf, type Target } from './target';
+import { SERVERS, hostOf, type Target, type TlsFiles } from './target';
 
 const BINARY = process.env['GROVE_BENCH_ETCD'] ?? 'etcd';
 const START_MS = 30_000;
@@ -29,12 +32,15 @@ export const etcd: Target = {
   },
 
   async start(options) {
-    const ports = await freePorts(2 * SERVERS.length);
-    const urlOf = (server: number, which: 0 | 1): string => `http://${hostOf(options, server).address}:${ports[2 * server + which]}`;
+    const { tls } = options;
+    const all = Array.from({ length: options.servers ?? SERVERS.length }, (_, server) => server);
+    const ports = await freePorts(2 * all.length);
+    const urlOf = (server: number, which: 0 | 1): string =>
+      `${tls === undefined ? 'http' : 'https'}://${hostOf(options, server).address}:${ports[2 * server + which]}`;
     const homeOf = (server: number): string => join(options.folder, String(server + 1));
-    const members = SERVERS.map((server) => `m${server}=${urlOf(server, 1)}`).join(',');
+    const members = all.map((server) => `m${server}=${urlOf(server, 1)}`).join(',');
     const snapshots = options.snapshotEvery === undefined ? [] : ['--snapshot-count', String(options.snapshotEvery)];
-    const commands = SERVERS.map((server) => {
+    const commands = all.map((server) => {
       mkdirSync(homeOf(server), { recursive: true, mode: 0o700 });
       const args = [
         ...['--name', `m${server}`, '--data-dir', join(homeOf(server), 'data')],
@@ -45,6 +51,7 @@ export const etcd: Target = {
         ...['--auto-compaction-mode', 'revision', '--auto-compaction-retention', '10000'],
         ...['--quota-backend-bytes', String(QUOTA_BYTES)],
         ...snapshots,
+        ...(tls === undefined ? [] : tlsArguments(tls)),
       ];
       return {
         name: `etcd ${server + 1}`,
@@ -53,17 +60,13 @@ export const etcd: Target = {
       };
     });
     const servers = new ServerSet(commands);
-    const statusOf = async (server: number): Promise<EtcdStatus> => {
-      const signal = AbortSignal.timeout(ASK_MS);
-      return (await (
-        await fetch(`${urlOf(server, 0)}/v3/maintenance/status`, { method: 'POST', body: '{}', signal })
-      ).json()) as EtcdStatus;
-    };
-    const statuses = async (): Promise<(EtcdStatus | null)[]> => Promise.all(SERVERS.map((server) => statusOf(server).catch(() => null)));
+    const statusOf = async (server: number): Promise<EtcdStatus> =>
+      (await ask('POST', `${urlOf(server, 0)}/v3/maintenance/status`, tls)) as EtcdStatus;
+    const statuses = async (): Promise<(EtcdStatus | null)[]> => Promise.all(all.map((server) => statusOf(server).catch(() => null)));
     const serves = async (server: number): Promise<boolean> =>
-      (await fetch(`${urlOf(server, 0)}/health`, { signal: AbortSignal.timeout(ASK_MS) })).ok;
+      ((await ask('GET', `${urlOf(server, 0)}/health`, tls)) as { health?: string }).health === 'true';
     try {
-      for (const server of SERVERS) await until(`etcd serves at ${urlOf(server, 0)}`, START_MS, () => serves(server));
+      for (const server of all) await until(`etcd serves at ${urlOf(server, 0)}`, START_MS, () => serves(server));
     } catch (error) {
       await servers.stop();
       throw error;
@@ -71,7 +74,7 @@ export const etcd: Target = {
     return {
       name: 'etcd',
       protocol: 'etcd',
-      endpoints: SERVERS.map((server) => urlOf(server, 0).replace('http://', '')),
+      endpoints: all.map((server) => new URL(urlOf(server, 0)).host),
       get pids() {
         return servers.pids;
       },
@@ -85,7 +88,7 @@ export const etcd: Target = {
       serves,
       snapshots: () =>
         Promise.resolve(
-          SERVERS.flatMap((server) => readdirSync(join(homeOf(server), 'data', 'member', 'snap'))).filter((name) => name.endsWith('.snap'))
+          all.flatMap((server) => readdirSync(join(homeOf(server), 'data', 'member', 'snap'))).filter((name) => name.endsWith('.snap'))
             .length,
         ),
       loopStallMs: () => Promise.resolve(null),
@@ -98,3 +101,17 @@ export const etcd: Target = {
     };
   },
 };
+
+function tlsArguments({ cert, key }: TlsFiles): string[] {
+  return ['--cert-file', cert, '--key-file', key, '--peer-cert-file', cert, '--peer-key-file', key, '--peer-trusted-ca-file', cert];
+}
+
+function ask(method: 'GET' | 'POST', url: string, tls: TlsFiles | undefined): Promise<unknown> {
+  const options = { method, agent: false, signal: AbortSignal.timeout(ASK_MS) };
+  return new Promise((resolve, reject) => {
+    (tls === undefined ? request(url, options) : secureRequest(url, { ...options, ca: readFileSync(tls.cert) }))
+      .on('response', (response) => resolve(json(response)))
+      .on('error', reject)
+      .end(method === 'POST' ? '{}' : undefined);
+  });
+}

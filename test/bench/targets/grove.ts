@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { REPLICA_PROGRAM, whyNotRunnable } from '../../cluster/replica-program';
@@ -8,6 +8,7 @@ import { hangDisk, shimOf } from './shim';
 import { SERVERS, hostOf, type Target, type TargetName, type TlsFiles } from './target';
 
 const METRICS_MS = 2_000;
+const TURN_METER = join(repositoryRoot, 'test', 'dist', 'bench', 'targets', 'turn-meter.js');
 
 /** Grove with its defaults. */
 export const grove: Target = groveBy('grove');
@@ -44,15 +45,20 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
       const ports = protocol === 'grove' ? [] : await freePorts(SERVERS.length);
       const portOf = (id: number): Record<string, string> =>
         protocol === 'grove' ? {} : { GROVE_ZOOKEEPER: 'true', GROVE_ZOOKEEPER_PORT: String(ports[id - 1]) };
+      const turns = join(folder, 'turns');
       const cluster = await GroveCluster.start({
         name: 'bench',
         folder,
         program,
         replicas: servers,
-        nodeArgs: profileFolder === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${join(profileFolder, 'replicas')}`],
+        nodeArgs: [
+          '--require',
+          TURN_METER,
+          ...(profileFolder === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${join(profileFolder, 'replicas')}`]),
+        ],
         flags: snapshotEvery === undefined ? flags : { ...flags, 'snapshot-every-entries': snapshotEvery },
         hostOf: (id) => hostOf(options, id - 1),
-        envOf: (dataFolder, id) => ({ ...shimOf(shim, dataFolder), ...portOf(id) }),
+        envOf: (dataFolder, id) => ({ ...shimOf(shim, dataFolder), ...portOf(id), BENCH_TURNS_FILE: turns }),
       });
       const metrics = async (name: string): Promise<number[]> => {
         const texts = await Promise.all(
@@ -76,13 +82,22 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
         serves: async (server) => (await fetch(cluster.httpUrl(server + 1, '/readyz'), { signal: AbortSignal.timeout(METRICS_MS) })).ok,
         snapshots: async () => (await metrics('grove_snapshots_total')).reduce((sum, count) => sum + count, 0),
         loopStallMs: async () => Math.max(...(await metrics('grove_event_loop_lag_max_seconds'))) * 1000,
+        watchTurns: () => {
+          const toggle = (): void => cluster.pids.forEach((pid) => process.kill(pid, 'SIGUSR2'));
+          writeFileSync(turns, '');
+          toggle();
+          return () => {
+            toggle();
+            return readFileSync(turns, 'utf8').split('\n').slice(0, -1).map(Number);
+          };
+        },
         kill: (server) => cluster.kill(server + 1),
         restart: (server) => cluster.startReplica(server + 1),
         signal: (server, signal) => (signal === 'SIGSTOP' ? cluster.pause(server + 1) : cluster.resume(server + 1)),
         hangDisk: shim === undefined ? null : (server, hangs) => hangDisk(cluster.dataFolder(server + 1), hangs),
         // The graceful way, so that a profile is written.
         stop: async () => {
-          for (const server of SERVERS) if (cluster.isRunning(server + 1)) cluster.resume(server + 1);
+          for (const id of cluster.ids) if (cluster.isRunning(id)) cluster.resume(id);
           await Promise.allSettled(cluster.ids.filter((id) => cluster.isRunning(id)).map((id) => cluster.stopReplica(id)));
           await cluster.close();
         },

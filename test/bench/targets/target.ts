@@ -1,7 +1,7 @@
 import type { Entry, Protocol } from '../load/job';
 
-export const GROVE_TARGETS = ['grove', 'baseline', 'grove-access', 'grove-tls', 'grove-five', 'grove-zookeeper'] as const;
-export const TARGET_NAMES = [...GROVE_TARGETS, 'zookeeper', 'zookeeper-tls', 'zookeeper-five', 'etcd'] as const;
+export const GROVE_TARGETS = ['grove', 'baseline', 'grove-access', 'grove-quotas', 'grove-tls', 'grove-five', 'grove-zookeeper'] as const;
+export const TARGET_NAMES = [...GROVE_TARGETS, 'zookeeper', 'zookeeper-tls', 'zookeeper-five', 'etcd', 'etcd-tls', 'etcd-five'] as const;
 export type TargetName = (typeof TARGET_NAMES)[number];
 
 /** A cluster on one machine, data on the same disk as every other target's, fsync on. Servers are numbered from 0. */
@@ -24,6 +24,8 @@ export interface RunningTarget {
   snapshots(): Promise<number>;
   /** The longest time in the last seconds that a server's event loop did not turn, of the worst server; null: has none, or tells nothing. */
   loopStallMs(): Promise<number | null>;
+  /** Begins to note the CPU time of long turns of the event loops; the answer tells them, in ms. Absent: it has none. */
+  readonly watchTurns?: () => () => number[];
   /** kill -9. */
   kill(server: number): Promise<void>;
   /** Starts a server that was killed; `serves` tells when it is back. */
@@ -59,9 +61,9 @@ export interface TargetOptions {
   readonly shim?: string;
   /** A snapshot after about so many writes; the target's own default where absent. */
   readonly snapshotEvery?: number;
-  /** Three where absent. Not for etcd. */
+  /** Three where absent. */
   readonly servers?: number;
-  /** TLS for clients and between the servers. Not for etcd. */
+  /** TLS for clients and between the servers. */
   readonly tls?: TlsFiles;
   /** More flags of Grove's replicas. */
   readonly flags?: Readonly<Record<string, string>>;

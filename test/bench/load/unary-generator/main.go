@@ -6,6 +6,8 @@ package main
 import (
 	"bufio"
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -17,6 +19,7 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
 )
@@ -24,7 +27,10 @@ import (
 type job struct {
 	Type      string   `json:"type"`
 	Endpoints []string `json:"endpoints"`
-	Methods   struct {
+	Entry     struct {
+		Ca string `json:"ca"`
+	} `json:"entry"`
+	Methods struct {
 		Create    string `json:"create"`
 		Read      string `json:"read"`
 		Write     string `json:"write"`
@@ -158,10 +164,14 @@ func report(news map[string]any) {
 
 // connect opens one connection for each session, on the endpoints in turn.
 func connect(work job, sessions int) ([]*grpc.ClientConn, error) {
+	transport := insecure.NewCredentials()
+	if roots := x509.NewCertPool(); roots.AppendCertsFromPEM([]byte(work.Entry.Ca)) {
+		transport = credentials.NewTLS(&tls.Config{RootCAs: roots})
+	}
 	connections := make([]*grpc.ClientConn, sessions)
 	for n := range connections {
 		connection, err := grpc.NewClient("passthrough:///"+work.Endpoints[n%len(work.Endpoints)],
-			grpc.WithTransportCredentials(insecure.NewCredentials()),
+			grpc.WithTransportCredentials(transport),
 			grpc.WithDefaultCallOptions(grpc.ForceCodec(rawCodec{}), grpc.WaitForReady(true)))
 		if err != nil {
 			return nil, err
