@@ -1,5 +1,14 @@
-import { decodeJournalMark, readJournalHeader, readJournalRecords, type JournalMark } from '@grove/storage';
+import {
+  decodeJournalMark,
+  JOURNAL_PAGE_BYTES,
+  journalRecordBytes,
+  readJournalHeader,
+  readJournalRecords,
+  type JournalMark,
+  type KeyValueOp,
+} from '@grove/storage';
 import { bytesOfKey, keyOf, type DurableObserver, type StoreName } from './simulated-disk';
+import type { PagesWrite } from './simulated-journal';
 
 /** The row of the log's store that says how far the journal was taken into it. */
 const MARK_KEY = 'm/journal';
@@ -16,6 +25,8 @@ export class JournalOverlay implements DurableObserver {
   /** What the records above the mark make of their keys. */
   private above = new Map<string, Uint8Array | null>();
   private recordsAbove = 0;
+  /** Where these end in the journal; −1: there are none, or something lies behind them. */
+  private end = -1;
   /** Keys that the batch under way has changed. */
   private readonly changed = new Set<string>();
 
@@ -51,10 +62,10 @@ export class JournalOverlay implements DurableObserver {
     this.tell();
   }
 
-  /** `content` is not changed afterwards. */
-  onDurableJournal(content: Uint8Array): void {
+  /** Called after each change of `content`; `change`: all that differs from the last call. */
+  onDurableJournal(content: Uint8Array, change?: PagesWrite): void {
     this.journal = content;
-    this.readAgain();
+    if (change === undefined || !this.append(change)) this.readAgain();
     this.tell();
   }
 
@@ -65,26 +76,43 @@ export class JournalOverlay implements DurableObserver {
     this.above.clear();
     this.recordsAbove = 0;
     this.journal = null;
+    this.end = -1;
     this.next.onWiped();
   }
 
   private readAgain(): void {
     for (const key of this.above.keys()) this.changed.add(key);
     this.above = new Map();
+    this.end = -1;
     this.recordsAbove = 0;
     const { mark, journal } = this;
     const generation = journal === null ? null : readJournalHeader(journal);
     if (mark === null || journal === null || generation === null || keyOf(generation) !== keyOf(mark.generation)) return;
-    const { records, hasGap } = readJournalRecords(journal, mark);
+    const { records, hasGap, isBroken } = readJournalRecords(journal, mark);
     if (hasGap) return;
-    for (const { sequence, ops } of records) {
-      if (sequence <= mark.sequence) continue;
-      this.recordsAbove++;
-      for (const op of ops) {
-        const key = keyOf(op.key);
-        this.above.set(key, op.type === 'put' ? op.value : null);
-        this.changed.add(key);
-      }
+    for (const { sequence, ops } of records) if (sequence > mark.sequence) this.lay(ops);
+    if (this.recordsAbove > 0 && !isBroken) this.end = records.reduce((at, { ops }) => at + journalRecordBytes(ops), JOURNAL_PAGE_BYTES);
+  }
+
+  /** Reading the whole journal for each write would take a quarter of a run. False: this is not simply the next record. */
+  private append({ pages, offset }: PagesWrite): boolean {
+    const { mark } = this;
+    if (mark === null || offset !== this.end) return false;
+    const alone = new Uint8Array(JOURNAL_PAGE_BYTES + pages.length);
+    alone.set(pages, JOURNAL_PAGE_BYTES);
+    const [record] = readJournalRecords(alone, mark).records;
+    if (record?.sequence !== mark.sequence + this.recordsAbove + 1) return false;
+    this.lay(record.ops);
+    this.end += pages.length;
+    return true;
+  }
+
+  private lay(ops: readonly KeyValueOp[]): void {
+    this.recordsAbove++;
+    for (const op of ops) {
+      const key = keyOf(op.key);
+      this.above.set(key, op.type === 'put' ? op.value.slice() : null);
+      this.changed.add(key);
     }
   }
 

@@ -1,7 +1,7 @@
 import type { KeyValueOp, KeyValueRow, KeyValueStore, ScanRange, WitnessFile } from '@grove/storage';
 import { Phase, type EventOwner, type EventQueue } from './event-queue';
 import type { SeededRandom } from './random';
-import { SimulatedJournal } from './simulated-journal';
+import { SimulatedJournal, type PagesWrite } from './simulated-journal';
 
 export type StoreName = 'log' | 'snapshots' | 'witness';
 
@@ -28,7 +28,7 @@ export interface DurableObserver {
   /** All operations of one batch have been told. */
   onDurableBatch(store: StoreName): void;
   /** The whole content of the journal; it is not changed afterwards. */
-  onDurableJournal(content: Uint8Array): void;
+  onDurableJournal(content: Uint8Array, change?: PagesWrite): void;
   onWiped(): void;
 }
 
@@ -79,7 +79,10 @@ export class SimulatedDisk {
     this.snapshots = new SimulatedStore(this, 'snapshots', observer);
     this.witness = new SimulatedStore(this, 'witness', observer);
     const { journalPages } = plan;
-    this.journal = journalPages === null ? null : new SimulatedJournal(this, journalPages, (content) => observer.onDurableJournal(content));
+    this.journal =
+      journalPages === null
+        ? null
+        : new SimulatedJournal(this, journalPages, (content, change) => observer.onDurableJournal(content, change));
   }
 
   /** The process is gone. `powerLoss` false: only the process died, the operating system still writes everything. */
@@ -126,7 +129,7 @@ export class SimulatedDisk {
 
 /** Bytes as a string of code units 0 to 255: equal order, usable as a Map key. */
 export function keyOf(bytes: Uint8Array): string {
-  return String.fromCharCode(...bytes);
+  return Reflect.apply(String.fromCharCode, null, bytes) as string;
 }
 
 export function bytesOfKey(key: string): Uint8Array {

@@ -2,7 +2,7 @@ import { JOURNAL_PAGE_BYTES, readJournalRecords, type JournalFile, type JournalM
 import { Phase, type EventOwner } from './event-queue';
 import type { SimulatedDisk } from './simulated-disk';
 
-interface PagesWrite {
+export interface PagesWrite {
   /** The caller's own buffer: it is copied when the disk carries the write out, so that one changed too early shows. */
   readonly pages: Uint8Array;
   readonly offset: number;
@@ -27,7 +27,7 @@ export class SimulatedJournal {
     private readonly disk: SimulatedDisk,
     pages: number,
     /** What a loss of power would leave of it is another content now. */
-    private readonly onDurable: (content: Uint8Array) => void,
+    private readonly onDurable: (content: Uint8Array, change?: PagesWrite) => void,
   ) {
     this.byteLength = pages * JOURNAL_PAGE_BYTES;
     this.content = new Uint8Array(this.byteLength);
@@ -144,7 +144,8 @@ export class SimulatedJournal {
       if (this.unkept.length > LOST_WRITES_MAX) this.unkept.shift();
     }
     this.content.set(pages.subarray(0, bytes), offset);
-    this.tellDurable();
+    if (this.unkept.length === 0 && bytes === pages.length) this.onDurable(this.content, { pages, offset });
+    else this.tellDurable();
   }
 
   private tellDurable(): void {
