@@ -150,8 +150,8 @@ test.each([false, true])(
   },
 );
 
-test('blocks are read across stretches, and compaction removes the stretches whole', () => {
-  const volume = new Volume();
+test.each([false, true])('blocks are read across stretches, and a compaction alone removes the stretches (journal: %s)', (journaled) => {
+  const volume = new Volume(undefined, { journaled });
   const { store } = volume.restart();
   const blocks = volume.append(store, 40);
   expect(volume.stretches.size).toBeGreaterThan(5);
@@ -160,7 +160,6 @@ test('blocks are read across stretches, and compaction removes the stretches who
   volume.machine.queue.runAll();
   expect(loaded).toHaveBeenCalledWith(null, blocks);
   finish(volume.machine, (done) => store.compactTo(store.logEnd, done));
-  volume.append(store, 1);
   expect(volume.stretches.size).toBeLessThanOrEqual(2);
   expect(volume.machine.kv.dump().filter(({ key }) => firstIndexOf(key) !== null)).toEqual([]);
 });

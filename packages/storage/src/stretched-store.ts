@@ -79,14 +79,17 @@ export class StretchedStore implements KeyValueStore {
     this.inTurn(done, (end) => {
       const list = listAfter(this.list, ops);
       const whole = list === this.list ? ops : [...ops, putList(list)];
+      // A full disk waits for the space of a dropped stretch, and no further batch may come.
+      const dropsStretch = list.length < this.list.length;
       this.list = list;
       // A store need not sync an empty batch.
       if (ops.length === 0) return this.newest.batch(ops, sync, end);
       // The last batch of a stretch is synced: the next stretch vouches for all of it.
       const { next } = this;
-      this.newest.batch(whole, sync || next !== null, (error) => {
+      const isSynced = sync || dropsStretch || next !== null;
+      this.newest.batch(whole, isSynced, (error) => {
         if (error !== null) return end(error);
-        if (sync && list !== this.syncedList) {
+        if (isSynced && list !== this.syncedList) {
           this.syncedList = list;
           this.closed.keepOnly(list);
         }
@@ -129,6 +132,7 @@ export class StretchedStore implements KeyValueStore {
   close(done: Done): void {
     this.inTurn(done, (end) =>
       this.openings.run(() => {
+        this.failure = new Error('the store is closed');
         const stores = [...new Set([this.closed, this.next ?? this.newest, this.newest, this.first])];
         const closeNext: Done = (error) => {
           const store = stores.shift();
@@ -183,6 +187,7 @@ export class StretchedStore implements KeyValueStore {
           this.next = null;
           this.writtenBytes = 0;
           this.closed.add(number, newest);
+          this.closed.keepOnly(list);
           done(null);
         });
       });

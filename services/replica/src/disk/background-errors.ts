@@ -16,7 +16,7 @@ const TAIL_BYTES = 64 * 1024;
 /** RocksDB's own log, in the folder of the database; earlier ones are kept under this name and a time. */
 const LOG_NAME = 'LOG';
 /** Then RocksDB removes what it had begun, and tries again each second: it may succeed by itself. */
-export const NO_SPACE = 'No space left on device';
+const NO_SPACE = 'No space left on device';
 const REASON = /Waiting after background (flush|compaction) error: (.*?)(?:, )?Accumulated background error counts/g;
 
 /**

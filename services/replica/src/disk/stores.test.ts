@@ -223,3 +223,43 @@ onJournal('the journal beside them', () => {
     }
   });
 });
+
+describe('a log in stretches', () => {
+  const intact = join(folder, 'stretched');
+  const blocks: Block[] = [];
+
+  beforeAll(async () => {
+    blocks.push(...(await filled(intact)));
+    const stores = await openStoresOf(intact, NEVER.onFailure, 65_536);
+    const opened = await openLog(stores);
+    if (opened.kind !== 'formed') throw new Error(opened.kind);
+    opened.store.noteLevel(3);
+    while (!readdirSync(join(intact, 'log')).includes('stretch-4')) {
+      blocks.push(blockCodec.seal(opened.store.logEnd, 1, 'entries', 2, new Uint8Array(500)));
+      await run((done) => opened.store.persist(null, null, blocks.slice(-1), done));
+    }
+    await close(stores);
+    await expect(run((done) => stores.log.close(done))).rejects.toThrow('the store is closed');
+  }, 30_000);
+
+  const remove = (pattern: RegExp) => (stretch: string) => {
+    for (const name of readdirSync(stretch)) if (pattern.test(name)) rmSync(join(stretch, name));
+  };
+
+  test.each([
+    ['is whole', false, () => undefined],
+    ['is gone', true, remove(/./)],
+    ['lacks CURRENT', true, remove(/^CURRENT$/)],
+    ['lacks its manifest', true, remove(/^MANIFEST/)],
+    ['has nonsense in CURRENT', true, (stretch: string) => writeFileSync(join(stretch, 'CURRENT'), 'nonsense')],
+  ])('opens where a closed one %s; damaged: %s', async (name, damaged, harm) => {
+    const dataDir = join(folder, name);
+    cpSync(intact, dataDir, { recursive: true });
+    harm(join(dataDir, 'log', 'stretch-1'));
+    const stores = await openStores(dataDir);
+    const opened = await openLog(stores, stores.log, { levelMax: 3 });
+    await close(stores);
+    if (opened.kind !== 'formed') throw new Error(opened.kind);
+    expect([opened.damaged, opened.blocks.length < blocks.length]).toEqual([damaged, damaged]);
+  });
+});

@@ -1,11 +1,11 @@
 import { existsSync, readdirSync, rm, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StretchFolder } from '@grove/storage';
-import { NO_SPACE } from './background-errors';
-import { isCorruption, openRocksDb } from './rocksdb-store';
+import { openRocksDb } from './rocksdb-store';
 import { syncFolder } from './sync-folder';
 
 const NAME = /^stretch-([1-9][0-9]*)$/;
+const NO_ROOM = /No space left|quota exceeded|Too many open files|No file descriptors/i;
 const WHOLE = { recursive: true, force: true };
 
 /** The stretches of a log: each a RocksDB in a folder of its own, within the folder of the log, whose lock must be held. */
@@ -23,14 +23,14 @@ export function stretchFolder(log: string, writeBufferSize: number, onFailure: (
       const isNew = !existsSync(pathOf(number));
       openRocksDb(pathOf(number), { writeBufferSize }, onFailure, (error, store) => {
         if (store !== null) syncFolder(log, (syncError) => done(syncError, syncError === null ? store : null));
-        else if (isNew && error?.message.includes(NO_SPACE) === true)
-          rm(pathOf(number), WHOLE, (removeError) => done(removeError ?? null, null));
+        else if (isNew && NO_ROOM.test(error?.message ?? '')) rm(pathOf(number), WHOLE, () => done(null, null));
         else done(error, null);
       });
     },
     read(number, done) {
       openRocksDb(pathOf(number), { writeBufferSize, readOnly: true }, onFailure, (error, store) => {
-        const isLost = isCorruption(error) || error?.message.includes('No such file') === true;
+        // RocksDB has many words for files that are missing or make no sense. Only a failing disk is an error.
+        const isLost = error !== null && (!error.message.startsWith('IO error') || error.message.includes('No such file'));
         done(isLost ? null : error, store);
       });
     },

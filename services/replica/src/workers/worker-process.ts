@@ -53,7 +53,8 @@ export class WorkerProcess {
   handOver(socket: Socket): void {
     this.connections += 1;
     this.unsent.add(socket);
-    this.child.send({ type: 'connection' } satisfies Order, socket, { keepOpen: true }, () => {
+    this.child.send({ type: 'connection' } satisfies Order, socket, { keepOpen: true }, (error) => {
+      if (error !== null) this.connections -= 1;
       this.unsent.delete(socket);
       socket.destroy();
     });
