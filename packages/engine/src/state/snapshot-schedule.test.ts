@@ -18,11 +18,12 @@ class Scheduled {
   /** Bytes of the next snapshot. */
   bytes = MIB;
   readonly takenAt: number[] = [];
+  readonly levels: number[] = [];
   kept = 3;
   private readonly timers: (() => void)[] = [];
   readonly schedule: SnapshotSchedule;
 
-  constructor() {
+  constructor(featureLevel = 1) {
     let newest: SnapshotInfo | null = null;
     const snapshots: Partial<Snapshots> = {
       isTaking: false,
@@ -41,7 +42,11 @@ class Scheduled {
     this.schedule = new SnapshotSchedule(
       { ...defaultEngineOptions, replica: 1, initialMembers: [] },
       snapshots as Snapshots,
-      { position: { index: 0 } } as Recovered,
+      {
+        position: { index: 0 },
+        tree: { featureLevel },
+        log: { noteLevel: (level: number) => this.levels.push(level) },
+      } as unknown as Recovered,
       clock as Clock,
       {} as Host,
       {
@@ -123,4 +128,9 @@ test('deletions on a disk that is short of space let log and snapshots shrink', 
   made.clock.run(40_000);
   expect(bytes()).toBeLessThan(MIB);
   made.assertHealthy();
+});
+
+test('the volume gets the feature level of a loaded state, unless this version would refuse it then', () => {
+  const { featureLevel } = defaultEngineOptions;
+  expect([new Scheduled(featureLevel).levels, new Scheduled(featureLevel + 1).levels]).toEqual([[featureLevel], []]);
 });
