@@ -112,5 +112,11 @@ function grove(args: readonly string[], signal: AbortSignal) {
     child.once('error', () => resolve(null));
     child.once('close', (status) => resolve(status));
   });
-  return { code, out: () => out, errors: () => errors, interrupt: () => child.kill('SIGINT') };
+  return {
+    code,
+    out: () => out,
+    // Without progress, which is shown only where it takes long.
+    errors: () => errors.replace(/^raising the counters .*\n/gm, ''),
+    interrupt: () => child.kill('SIGINT'),
+  };
 }
