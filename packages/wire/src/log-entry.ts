@@ -75,12 +75,6 @@ export interface GroupHeader {
   readonly count: number;
 }
 
-/** What `visitBlockBody` tells. The origin and the entry are reused. */
-export interface BlockBodyVisitor {
-  onTime(timeMs: number): void;
-  onEntry(origin: Origin, entry: EntryView): void;
-}
-
 /** Gathers entries into an EntryGroup; the bytes that `take` gives are those that will lie on every replica's disk. */
 export class EntryGroupBuilder {
   private readonly entries = new ByteWriter(16 * 1024);
@@ -160,7 +154,7 @@ interface MutableHeader {
 }
 
 /** Reads fields 1 to 4 and stops before the first entry. */
-function readHeader(reader: ByteReader, header: MutableHeader): boolean {
+export function readHeader(reader: ByteReader, header: MutableHeader): boolean {
   header.originReplica = 0;
   header.originEpoch = 0;
   header.firstNumber = 0;
@@ -222,155 +216,4 @@ export function groupOfEpoch(group: Uint8Array, originEpoch: number): Uint8Array
   made.set(writer.view());
   made.set(entries, writer.byteLength);
   return made;
-}
-
-function clearEntry(entry: EntryView, kind: number, buffer: Uint8Array): void {
-  entry.kind = kind;
-  entry.sessionId = 0;
-  entry.generation = 0;
-  entry.sequence = 0;
-  entry.acknowledgedSequence = 0;
-  entry.refusalCode = 0;
-  entry.requestId = NO_REQUEST_ID;
-  entry.caller = NOBODY;
-  entry.quotaWarnsOnly = false;
-  entry.buffer = buffer;
-  entry.operationStart = 0;
-  entry.operationEnd = 0;
-}
-
-function readEntry(reader: ByteReader, entry: EntryView): boolean {
-  let caller: string[] | null = null;
-  while (reader.next()) {
-    switch (reader.key) {
-      case (1 << 3) | 0:
-        entry.kind = reader.int32();
-        break;
-      case (2 << 3) | 0:
-        entry.sessionId = reader.unsigned();
-        break;
-      case (3 << 3) | 0:
-        entry.generation = reader.int32();
-        break;
-      case (4 << 3) | 0:
-        entry.sequence = reader.unsigned();
-        break;
-      case (5 << 3) | 0:
-        entry.acknowledgedSequence = reader.unsigned();
-        break;
-      case (8 << 3) | 2: {
-        const length = reader.length();
-        entry.operationStart = reader.position;
-        reader.position += length;
-        entry.operationEnd = reader.position;
-        break;
-      }
-      case (9 << 3) | 0:
-        entry.refusalCode = reader.zigzag();
-        break;
-      case (7 << 3) | 2:
-        entry.requestId = reader.bytes();
-        break;
-      case (10 << 3) | 2:
-        (caller ??= []).push(reader.string());
-        break;
-      case (11 << 3) | 0:
-        entry.quotaWarnsOnly = reader.boolean();
-        break;
-      default:
-        reader.skip();
-    }
-  }
-  if (caller !== null) entry.caller = caller;
-  return !reader.failed;
-}
-
-/**
- * Walks the entries of a BlockBody, whose count was compared with its length when the block was opened (packages/storage). `onTime` is called at most once, before the first entry (not at all where the time
- * is missing: the time before it still holds). `onEntry` is called exactly `count` times. What cannot be read becomes
- * a NOOP in its place, decided by the bytes alone, so that all replicas number the entries after it alike: a damaged
- * entry is one NOOP, a group that ends early is filled up to its count, and after a group without a readable header
- * everything is.
- */
-export function visitBlockBody(body: Uint8Array, count: number, visitor: BlockBodyVisitor): void {
-  const origin: Origin = { replica: 0, epoch: 0, number: 0 };
-  const header = { originReplica: 0, originEpoch: 0, firstNumber: 0, count: 0 };
-  const entry: EntryView = {
-    kind: 0,
-    sessionId: 0,
-    generation: 0,
-    sequence: 0,
-    acknowledgedSequence: 0,
-    refusalCode: 0,
-    requestId: NO_REQUEST_ID,
-    caller: NOBODY,
-    quotaWarnsOnly: false,
-    buffer: body,
-    operationStart: 0,
-    operationEnd: 0,
-  };
-  const reader = new ByteReader(body);
-  const inner = new ByteReader(body);
-  let seen = 0;
-  let timed = false;
-  while (seen < count && reader.next()) {
-    if (reader.key === ((1 << 3) | 0)) {
-      const timeMs = reader.unsigned();
-      if (!reader.failed && !timed && seen === 0) visitor.onTime(timeMs);
-      timed = true;
-      continue;
-    }
-    if (reader.key !== ((2 << 3) | 2)) {
-      reader.skip();
-      continue;
-    }
-    const outerEnd = reader.enter();
-    if (reader.failed || !readHeader(reader, header)) break;
-    origin.replica = header.originReplica;
-    origin.epoch = header.originEpoch;
-    let inGroup = 0;
-    while (inGroup < header.count && seen < count) {
-      let found = false;
-      while (!found && reader.next()) {
-        if (reader.key === ((5 << 3) | 2)) found = true;
-        else reader.skip();
-      }
-      clearEntry(entry, EntryKind.noop, body);
-      if (found) {
-        const length = reader.length();
-        if (!reader.failed) {
-          inner.reset(body, reader.position, reader.position + length);
-          reader.position += length;
-          entry.kind = EntryKind.command;
-          if (!readEntry(inner, entry)) clearEntry(entry, EntryKind.noop, body);
-        }
-      }
-      origin.number = header.firstNumber + inGroup;
-      inGroup++;
-      seen++;
-      visitor.onEntry(origin, entry);
-    }
-    // A damaged group has its bounds all the same.
-    reader.failed = false;
-    reader.leave(outerEnd);
-  }
-  origin.replica = 0;
-  origin.epoch = 0;
-  origin.number = 0;
-  for (; seen < count; seen++) {
-    clearEntry(entry, EntryKind.noop, body);
-    visitor.onEntry(origin, entry);
-  }
-}
-
-/** Copies the encoded groups once. */
-export function encodeBlockBody(timeMs: number, groups: readonly Uint8Array[]): Uint8Array {
-  const time = new ByteWriter(16);
-  time.integerField(1, timeMs);
-  let length = time.byteLength;
-  for (const group of groups) length += 1 + varintLength(group.length) + group.length;
-  const writer = new ByteWriter(length + 8);
-  writer.append(time.view());
-  for (const group of groups) writer.presentBytesField(2, group);
-  return writer.view();
 }

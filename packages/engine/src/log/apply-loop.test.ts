@@ -1,7 +1,7 @@
 import type { Block } from '@grove/raft';
 import { LOG_ORIGIN, blockCodec, endOf } from '@grove/storage';
 import { Tree } from '@grove/tree';
-import { EntryGroupBuilder, EntryKind, encodeBlockBody } from '@grove/wire';
+import { ByteReader, EntryGroupBuilder, EntryKind, encodeBlockBody } from '@grove/wire';
 import type { Clock } from '../ports';
 import { ApplyLoop } from './apply-loop';
 
@@ -121,6 +121,26 @@ describe('the apply loop', () => {
       [ENTRIES + 2, true],
     ]);
     expect(turns).toBeGreaterThanOrEqual(ENTRIES / 2);
+  });
+
+  test('a block that takes many turns is decoded once: where decoding is slow, the turns grow no faster than the entries', () => {
+    const turnsFor = (entries: number): number => {
+      const noop = { kind: EntryKind.noop, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
+      const builder = new EntryGroupBuilder();
+      for (let n = 0; n < entries; n += 1) builder.add(noop, new Uint8Array(0), 0, 0);
+      const block = blockCodec.seal(LOG_ORIGIN, 1, 'entries', entries, encodeBlockBody(1_000, [builder.take(1, 1, 1)]));
+      const fields = jest.spyOn(ByteReader.prototype, 'next');
+      const deferred: (() => void)[] = [];
+      const slow: Clock = { ...clock, nowMs: () => fields.mock.calls.length / 10, defer: (fire) => void deferred.push(fire) };
+      const loop = new ApplyLoop(newTree(), LOG_ORIGIN, [block], slow, silent);
+      loop.commitTo(entries);
+      for (const fire of deferred) fire();
+      fields.mockRestore();
+      expect(loop.appliedIndex).toBe(entries);
+      return deferred.length + 1;
+    };
+    expect(turnsFor(30)).toBeGreaterThan(1);
+    expect(turnsFor(300)).toBeLessThanOrEqual(10 * turnsFor(30));
   });
 
   test('a snapshot that comes in the middle of such a block takes its place', () => {

@@ -1,8 +1,8 @@
 import { votersOf } from '@grove/raft';
 import type { Block, ClusterConfig, LogPosition } from '@grove/raft';
 import { bodyOf } from '@grove/storage';
-import type { EntryView, Origin, Outcome, TreeApi } from '@grove/tree';
-import { encodeUtf8, visitBlockBody } from '@grove/wire';
+import type { Origin, Outcome, TreeApi } from '@grove/tree';
+import { BlockBodyReader, encodeUtf8 } from '@grove/wire';
 import type { Clock } from '../ports';
 
 /** What happens around each applied entry. */
@@ -54,12 +54,12 @@ export class ApplyLoop {
   private readonly holders = new Set<object>();
   /** This turn's time is over; the next one goes on. */
   private isSpent = false;
-  /** Some entries of the block at hand wait for it. */
-  private isCut = false;
   private turnStartMs = 0;
-  /** Entries of the first block that is not whole yet that were applied before it was held, and those to pass over now. */
+  /** In the block that is applied in part. It goes on where it stopped: reading from the start again could use up every turn. */
+  private reader: BlockBodyReader | null = null;
+  /** Its entry was read and not applied. */
+  private isEntryWaiting = false;
   private doneInBlock = 0;
-  private toSkip = 0;
   /** The end of the last applied block. */
   position: LogPosition;
   appliedBytes = 0;
@@ -67,9 +67,6 @@ export class ApplyLoop {
   heldBytes = 0;
 
   private readonly outcome: Outcome = { disposition: 'applied', code: 0, answer: new Uint8Array(0), repeated: false };
-  private zxid = 0;
-  private stamp = NO_STAMP;
-  private readonly visitor;
 
   constructor(
     private tree: TreeApi,
@@ -81,34 +78,6 @@ export class ApplyLoop {
     this.position = start;
     this.blocks = blocks.filter((block) => block.firstIndex > start.index);
     for (const block of this.blocks) this.heldBytes += block.bytes.length;
-    this.visitor = {
-      onTime: (timeMs: number): void => {
-        this.stamp = timeMs;
-        this.events.onStamp(timeMs);
-      },
-      onEntry: (origin: Origin, entry: EntryView): void => {
-        if (this.isSpent || this.holders.size > 0) {
-          this.isCut = true;
-          return;
-        }
-        const zxid = this.zxid;
-        if (this.toSkip > 0) {
-          this.toSkip -= 1;
-          this.zxid = zxid + 1;
-          return;
-        }
-        if (!this.events.beforeEntry(origin)) {
-          this.isSpent = true;
-          this.isCut = true;
-          return;
-        }
-        this.zxid = zxid + 1;
-        this.doneInBlock += 1;
-        this.tree.apply(zxid, this.stamp, origin, entry, this.outcome);
-        this.events.onEntry(zxid, origin, this.outcome);
-        if (this.clock.nowMs() - this.turnStartMs > TURN_BUDGET_MS) this.isSpent = true;
-      },
-    };
   }
 
   get appliedIndex(): number {
@@ -159,6 +128,7 @@ export class ApplyLoop {
     this.isUntold = false;
     this.untoldEntries = 0;
     this.doneInBlock = 0;
+    this.reader = null;
   }
 
   /**
@@ -237,19 +207,40 @@ export class ApplyLoop {
         this.events.onOwnChange();
         break;
       case 'entries':
-        this.zxid = block.firstIndex;
-        this.stamp = NO_STAMP;
-        this.toSkip = this.doneInBlock;
-        this.isCut = false;
-        visitBlockBody(bodyOf(block), block.lastIndex - block.firstIndex + 1, this.visitor);
-        if (this.isCut || this.holders.size > 0) return false;
-        this.doneInBlock = 0;
+        if (!this.applyEntries(block)) return false;
         break;
     }
     this.position = { index: block.lastIndex, term: block.term, chain: block.chain };
     this.appliedBytes += block.bytes.length;
     this.heldBytes -= block.bytes.length;
     return true;
+  }
+
+  private applyEntries(block: Block): boolean {
+    const reader = this.reader ?? this.beginEntries(block);
+    const { origin, entry } = reader;
+    const stamp = reader.timeMs ?? NO_STAMP;
+    while (this.isEntryWaiting || reader.next()) {
+      this.isEntryWaiting = this.isSpent || this.holders.size > 0 || !this.events.beforeEntry(origin);
+      if (this.isEntryWaiting) return false;
+      const zxid = block.firstIndex + this.doneInBlock;
+      this.doneInBlock += 1;
+      this.tree.apply(zxid, stamp, origin, entry, this.outcome);
+      this.events.onEntry(zxid, origin, this.outcome);
+      if (this.clock.nowMs() - this.turnStartMs > TURN_BUDGET_MS) this.isSpent = true;
+    }
+    if (this.holders.size > 0) return false;
+    this.reader = null;
+    this.doneInBlock = 0;
+    return true;
+  }
+
+  private beginEntries(block: Block): BlockBodyReader {
+    const reader = new BlockBodyReader(bodyOf(block), block.lastIndex - block.firstIndex + 1);
+    this.reader = reader;
+    this.isEntryWaiting = false;
+    if (reader.timeMs !== null) this.events.onStamp(reader.timeMs);
+    return reader;
   }
 }
 

@@ -1,0 +1,197 @@
+import { ByteReader } from './byte-reader';
+import { ByteWriter, varintLength } from './byte-writer';
+import { EntryKind, readHeader, type EntryView, type Origin } from './log-entry';
+
+const NO_BYTES = new Uint8Array(0);
+const NOBODY: readonly string[] = [];
+const TIME_KEY = (1 << 3) | 0;
+const GROUP_KEY = (2 << 3) | 2;
+const ENTRY_KEY = (5 << 3) | 2;
+
+/**
+ * Reads the entries of a BlockBody one by one, so that a caller can stop and go on later. It gives exactly `count` of them; the count was compared with the
+ * body's length when the block was opened (packages/storage).
+ *
+ * What cannot be read becomes a NOOP in its place, decided by the bytes alone, so that all replicas number the entries after it alike: a damaged
+ * entry is one NOOP, a group that ends early is filled up to its count, and after a group without a readable header everything is.
+ */
+export class BlockBodyReader {
+  /** Null where it is missing: the time before it still holds. */
+  readonly timeMs: number | null = null;
+  /** Of the last `next`; both are reused. */
+  readonly origin: Origin = { replica: 0, epoch: 0, number: 0 };
+  readonly entry: EntryView;
+  private readonly reader: ByteReader;
+  private readonly inner: ByteReader;
+  private readonly header = { originReplica: 0, originEpoch: 0, firstNumber: 0, count: 0 };
+  private leftInGroup = 0;
+  private isAtEnd = false;
+
+  constructor(
+    private readonly body: Uint8Array,
+    private left: number,
+  ) {
+    this.entry = {
+      kind: 0,
+      sessionId: 0,
+      generation: 0,
+      sequence: 0,
+      acknowledgedSequence: 0,
+      refusalCode: 0,
+      requestId: NO_BYTES,
+      caller: NOBODY,
+      quotaWarnsOnly: false,
+      buffer: body,
+      operationStart: 0,
+      operationEnd: 0,
+    };
+    this.inner = new ByteReader(body);
+    const reader = new ByteReader(body);
+    while (reader.next() && reader.key !== GROUP_KEY) {
+      if (reader.key === TIME_KEY) {
+        const timeMs = reader.unsigned();
+        if (!reader.failed) this.timeMs = timeMs;
+        break;
+      }
+      reader.skip();
+    }
+    reader.reset(body, 0, body.length);
+    this.reader = reader;
+  }
+
+  /** False: all were read. */
+  next(): boolean {
+    if (this.left <= 0) return false;
+    this.left--;
+    const { reader, entry, inner } = this;
+    clearEntry(entry);
+    if (this.leftInGroup === 0 && !this.enterGroup()) return true;
+    this.origin.number++;
+    while (reader.next()) {
+      if (reader.key !== ENTRY_KEY) {
+        reader.skip();
+        continue;
+      }
+      const length = reader.length();
+      if (reader.failed) break;
+      inner.reset(this.body, reader.position, reader.position + length);
+      reader.position += length;
+      entry.kind = EntryKind.command;
+      if (!readEntry(inner, entry)) clearEntry(entry);
+      break;
+    }
+    if (--this.leftInGroup === 0) {
+      // A damaged group has its bounds all the same.
+      reader.failed = false;
+      reader.leave(this.body.length);
+    }
+    return true;
+  }
+
+  private enterGroup(): boolean {
+    const { reader, header, origin } = this;
+    while (!this.isAtEnd && reader.next()) {
+      if (reader.key === TIME_KEY) reader.unsigned();
+      else if (reader.key !== GROUP_KEY) reader.skip();
+      else {
+        reader.enter();
+        if (reader.failed || !readHeader(reader, header)) break;
+        origin.replica = header.originReplica;
+        origin.epoch = header.originEpoch;
+        origin.number = header.firstNumber - 1;
+        this.leftInGroup = header.count;
+        return true;
+      }
+    }
+    this.isAtEnd = true;
+    origin.replica = 0;
+    origin.epoch = 0;
+    origin.number = 0;
+    return false;
+  }
+}
+
+function clearEntry(entry: EntryView): void {
+  entry.kind = EntryKind.noop;
+  entry.sessionId = 0;
+  entry.generation = 0;
+  entry.sequence = 0;
+  entry.acknowledgedSequence = 0;
+  entry.refusalCode = 0;
+  entry.requestId = NO_BYTES;
+  entry.caller = NOBODY;
+  entry.quotaWarnsOnly = false;
+  entry.operationStart = 0;
+  entry.operationEnd = 0;
+}
+
+function readEntry(reader: ByteReader, entry: EntryView): boolean {
+  let caller: string[] | null = null;
+  while (reader.next()) {
+    switch (reader.key) {
+      case (1 << 3) | 0:
+        entry.kind = reader.int32();
+        break;
+      case (2 << 3) | 0:
+        entry.sessionId = reader.unsigned();
+        break;
+      case (3 << 3) | 0:
+        entry.generation = reader.int32();
+        break;
+      case (4 << 3) | 0:
+        entry.sequence = reader.unsigned();
+        break;
+      case (5 << 3) | 0:
+        entry.acknowledgedSequence = reader.unsigned();
+        break;
+      case (8 << 3) | 2: {
+        const length = reader.length();
+        entry.operationStart = reader.position;
+        reader.position += length;
+        entry.operationEnd = reader.position;
+        break;
+      }
+      case (9 << 3) | 0:
+        entry.refusalCode = reader.zigzag();
+        break;
+      case (7 << 3) | 2:
+        entry.requestId = reader.bytes();
+        break;
+      case (10 << 3) | 2:
+        (caller ??= []).push(reader.string());
+        break;
+      case (11 << 3) | 0:
+        entry.quotaWarnsOnly = reader.boolean();
+        break;
+      default:
+        reader.skip();
+    }
+  }
+  if (caller !== null) entry.caller = caller;
+  return !reader.failed;
+}
+
+/** What `visitBlockBody` tells. The origin and the entry are reused. */
+export interface BlockBodyVisitor {
+  onTime(timeMs: number): void;
+  onEntry(origin: Origin, entry: EntryView): void;
+}
+
+/** A whole body in one go. */
+export function visitBlockBody(body: Uint8Array, count: number, visitor: BlockBodyVisitor): void {
+  const reader = new BlockBodyReader(body, count);
+  if (reader.timeMs !== null) visitor.onTime(reader.timeMs);
+  while (reader.next()) visitor.onEntry(reader.origin, reader.entry);
+}
+
+/** Copies the encoded groups once. */
+export function encodeBlockBody(timeMs: number, groups: readonly Uint8Array[]): Uint8Array {
+  const time = new ByteWriter(16);
+  time.integerField(1, timeMs);
+  let length = time.byteLength;
+  for (const group of groups) length += 1 + varintLength(group.length) + group.length;
+  const writer = new ByteWriter(length + 8);
+  writer.append(time.view());
+  for (const group of groups) writer.presentBytesField(2, group);
+  return writer.view();
+}
