@@ -3,7 +3,6 @@ import { PolicyZnode } from '../policy/policy-znode';
 import type { RuledPrincipal } from '../policy/principals';
 import { RuleCheck } from '../policy/rule-check';
 import type { AclTable } from '../state/acl-table';
-import { ANYONE, matches } from '../state/identity';
 import { CONFIG_ROW } from '../state/tree-state';
 import type { ZnodeStore } from '../state/znode-store';
 
@@ -91,7 +90,7 @@ export class AccessCheck {
   }
 
   private look(acl: number, right: number): boolean {
-    const { isSuperuser, identities } = this.principal;
+    const { isSuperuser, identitySet } = this.principal;
     if (isSuperuser) {
       return true;
     }
@@ -100,13 +99,8 @@ export class AccessCheck {
       return false;
     }
     for (const entry of this.acls.entries(acl)) {
-      if ((entry.rights & right) !== 0) {
-        if (entry.identity === ANYONE) {
-          return true;
-        }
-        if (identities.some((identity) => matches(entry, identity))) {
-          return true;
-        }
+      if ((entry.rights & right) !== 0 && identitySet.matches(entry)) {
+        return true;
       }
     }
     return false;

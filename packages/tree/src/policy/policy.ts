@@ -1,7 +1,7 @@
 import { ADMIN_ROLE, POLICY_PATH, Right, decodePolicy, type AccessPolicy, type AccessUser, type RightName } from '@grove/wire';
 import { PathScan } from '../memory/path-scan';
 import { utf8Bytes } from '../memory/utf8';
-import { ANYONE, matches, parseAnyIdentity, type AclIdentity } from '../state/identity';
+import { ANYONE, IdentitySet, parseAnyIdentity, type AclIdentity } from '../state/identity';
 import { QUOTA_ROOT } from '../state/quota-znodes';
 import { Grants, type PlacedRule } from './grants';
 import { RulePaths } from './rule-paths';
@@ -57,7 +57,8 @@ export class Policy {
 
   /** All names under which rules concern a caller with these identities, its roles included. */
   subjectsOf(identities: readonly string[], isAnonymous: boolean): string[] {
-    const blocks = this.blocks.filter((block) => identities.some((identity) => matches(block, identity)));
+    const caller = new IdentitySet(identities);
+    const blocks = this.blocks.filter((block) => caller.matches(block));
     const own = [ANYONE, ...(isAnonymous ? [] : [AUTHENTICATED]), ...identities, ...blocks.map(({ identity }) => identity)];
     return [...new Set([...own, ...own.flatMap((subject) => this.rolesOf.get(subject) ?? [])])];
   }

@@ -1,4 +1,4 @@
-import { SUPER_SCHEME, isSuper, provedNames } from '../state/identity';
+import { IdentitySet, SUPER_SCHEME, isSuper, provedNames } from '../state/identity';
 import { decodeLogin, isLogin, withoutReplaced } from '../state/login';
 import type { Principal } from '../types';
 import type { Grants } from './grants';
@@ -7,6 +7,7 @@ import { ADMIN, type Policy } from './policy';
 export interface RuledPrincipal extends Principal {
   /** Null: no rule limits it. */
   readonly grants: Grants | null;
+  readonly identitySet: IdentitySet;
 }
 
 const NOBODY: readonly string[] = [];
@@ -92,5 +93,15 @@ function principalOf(proofs: readonly string[], policy: Policy | null): RuledPri
       .pop()
       ?.slice('ip:'.length) ?? '';
   const names = [...new Set([...provedNames(proofs), ...proofs.filter((proof) => proof.startsWith('spiffe:'))])];
-  return { identities: [...identities], names, address, isSuperuser, isAdmitted, isRevoked, expiresAtMs, grants };
+  return {
+    identities: [...identities],
+    identitySet: new IdentitySet([...identities]),
+    names,
+    address,
+    isSuperuser,
+    isAdmitted,
+    isRevoked,
+    expiresAtMs,
+    grants,
+  };
 }

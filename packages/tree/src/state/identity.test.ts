@@ -1,5 +1,5 @@
 import { contains, parseBlock } from './address-block';
-import { matches, parseIdentity } from './identity';
+import { IdentitySet, parseIdentity } from './identity';
 
 describe('identities in access control lists', () => {
   it.each([
@@ -76,8 +76,8 @@ describe('identities in access control lists', () => {
     const [outer, inner] = [parseBlock(block), parseBlock(address)];
     if (outer === null || inner === null) throw new Error('malformed');
     expect(contains(outer, inner)).toBe(expected);
-    expect(matches({ identity: `ip:${block}`, block: outer }, `ip:${address}`)).toBe(expected);
-    expect(matches({ identity: `ip:${block}`, block: outer }, `x509:${address}`)).toBe(false);
+    expect(new IdentitySet([`ip:${address}`]).matches({ identity: `ip:${block}`, block: outer })).toBe(expected);
+    expect(new IdentitySet([`x509:${address}`]).matches({ identity: `ip:${block}`, block: outer })).toBe(false);
   });
 
   it('a block is not in a smaller one', () => {

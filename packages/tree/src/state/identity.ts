@@ -50,21 +50,22 @@ export function parseAnyIdentity(identity: string): AclIdentity | null {
   return POLICY_IDENTITY.test(identity) ? { identity, block: null } : parseIdentity(identity);
 }
 
-/** The address that was parsed last: one caller is asked about many entries. */
-let lastAddress: { readonly identity: string; readonly block: AddressBlock | null } = { identity: '', block: null };
+/** The identities of one caller, parsed once: it is asked about many entries of lists. */
+export class IdentitySet {
+  private readonly names: ReadonlySet<string>;
+  private readonly addresses: readonly AddressBlock[];
 
-/** Whether the caller's identity is the one that the list names. */
-export function matches(granted: AclIdentity, caller: string): boolean {
-  if (granted.block === null) {
-    return granted.identity === caller;
+  constructor(identities: readonly string[]) {
+    this.names = new Set([ANYONE, ...identities]);
+    this.addresses = identities.flatMap((identity) => (identity.startsWith('ip:') ? (parseBlock(identity.slice(3)) ?? []) : []));
   }
-  if (!caller.startsWith('ip:')) {
+
+  /** Whether one of them is the one that a list names. */
+  matches({ identity, block }: AclIdentity): boolean {
+    if (block === null) return this.names.has(identity);
+    for (const address of this.addresses) if (contains(block, address)) return true;
     return false;
   }
-  if (lastAddress.identity !== caller) {
-    lastAddress = { identity: caller, block: parseBlock(caller.slice(3)) };
-  }
-  return lastAddress.block !== null && contains(granted.block, lastAddress.block);
 }
 
 export function isSuper(identity: string): boolean {

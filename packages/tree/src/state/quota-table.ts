@@ -120,6 +120,13 @@ export class QuotaTable implements RowFollower {
     }
   }
 
+  dataOverwritten(row: number): void {
+    const znode = this.byPath.size === 0 ? null : this.quotaZnodeIn(row);
+    if (znode !== null) {
+      this.quotaZnodeChanged(znode, row, true);
+    }
+  }
+
   /** The znodes that a quota has, its root included. */
   countOf(entry: QuotaEntry): number {
     const row = this.rowOf(entry.root);
@@ -326,7 +333,7 @@ export class QuotaTable implements RowFollower {
       const byte = i === end ? SLASH : (path[i] ?? 0);
       if (byte === SLASH && i > start) {
         for (const entry of this.byHash.get(hash) ?? []) {
-          if (entry.root.bytes.length === i - start && entry.root.bytes.every((own, at) => own === path[start + at])) {
+          if (entry.root.bytes.length === i - start && standsAt(entry.root.bytes, path, start)) {
             return entry;
           }
         }
@@ -358,11 +365,14 @@ const NO_BYTES = new Uint8Array(0);
 /** At or below /zookeeper. */
 function isServersOwn(path: Uint8Array, start: number, end: number): boolean {
   const length = SERVERS_OWN.length;
-  return (
-    end - start >= length &&
-    SERVERS_OWN.every((byte, at) => path[start + at] === byte) &&
-    (end - start === length || path[start + length] === SLASH)
-  );
+  return end - start >= length && standsAt(SERVERS_OWN, path, start) && (end - start === length || path[start + length] === SLASH);
+}
+
+function standsAt(part: Uint8Array, path: Uint8Array, start: number): boolean {
+  for (let at = 0; at < part.length; at += 1) {
+    if (part[at] !== path[start + at]) return false;
+  }
+  return true;
 }
 
 function hashOf(bytes: Uint8Array): number {

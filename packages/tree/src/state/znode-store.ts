@@ -19,6 +19,8 @@ export interface RowSaver {
 export interface RowFollower {
   /** The row has its path and its data, also where it has just gone. */
   rowChanged(row: number, isThere: boolean): void;
+  /** It has other data of the same length. */
+  dataOverwritten(row: number): void;
 }
 
 /**
@@ -255,9 +257,11 @@ export class ZnodeStore {
 
   /** To be called behind each change of a linked row's data, which has so many bytes more. */
   dataChanged(row: number, bytes: number): void {
-    if (bytes !== 0) {
-      this.countBelow(this.columns.get(row, Field.parent), 0, bytes);
+    if (bytes === 0) {
+      this.follower?.dataOverwritten(row);
+      return;
     }
+    this.countBelow(this.columns.get(row, Field.parent), 0, bytes);
     this.follower?.rowChanged(row, true);
   }
 
