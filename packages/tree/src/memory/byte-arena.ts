@@ -176,7 +176,7 @@ export class ByteArena {
   private copyIn(reference: number, source: Uint8Array, start: number, end: number): void {
     const { bytes, words } = this.slabOf(reference);
     const offset = this.offsetOf(reference);
-    if (end - start > SMALL_BYTES_MAX || source.length < VIEWED_BYTES_MIN || end + 3 > source.length) {
+    if (end - start > SMALL_BYTES_MAX || source.length < VIEWED_BYTES_MIN || end + 15 > source.length) {
       copyBytes(source, start, end, bytes, offset);
       return;
     }
@@ -184,10 +184,17 @@ export class ByteArena {
       this.source = source;
       this.sourceView = new DataView(source.buffer, source.byteOffset, source.length);
     }
-    // The last word may have up to three bytes that follow in the source: they stay within the block, and nobody looks at them.
+    // The last unit may have up to 15 bytes that follow in the source: they stay within the block, and nobody looks at them.
     const view = this.sourceView;
-    for (let from = start, to = offset >>> 2; from < end; from += 4, to += 1) {
-      words[to] = view.getInt32(from, true);
+    for (let from = start, to = offset >>> 2; from < end; from += 16, to += 4) {
+      const a = view.getInt32(from, true);
+      const b = view.getInt32(from + 4, true);
+      const c = view.getInt32(from + 8, true);
+      const d = view.getInt32(from + 12, true);
+      words[to] = a;
+      words[to + 1] = b;
+      words[to + 2] = c;
+      words[to + 3] = d;
     }
   }
 

@@ -47,9 +47,21 @@ export class PathIndex {
 
   /** Adds a row whose path and hash are set; the path must not be there yet. */
   insert(row: number): void {
-    this.push(this.bucketOf(this.columns.get(row, Field.pathHash)), row);
-    this.count += 1;
-    if (this.count > this.buckets) {
+    this.insertAll(row, row + 1);
+  }
+
+  /** The same for the rows [start, end). */
+  insertAll(start: number, end: number): void {
+    for (let row = start; row < end; row += 1) {
+      const words = this.columns.words(row);
+      const base = this.columns.base(row);
+      const bucket = this.bucketOf(words[base + Field.pathHash] ?? 0);
+      const heads = this.headsOf(bucket);
+      words[base + Field.nextInBucket] = heads[bucket & CHUNK_MASK] ?? 0;
+      heads[bucket & CHUNK_MASK] = row;
+    }
+    this.count += end - start;
+    while (this.count > this.buckets) {
       this.split();
     }
   }

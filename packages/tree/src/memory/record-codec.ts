@@ -65,6 +65,13 @@ export class RecordWriter {
   }
 }
 
+/** Of the four bytes of a word, up to the first that ends a varint; 5 where none does. */
+const bytesToLast = (word: number): number =>
+  (word & 0x80) === 0 ? 1 : (word & 0x8000) === 0 ? 2 : (word & 0x800000) === 0 ? 3 : word >= 0 ? 4 : 5;
+
+const sevenBitsOf = (word: number, bytes: number): number =>
+  ((word & 0x7f) | ((word >> 1) & 0x3f80) | ((word >> 2) & 0x1fc000) | ((word >> 3) & 0xfe00000)) & ((1 << (7 * bytes)) - 1);
+
 /** Reads what RecordWriter wrote; throws an Error where the bytes end too early. */
 export class RecordReader {
   position = 0;
@@ -74,13 +81,15 @@ export class RecordReader {
 
   /** The same memory as `bytes`. */
   readonly view: DataView;
+  private readonly end: number;
 
   constructor(readonly bytes: Uint8Array) {
     this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    this.end = bytes.length;
   }
 
   get atEnd(): boolean {
-    return this.position >= this.bytes.length;
+    return this.position >= this.end;
   }
 
   byte(): number {
@@ -93,32 +102,37 @@ export class RecordReader {
   }
 
   varint(): number {
-    // Most have up to three bytes, and a million znodes have some fifteen million of them.
-    const { bytes, position } = this;
-    const first = bytes[position] ?? 0xff;
-    if (first < 0x80) {
-      this.position = position + 1;
-      return first;
+    const first = this.bytes[this.position] ?? 0xff;
+    if (first >= 0x80) return this.longVarint();
+    this.position += 1;
+    return first;
+  }
+
+  /** Fills target[start, end) with numbers of up to 49 bits in one go: a million znodes have six million. Longer ones take the usual way. */
+  varints(target: Float64Array, start: number, end: number): void {
+    const { view } = this;
+    const last = this.end - 8;
+    let { position } = this;
+    let at = start;
+    for (; at < end && position <= last; at += 1) {
+      const low = view.getInt32(position, true);
+      const lowBytes = bytesToLast(low);
+      if (lowBytes <= 4) {
+        target[at] = sevenBitsOf(low, lowBytes);
+        position += lowBytes;
+        continue;
+      }
+      const high = view.getInt32(position + 4, true);
+      const highBytes = bytesToLast(high);
+      if (highBytes > 3) break;
+      target[at] = sevenBitsOf(low, 4) + sevenBitsOf(high, highBytes) * 0x10000000;
+      position += 4 + highBytes;
     }
-    const second = bytes[position + 1] ?? 0xff;
-    if (second < 0x80) {
-      this.position = position + 2;
-      return (first & 0x7f) | (second << 7);
-    }
-    const third = bytes[position + 2] ?? 0xff;
-    if (third < 0x80) {
-      this.position = position + 3;
-      return (first & 0x7f) | ((second & 0x7f) << 7) | (third << 14);
-    }
-    // And times have six.
-    const sixth = bytes[position + 5] ?? 0xff;
-    const fourth = bytes[position + 3] ?? 0xff;
-    const fifth = bytes[position + 4] ?? 0xff;
-    if (sixth < 0x80 && fourth >= 0x80 && fifth >= 0x80) {
-      this.position = position + 6;
-      const low = (first & 0x7f) | ((second & 0x7f) << 7) | ((third & 0x7f) << 14) | ((fourth & 0x7f) << 21);
-      return low + ((fifth & 0x7f) | (sixth << 7)) * 0x10000000;
-    }
+    this.position = position;
+    for (; at < end; at += 1) target[at] = this.varint();
+  }
+
+  private longVarint(): number {
     let value = 0;
     let factor = 1;
     for (;;) {
@@ -138,7 +152,7 @@ export class RecordReader {
 
   int32(): number {
     const { position } = this;
-    if (position + 4 > this.bytes.length) {
+    if (position + 4 > this.end) {
       throw endsInside(this.bytes, 'number', position, 4);
     }
     this.position = position + 4;
@@ -148,7 +162,7 @@ export class RecordReader {
   /** A view of so many bytes. */
   take(length: number): Uint8Array {
     const start = this.position;
-    if (start + length > this.bytes.length) {
+    if (start + length > this.end) {
       throw endsInside(this.bytes, 'field', start, length);
     }
     this.position = start + length;
@@ -157,7 +171,7 @@ export class RecordReader {
 
   blob(): void {
     const length = this.varint();
-    if (this.position + length > this.bytes.length) {
+    if (this.position + length > this.end) {
       throw endsInside(this.bytes, 'field', this.position, length);
     }
     this.blobStart = this.position;

@@ -4,7 +4,7 @@ import { Field, NumberField } from '../memory/znode-columns';
 import type { ZnodeStore } from '../state/znode-store';
 import { NO_DATA_FLAG, RecordType } from './snapshot-format';
 
-/** What a record of a znode takes at most beside path and data; the last word of a copy may reach three bytes beyond its end. */
+/** What a record of a znode takes at most beside path and data; a copy may reach 15 bytes beyond its end. */
 const FIXED_BYTES_MAX = 160;
 /** Above this a view and `set` are faster. */
 const WORD_COPY_BYTES_MAX = 512;
@@ -16,6 +16,7 @@ const WORD_COPY_BYTES_MAX = 512;
 export class RowWriter extends RecordWriter {
   /** The same memory as `bytes`. */
   private view = new DataView(this.bytes.buffer);
+  private viewed = this.bytes;
 
   row(store: ZnodeStore, row: number): void {
     const { columns, arena } = store;
@@ -56,8 +57,15 @@ export class RowWriter extends RecordWriter {
     }
     const { view } = this;
     const words = arena.wordsOf(reference);
-    for (let from = start >>> 2, to = at; to < at + length; from += 1, to += 4) {
-      view.setInt32(to, words[from] ?? 0, true);
+    for (let from = start >>> 2, to = at; to < at + length; from += 4, to += 16) {
+      const a = words[from] ?? 0;
+      const b = words[from + 1] ?? 0;
+      const c = words[from + 2] ?? 0;
+      const d = words[from + 3] ?? 0;
+      view.setInt32(to, a, true);
+      view.setInt32(to + 4, b, true);
+      view.setInt32(to + 8, c, true);
+      view.setInt32(to + 12, d, true);
     }
   }
 
@@ -67,7 +75,8 @@ export class RowWriter extends RecordWriter {
       larger.set(this.bytes.subarray(0, this.length));
       this.bytes = larger;
     }
-    if (this.view.buffer !== this.bytes.buffer) {
+    if (this.viewed !== this.bytes) {
+      this.viewed = this.bytes;
       this.view = new DataView(this.bytes.buffer);
     }
   }

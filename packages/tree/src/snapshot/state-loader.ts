@@ -1,8 +1,10 @@
+import type { PathIndex } from '../memory/path-index';
 import { PathScan } from '../memory/path-scan';
 import { RecordReader } from '../memory/record-codec';
 import { compareCreation, sortSiblings } from '../memory/sibling-order';
 import { readUtf8, utf8Bytes } from '../memory/utf8';
 import { Field, NumberField, RowKind } from '../memory/znode-columns';
+import { QUOTA_ZNODE_PATH_BYTES_MIN } from '../state/quota-znodes';
 import { ReapableZnodes } from '../state/reapable-znodes';
 import { REQUEST_ID_BYTES } from '../state/request-ids';
 import { RESERVED_PATHS, ROOT_ROW, TreeState } from '../state/tree-state';
@@ -43,6 +45,7 @@ export class StateLoader {
   private mayHaveNoData = false;
   private ended = false;
   private placeholders = 0;
+  private firstUnindexed = ROOT_ROW;
   /** Rows whose linked children are not as many as their record says. */
   private incompleteParents = 0;
   private readonly ephemerals: number[] = [];
@@ -115,7 +118,16 @@ export class StateLoader {
           throw new Error(`snapshot record of unknown type ${type}`);
       }
     }
+    this.indexed();
     return reader.position;
+  }
+
+  /** New rows enter the index together, so that the processor waits for many buckets at a time. */
+  private indexed(): PathIndex {
+    const { columns, index } = this.state.store;
+    index.insertAll(this.firstUnindexed, columns.rowLimit);
+    this.firstUnindexed = columns.rowLimit;
+    return index;
   }
 
   /**
@@ -206,7 +218,7 @@ export class StateLoader {
     if (acl > ACL_NUMBER_MAX) {
       throw new Error(`access control list ${acl} of the snapshot cannot be`);
     }
-    this.state.store.acls.reserve(acl);
+    if (acl !== 0) this.state.store.acls.reserve(acl);
     return acl;
   }
 
@@ -245,7 +257,7 @@ export class StateLoader {
   }
 
   private addZnode(reader: RecordReader): void {
-    const { columns, arena, index, acls } = this.state.store;
+    const { columns, arena, acls } = this.state.store;
     let kind = reader.byte();
     const noData = this.mayHaveNoData && (kind & NO_DATA_FLAG) !== 0;
     if (noData) {
@@ -256,7 +268,7 @@ export class StateLoader {
     const pathEnd = reader.blobEnd;
     const isSibling = this.scanPath(reader, pathStart, pathEnd);
     // Without placeholders it can only be new, or there twice, which the digest tells: the index need not be asked.
-    let row = this.placeholders === 0 ? 0 : index.find(reader.bytes, pathStart, pathEnd, this.scan.hash);
+    let row = this.placeholders === 0 ? 0 : this.indexed().find(reader.bytes, pathStart, pathEnd, this.scan.hash);
     if (row === 0) {
       row = this.addPlaceholder(arena.store(reader.bytes, pathStart, pathEnd), pathEnd - pathStart, this.scan);
     } else {
@@ -287,9 +299,7 @@ export class StateLoader {
     words[base + Field.createOrdinal] = reader.varint();
     const numbers = columns.numbers(row);
     const numberBase = columns.numberBase(row);
-    for (let field = NumberField.czxid; field <= NumberField.owner; field += 1) {
-      numbers[numberBase + field] = reader.varint();
-    }
+    reader.varints(numbers, numberBase + NumberField.czxid, numberBase + NumberField.owner + 1);
     if (row === ROOT_ROW) {
       this.lastPathStart = -1;
     } else {
@@ -300,7 +310,7 @@ export class StateLoader {
       this.linkToParent(row);
     }
     words[base + Field.kind] = kind;
-    this.noteCompleteness(row, 1);
+    if (words[base + LINKED_CHILDREN] !== words[base + Field.childCount]) this.noteCompleteness(row, 1);
     if (kind === RowKind.ephemeral) {
       if (words[base + Field.firstChild] !== 0) {
         throw new Error('an ephemeral znode of the snapshot has children');
@@ -309,7 +319,7 @@ export class StateLoader {
     } else if (ReapableZnodes.isKind(kind)) {
       this.reapable.push(row);
     }
-    this.state.quotas.restore(row);
+    if (pathEnd - pathStart >= QUOTA_ZNODE_PATH_BYTES_MIN) this.state.quotas.restore(row);
     this.state.store.hashData(row, noData);
     this.state.store.endChange(row);
     this.state.store.znodeCount += 1;
@@ -332,8 +342,8 @@ export class StateLoader {
   /** The last parent becomes that of the scanned path: a placeholder where it has not come yet. */
   private enterParent(bytes: Uint8Array, pathStart: number): void {
     const { parentEnd, parentHash } = this.scan;
-    const { arena, index } = this.state.store;
-    let parent = parentEnd === pathStart ? ROOT_ROW : index.find(bytes, pathStart, parentEnd, parentHash);
+    const { arena } = this.state.store;
+    let parent = parentEnd === pathStart ? ROOT_ROW : this.indexed().find(bytes, pathStart, parentEnd, parentHash);
     if (parent === 0) {
       this.parentScan.scan(bytes, pathStart, parentEnd, false);
       parent = this.addPlaceholder(arena.store(bytes, pathStart, parentEnd), parentEnd - pathStart, this.parentScan);
@@ -393,7 +403,7 @@ export class StateLoader {
   }
 
   private addPlaceholder(pathRef: number, pathLength: number, scan: PathScan): number {
-    const { columns, index } = this.state.store;
+    const { columns } = this.state.store;
     const row = columns.allocate();
     const words = columns.words(row);
     const base = columns.base(row);
@@ -402,7 +412,6 @@ export class StateLoader {
     words[base + Field.pathLength] = pathLength;
     words[base + Field.pathHash] = scan.hash;
     words[base + Field.pathHashSecond] = scan.hashSecond;
-    index.insert(row);
     this.placeholders += 1;
     return row;
   }

@@ -190,7 +190,8 @@ export class ChangeHistory implements HistoryApi {
   }
 
   private dropOldest(): void {
-    const segment = this.segmentOf(this.oldestPosition);
+    const segment = this.segments[0];
+    if (segment === undefined) throw notThere('history position', this.oldestPosition);
     const index = this.oldestPosition - segment.firstPosition;
     this.heldBytes -= RECORD_BYTES + segment.pathEnd(index) - segment.pathStart(index);
     this.firstZxid = (segment.zxids[index] ?? 0) + 1;

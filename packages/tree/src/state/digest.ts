@@ -26,6 +26,16 @@ export const ItemSeed = {
   rest: 0x6c078965,
 } as const;
 
+const nextLow = (low: number, word: number): number => {
+  const mixed = imul(low ^ word, LOW_FACTOR);
+  return mixed ^ (mixed >>> 15);
+};
+
+const nextHigh = (high: number, word: number): number => {
+  const mixed = imul((((high << 7) | (high >>> 25)) + word) | 0, HIGH_FACTOR);
+  return mixed ^ (mixed >>> 13);
+};
+
 /** Hashes one item: `begin`, words in a fixed order, `finish`; then `low` and `high` are the lanes. Reused. */
 export class ItemHasher {
   low = 0;
@@ -37,10 +47,8 @@ export class ItemHasher {
   }
 
   word(word: number): void {
-    const low = imul(this.low ^ word, LOW_FACTOR);
-    this.low = low ^ (low >>> 15);
-    const high = imul((this.high << 7) + (this.high >>> 25) + word, HIGH_FACTOR);
-    this.high = high ^ (high >>> 13);
+    this.low = nextLow(this.low, word);
+    this.high = nextHigh(this.high, word);
   }
 
   /** A safe integer. */
@@ -50,14 +58,22 @@ export class ItemHasher {
   }
 
   words(source: Int32Array, start: number, end: number): void {
-    let low = this.low;
-    let high = this.high;
-    for (let i = start; i < end; i += 1) {
+    let low = this.low | 0;
+    let high = this.high | 0;
+    let i = start;
+    // V8 checks the array and the stack once in each round.
+    for (; i < end - 3; i += 4) {
+      const a = source[i] ?? 0;
+      const b = source[i + 1] ?? 0;
+      const c = source[i + 2] ?? 0;
+      const d = source[i + 3] ?? 0;
+      low = nextLow(nextLow(nextLow(nextLow(low, a), b), c), d);
+      high = nextHigh(nextHigh(nextHigh(nextHigh(high, a), b), c), d);
+    }
+    for (; i < end; i += 1) {
       const word = source[i] ?? 0;
-      low = imul(low ^ word, LOW_FACTOR);
-      low ^= low >>> 15;
-      high = imul((high << 7) + (high >>> 25) + word, HIGH_FACTOR);
-      high ^= high >>> 13;
+      low = nextLow(low, word);
+      high = nextHigh(high, word);
     }
     this.low = low;
     this.high = high;

@@ -10,6 +10,8 @@ const HEADER_WORDS = 4;
 const WORDS_MIN = 64;
 /** An empty store gives back an array larger than this. */
 const KEPT_WORDS_MAX = 1024;
+/** Or than this, if a quarter of it was used: a client that writes in batches would have it grow again for each. */
+const BUSY_WORDS_MAX = 8 * 1024;
 const EMPTY = new Int32Array(0);
 const EMPTY_BYTES = new Uint8Array(EMPTY.buffer);
 
@@ -83,10 +85,11 @@ export class StoredAnswers {
       this.count -= 1;
     }
     if (this.count === 0) {
+      const wordsMax = this.tail * 4 >= this.words.length ? BUSY_WORDS_MAX : KEPT_WORDS_MAX;
       this.head = 0;
       this.tail = 0;
       this.foundSequence = 0;
-      if (this.words.length > KEPT_WORDS_MAX) {
+      if (this.words.length > wordsMax) {
         this.words = EMPTY;
         this.bytes = EMPTY_BYTES;
       }
