@@ -23,3 +23,4 @@ export { openChunk, sealChunk, type OpenedChunk, type SnapshotInfo } from './sna
 export { SnapshotStore, type PartialSnapshot, type SnapshotStoreOptions } from './snapshot-store';
 export { SnapshotWriter } from './snapshot-writer';
 export { StretchedStore } from './stretched-store';
+export { OneAtATime } from './one-at-a-time';

@@ -13,6 +13,7 @@ import {
 } from './journal-codec';
 import { crc32c } from './crc32c';
 import { ALL_END, ALL_START, LogKey, sameKey } from './log-keys';
+import { OneAtATime } from './one-at-a-time';
 import { JOURNAL_PAGE_BYTES, type JournalFile, type KeyValueOp, type KeyValueRow, type KeyValueStore, type ScanRange } from './ports';
 import { CHECKSUM_BYTES } from './record-codec';
 
@@ -70,8 +71,7 @@ export class JournaledStore implements KeyValueStore {
   private moveIsDue = false;
   /** Batches at the store that hold what the journal had. */
   private moving = 0;
-  private readonly waiting: (() => void)[] = [];
-  private busy = false;
+  private readonly writes = new OneAtATime();
   private failure: Error | null = null;
 
   private constructor(
@@ -250,20 +250,16 @@ export class JournaledStore implements KeyValueStore {
   }
 
   private inTurn(run: (end: Done) => void, done: Done): void {
-    const start = (): void => {
-      this.busy = true;
+    this.writes.run((next) => {
       const end: Done = (error) => {
-        this.busy = false;
         this.failure ??= error;
         // The disk first: it should not wait for what the answer causes.
-        this.waiting.shift()?.();
+        next();
         done(error);
       };
       if (this.failure === null) run(end);
       else this.refuse(this.failure, end);
-    };
-    if (this.busy || this.waiting.length > 0) this.waiting.push(start);
-    else start();
+    });
   }
 }
 

@@ -1,7 +1,7 @@
 import { statfsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
-import type { KeyValueOp, KeyValueRow, KeyValueStore, ScanRange } from '@grove/storage';
+import { OneAtATime, type KeyValueOp, type KeyValueRow, type KeyValueStore, type ScanRange } from '@grove/storage';
 import type rocksdb from 'rocksdb';
 import { processMemoryBytes } from '../configuration/memory-share';
 import { bindingToLoad } from '../native-binding';
@@ -82,8 +82,7 @@ export function openRocksDb(
  * failed fsync as if nothing had happened (S54), so nothing is asked of it any more and every call gets that error.
  */
 export class RocksDbStore implements KeyValueStore {
-  private readonly waiting: (() => void)[] = [];
-  private writing = false;
+  private readonly writes = new OneAtATime();
   private reads = 0;
   private failure: Error | null = null;
   /** Called when the last read has ended, once the store is closing. */
@@ -183,29 +182,16 @@ export class RocksDbStore implements KeyValueStore {
   }
 
   private inTurn(run: (end: (error: Error | null | undefined) => void) => void, done: Done): void {
-    const start = (): void => {
-      if (this.failure !== null) {
-        const failure = this.failure;
-        return this.refuse(failure, (error) => {
-          done(error);
-          this.startNext();
-        });
-      }
-      this.writing = true;
-      run((error) => {
-        this.writing = false;
+    this.writes.run((next) => {
+      const end = (error: Error | null | undefined): void => {
         const failure = this.note(error);
         // The disk first: it should not wait for what the answer causes.
-        this.startNext();
+        next();
         done(failure);
-      });
-    };
-    if (this.writing || this.waiting.length > 0) this.waiting.push(start);
-    else start();
-  }
-
-  private startNext(): void {
-    if (!this.writing) this.waiting.shift()?.();
+      };
+      if (this.failure === null) run(end);
+      else this.refuse(this.failure, end);
+    });
   }
 
   private readEnded(error: Error | null | undefined): Error | null {
