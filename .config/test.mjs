@@ -7,7 +7,7 @@
  *
  * `--long` runs what takes minutes instead (`npm run test:long`).
  * `--sample` runs the unit tests and one file with a cluster, for a look at another Node.
- * `--summary FILE` writes `{ passed, failed }` there instead of printing the last line, for .ci/run.
+ * `--summary FILE` writes `{ passed, failed, failures }` there instead of printing the last line, for .ci/run.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -127,7 +127,7 @@ async function main() {
   );
   if (failures.length > 0) console.log(`Failed:\n${failures.join('\n')}`);
   if (summaryFile === null) console.log(`${passed} passed, ${failed} failed`);
-  else writeFileSync(summaryFile, JSON.stringify({ passed, failed }));
+  else writeFileSync(summaryFile, JSON.stringify({ passed, failed, failures }));
   process.exitCode = failed === 0 && passed > 0 ? 0 : 1;
 }
 
