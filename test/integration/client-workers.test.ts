@@ -1,6 +1,11 @@
-import { readFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createConnection } from 'node:net';
+import { join } from 'node:path';
 import { connect } from '@grove/client';
 import { ErrorCode } from '@grove/wire';
+import type { GroveCluster } from '../cluster/grove-cluster';
+import { newDataFolder } from '../cluster/repository';
 import { processUsage } from '../cluster/server-process';
 import { until } from '../cluster/until';
 import { withCluster } from '../cluster/with-cluster';
@@ -8,8 +13,8 @@ import { withCluster } from '../cluster/with-cluster';
 const onLinux = process.platform === 'linux' ? test : test.skip;
 
 const childrenOf = (pid: number): number[] => (readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? []).map(Number);
-const allEnd = (pids: readonly number[]) =>
-  until('the workers end', 5_000, () => pids.every((pid) => (processUsage(pid)?.residentBytes ?? 0) === 0));
+const allEnd = (pids: readonly number[], ms = 5_000) =>
+  until('the workers end', ms, () => pids.every((pid) => (processUsage(pid)?.residentBytes ?? 0) === 0));
 
 onLinux(
   'a session outlives killed workers, and no worker outlives its replica',
@@ -43,4 +48,52 @@ onLinux(
     });
   },
   60_000,
+);
+
+const readsByJson = async (cluster: GroveCluster, id: number): Promise<boolean> => {
+  const call = { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{"path":"/"}' };
+  const response = await fetch(`http://${cluster.endpoint(id)}/grove.v1.CoordinationService/GetData`, call);
+  return 'stat' in ((await response.json()) as object);
+};
+
+onLinux(
+  'a worker that hangs is replaced, and one whose replica hangs lets its clients go',
+  async () => {
+    await withCluster({ name: 'silent-workers', flags: { 'client-workers': 1 } }, async (cluster) => {
+      const [hung, deserted, sound] = [childrenOf(cluster.pid(1)), childrenOf(cluster.pid(2)), childrenOf(cluster.pid(3))];
+      expect([...hung, ...deserted]).toHaveLength(2);
+      for (const pid of hung) process.kill(pid, 'SIGSTOP');
+      cluster.pause(2);
+      await allEnd([...hung, ...deserted], 30_000);
+      cluster.resume(2);
+      for (const id of [1, 2]) await until(`replica ${id} has a new worker`, 20_000, () => readsByJson(cluster, id));
+      expect(childrenOf(cluster.pid(3))).toEqual(sound);
+    });
+  },
+  90_000,
+);
+
+onLinux(
+  'the limit of connections holds for all workers together; a worker that cannot be replaced ends the replica',
+  async () => {
+    const folder = newDataFolder('worker-preload');
+    const preload = join(folder, 'preload.js');
+    writeFileSync(preload, '');
+    const flags = { 'client-workers': 2, 'client-connections-max': 2 };
+    await withCluster({ name: 'full-workers', replicas: 1, flags, nodeArgs: ['--require', preload] }, async (cluster) => {
+      // Workers start with the replica's options, so from here on none can.
+      rmSync(folder, { recursive: true });
+      const [host = '', port] = cluster.endpoint(1).split(':');
+      const sockets = [1, 2].map(() => createConnection(Number(port), host).on('error', () => undefined));
+      await Promise.all(sockets.map((socket) => once(socket, 'connect')));
+      await expect(readsByJson(cluster, 1)).rejects.toThrow('fetch failed');
+      for (const socket of sockets) socket.destroy();
+      await until('a connection is taken again', 20_000, () => readsByJson(cluster, 1));
+
+      for (const pid of childrenOf(cluster.pid(1))) process.kill(pid, 'SIGKILL');
+      await until('the replica ends', 20_000, () => !cluster.isRunning(1));
+      expect(cluster.saidBy(1)).toContain('--client-workers 0 does without');
+    });
+  },
+  90_000,
 );
