@@ -136,6 +136,31 @@ describe.each(['8de901c'])('the state machine of %s and the newest one', (commit
     });
   });
 
+  it('read the same entries from a block whose body is damaged', () => {
+    const random = new SeededRandom(1);
+    const builder = new wireNow.EntryGroupBuilder();
+    const fields = { kind: 0, sessionId: 300, generation: 1, acknowledgedSequence: 0, refusalCode: 0 };
+    const groups = [1, 2, 3].map((replica) => {
+      for (let sequence = 1; sequence <= replica; sequence++) builder.add({ ...fields, sequence }, random.bytes(4), 0, 4);
+      return builder.take(replica, 7, 10);
+    });
+    for (let round = 0; round < 5_000; round++) {
+      const body = wireNow.encodeBlockBody(random.below(3) * 1_000, groups);
+      for (let n = random.below(3); n > 0; n--) body[random.below(body.length)] = random.below(256);
+      const count = 1 + random.below(9);
+      const readBy = ({ wire }: Version): unknown[] => {
+        const seen: unknown[] = [];
+        wire.visitBlockBody(body, count, {
+          onTime: (timeMs) => seen.push(timeMs),
+          onEntry: (origin, { kind, sessionId, sequence, operationStart, operationEnd }) =>
+            seen.push([{ ...origin }, kind, sessionId, sequence, operationStart, operationEnd]),
+        });
+        return seen;
+      };
+      expectSame(readBy(then), readBy(now), { round });
+    }
+  });
+
   it('met every kind of entry and the errors of every part', () => {
     expect([...kindsSeen].filter((kind) => kind <= wireNow.EntryKind.reap).sort()).toEqual(Object.values(wireNow.EntryKind).sort());
     expect([...codesSeen].sort((a, b) => a - b)).toEqual([

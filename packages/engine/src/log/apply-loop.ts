@@ -27,7 +27,7 @@ export interface ApplyEvents {
  * Applying goes on in the next turn after this long, so that neither a long replay nor a block of slow entries keeps everybody from the loop. Between
  * entries, not within one: what a single entry may do is bounded elsewhere.
  */
-const TURN_BUDGET_MS = 8;
+const TURN_BUDGET_MS = 4;
 
 /**
  * For what carries no stamp of its own: the state's last one holds. Not the last one seen here: that depends on where this
