@@ -27,6 +27,25 @@ const gauges: ReplicaGauges = {
 };
 
 describe('metrics', () => {
+  test('a slow scrape lets other work in, and shows the replica at one moment; one that fails stops no other', async () => {
+    let nowMs = 0;
+    const clock = jest.spyOn(performance, 'now').mockImplementation(() => (nowMs += 1));
+    let reads = 0;
+    const metrics = createMetrics(() => {
+      if (++reads === 2) throw new Error('not now');
+      return { ...gauges, term: reads, featureLevel: reads };
+    });
+    const scrapes = [1, 2, 3].map(() => metrics.registry.metrics().catch(String));
+    const earlier = await Promise.race([scrapes[0], new Promise((resolve) => setImmediate(resolve, 'other work'))]);
+    const texts = await Promise.all(scrapes);
+    clock.mockRestore();
+    metrics.stop();
+    expect(earlier).toBe('other work');
+    expect(texts[0]).toMatch(/^grove_term 1$.*^grove_feature_level 1$/ms);
+    expect(texts[1]).toBe('Error: not now');
+    expect(texts[2]).toMatch(/^grove_term 3$.*^grove_feature_level 3$/ms);
+  });
+
   test('equal observations made in one call count as so many', async () => {
     const metrics = createMetrics(() => null);
     metrics.writeLatencySeconds.observeMany(0.004, 250);

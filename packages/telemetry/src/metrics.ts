@@ -1,5 +1,6 @@
-import { collectDefaultMetrics, Counter, Gauge, Registry } from 'prom-client';
+import { collectDefaultMetrics, Counter, Gauge, type Registry } from 'prom-client';
 import { EventLoopLagMonitor } from './event-loop-lag';
+import { SlicedRegistry } from './sliced-registry';
 import { SumCounter } from './sum-counter';
 import { TallyCounter } from './tally-counter';
 import { WeightedHistogram } from './weighted-histogram';
@@ -67,7 +68,11 @@ export type Metrics = ReturnType<typeof createMetrics>;
  *
  * `gauges` is called for each scrape; null while there is nothing to show yet.
  */
-export function createMetrics(gauges: () => ReplicaGauges | null, registry: Registry = new Registry()) {
+export function createMetrics(gauges: () => ReplicaGauges | null) {
+  let shown: ReplicaGauges | null = null;
+  const registry: Registry = new SlicedRegistry(() => {
+    shown = gauges();
+  });
   const registers = [registry];
   // Its monitor of the event loop is left out below; at its own precision it would wake an idle process a hundred times a second.
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: UNUSED_MONITOR_MS });
@@ -79,7 +84,7 @@ export function createMetrics(gauges: () => ReplicaGauges | null, registry: Regi
   const counter = (name: string, help: string): SumCounter => new SumCounter({ name, help, registers });
   const histogram = (name: string, help: string, buckets: number[]): Weighing => new WeightedHistogram({ name, help, buckets, registers });
 
-  declareGauges(gauges, registers);
+  declareGauges(() => shown, registers);
   const lag = new EventLoopLagMonitor();
   declareEventLoopLag(lag, registers);
 

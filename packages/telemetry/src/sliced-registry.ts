@@ -1,0 +1,34 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { Registry } from 'prom-client';
+
+const SLICE_MS = 1;
+
+/** A scrape in slices: its code runs too seldom to be compiled well, and in one go it would be a replica's longest turn. */
+export class SlicedRegistry extends Registry {
+  private last: Promise<unknown> = Promise.resolve();
+
+  /** Scrapes follow each other, so what `beforeScrape` reads holds for the whole of one. */
+  constructor(private readonly beforeScrape: () => void) {
+    super();
+  }
+
+  override metrics(): Promise<string> {
+    const text = this.last.then(() => this.scrape());
+    this.last = text.catch(() => undefined);
+    return text;
+  }
+
+  private async scrape(): Promise<string> {
+    let startMs = performance.now();
+    this.beforeScrape();
+    const texts: string[] = [];
+    for (const { name } of this.getMetricsAsArray()) {
+      if (performance.now() - startMs >= SLICE_MS) {
+        await nextTurn();
+        startMs = performance.now();
+      }
+      texts.push(await this.getSingleMetricAsString(name));
+    }
+    return `${texts.join('\n\n')}\n`;
+  }
+}
