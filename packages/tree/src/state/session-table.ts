@@ -1,7 +1,7 @@
 import type { SessionView } from '../types';
 import type { DigestSum, ItemHasher } from './digest';
 import { ItemSeed } from './digest';
-import { StoredAnswers } from './stored-answers';
+import { AnswerMemory, StoredAnswers } from './stored-answers';
 
 const NOBODY: readonly string[] = [];
 
@@ -41,7 +41,7 @@ export class Session implements SessionView {
     readonly timeoutMs: number,
     secretHash: Uint8Array,
     hasher: ItemHasher,
-    storedAnswers: { bytes: number },
+    storedAnswers: AnswerMemory,
   ) {
     this.answers = new StoredAnswers(storedAnswers);
     this.secret = String.fromCharCode(...secretHash);
@@ -122,7 +122,7 @@ export interface SessionSaver {
  */
 export class SessionTable {
   /** Of all sessions together, as words: follows from the answers, so it is alike on all replicas. */
-  readonly storedAnswers = { bytes: 0 };
+  readonly storedAnswers = new AnswerMemory();
   private readonly byId = new Map<number, Session>();
   private readonly dirty: Session[] = [];
   /** Most writes come in runs of one session. */

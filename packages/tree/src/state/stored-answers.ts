@@ -10,10 +10,8 @@ const HEADER_WORDS = 4;
 const WORDS_MIN = 64;
 /** An empty store gives back an array larger than this. */
 const KEPT_WORDS_MAX = 1024;
-/** Or than this, if a quarter of it was used: a client that writes in batches would have it grow again for each. */
-const BUSY_WORDS_MAX = 8 * 1024;
 const EMPTY = new Int32Array(0);
-const EMPTY_BYTES = new Uint8Array(EMPTY.buffer);
+const SPARE_WORDS_MAX = 16 * 1024;
 
 /** Hashes one stored answer as an item of the digest. */
 export function hashAnswer(
@@ -32,16 +30,32 @@ export function hashAnswer(
   hasher.finish();
 }
 
+/** Of all sessions together. One array of each length is kept spare: that of a client that writes in batches shrinks and grows with each. */
+export class AnswerMemory {
+  /** Of the answers that are stored. */
+  bytes = 0;
+  private readonly spares = new Map<number, Int32Array | null>();
+
+  /** With any content. */
+  take(length: number): Int32Array {
+    const words = this.spares.get(length) ?? new Int32Array(length);
+    this.spares.set(length, null);
+    return words;
+  }
+
+  giveBack(words: Int32Array): void {
+    if (words.length <= SPARE_WORDS_MAX) this.spares.set(words.length, words);
+  }
+}
+
 export class StoredAnswers {
   /** Sequence number of the oldest answer. */
   firstSequence = 1;
   count = 0;
 
-  /** `all`: of all sessions together. */
-  constructor(private readonly all: { bytes: number }) {}
+  constructor(private readonly all: AnswerMemory) {}
 
   private words: Int32Array = EMPTY;
-  private bytes: Uint8Array = EMPTY_BYTES;
   private head = 0;
   private tail = 0;
   /** Where the last look-up ended: repeats come in order, so that each is one step. */
@@ -85,13 +99,12 @@ export class StoredAnswers {
       this.count -= 1;
     }
     if (this.count === 0) {
-      const wordsMax = this.tail * 4 >= this.words.length ? BUSY_WORDS_MAX : KEPT_WORDS_MAX;
       this.head = 0;
       this.tail = 0;
       this.foundSequence = 0;
-      if (this.words.length > wordsMax) {
+      if (this.words.length > KEPT_WORDS_MAX) {
+        this.all.giveBack(this.words);
         this.words = EMPTY;
-        this.bytes = EMPTY_BYTES;
       }
     }
   }
@@ -118,7 +131,7 @@ export class StoredAnswers {
   /** A view, valid until the next change. */
   get foundBytes(): Uint8Array {
     const start = (this.foundAt + HEADER_WORDS) * 4;
-    return this.bytes.subarray(start, start + (this.words[this.foundAt] ?? 0));
+    return new Uint8Array(this.words.buffer, start, this.words[this.foundAt] ?? 0);
   }
 
   get foundCode(): number {
@@ -137,10 +150,10 @@ export class StoredAnswers {
       while (capacity < (used + needed) * 2) {
         capacity *= 2;
       }
-      const larger = new Int32Array(capacity);
+      const larger = this.all.take(capacity);
       larger.set(this.words.subarray(this.head, this.tail));
+      this.all.giveBack(this.words);
       this.words = larger;
-      this.bytes = new Uint8Array(larger.buffer);
     }
     this.head = 0;
     this.tail = used;

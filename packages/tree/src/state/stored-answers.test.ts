@@ -1,0 +1,20 @@
+import { DigestSum, ItemHasher } from './digest';
+import { AnswerMemory, StoredAnswers } from './stored-answers';
+
+test('sessions that pass their arrays on to each other keep their own answers', () => {
+  const [memory, hasher, sum] = [new AnswerMemory(), new ItemHasher(), new DigestSum()];
+  const sessions = [0, 1, 2].map(() => new StoredAnswers(memory));
+  for (let round = 1; round <= 20; round++) {
+    for (const [id, answers] of sessions.entries()) {
+      answers.prune(Infinity, sum);
+      for (let n = 0; n < (round * 97 + id * 131) % 400; n++) answers.append(id, 0, Int32Array.of(id, n), 8, hasher, sum);
+    }
+    for (const [id, answers] of sessions.entries()) {
+      const numbers = [...Array(answers.count).keys()];
+      const found = numbers.map((n) => answers.find(answers.firstSequence + n) && new Int32Array(answers.foundBytes.slice().buffer).join());
+      expect(found).toEqual(numbers.map((n) => `${id},${n}`));
+    }
+  }
+  for (const answers of sessions) answers.prune(Infinity, sum);
+  expect([memory.bytes, sum.low, sum.high]).toEqual([0, 0, 0]);
+});
