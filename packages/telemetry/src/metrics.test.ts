@@ -27,7 +27,7 @@ const gauges: ReplicaGauges = {
 };
 
 describe('metrics', () => {
-  test('a slow scrape lets other work in, and shows the replica at one moment; one that fails stops no other', async () => {
+  test('a slow scrape lets other work in, and shows the replica at one moment; those who wait share the next, even its failure', async () => {
     let nowMs = 0;
     const clock = jest.spyOn(performance, 'now').mockImplementation(() => (nowMs += 1));
     let reads = 0;
@@ -35,15 +35,16 @@ describe('metrics', () => {
       if (++reads === 2) throw new Error('not now');
       return { ...gauges, term: reads, featureLevel: reads };
     });
-    const scrapes = [1, 2, 3].map(() => metrics.registry.metrics().catch(String));
-    const earlier = await Promise.race([scrapes[0], new Promise((resolve) => setImmediate(resolve, 'other work'))]);
-    const texts = await Promise.all(scrapes);
+    const scrape = () => metrics.registry.metrics().catch(String);
+    const first = scrape();
+    const earlier = await Promise.race([first, new Promise((resolve) => setImmediate(resolve, 'other work'))]);
+    const texts = [...(await Promise.all([first, scrape(), scrape()])), await scrape()];
     clock.mockRestore();
     metrics.stop();
     expect(earlier).toBe('other work');
     expect(texts[0]).toMatch(/^grove_term 1$.*^grove_feature_level 1$/ms);
-    expect(texts[1]).toBe('Error: not now');
-    expect(texts[2]).toMatch(/^grove_term 3$.*^grove_feature_level 3$/ms);
+    expect(texts.slice(1, 3)).toEqual(['Error: not now', 'Error: not now']);
+    expect(texts[3]).toMatch(/^grove_term 3$.*^grove_feature_level 3$/ms);
   });
 
   test('equal observations made in one call count as so many', async () => {

@@ -66,7 +66,7 @@ export type Metrics = ReturnType<typeof createMetrics>;
  * Every metric of a replica, declared once. Names follow Prometheus' conventions (`promtool check metrics` has
  * nothing to say); a label has a handful of values that the program text fixes, so none grows with data.
  *
- * `gauges` is called for each scrape; null while there is nothing to show yet.
+ * `gauges` is called once by each `registry.metrics()`, and by nothing else; null while there is nothing to show yet.
  */
 export function createMetrics(gauges: () => ReplicaGauges | null) {
   let shown: ReplicaGauges | null = null;
