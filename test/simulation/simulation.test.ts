@@ -18,10 +18,11 @@ const SEEDS_FOR_A_FAULT = 360;
 const FROM: Readonly<Partial<Record<PlantedFault, number>>> = {
   'vote-forgotten': 258,
   'removed-origin-forgotten': 92,
-  'joint-majority-forgotten': 21,
+  'older-term-committed': 16,
+  'membership-changed-early': 8,
+  'joint-majority-forgotten': 50,
   'stray-taken-in': 19,
   'journal-not-replayed': 20,
-  'older-term-committed': 10,
   'write-applied-twice': 5,
   'close-leaves-ephemerals': 3,
   // In the second one the replica itself finds, and throws, that its disk has lied.
