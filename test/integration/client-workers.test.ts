@@ -51,7 +51,7 @@ onLinux(
 );
 
 const readsByJson = async (cluster: GroveCluster, id: number): Promise<boolean> => {
-  const call = { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{"path":"/"}' };
+  const call = { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{"path":"/"}', signal: cluster.closed };
   const response = await fetch(`http://${cluster.endpoint(id)}/grove.v1.CoordinationService/GetData`, call);
   return 'stat' in ((await response.json()) as object);
 };
@@ -64,7 +64,9 @@ onLinux(
       expect([...hung, ...deserted]).toHaveLength(2);
       for (const pid of hung) process.kill(pid, 'SIGSTOP');
       cluster.pause(2);
-      await allEnd([...hung, ...deserted], 30_000);
+      await allEnd([...hung, ...deserted], 30_000).finally(() => {
+        for (const pid of hung) if ((processUsage(pid)?.residentBytes ?? 0) > 0) process.kill(pid, 'SIGKILL');
+      });
       cluster.resume(2);
       for (const id of [1, 2]) await until(`replica ${id} has a new worker`, 20_000, () => readsByJson(cluster, id));
       expect(childrenOf(cluster.pid(3))).toEqual(sound);
@@ -90,7 +92,7 @@ onLinux(
       for (const socket of sockets) socket.destroy();
       await until('a connection is taken again', 20_000, () => readsByJson(cluster, 1));
 
-      for (const pid of childrenOf(cluster.pid(1))) process.kill(pid, 'SIGKILL');
+      for (const pid of childrenOf(cluster.pid(1)).slice(1)) process.kill(pid, 'SIGKILL');
       await until('the replica ends', 20_000, () => !cluster.isRunning(1));
       expect(cluster.saidBy(1)).toContain('--client-workers 0 does without');
     });
