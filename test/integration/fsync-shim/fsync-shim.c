@@ -134,7 +134,8 @@ static void record_overwritten(int file, size_t count, off_t offset) {
   static char line[64 + 2 * OVERWRITTEN_MAX];
   static char taken = 0;
   struct stat status;
-  unsigned char old[OVERWRITTEN_MAX];
+  /* Aligned for a file that is open with O_DIRECT. */
+  _Alignas(4096) unsigned char old[OVERWRITTEN_MAX];
   if (record_file < 0 || !to_file(file, &status) || offset >= status.st_size) return;
   if (count > (size_t)(status.st_size - offset)) count = (size_t)(status.st_size - offset);
   /* Larger ones are nobody's here: better no test than one that says too little. */

@@ -2,7 +2,7 @@ import fs, { mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFil
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { JOURNAL_PAGE_BYTES } from '@grove/storage';
-import { JOURNAL_PAGES, openJournalFile, type FileJournal } from './journal-file';
+import { JOURNAL_IS_SUPPORTED, JOURNAL_PAGES, openJournalFile, type FileJournal } from './journal-file';
 
 const PAGES = 8;
 const BYTES = PAGES * JOURNAL_PAGE_BYTES;
@@ -136,7 +136,7 @@ test('S12 a write is answered after the disk has it: the file is open for synced
   for (let start = 0; start < 2; start++) {
     const file = await open(path);
     const flags = opened.mock.calls.filter(([name]) => name === path).map((call: readonly unknown[]) => Number(call[1]));
-    expect(flags).toHaveLength(start + 1);
+    expect(flags).toHaveLength(2 * (start + 1));
     for (const flag of flags) expect(flag & fs.constants.O_DSYNC).not.toBe(0);
     await close(file);
   }
@@ -153,7 +153,8 @@ test('what the system takes in pieces is written to its end', async () => {
   });
   const pages = filled(3 * JOURNAL_PAGE_BYTES);
   await write(file, pages, JOURNAL_PAGE_BYTES);
-  expect(calls).toEqual([
+  // Behind one try past the page cache, where the file system has that.
+  expect(calls.slice(-3)).toEqual([
     [4096, 12_288],
     [9096, 7_288],
     [14_096, 2_288],
@@ -169,7 +170,62 @@ test('a system that writes nothing and calls it no error is one', async () => {
   const file = await open(newPath());
   const calls = writeBy((_fd, _bytes, _at, _length, _offset, done) => process.nextTick(done, null, 0));
   await expect(write(file, filled(JOURNAL_PAGE_BYTES), 0)).rejects.toThrow('nothing of the journal was written');
-  expect(calls).toHaveBeenCalledTimes(1);
+  expect(calls.mock.calls.length).toBeLessThanOrEqual(2);
+});
+
+(JOURNAL_IS_SUPPORTED ? describe : describe.skip)('writes past the page cache', () => {
+  const invalid = (): Error => Object.assign(new Error('EINVAL: invalid argument'), { code: 'EINVAL' });
+  const pages = filled(2 * JOURNAL_PAGE_BYTES);
+
+  /** Opens a journal on a file system that refuses O_DIRECT, or seems to have it; answers the descriptors that were opened with it. */
+  async function openWhere(isRefused: boolean, path: string): Promise<readonly [FileJournal, number[]]> {
+    const real = fs.open;
+    const direct: number[] = [];
+    jest.spyOn(fs, 'open').mockImplementation(((name: string, flags: number, ...rest: never[]) => {
+      const done = rest.at(-1) as unknown as (error: Error | null, fd?: number) => void;
+      if ((flags & fs.constants.O_DIRECT) === 0) return real(name, flags, 0o600, done);
+      if (isRefused) return process.nextTick(done, invalid());
+      direct.push(fs.openSync(name, flags & ~fs.constants.O_DIRECT));
+      process.nextTick(done, null, direct.at(-1));
+    }) as never);
+    return [await open(path), direct];
+  }
+
+  test('are the only ones where they succeed', async () => {
+    const path = newPath();
+    const [file, direct] = await openWhere(false, path);
+    const calls = jest.spyOn(fs, 'write');
+    await write(file, pages, 0);
+    expect(calls.mock.calls.map(([fd]) => fd)).toEqual(direct);
+    await close(file);
+    expect(readFileSync(path).subarray(0, pages.length).equals(pages)).toBe(true);
+  });
+
+  test('are done without where the file cannot be opened for them', async () => {
+    const path = newPath();
+    const [file] = await openWhere(true, path);
+    await write(file, pages, 0);
+    await close(file);
+    expect(readFileSync(path).subarray(0, pages.length).equals(pages)).toBe(true);
+  });
+
+  test('are tried once where the device refuses them, and that write is not lost', async () => {
+    const path = newPath();
+    const [file, direct] = await openWhere(false, path);
+    const real = fs.write as unknown as WriteCall;
+    let refused = 0;
+    writeBy((fd, bytes, at, length, offset, done) => {
+      if (!direct.includes(fd)) return real(fd, bytes, at, length, offset, done);
+      refused += 1;
+      process.nextTick(done, invalid(), 0);
+    });
+    await write(file, pages, 0);
+    await write(file, pages, pages.length);
+    await close(file);
+    expect(refused).toBe(1);
+    const written = readFileSync(path).subarray(0, 2 * pages.length);
+    expect(written.equals(Buffer.concat([pages, pages]))).toBe(true);
+  });
 });
 
 test('S54 the first error is final: nothing is written any more, and every call gets it', async () => {

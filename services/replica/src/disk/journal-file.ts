@@ -1,6 +1,7 @@
 import { close, constants, fsync, open, read, write } from 'node:fs';
 import { dirname } from 'node:path';
 import { JOURNAL_PAGE_BYTES, type JournalFile } from '@grove/storage';
+import { DirectFile } from './direct-file';
 import { syncFolder } from './sync-folder';
 
 type Done = (error: Error | null) => void;
@@ -23,7 +24,8 @@ export function openJournalFile(path: string, pages: number, done: (error: Error
     const fail = (error: Error): void => close(fd, () => done(error, null));
     readWhole(fd, byteLength, (readError, content, length) => {
       if (readError !== null) return fail(readError);
-      if (length === byteLength) return done(null, new FileJournal(fd, content));
+      const opened = (): void => DirectFile.open(path, (direct) => done(null, new FileJournal(fd, direct, content)));
+      if (length === byteLength) return opened();
       // Cut short, or new. What is missing is zeros, which is no page of a journal. The header goes first, on disk: it would vouch for what was cut off.
       const from = Math.max(length, JOURNAL_PAGE_BYTES);
       content.fill(0, 0, JOURNAL_PAGE_BYTES);
@@ -35,7 +37,7 @@ export function openJournalFile(path: string, pages: number, done: (error: Error
             if (syncError !== null) return fail(syncError);
             syncFolder(dirname(path), (folderError) => {
               if (folderError !== null) return fail(folderError);
-              done(null, new FileJournal(fd, content));
+              opened();
             });
           });
         });
@@ -72,6 +74,7 @@ export class FileJournal implements JournalFile {
 
   constructor(
     private readonly fd: number,
+    private readonly direct: DirectFile | null,
     /** As it was opened; given out once. */
     private content: Uint8Array | null,
   ) {
@@ -87,15 +90,23 @@ export class FileJournal implements JournalFile {
 
   write(pages: Uint8Array, offset: number, done: Done): void {
     if (this.failure !== null) return process.nextTick(done, this.failure);
-    writeWhole(this.fd, pages, offset, (error) => {
+    const end: Done = (error) => {
       this.failure ??= error;
       done(error);
+    };
+    if (this.direct?.takes(pages) !== true) return writeWhole(this.fd, pages, offset, end);
+    this.direct.write(pages, offset, (error, isWritten) => {
+      if (error !== null || isWritten) end(error);
+      else writeWhole(this.fd, pages, offset, end);
     });
   }
 
   close(done: Done): void {
     if (this.failure !== null) return process.nextTick(done, this.failure);
     this.failure = new Error('the journal is closed');
-    close(this.fd, (error) => done(error ?? null));
+    close(this.fd, (error) => {
+      if (this.direct === null) done(error ?? null);
+      else this.direct.close((directError) => done(error ?? directError));
+    });
   }
 }
