@@ -6,6 +6,7 @@ import { preparePodVolume } from './kubernetes/pod-volume';
 import { Replica, type ReplicaParts } from './lifecycle';
 import { exitNow } from './process/exit-now';
 import { platformObstacle } from './process/platform-limits';
+import { inlineMore } from './process/v8-settings';
 import { version } from './version';
 
 /**
@@ -53,14 +54,15 @@ export function runReplica(parts: Omit<ReplicaParts, 'exit'>): void {
   );
   // Whoever waits for them hears it; until then it is no rejection that nobody handles.
   stores.catch(() => undefined);
-  const replica = new Replica(configuration, { ...parts, openStores: () => stores, exit: exitNow, onReady: tellSupervisor }, logger);
+  const replica = new Replica(configuration, { ...parts, openStores: () => stores, exit: exitNow, onReady }, logger);
   stopOnSignals(replica, configuration.shutdownTimeoutMs, logger, fail);
 
   replica.start().catch((error: unknown) => fail('could not start', error));
 }
 
-/** A supervisor that started this process with a channel (packages/local) waits for this. */
-function tellSupervisor(): void {
+function onReady(): void {
+  inlineMore();
+  // A supervisor that started this process with a channel (packages/local) waits for this.
   if (process.connected) process.send?.('ready');
 }
 

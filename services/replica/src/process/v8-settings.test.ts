@@ -1,9 +1,12 @@
 import { spawnSync } from 'node:child_process';
-import { setUpV8 } from './v8-settings';
+import { inlineMore, setUpV8 } from './v8-settings';
 
 const given: string[] = [];
 jest.mock('node:v8', () => ({ setFlagsFromString: (flag: string) => given.push(flag) }));
-beforeAll(() => setUpV8());
+beforeAll(() => {
+  setUpV8();
+  inlineMore();
+});
 
 const node = (...args: string[]) => spawnSync(process.execPath, args, { encoding: 'utf8' });
 

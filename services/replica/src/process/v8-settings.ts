@@ -21,9 +21,22 @@ const countsCalls = Number.parseInt(process.versions.v8, 10) >= 12;
  */
 const NEW_SPACE_GROWTH_FACTOR = 1;
 
+/**
+ * Bytes of bytecode that V8 compiles into a caller: of one function, and of all together; 460 and 920 by itself. Applying a write is some fifty small
+ * functions, and most of them would stay calls (DESIGN.md, "Compilation").
+ */
+const INLINED_BYTES_MAX = 1_000;
+const INLINED_TOGETHER_BYTES_MAX = 3_000;
+
 /** To be called once, first of all. The upper bound of the heap (`--max-old-space-size`) stays what it was. */
 export function setUpV8(): void {
   setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
   setFlagsFromString(`--semi-space-growth-factor=${NEW_SPACE_GROWTH_FACTOR}`);
   if (!countsCalls) setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET_BYTES}`);
+}
+
+/** To be called when the replica serves: a start would wait for the longer compilations. */
+export function inlineMore(): void {
+  setFlagsFromString(`--max-inlined-bytecode-size=${INLINED_BYTES_MAX}`);
+  setFlagsFromString(`--max-inlined-bytecode-size-cumulative=${INLINED_TOGETHER_BYTES_MAX}`);
 }
