@@ -220,8 +220,11 @@ export class RocksDbStore implements KeyValueStore {
   }
 }
 
-/** RocksDB's own word for files that contradict themselves; nothing else is told apart by the binding. */
+/** RocksDB's own word for files that contradict themselves, and its words for a file that they name and that is not there. */
+const CORRUPTION = /^(Corruption:|IO error: No such file or directory.*a file for (sequentially reading|random read))/;
+
+/** The binding tells errors apart by their text alone. */
 export function isCorruption(error: unknown): boolean {
   // Not by class: an error that native code made may be of another realm's Error.
-  return typeof error === 'object' && error !== null && 'message' in error && String(error.message).startsWith('Corruption:');
+  return typeof error === 'object' && error !== null && 'message' in error && CORRUPTION.test(String(error.message));
 }

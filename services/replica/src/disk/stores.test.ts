@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
@@ -137,6 +137,52 @@ test('a RocksDB that contradicts itself is set aside, and the volume is not take
   ]);
   expect(await openLog(stores)).toMatchObject({ kind: 'termLost', reason: expect.stringContaining('volume one') as string });
   await close(stores);
+});
+
+describe('S23 a RocksDB that names a file which is not there', () => {
+  const misnameManifest = (database: string): void => writeFileSync(join(database, 'CURRENT'), 'MANIFEST-040003\n');
+
+  test.each(['log', 'snapshots'])('is set aside at its start if that is the manifest of %s', async (use) => {
+    const dataDir = join(folder, `no manifest of ${use}`);
+    await filled(dataDir);
+    misnameManifest(join(dataDir, use));
+    const stores = await openStores(dataDir);
+    expect((await openLog(stores)).kind).toBe(use === 'log' ? 'termLost' : 'formed');
+    await close(stores);
+    expect(readdirSync(dataDir)).toContain(`${use}.corrupt-1`);
+  });
+
+  test('is set aside if that is the manifest of the newest stretch', async () => {
+    const dataDir = join(folder, 'no manifest of a stretch');
+    await filled(dataDir);
+    cpSync(join(dataDir, 'log'), join(dataDir, 'copy'), { recursive: true });
+    renameSync(join(dataDir, 'copy'), join(dataDir, 'log', 'stretch-1'));
+    misnameManifest(join(dataDir, 'log', 'stretch-1'));
+    const stores = await openStores(dataDir);
+    expect((await openLog(stores)).kind).toBe('termLost');
+    await close(stores);
+  });
+
+  test('is set aside at the next start if that is a table', async () => {
+    const dataDir = join(folder, 'no table');
+    const key = Uint8Array.of(1);
+    let stores = await openStores(dataDir);
+    await run((done) => stores.snapshots.batch([{ type: 'put', key, value: key }], true, done));
+    await close(stores);
+    // A start writes the table.
+    await close(await openStores(dataDir));
+    for (const name of readdirSync(join(dataDir, 'snapshots'))) if (name.endsWith('.sst')) rmSync(join(dataDir, 'snapshots', name));
+    const onFailure = jest.fn();
+    stores = await openStoresOf(dataDir, onFailure);
+    await expect(run((done) => stores.snapshots.get(key, done))).rejects.toThrow('No such file');
+    expect(onFailure).toHaveBeenCalledTimes(1);
+    // A store that has failed cannot be closed, so its successor gets a copy.
+    const later = join(folder, 'no table, later');
+    cpSync(dataDir, later, { recursive: true });
+    await expect(close(stores)).rejects.toThrow('No such file');
+    await close(await openStores(later));
+    expect(readdirSync(later)).toContain('snapshots.corrupt-1');
+  });
 });
 
 const onJournal = JOURNAL_IS_SUPPORTED ? describe : describe.skip;
