@@ -117,7 +117,10 @@ test('a command ends when the session behind its lock is lost; a leader stands a
       const end = await lock.ended;
       expect(end.code).toBe(1);
       expect(end.err).toMatch(/^grove: \/locks\/a is not held any more: .*The command has ended \(exit code 143\)\n$/);
-      await until('it leads again', WAIT_MS, () => linesOf(log).filter((line) => line.startsWith('leader')).length === 2);
+      await until('it leads again', WAIT_MS, () => {
+        if (linesOf(log).filter((line) => line.startsWith('leader')).length === 2) return true;
+        throw new Error(`exit code ${leader.process.exitCode}, signal ${leader.process.signalCode}, and it said: ${leader.err()}`);
+      });
       expect(leader.err()).toContain('standing for election again');
       leader.process.kill('SIGTERM');
       expect((await leader.ended).code).toBe(143);
