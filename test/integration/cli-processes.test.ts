@@ -61,6 +61,7 @@ test.each<[string, number, RegExp]>([
   ['grove snapshot save - | head -c 1', 1, /incomplete/],
   ['mkfifo fifo; head -c 1 fifo & grove snapshot save fifo', 1, /incomplete/],
   ['grove snapshot save - | cat > file && grove snapshot verify file', 0, /^-: \d+ znodes/],
+  ['grove snapshot verify - < /dev/null', 2, /standard input/],
   [String.raw`printf 'get /large\nget /small\n' | grove shell | head -c 1`, 1, /remaining commands/],
 ])(
   '%s exits with %d',
@@ -82,11 +83,14 @@ test(
 
 describe.each(['without a terminal', 'at a terminal'])('grove lock %s', (where) => {
   /** Starts a shell whose worker, after a signal, keeps stopping until the file `go` exists. Returns the pid of grove. */
-  async function startJob(path: string): Promise<{ readonly pid: number; readonly ended: Promise<unknown>; readonly notes: () => string }> {
+  async function startJob(
+    path: string,
+    worker = 'sh worker',
+  ): Promise<{ readonly pid: number; readonly ended: Promise<unknown>; readonly notes: () => string }> {
     const stop = 'echo stopping >> log; while [ -e worker ] && [ ! -e go ]; do sleep 0.05; done; echo stopped >> log; exit';
     writeFileSync(join(folder, 'worker'), `trap '${stop}' TERM QUIT; echo started >> log; while [ -e worker ]; do sleep 0.05; done`);
     // The outer shell stays, so that the terminal is not hung up when grove exits.
-    const job = `${groveCommand} lock ${path} -- sh -c 'echo $PPID > pid; sh worker; echo done' 2> notes`;
+    const job = `${groveCommand} lock ${path} -- sh -c 'echo $PPID > pid; ${worker}; echo done' 2> notes`;
     writeFileSync(join(folder, 'job'), `cd ${folder}; ulimit -c 0; ${job}; while [ -e worker ] && [ ! -e go ]; do sleep 0.05; done`);
     const command = `sh ${join(folder, 'job')}`;
     const ended = where === 'at a terminal' ? typedCommand(command, { environment }).ended : bash(command);
@@ -94,11 +98,18 @@ describe.each(['without a terminal', 'at a terminal'])('grove lock %s', (where) 
     return { pid: Number(textOf('pid')), ended, notes: () => textOf('notes') };
   }
 
-  test.each(['SIGTERM', 'SIGQUIT'] as const)(
-    'keeps the lock after %s until the worker of a script has stopped',
-    async (signal) => {
-      const path = `/${signal}-${where.length}`;
-      const job = await startJob(path);
+  /** With job control, bash starts the worker in a process group of its own, as timeout(1) does. */
+  const IN_OWN_GROUP = 'bash -c "set -m; sh worker & wait"';
+
+  test.each([
+    ['SIGTERM', 'sh worker'],
+    ['SIGQUIT', 'sh worker'],
+    ['SIGTERM', IN_OWN_GROUP],
+  ] as const)(
+    'keeps the lock after %s until `%s` in a script has stopped',
+    async (signal, worker) => {
+      const path = `/${signal}-${where.length}-${worker.length}`;
+      const job = await startJob(path, worker);
       process.kill(job.pid, signal);
       await until('grove reports the wait', WAIT_MS, () => job.notes().includes('keeping the lock'));
       expect(textOf('log')).toBe('started\nstopping\n');
@@ -114,7 +125,7 @@ describe.each(['without a terminal', 'at a terminal'])('grove lock %s', (where) 
   test(
     'terminates the job if grove is killed',
     async () => {
-      const job = await startJob(`/killed-${where.length}`);
+      const job = await startJob(`/killed-${where.length}`, IN_OWN_GROUP);
       if (where === 'without a terminal') {
         process.kill(job.pid, 'SIGTSTP');
         await until('grove refuses to be suspended', WAIT_MS, () => job.notes().includes('ignoring SIGTSTP'));

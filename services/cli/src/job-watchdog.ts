@@ -1,21 +1,25 @@
 import { spawn } from 'node:child_process';
-import { currentGroup } from './process-group';
+import { currentSession } from './job-processes';
 
 /**
- * Remembers the last line of its input. At the end of the input, terminates the processes named in that line, and those that `sharedGroup` would
- * recognize by their environment, which may have started since.
+ * Remembers the last line of its input. At the end of the input, terminates the processes named in that line, and the other processes of the
+ * job, which may have started since: see `ownSession` and `sharedSession`.
  */
 const SCRIPT = `
-grace=$1 group=$2 marks=$3 count=$4
+grace=$1 session=$2 marks=$3 count=$4
 marked() {
-  [ -n "$group" ] && for process in /proc/[0-9]*; do
+  [ -n "$session" ] && for process in /proc/[0-9]*; do
     read -r stat < $process/stat || continue
     set -- \${stat##*) }
-    [ "$3" = "$group" ] && [ "$(grep -czxF -e "$marks" $process/environ)" = "$count" ] && echo \${process#/proc/}
+    [ "$4" = "$session" ] || continue
+    if [ "$count" = 0 ]; then echo "-$3"
+    elif [ "$(grep -czxF -e "$marks" $process/environ)" = "$count" ]; then echo \${process#/proc/}
+    fi
   done
 }
 while read -r line; do targets=$line; done
 [ -n "$targets" ] || exit 0
+[ "$session" = own ] && session=\${targets#-}
 kill -s TERM -- $(printf '%s\\n' $targets $(marked) | sort -u)
 sleep "$grace"
 kill -s KILL -- $targets $(marked)`;
@@ -27,11 +31,11 @@ export interface JobWatchdog {
   dismiss(): void;
 }
 
-/** `environment` identifies a job that shares this process's group; null if the job has its own. Has no effect on a system without /bin/sh. */
+/** `environment` identifies a job that shares this process's session; null if the job has its own. Has no effect on a system without /bin/sh. */
 export function startWatchdog(graceMs: number, environment: Readonly<Record<string, string>> | null): JobWatchdog {
   const marks = Object.entries(environment ?? {}).map(([name, value]) => `${name}=${value}`);
-  const group = marks.length === 0 ? '' : (currentGroup() ?? '');
-  const args = [Math.floor(graceMs / 1000), group, marks.join('\n'), marks.length].map(String);
+  const session = environment === null ? 'own' : marks.length === 0 ? '' : (currentSession() ?? '');
+  const args = [Math.floor(graceMs / 1000), session, marks.join('\n'), marks.length].map(String);
   const child = spawn('/bin/sh', ['-c', SCRIPT, 'grove-watchdog', ...args], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
   child.on('error', () => undefined);
   child.stdin.on('error', () => undefined);

@@ -12,8 +12,7 @@ const commandForm = `
     GROVE_LOCK_TOKEN  a number that is greater for each later holder. Send it with what the command writes, and let the target refuse a smaller one than it
                       has seen: that alone stops a late write of a machine that was frozen, or of a command whose grove was suspended.
     GROVE_LOCK_ZNODE  the znode that stands for it; a "check" of it in \`grove multi\` makes a write fail if it is not held any more
-  The lock is released after COMMAND and the processes that it left in its process group have exited; start a daemon with setsid.
-  A process in another group is neither signalled nor waited for. timeout(1) creates one: use timeout --foreground.
+  The lock is released after COMMAND and the processes that it started have exited. To leave a daemon running, start it with setsid.
   SIGINT, SIGTERM, SIGHUP, SIGQUIT and similar signals are forwarded to these processes. In the foreground of a terminal, SIGINT is not: Ctrl-C reaches them directly.
   If the cluster does not confirm the session in time, or grove is killed, they get SIGTERM, and SIGKILL within 2.5 seconds, before anybody else can begin.
   A suspended grove (SIGSTOP, or Ctrl-Z at a terminal) loses the lock when its session expires, and terminates COMMAND only after it is resumed.

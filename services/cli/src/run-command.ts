@@ -4,8 +4,8 @@ import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { explain } from './failure';
 import { startWatchdog } from './job-watchdog';
-import { isInBackground, ownGroup, sharedGroup } from './process-group';
-import type { JobProcesses } from './process-group';
+import { isInBackground, ownSession, sharedSession } from './job-processes';
+import type { JobProcesses } from './job-processes';
 
 const PASSED_ON = [
   'SIGINT',
@@ -40,12 +40,12 @@ export interface CommandOptions {
 /**
  * Runs a command on this process's own streams and answers its exit code as a shell does: 128 and the number of the signal that ended it, 127
  * where there is no such command, 126 where it cannot be run. Signals that ask this process to end go to the command, which decides.
- * Resolves only after the processes that the command has left in its process group have exited too.
+ * Resolves only after the processes that the command has started (except with setsid) have exited too.
  */
 export async function runCommand(command: readonly string[], options: CommandOptions): Promise<number> {
   const [file = '', ...args] = command;
   const { environment, signal, graceMs, note } = options;
-  // At a terminal the command stays in the foreground group, where it can read and gets Ctrl-C by itself. Elsewhere it has a group of its own,
+  // At a terminal the command stays in the foreground group, where it can read and gets Ctrl-C by itself. Elsewhere it has a session of its own,
   // so that what a script has started ends with it.
   const isAtTerminal = [process.stdin, process.stdout, process.stderr].some(({ isTTY }) => isTTY);
   let job: JobProcesses = { targets: () => [] };
@@ -77,8 +77,8 @@ export async function runCommand(command: readonly string[], options: CommandOpt
       return error.code === 'ENOENT' ? 127 : 126;
     }
     job = isAtTerminal
-      ? sharedGroup(child.pid, () => child.exitCode === null && child.signalCode === null, environment)
-      : ownGroup(child.pid);
+      ? sharedSession(child.pid, () => child.exitCode === null && child.signalCode === null, environment)
+      : ownSession(child.pid);
     watchdog.watch([isAtTerminal ? child.pid : -child.pid]);
     if (isAtTerminal) trackTimer = setInterval(() => watchdog.watch(job.targets()), TRACK_EVERY_MS);
     if (signal.aborted) end();

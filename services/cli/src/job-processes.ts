@@ -10,31 +10,37 @@ interface ProcessStatus {
   readonly pid: number;
   readonly parent: number;
   readonly group: number;
+  readonly session: number;
   /** The foreground process group of its controlling terminal. */
   readonly foregroundGroup: number;
   /** The pid and the start time, because pids are reused. */
   readonly identity: string;
 }
 
-/** For a command that leads its own process group. Zombies do not count where /proc shows them: a container's init may never reap them. */
-export function ownGroup(group: number): JobProcesses {
-  const isAlive = (): boolean => {
-    try {
-      process.kill(-group, 0);
-    } catch (error) {
-      return (error as NodeJS.ErrnoException).code === 'EPERM';
-    }
-    return statusOf(process.pid) === null || membersOf(group).length > 0;
-  };
-  return { targets: () => (isAlive() ? [-group] : []) };
+/**
+ * For a command that leads its own session. The job is every process group of that session, because timeout(1) and shells with job control create
+ * further groups. Zombies do not count: a container's init may never reap them. Without /proc, only the command's own group is tracked.
+ */
+export function ownSession(session: number): JobProcesses {
+  if (currentSession() === undefined) return { targets: () => (groupExists(session) ? [-session] : []) };
+  return { targets: () => [...new Set(membersOf(session).map(({ group }) => -group))] };
+}
+
+function groupExists(group: number): boolean {
+  try {
+    process.kill(-group, 0);
+    return true;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EPERM';
+  }
 }
 
 /**
- * For a command that shares this process's group with the rest of a pipeline or script. A member belongs to the command if it descends from it, or
+ * For a command that shares this process's session with everything else at the terminal. A member belongs to the command if it descends from it, or
  * if it has inherited `environment`, which also identifies orphans. Without /proc, only the command itself is tracked.
  */
-export function sharedGroup(pid: number, isRunning: () => boolean, environment: Readonly<Record<string, string>>): JobProcesses {
-  const group = currentGroup();
+export function sharedSession(pid: number, isRunning: () => boolean, environment: Readonly<Record<string, string>>): JobProcesses {
+  const session = currentSession();
   const marks = Object.entries(environment).map(([name, value]) => `\0${name}=${value}\0`);
   const isMarked = (member: ProcessStatus): boolean => {
     const inherited = `\0${readProcessFile(member.pid, 'environ')}`;
@@ -43,7 +49,7 @@ export function sharedGroup(pid: number, isRunning: () => boolean, environment: 
   let known = new Set<string>();
   return {
     targets: () => {
-      const members = group === undefined ? [] : membersOf(group);
+      const members = session === undefined ? [] : membersOf(session);
       const found = new Set(members.filter((member) => known.has(member.identity) || isMarked(member)).map((member) => member.pid));
       if (isRunning()) found.add(pid);
       // Iterating a Set also visits the entries that are added meanwhile.
@@ -54,9 +60,9 @@ export function sharedGroup(pid: number, isRunning: () => boolean, environment: 
   };
 }
 
-/** Returns the process group of this process, or undefined without /proc. */
-export function currentGroup(): number | undefined {
-  return statusOf(process.pid)?.group;
+/** Returns the POSIX session of this process, or undefined without /proc. */
+export function currentSession(): number | undefined {
+  return statusOf(process.pid)?.session;
 }
 
 /** Returns true if this process is known not to receive signals from a keyboard. */
@@ -65,10 +71,10 @@ export function isInBackground(): boolean {
   return own !== null && own.group !== own.foregroundGroup;
 }
 
-function membersOf(group: number): ProcessStatus[] {
+function membersOf(session: number): ProcessStatus[] {
   return readdirSync('/proc').flatMap((name) => {
     const status = /^\d+$/.test(name) ? statusOf(Number(name)) : null;
-    return status?.group === group ? [status] : [];
+    return status?.session === session ? [status] : [];
   });
 }
 
@@ -79,7 +85,7 @@ function statusOf(pid: number): ProcessStatus | null {
   const field = (number: number): number => Number(fields[number - 3]);
   // A process whose main thread has exited is shown as a zombie while its other threads run.
   if (stat === '' || (fields[0] === 'Z' && field(20) <= 1)) return null;
-  return { pid, parent: field(4), group: field(5), foregroundGroup: field(8), identity: `${pid}@${field(22)}` };
+  return { pid, parent: field(4), group: field(5), session: field(6), foregroundGroup: field(8), identity: `${pid}@${field(22)}` };
 }
 
 function readProcessFile(pid: number, name: string): string {
