@@ -46,7 +46,7 @@ export interface OpenedBackup {
 export function openBackup(file: string): Promise<OpenedBackup> {
   return withFile(file, async (handle) => {
     const found = await handle.stat();
-    if (!found.isFile()) throw new BackupError(file, 'is no file');
+    if (!found.isFile()) throw new BackupError(file, 'is not a regular file: a backup cannot be read from a pipe or a directory');
     const lastStart = found.size - LAST_BYTES;
     const last = lastStart < 0 ? Buffer.alloc(0) : await readAt(handle, lastStart, LAST_BYTES);
     const end = parseEnd(last);
