@@ -44,7 +44,7 @@ export class ReadAnswers {
       if (watch === null || (outcome.code !== 0 && (watch.kind !== 'exists' || outcome.code !== ErrorCode.NONODE))) {
         this.builder.answer(id, outcome.answer);
       } else if (!hasRoomFor(watch.kind, watch.path, watcher, host.watches, host.limits.maxWatchesPerSession, host.watchBudget)) {
-        this.refuseWatch(id, field);
+        this.refuseWatch(id);
       } else {
         this.builder.answer(id, outcome.answer);
         // ZooKeeper files an exists watch on a znode that is there as a data watch: they fire alike.
@@ -70,6 +70,7 @@ export class ReadAnswers {
     const step = setting.next();
     // Clients do not report one-shot watches that could not be set again. They reconnect instead, and another replica may have room.
     if (step.value === OVER_BUDGET) watcher.end(ErrorCode.THROTTLEDOP, host.watchBudget.refusal);
+    if (step.value === ErrorCode.THROTTLEDOP) watcher.end(ErrorCode.THROTTLEDOP, this.countRefusal());
     if (step.done === true || watcher.isEnded) host.watchBudget.release(watcher);
     if (watcher.isEnded) {
       // The step may have set watches after the connection ended.
@@ -138,14 +139,17 @@ export class ReadAnswers {
   private answerWatches(id: number, field: number, code: number): void {
     const { appliedZxid } = this.host.tree();
     if (code === 0) this.builder.answer(id, emptyAnswer(appliedZxid, field));
-    else if (code === ErrorCode.THROTTLEDOP) this.refuseWatch(id, field);
+    else if (code === ErrorCode.THROTTLEDOP) this.refuseWatch(id);
     else this.builder.failure(id, appliedZxid, code, '', 0);
   }
 
-  private refuseWatch(id: number, field: number): void {
+  private countRefusal(): string {
+    return `a session can have at most ${this.host.limits.maxWatchesPerSession} watches: remove watches, or raise --session-watches-max`;
+  }
+
+  private refuseWatch(id: number): void {
     const { limits, admission, watches, watchBudget } = this.host;
-    const isCount = field === OperationField.setWatches || watches.countOf(this.watcher) >= limits.maxWatchesPerSession;
-    const message = isCount ? `a session has at most ${limits.maxWatchesPerSession} watches` : watchBudget.refusal;
+    const message = watches.countOf(this.watcher) >= limits.maxWatchesPerSession ? this.countRefusal() : watchBudget.refusal;
     this.builder.failure(id, this.host.tree().appliedZxid, ErrorCode.THROTTLEDOP, message, admission.retryAfterMs());
   }
 }

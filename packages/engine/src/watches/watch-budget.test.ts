@@ -125,6 +125,12 @@ test('a setWatches beyond the limit ends the stream, so that the client cannot l
   expect(engine.status().watches).toBe(0);
 });
 
+test('a setWatches beyond the limit on the number of watches ends the stream too', () => {
+  const { client, engine } = start({ maxWatchesPerSession: 2 });
+  expect(() => client.do(setWatches('/a', '/b', '/c'))).toThrow('--session-watches-max');
+  expect(engine.status().watches).toBe(0);
+});
+
 test('the default limit follows the memory limit, and watches never block writes', () => {
   const { client, memoryBytes } = start({ memoryMaxBytes: 4 * MIB });
   const codes = Array.from({ length: 20 }, (_, n) => client.do(addWatch(pathOf(n, 1_000_000))).code);
