@@ -154,8 +154,8 @@ describe('arguments', () => {
     ['options must be an object', (queue) => queue.take(work, 500 as never)],
     ['options must be an object', (queue) => queue.take(work, AbortSignal.abort() as never)],
     ['options must be an object', (queue) => queue.put('b', 5 as never)],
-    ['use timeoutMs', (queue) => queue.take(work, { timeout: 5 } as never)],
-    ['use delayMs', (queue) => queue.put('b', { delay: 5 } as never)],
+    ['did you mean timeoutMs', (queue) => queue.take(work, { timeout: 5 } as never)],
+    ['did you mean delayMs', (queue) => queue.put('b', { delay: 5 } as never)],
     ['signal must be an AbortSignal', (queue) => queue.take(work, { signal: new AbortController() as never })],
     ['delayMs must be', (queue) => queue.put('b', { delayMs: true as never })],
     ['priority must be', (queue) => queue.put('b', { priority: 1.5 })],
@@ -168,6 +168,12 @@ describe('arguments', () => {
     const size = await queue.size();
     await expect(call(queue)).rejects.toThrow(message);
     expect(await queue.size()).toBe(size);
+  });
+
+  test('numeric strings, as read from the environment, are accepted', async () => {
+    const queue = grove.queue('/numeric-strings');
+    await queue.put('a', { delayMs: '20' as never });
+    expect(await queue.take(({ text }) => text, { timeoutMs: '10000' as never })).toBe('a');
   });
 });
 

@@ -5,16 +5,12 @@ import type { Sessions } from './sessions';
 import { Patience, unless } from './waiting';
 import type { WaitOptions } from './waiting';
 
-/** With `timeoutMs: 0`, a call still needs responses. It checks at this interval that the session is connected. */
-const CONNECTION_CHECK_MS = 1_000;
-
 /** Bounds the waits of one call on a queue by the caller's signal, the timeout and `close()`. */
 export class QueueCall {
   /** Aborted with the error that the call rejects with. */
   readonly signal: AbortSignal;
   readonly patience: Patience;
   private readonly controller = new AbortController();
-  private readonly connectionCheck: NodeJS.Timeout | undefined;
   private readonly sources: readonly AbortSignal[];
   private readonly abort = (): void => this.controller.abort(this.sources.find(({ aborted }) => aborted)?.reason);
 
@@ -29,12 +25,6 @@ export class QueueCall {
     for (const source of this.sources) {
       if (source.aborted) this.abort();
       else source.addEventListener('abort', this.abort);
-    }
-    if (this.patience.isNone) {
-      this.connectionCheck = setInterval(() => {
-        const { state } = sessions.latest;
-        if (state !== 'CONNECTED') this.controller.abort(this.patience.timeoutError());
-      }, CONNECTION_CHECK_MS);
     }
   }
 
@@ -69,7 +59,6 @@ export class QueueCall {
   }
 
   end(): void {
-    clearInterval(this.connectionCheck);
     for (const source of this.sources) source.removeEventListener('abort', this.abort);
     this.patience.end();
   }

@@ -12,7 +12,7 @@ import type { ClaimRequest } from './queue-claim';
 import { ensureDirectories } from './queue-directories';
 import { entryOf, entryPrefix, inOrder } from './queue-entries';
 import type { Entry } from './queue-entries';
-import { checkPutOptions, checkTakeArguments, checkWaitOptions } from './queue-options';
+import { checkPutOptions, checkTakeArguments } from './queue-options';
 import type { PutOptions, TakeOptions } from './queue-options';
 import { backoffMs, claimOrder, remainingBackoffMs } from './queue-retries';
 import type { AttemptRecord } from './queue-retries';
@@ -91,7 +91,6 @@ export class Queue {
 
   /** How many items there are, those that are being worked on or not due yet included. */
   async size(options: WaitOptions = {}): Promise<number> {
-    checkWaitOptions(options);
     return this.run(options, async (call) => {
       const client = await call.client();
       const [ready, delayed] = await call.wait(Promise.all([client.exists(this.entries), client.exists(this.delayed)]));

@@ -8,14 +8,14 @@ import { unless } from './unless';
 
 export { unless };
 
-/** With `timeoutMs: 0` the cluster must still be asked whether others are there. This bounds the wait for its answer. */
+/** With `timeoutMs: 0`, a call still needs responses from the cluster. This bounds the wait for them. */
 const NO_WAIT_ANSWER_MS = 2_000;
 
 /** How long to wait, for whatever is waited for. */
 export interface WaitOptions {
   /** Gives up when it fires; the call rejects with its reason. */
   readonly signal?: AbortSignal;
-  /** Gives up after so long, with a WaitTimeoutError; 0: at once if others are there, and after 2 s if the cluster does not answer. Left out: waits for ever. */
+  /** Rejects with a WaitTimeoutError after this time. 0: does not wait for other clients, and waits at most 2 s for the cluster. Default: no timeout. */
   readonly timeoutMs?: number;
 }
 
