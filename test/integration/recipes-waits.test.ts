@@ -71,16 +71,17 @@ const waits: [string, Wait, string][] = [
   ],
   [
     'addAuth with a hanging token function after close',
-    async (_grove, _path, endpoints) => {
-      const client = await api.connect({ endpoints });
+    async (_grove, _path, endpoint) => {
+      const client = await api.connect({ endpoints: [endpoint] });
       return () => Promise.all([client.addAuth('bearer', hangingAuth[0].credential), client.close(0)]);
     },
     'the client was stopped',
   ],
   ...Object.entries<(endpoint: string, options: { auth: typeof hangingAuth; timeoutMs: number }) => Promise<unknown>>({
     examine: api.examine,
-    listMembers: api.listMembers,
-    changeMembers: (endpoint, options) => api.changeMembers(endpoint, { version: null, joining: [], leaving: [9], members: null }, options),
+    listMembers: (endpoint, options) => api.listMembers([endpoint], options),
+    changeMembers: (endpoint, options) =>
+      api.changeMembers([endpoint], { version: null, joining: [], leaving: [9], members: null }, options),
     listSessions: (endpoint, options) => api.listSessions(endpoint, {}, options),
     listTraffic: (endpoint, options) => api.listTraffic(endpoint, 1, options),
     transferLeadership: (endpoint, options) => api.transferLeadership(endpoint, 0, options),
@@ -95,11 +96,15 @@ const waits: [string, Wait, string][] = [
     (_grove, _path, endpoint) => () => api.saveSnapshot(endpoint, { auth: hangingAuth, signal: AbortSignal.timeout(50) }),
     'aborted',
   ],
-  ['connect with a signal', (_grove, _path, endpoints) => () => api.connect({ endpoints, signal: AbortSignal.timeout(50) }), 'aborted'],
+  [
+    'connect with a signal',
+    (_grove, _path, endpoint) => () => api.connect({ endpoints: [endpoint], signal: AbortSignal.timeout(50) }),
+    'aborted',
+  ],
   [
     'a call that waits for a new session, after close',
-    async (_grove, path, endpoints) => {
-      const grove = await connectRecipes({ endpoints, connectTimeoutMs: 20_000 });
+    async (_grove, path, endpoint) => {
+      const grove = await connectRecipes({ endpoints: [endpoint], connectTimeoutMs: 20_000 });
       await grove.client.close();
       return () => Promise.all([grove.counter(path).value(), grove.close()]);
     },

@@ -5,11 +5,11 @@ import { FakeServer } from './testing/fake-server';
 type Untyped = Record<string, (...args: unknown[]) => unknown>;
 
 const server = new FakeServer();
-let endpoints: string;
+let endpoints: string[];
 let client: GroveClient;
 
 beforeAll(async () => {
-  endpoints = await server.listen();
+  endpoints = [await server.listen()];
   client = await connect({ endpoints });
   await client.create('/a', 'old');
 });
