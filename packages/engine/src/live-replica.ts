@@ -162,6 +162,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       config: () => this.committedConfig,
       step,
       shortage: () => (this.clients.disk.isReached ? { freeBytes: this.clients.disk.freeBytes ?? 0 } : null),
+      isDisputed: () => this.digests.isDisputed,
       setApplyPaused: (paused) => {
         this.writes.apply.setPaused(paused);
       },

@@ -31,6 +31,8 @@ export class DigestGuard {
   private readonly told = new Map<ReplicaId, number>();
   private agreed: DigestCheckpoint | null = null;
   private soundZxid = 0;
+  /** The newest checkpoint at which a peer had another digest. */
+  private differedZxid = 0;
   /** The newest own checkpoint that was there when what others said was judged last. */
   private judgedZxid = 0;
 
@@ -38,6 +40,11 @@ export class DigestGuard {
     private readonly replica: ReplicaId,
     private readonly host: DigestComparison,
   ) {}
+
+  /** Whether a peer differs and no majority has confirmed this replica's state since. */
+  get isDisputed(): boolean {
+    return this.differedZxid > this.soundZxid;
+  }
 
   /** For the next heartbeat. What was heard before it was applied here is judged by now. */
   news(): DigestNews {
@@ -69,6 +76,7 @@ export class DigestGuard {
     const mine = this.digestAt(newest.zxid);
     if (mine !== undefined && mine !== newest.digest && (this.told.get(peer) ?? 0) < newest.zxid) {
       this.told.set(peer, newest.zxid);
+      this.differedZxid = Math.max(this.differedZxid, newest.zxid);
       this.host.differs(peer, newest.zxid, mine, newest.digest);
     }
     this.count(newest);

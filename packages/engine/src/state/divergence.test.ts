@@ -171,3 +171,23 @@ test('P11: one against one is an alarm: both go on, and nobody is rebuilt', () =
   expect(made.replicas.some(({ digestsDiffered }) => digestsDiffered > 0)).toBe(true);
   expect(made.replicas.every(({ engine }) => engine?.status().ready)).toBe(true);
 });
+
+test('P11: a leader that differs from the only other live replica does not pass its state to the third', () => {
+  const made = cluster(3, { snapshotEveryEntries: 3_000, logKeepEntries: 10 });
+  const wrong = leaderOf(made);
+  const [lagging, correct] = made.replicas.filter((replica) => replica !== wrong);
+  if (lagging === undefined || correct === undefined) throw new Error('no followers');
+  const writer = new TestClient(made).open(correct.id);
+  made.clock.until(() => writer.sessionId > 0);
+  lagging.crash();
+  corrupt(wrong);
+  write(writer, '/disputed-');
+  made.clock.run(500);
+  write(writer, '/more-');
+  write(writer, '/more-');
+  made.clock.run(500);
+  lagging.start();
+  made.clock.until(() => wrong.fatal.length + correct.fatal.length > 0);
+  expect(correct.fatal).toEqual([]);
+  expect(wrong.fatal[0]).toContain('differed from a majority');
+});

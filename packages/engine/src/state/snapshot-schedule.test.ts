@@ -57,6 +57,7 @@ class Scheduled {
         config: () => ({ members: [] }),
         shortage: () => this.shortage,
         step: () => undefined,
+        isDisputed: () => false,
         setApplyPaused: () => undefined,
         replaceState: () => undefined,
       },

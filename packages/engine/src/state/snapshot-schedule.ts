@@ -24,6 +24,9 @@ const SHORTAGE_GAIN = 2;
 /** Or if it is so much newer than the last one, for what was deleted meanwhile is in that one still. */
 const SHORTAGE_INTERVAL_MS = 30_000;
 
+/** While the state is disputed, the log may grow to this multiple of the usual distance between snapshots. */
+const DISPUTED_DISTANCE_FACTOR = 16;
+
 const MIB = 1024 * 1024;
 
 export interface SnapshotEvents {
@@ -35,6 +38,8 @@ export interface SnapshotEvents {
   config(): ClusterConfig;
   /** The disk is short of space, and has so much left; null: it is not. */
   shortage(): { readonly freeBytes: number } | null;
+  /** Whether this replica's digest differs from a peer's, and no majority has decided yet. */
+  isDisputed(): boolean;
   step(input: Input): void;
   setApplyPaused(paused: boolean): void;
   /** From now on this is the state. */
@@ -122,8 +127,12 @@ export class SnapshotSchedule {
 
   private isDue(): boolean {
     const { options, events } = this;
-    if (events.position().index - this.lastIndex >= options.snapshotEveryEntries) return true;
-    if (events.appliedBytes() - this.lastBytes >= options.snapshotEveryBytes) return true;
+    // A snapshot of a disputed state could be sent to a lagging replica, which would then confirm a wrong digest instead of replaying the log.
+    const isDisputed = events.isDisputed();
+    const factor = isDisputed ? DISPUTED_DISTANCE_FACTOR : 1;
+    if (events.position().index - this.lastIndex >= factor * options.snapshotEveryEntries) return true;
+    if (events.appliedBytes() - this.lastBytes >= factor * options.snapshotEveryBytes) return true;
+    if (isDisputed) return false;
     // Infinite while there is no room for one.
     if (options.snapshotEveryEntries === Infinity || this.applyMs * START_SLOWNESS < REPLAY_MS) return false;
     return this.isAffordable(INTERVAL_MS_MIN);
