@@ -123,13 +123,26 @@ describe.each(['without a terminal', 'at a terminal'])('grove lock %s', (where) 
   );
 
   test(
+    'waits for an orphan that has cleared its environment',
+    async () => {
+      const path = `/orphan-${where.length}`;
+      const job = await startJob(path, '(env -i sh worker &)');
+      await until('grove reports the wait', WAIT_MS, () => job.notes().includes('keeping the lock'));
+      expect((await client.exists(path))?.numChildren).toBe(1);
+      writeFileSync(join(folder, 'go'), '');
+      process.kill(job.pid, 'SIGTERM');
+      await job.ended;
+      expect(textOf('log')).toBe('started\nstopping\nstopped\n');
+    },
+    TEST_MS,
+  );
+
+  test(
     'terminates the job if grove is killed',
     async () => {
       const job = await startJob(`/killed-${where.length}`, IN_OWN_GROUP);
-      if (where === 'without a terminal') {
-        process.kill(job.pid, 'SIGTSTP');
-        await until('grove refuses to be suspended', WAIT_MS, () => job.notes().includes('ignoring SIGTSTP'));
-      }
+      process.kill(job.pid, 'SIGTSTP');
+      await until('grove refuses to be suspended', WAIT_MS, () => job.notes().includes('ignoring SIGTSTP'));
       process.kill(job.pid, 'SIGKILL');
       await until('the worker gets SIGTERM', WAIT_MS, () => textOf('log').includes('stopping'));
       writeFileSync(join(folder, 'go'), '');

@@ -60,7 +60,10 @@ export function parseEndpoints(text: string): string[] {
 /** `digest:user:password`. A failure does not say the password again. */
 export function parseAuth(text: string, option = '--auth'): AuthOptions {
   const [, scheme, credential] = /^([a-z0-9]+):(.+)$/s.exec(text) ?? [];
-  if (scheme === undefined || credential === undefined) throw usage(`${option} needs a scheme and its credential (digest:USER:PASSWORD)`);
+  if (scheme === undefined || credential === undefined)
+    throw usage(
+      `${option} needs a scheme and its credential (digest:USER:PASSWORD). In GROVE_AUTH a space separates credentials: for a password with spaces, use --auth-file`,
+    );
   if ((scheme === 'digest' || scheme === 'password') && !/^[^:]+:/.test(credential))
     throw usage(`${option} ${scheme}: needs USER:PASSWORD behind it`);
   return { scheme, credential };

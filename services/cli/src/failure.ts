@@ -23,7 +23,7 @@ const hints: ReadonlyMap<number, string> = new Map([
     ErrorCode.NOAUTH,
     'the caller lacks the right; `grove getAcl` and `grove access show` tell who has it, `grove whoami` who you are, --auth proves more',
   ],
-  [ErrorCode.AUTHFAILED, 'log in by --auth password:USER:PASSWORD, --token-file or --auth digest:USER:PASSWORD'],
+  [ErrorCode.AUTHFAILED, 'authenticate with --auth password:USER:PASSWORD, --auth-file, --token-file or --auth digest:USER:PASSWORD'],
   [ErrorCode.INVALIDACL, 'a list needs at least one SCHEME:ID:RIGHTS that the server knows; auth:: needs --auth'],
   [ErrorCode.QUOTAEXCEEDED, 'a quota above it is full; `grove quota list` shows which'],
   [ErrorCode.NOTREADONLY, 'the replica has no leader at the moment and only answers reads'],

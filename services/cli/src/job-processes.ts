@@ -13,6 +13,8 @@ interface ProcessStatus {
   readonly session: number;
   /** The foreground process group of its controlling terminal. */
   readonly foregroundGroup: number;
+  /** In clock ticks since boot. */
+  readonly startTime: number;
   /** The pid and the start time, because pids are reused. */
   readonly identity: string;
 }
@@ -37,7 +39,8 @@ function groupExists(group: number): boolean {
 
 /**
  * For a command that shares this process's session with everything else at the terminal. A member belongs to the command if it descends from it, or
- * if it has inherited `environment`, which also identifies orphans. Without /proc, only the command itself is tracked.
+ * if it has inherited `environment`. So does a new orphan in this process group that has cleared its environment, as `env -i` and process titles do.
+ * Without /proc, only the command itself is tracked.
  */
 export function sharedSession(pid: number, isRunning: () => boolean, environment: Readonly<Record<string, string>>): JobProcesses {
   const session = currentSession();
@@ -46,11 +49,21 @@ export function sharedSession(pid: number, isRunning: () => boolean, environment
     const inherited = `\0${readProcessFile(member.pid, 'environ')}`;
     return marks.length > 0 && marks.every((mark) => inherited.includes(mark));
   };
+  const own = statusOf(process.pid);
+  const isUnmarkedOrphan = (member: ProcessStatus, members: readonly ProcessStatus[]): boolean =>
+    member.group === own?.group &&
+    member.startTime > own.startTime &&
+    !members.some(({ pid: other }) => other === member.parent) &&
+    hasClearedEnvironment(member.pid);
   let known = new Set<string>();
   return {
     targets: () => {
       const members = session === undefined ? [] : membersOf(session);
-      const found = new Set(members.filter((member) => known.has(member.identity) || isMarked(member)).map((member) => member.pid));
+      const found = new Set(
+        members
+          .filter((member) => known.has(member.identity) || isMarked(member) || isUnmarkedOrphan(member, members))
+          .map((member) => member.pid),
+      );
       if (isRunning()) found.add(pid);
       // Iterating a Set also visits the entries that are added meanwhile.
       for (const parent of found) for (const member of members) if (member.parent === parent) found.add(member.pid);
@@ -58,6 +71,13 @@ export function sharedSession(pid: number, isRunning: () => boolean, environment
       return [...found];
     },
   };
+}
+
+/** Other processes of the same script or pipeline share most of this process's environment. */
+function hasClearedEnvironment(pid: number): boolean {
+  const entries = new Set(readProcessFile(pid, 'environ').split('\0'));
+  const own = Object.entries(process.env);
+  return 2 * own.filter(([name, value]) => entries.has(`${name}=${value}`)).length < own.length;
 }
 
 /** Returns the POSIX session of this process, or undefined without /proc. */
@@ -85,7 +105,15 @@ function statusOf(pid: number): ProcessStatus | null {
   const field = (number: number): number => Number(fields[number - 3]);
   // A process whose main thread has exited is shown as a zombie while its other threads run.
   if (stat === '' || (fields[0] === 'Z' && field(20) <= 1)) return null;
-  return { pid, parent: field(4), group: field(5), session: field(6), foregroundGroup: field(8), identity: `${pid}@${field(22)}` };
+  return {
+    pid,
+    parent: field(4),
+    group: field(5),
+    session: field(6),
+    foregroundGroup: field(8),
+    startTime: field(22),
+    identity: `${pid}@${field(22)}`,
+  };
 }
 
 function readProcessFile(pid: number, name: string): string {

@@ -15,7 +15,7 @@ const commandForm = `
   The lock is released after COMMAND and the processes that it started have exited. To leave a daemon running, start it with setsid.
   SIGINT, SIGTERM, SIGHUP, SIGQUIT and similar signals are forwarded to these processes. In the foreground of a terminal, SIGINT is not: Ctrl-C reaches them directly.
   If the cluster does not confirm the session in time, or grove is killed, they get SIGTERM, and SIGKILL within 2.5 seconds, before anybody else can begin.
-  A suspended grove (SIGSTOP, or Ctrl-Z at a terminal) loses the lock when its session expires, and terminates COMMAND only after it is resumed.
+  Ctrl-Z is ignored. After SIGSTOP, grove loses the lock when its session expires, and terminates COMMAND only after it is resumed.
   At a terminal on systems other than Linux, only COMMAND itself is tracked: begin the last line of a script with exec.`;
 
 const lockForm = `

@@ -1,3 +1,5 @@
+import { closeSync } from 'node:fs';
+import { isatty } from 'node:tty';
 import { run } from './program';
 import { exitOnOutputError, outputFlushed } from './standard-output';
 import { processTerminal } from './terminal';
@@ -7,10 +9,17 @@ export function main(): void {
   process.stdout.on('error', exitOnOutputError);
   // A note that cannot be written must not kill `grove lock`, whose job would run on without the lock.
   process.stderr.on('error', () => undefined);
+  closeHungUpTerminalAtExit();
   void run(process.argv.slice(2), process.env, processTerminal()).then(async (code) => {
     process.exitCode = code;
     // Other pending work, such as a stream being cancelled, is not awaited.
     await outputFlushed();
     process.exit(code);
   });
+}
+
+/** Node aborts at exit if it cannot restore the settings of a terminal that was hung up. It skips closed descriptors. */
+function closeHungUpTerminalAtExit(): void {
+  const terminals = [0, 1, 2].filter((descriptor) => isatty(descriptor));
+  process.on('exit', () => terminals.filter((descriptor) => !isatty(descriptor)).forEach((descriptor) => closeSync(descriptor)));
 }

@@ -54,8 +54,12 @@ export async function runCommand(command: readonly string[], options: CommandOpt
   const passOn = (name: NodeJS.Signals): void => {
     if (name !== 'SIGINT' || !isAtTerminal || isInBackground()) kill(name);
   };
-  // If only this process were suspended, the command would run on while the lock expires.
-  const refuseToSuspend = (): void => note('grove: ignoring SIGTSTP while the command runs');
+  // While this process is suspended the lock expires, and the command would run on or resume beside the next holder.
+  const refuseToSuspend = (): void => {
+    // Ctrl-Z has stopped the rest of the foreground process group.
+    if (isAtTerminal) sendSignal(0, 'SIGCONT');
+    note('grove: ignoring SIGTSTP while the command runs, because the lock would expire');
+  };
   let killTimer: NodeJS.Timeout | undefined;
   let trackTimer: NodeJS.Timeout | undefined;
   const end = (): void => {
@@ -67,7 +71,7 @@ export async function runCommand(command: readonly string[], options: CommandOpt
     killTimer = setTimeout(killAll, graceMs);
   };
   for (const name of PASSED_ON) process.on(name, passOn);
-  if (!isAtTerminal) process.on('SIGTSTP', refuseToSuspend);
+  process.on('SIGTSTP', refuseToSuspend);
   const watchdog = startWatchdog(graceMs, isAtTerminal ? environment : null);
   try {
     const child = spawn(file, args, { stdio: 'inherit', env: { ...process.env, ...environment }, detached: !isAtTerminal });

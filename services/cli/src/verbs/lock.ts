@@ -133,12 +133,27 @@ async function withProgress(context: Context, grove: Recipes, path: string, acqu
   };
   // Whoever waits is told by the wait itself what is wrong.
   tell().catch(() => undefined);
+  const stopReporting = reportOutages(context, grove, path);
   try {
     return await acquired;
   } finally {
     done.abort();
+    stopReporting();
     terminal.progress('');
   }
+}
+
+/** A waiter outlasts an outage of any length, so it reports when one begins and ends. Returns a function that stops the reports. */
+function reportOutages({ terminal, endpoints }: Context, grove: Recipes, path: string): () => void {
+  let wasReachable = true;
+  const timer = setInterval(() => {
+    const isReachable = grove.client.state === 'CONNECTED' || grove.client.state === 'CONNECTING';
+    if (isReachable === wasReachable) return;
+    wasReachable = isReachable;
+    const problem = `no replica at ${endpoints.join(', ')} is available; still waiting for ${path} (--wait limits the wait)`;
+    terminal.note(`grove: ${isReachable ? 'connected again' : problem}`);
+  }, LOOK_EVERY_MS);
+  return () => clearInterval(timer);
 }
 
 async function describeWait(grove: Recipes, path: string): Promise<string | null> {
