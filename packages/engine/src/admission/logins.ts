@@ -160,7 +160,11 @@ export class Logins {
         const login = encodeLogin({ ...verdict.proved, userId: '' });
         if (verdict.proved.expiresAtMs <= clock.wallMs()) done(refused(EXPIRED));
         else if (login.length > LOGIN_LENGTH_MAX)
-          done(refused(`subject and groups of a token have at most ${LOGIN_LENGTH_MAX} characters`));
+          done(
+            refused(
+              `the token has too many groups: its subject and groups can have at most ${LOGIN_LENGTH_MAX} characters, counting 7 more for each group; configure the issuer to send fewer`,
+            ),
+          );
         else done({ ok: true, identities: [login] });
       });
     }

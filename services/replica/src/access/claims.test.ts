@@ -15,6 +15,8 @@ test.each([
   ['hasgroups', 'once', 'groups', { hasgroups: true }, omitted],
   ['email_verified as a string', 'once', 'groups', { email_verified: 'true' }, valid()],
   ['a nested claim', 'once', 'realm_access.roles', { realm_access: { roles: ['dev'] } }, valid('group:dev')],
+  ['a nested claim below an array', 'once', 'realm_access.roles', { realm_access: [{ roles: ['dev'] }] }, { type: 'refused' }],
+  ['a missing nested claim', 'once', 'realm_access.roles', { realm_access: {} }, valid()],
   ['a key listed twice', 'twice', 'groups', {}, valid()],
 ] as const)('handles %s', async (_name, file, groupsClaim, claims, expected) => {
   const oidc = { issuer: signer.issuer, keysFile: files.file(file), nameClaim: 'email', groupsClaim };

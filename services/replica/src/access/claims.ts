@@ -18,6 +18,15 @@ export function isClaimOmitted(claims: Claims, path: string): boolean {
   return path === 'groups' && claims['groups'] === undefined && isTrue(claims['hasgroups']);
 }
 
+/** Returns true if a parent of a nested claim is present but is not an object, so that the claim cannot be read. */
+export function hasMalformedParent(claims: Claims, path: string): boolean {
+  if (claimAt(claims, path) !== undefined) return false;
+  return [...path.matchAll(/\./g)].some(({ index }) => {
+    const parent = claimAt(claims, path.slice(0, index));
+    return parent !== undefined && (typeof parent !== 'object' || Array.isArray(parent));
+  });
+}
+
 /** A missing `email_verified` counts as verified. */
 export function isEmailVerified(claims: Claims): boolean {
   return isTrue(claims['email_verified'] ?? true);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { urlToHttpOptions } from 'node:url';
 import { isSafeSource, keysIn, type TokenSettings } from '../configuration/access';
 import { httpGet } from '../connections/http-get';
-import { claimAt, isClaimOmitted, isEmailVerified } from './claims';
+import { claimAt, hasMalformedParent, isClaimOmitted, isEmailVerified } from './claims';
 import { proxyFor, tunnelOptions, type Environment } from './https-proxy';
 import { SavedKeys, type KeySet } from './saved-keys';
 
@@ -64,7 +64,8 @@ function oidcIssuer(
       // Leaving one out could lift a denial.
       if (isClaimOmitted(claims, groupsClaim))
         return `the issuer omitted the claim ${groupsClaim} (_claim_names or hasgroups), usually because of too many groups; configure it to send only the groups assigned to this application`;
-      if (!groups.every(isName)) return `the claim ${groupsClaim} of the token is no list of names`;
+      if (!groups.every(isName) || hasMalformedParent(claims, groupsClaim))
+        return `the claim ${groupsClaim} of the token is no list of names`;
       return [`oidc:${own}`, ...groups.map((group) => `group:${group}`)];
     },
   };
