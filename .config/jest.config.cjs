@@ -9,6 +9,23 @@ const rootDir = join(__dirname, '..');
 const shared = {
   rootDir,
   testEnvironment: 'node',
+  // Every access to a global of jest's sandbox goes through an interceptor. As module variables, these are several times faster.
+  sandboxInjectedGlobals: [
+    'Math',
+    'Number',
+    'String',
+    'Array',
+    'Object',
+    'Map',
+    'Set',
+    'JSON',
+    'Uint8Array',
+    'Int32Array',
+    'Uint32Array',
+    'Float64Array',
+    'DataView',
+    'BigInt',
+  ],
   modulePathIgnorePatterns: ['<rootDir>/dist/', '<rootDir>/.*/dist/', '<rootDir>/.grove/'],
   moduleNameMapper: {
     '^@grove/(replica|cli)/dist/(.*)$': '<rootDir>/services/$1/src/$2',
