@@ -109,7 +109,8 @@ export class Engine implements EngineApi {
       }
       this.recovered = recovered;
       const { initialMembers, mayFormAlone } = this.options;
-      if (mayFormAlone && recovered.config !== null) this.ports.host.log('warn', `${FORM_IGNORED}the folder has data; take it away`);
+      if (mayFormAlone && recovered.config !== null)
+        this.ports.host.log('warn', `${FORM_IGNORED}the data directory already belongs to a cluster. Remove the option`);
       else if (mayFormAlone && initialMembers.length > 1) {
         this.ports.host.log('warn', `${FORM_IGNORED}those that --members names form a cluster together, when all of them are empty`);
       }
@@ -450,6 +451,7 @@ export class Engine implements EngineApi {
       diskLow: disk.isReached,
       memoryBytes: memory.liveBytes + live.clients.clientBytes,
       memoryMaxBytes: memory.maxBytes,
+      watchLimitReached: live.clients.watchBudget.hasRefusedRecently,
       refusedForMemory: (shortage.refused & Shortage.memory) !== 0,
       refusedForDisk: (shortage.refused & Shortage.disk) !== 0,
       shortReplicas: shortage.refused === 0 ? [] : shortage.shortReplicas,

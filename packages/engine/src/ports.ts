@@ -361,6 +361,8 @@ export interface EngineStatus {
   /** What the replicated state takes, by count, and its limit; 0 for none. */
   readonly memoryBytes: number;
   readonly memoryMaxBytes: number;
+  /** This replica refused a watch in the last five minutes, because `maxWatchBytes` was reached. */
+  readonly watchLimitReached?: boolean;
   /** Writes that grow the data are refused in the whole cluster, for want of it. */
   readonly refusedForMemory: boolean;
   readonly refusedForDisk: boolean;

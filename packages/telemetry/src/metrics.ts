@@ -26,6 +26,7 @@ export interface ReplicaGauges {
   readonly memoryBytes: number;
   /** 0 where there is no limit. */
   readonly memoryMaxBytes: number;
+  readonly watchLimitReached?: boolean;
   readonly refusedForMemory: boolean;
   readonly refusedForDisk: boolean;
   readonly diskWaitingMs: number;
@@ -227,6 +228,9 @@ function declareGauges(read: () => ReplicaGauges | null, registers: Registry[]):
   declare('grove_disk_low', '1 where the disk reserve is reached.', (g) => Number(g.diskLow));
   declare('grove_memory_bytes', 'Accounted memory of data, caches, watches and waiting requests.', (g) => g.memoryBytes);
   declare('grove_memory_max_bytes', 'With so much of it writes that grow the data are refused; 0 for no limit.', (g) => g.memoryMaxBytes);
+  declare('grove_watch_limit_reached', '1 if this replica refused a watch in the last five minutes because of --watches-max-bytes.', (g) =>
+    Number(g.watchLimitReached === true),
+  );
   declare(
     'grove_refused_for_memory',
     '1 where writes that grow the data are refused in the cluster: a replica has reached its limit of memory.',

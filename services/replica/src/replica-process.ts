@@ -5,7 +5,7 @@ import { isSpare, runSparePod } from './kubernetes/spare-pod';
 import { preparePodVolume } from './kubernetes/pod-volume';
 import { Replica, type ReplicaParts } from './lifecycle';
 import { exitNow } from './process/exit-now';
-import { logConnectionCap } from './process/open-files';
+import { logConnectionCap, openFiles } from './process/open-files';
 import { platformObstacle } from './process/platform-limits';
 import { inlineMore } from './process/v8-settings';
 import { version } from './version';
@@ -60,6 +60,7 @@ export function runReplica(parts: Omit<ReplicaParts, 'exit'>): void {
   stopOnSignals(replica, configuration.shutdownTimeoutMs, logger, fail);
 
   replica.start().catch((error: unknown) => fail('could not start', error));
+  openFiles.logger = logger;
   logConnectionCap(configuration.client, logger);
 }
 

@@ -1,5 +1,12 @@
 import { errorName } from '@grove/wire';
 
+const PATH_CHARS_SHOWN = 1_024;
+
+/** Keeps the cause of an error visible after a very long path. */
+function abbreviated(path: string): string {
+  return path.length > PATH_CHARS_SHOWN ? `${path.slice(0, 100)}… (${path.length} characters)` : path;
+}
+
 /** What an operation failed with. `code` and `name` are those of ErrorCode in proto/grove/v1/coordination.proto. */
 export class GroveError extends Error {
   override readonly name: string;
@@ -13,7 +20,7 @@ export class GroveError extends Error {
 
   constructor(code: number, path: string, detail = '', zxid = 0, retryAfterMs = 0) {
     const name = errorName(code);
-    super([name, path, detail].filter((part) => part !== '').join(': '));
+    super([name, abbreviated(path), detail].filter((part) => part !== '').join(': '));
     this.name = name;
     this.code = code;
     this.path = path;

@@ -185,7 +185,7 @@ export class Admission {
       case ErrorCode.DATATOOLARGE:
         return `at most ${limits.maxDataBytes} bytes of data, ${limits.maxFrameBytes} of a request`;
       case ErrorCode.BADARGUMENTS:
-        return `at most ${limits.maxPathBytes} bytes in a new path (--path-max-bytes); at most ${limits.maxMultiParts} parts; no options of a unary call (\`call\`) on a stream or in a part`;
+        return `the request exceeds a limit: a new path can have at most ${limits.maxPathBytes} bytes (--path-max-bytes), a multi at most ${limits.maxMultiParts} parts (--multi-max-parts), and only unary calls accept \`call\` options`;
       case ErrorCode.INVALIDACL:
         return `at most ${fixedLimits.maxAclEntries} entries`;
       case ErrorCode.THROTTLEDOP:

@@ -115,6 +115,6 @@ test('to begin a cluster means nothing where there is data, or where others are 
   made.replica(2).start();
   made.untilReady();
   const ignored = made.replica(2).said.filter((line) => line.includes('--form is ignored'));
-  expect(ignored.map((line) => line.includes('has data'))).toEqual([false, true]);
+  expect(ignored.map((line) => line.includes('already belongs to a cluster'))).toEqual([false, true]);
   made.assertHealthy();
 });

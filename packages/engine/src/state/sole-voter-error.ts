@@ -1,7 +1,8 @@
 const REMEDIES = {
-  backup: 'Restore a backup with `grove-replica recover --from BACKUP_FILE`.',
+  backup:
+    "To restore a backup, run `grove-replica recover --from BACKUP_FILE` with this replica's usual options (--replica, --members, --data-dir).",
   directory:
-    'Run `grove-replica recover` to continue with the intact part of the data, or restore a backup with `grove-replica recover --from BACKUP_FILE`.',
+    "To continue with the intact part of the data, run `grove-replica recover` with this replica's usual options (--replica, --members, --data-dir). To restore a backup, add --from BACKUP_FILE.",
 } as const;
 
 /** The error that stops the only voter of a cluster if its data is damaged: no leader can be elected to repair it. */

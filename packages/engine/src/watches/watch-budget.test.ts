@@ -122,7 +122,7 @@ test('a setWatches beyond the limit ends the stream, so that the client cannot l
   expect(client.do(setWatches(...paths.slice(0, 60))).code).toBe(0);
   expect(() => client.do(setWatches(...paths.slice(60)))).toThrow('--watches-max-bytes');
   expect(client.ended?.code).toBe(ErrorCode.THROTTLEDOP);
-  expect(engine.status().watches).toBe(0);
+  expect(engine.status()).toMatchObject({ watches: 0, watchLimitReached: true });
 });
 
 test('a setWatches beyond the limit on the number of watches ends the stream too', () => {

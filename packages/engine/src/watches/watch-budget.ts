@@ -7,6 +7,7 @@ const DEFAULT = { share: 1 / 4, minBytes: 16 * MIB, maxBytes: 1024 * MIB };
 const LARGE_CLIENT_SHARE = 0.9;
 const SMALL_CLIENT = { watches: 100, requestBytes: 8 * 1024 };
 const WARNING_INTERVAL_MS = 60_000;
+const RECENT_MS = 5 * 60_000;
 
 export interface WatchBudgetDeps {
   /** Returns the memory of session watches and Watch streams, in bytes. */
@@ -22,6 +23,7 @@ export class WatchBudget {
   private reservedBytes = 0;
   private readonly reservations = new Map<unknown, number>();
   private warnedAtMs = -Infinity;
+  private refusedAtMs = -Infinity;
 
   constructor(
     { maxWatchBytes, memoryMaxBytes }: Pick<EngineOptions, 'maxWatchBytes' | 'memoryMaxBytes'>,
@@ -35,6 +37,11 @@ export class WatchBudget {
     return `the watches at this replica have reached their limit of ${this.maxBytes} bytes: remove watches, use a recursive watch, or raise --watches-max-bytes`;
   }
 
+  /** Whether a watch was refused in the last five minutes. Usage alone can look low, because a refused client may lose all its watches. */
+  get hasRefusedRecently(): boolean {
+    return this.deps.nowMs() - this.refusedAtMs < RECENT_MS;
+  }
+
   get hasReservations(): boolean {
     return this.reservations.size > 0;
   }
@@ -45,6 +52,7 @@ export class WatchBudget {
     const limit = isSmall ? this.maxBytes : this.maxBytes * LARGE_CLIENT_SHARE;
     if (bytes === 0 || this.deps.usedBytes() + this.reservedBytes + bytes <= limit) return true;
     const nowMs = this.deps.nowMs();
+    this.refusedAtMs = nowMs;
     if (nowMs - this.warnedAtMs >= WARNING_INTERVAL_MS) {
       this.warnedAtMs = nowMs;
       this.deps.log('warn', this.refusal, { maxBytes: this.maxBytes });

@@ -241,7 +241,7 @@ export const settingGroups = {
     'client-tls-cert': file("This replica's certificate for clients, followed by those up to its root. Plain text is then refused."),
     'client-tls-key': file('The private key to it.'),
     'client-tls-ca': file(
-      "Roots of clients' certificates: one that they sign gives its client the identity x509 with its subject; a client without one is served without.",
+      'CA bundle (root or intermediate) for verifying client certificates. A verified client gets the identity x509:SUBJECT.',
     ),
     'client-tls-require': { kind: 'switch', initial: false, help: 'Clients without a certificate of --client-tls-ca are refused.' },
     'peer-tls-cert': file("This replica's certificate between replicas, for its host among --members, as server and as client."),

@@ -3,6 +3,7 @@ import type { CertificateEnd } from '@grove/telemetry';
 import { Feature } from '@grove/tree';
 import type { Finding, QuotaUse, Severity } from '@grove/wire';
 import { isEnding, timeText } from '../process/certificate-term';
+import { sharesOf } from '../process/open-files';
 import type { ReadinessCheck } from '../process/readiness';
 import type { Buckets, RecentCounts } from './recent-counts';
 
@@ -196,12 +197,20 @@ function* clients(facts: Facts): Iterable<Judged> {
       remedy: 'see who they are with `grove sessions`; --client-connections-max and --client-streams-max are the limits',
     };
   }
-  if (openFilesMax > 0 && openFiles > near * openFilesMax) {
+  if (openFilesMax > 0 && openFiles > near * sharesOf(openFilesMax).client) {
     yield {
       severity: 'warning',
       name: 'files-near-limit',
-      problem: `its process has ${openFiles} files and sockets open, of at most ${openFilesMax}: above it no client can connect`,
+      problem: `${openFiles} files and sockets are open, and the open-file limit of ${openFilesMax} allows ${sharesOf(openFilesMax).client} client connections`,
       remedy: 'raise the limit where it is started (`ulimit -n`, LimitNOFILE of systemd)',
+    };
+  }
+  if (status.watchLimitReached === true) {
+    yield {
+      severity: 'warning',
+      name: 'watch-limit-reached',
+      problem: 'watches were refused in the last five minutes because their memory limit was reached; ZooKeeper clients are disconnected',
+      remedy: 'find the client in the WATCHES column of `grove sessions`, and use one recursive watch there, or raise --watches-max-bytes',
     };
   }
   if (mostWatches > near * maxWatchesPerSession) {

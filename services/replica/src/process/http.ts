@@ -1,5 +1,5 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import { reportFault } from './fault-scope';
 import { openFiles } from './open-files';
 
@@ -26,8 +26,12 @@ interface Reply {
 /** `/metrics`, `/livez`, `/readyz` and `/status` for machines and people who look. */
 export class HttpEndpoints {
   private readonly server: Server;
+  private readonly sockets = new Set<Socket>();
 
-  constructor(private readonly sources: HttpSources) {
+  constructor(
+    private readonly sources: HttpSources,
+    private readonly connectionsMax = openFiles.shares.http,
+  ) {
     this.server = createServer((request, response) => {
       this.answer(request, response).catch((error: unknown) => {
         reportFault(error);
@@ -36,7 +40,17 @@ export class HttpEndpoints {
     });
     this.server.requestTimeout = 10_000;
     this.server.headersTimeout = 10_000;
-    this.server.maxConnections = openFiles.shares.http;
+    this.server.on('connection', (socket: Socket) => this.track(socket));
+  }
+
+  /** At the limit, the oldest connection is closed instead of the newest, so that idle connections cannot make a probe fail. */
+  private track(socket: Socket): void {
+    this.sockets.add(socket);
+    socket.once('close', () => this.sockets.delete(socket));
+    if (this.sockets.size <= this.connectionsMax) return;
+    const [oldest = socket] = this.sockets;
+    this.sockets.delete(oldest);
+    oldest.destroy();
   }
 
   /** Answers the port. */

@@ -5,8 +5,11 @@ import { OpenFiles } from './open-files';
 
 test('client connections leave files for peers and storage', async () => {
   const files = new OpenFiles(256);
+  const log = jest.fn();
+  files.logger = { log };
   const admitted = Array.from({ length: 256 }, () => new Socket()).filter((socket) => files.admit('client', socket));
   expect(admitted).toHaveLength(88);
+  expect(log.mock.calls).toEqual([['warn', expect.stringContaining('open-file limit'), { openFileLimit: 256, allowed: 88 }]]);
   expect(files.admit('peer', new Socket())).toBe(true);
   await Promise.all(admitted.map((socket) => once(socket.destroy(), 'close')));
   expect(files.admit('client', new Socket())).toBe(true);

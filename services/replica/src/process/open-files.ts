@@ -2,6 +2,8 @@ import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import type { Logger } from '@grove/telemetry';
 
+const WARNING_INTERVAL_MS = 60_000;
+
 type Shares = Readonly<Record<'client' | 'peer' | 'http', number>>;
 
 /** Divides the open-file limit between the listeners, leaving a reserve for RocksDB, Node and outgoing connections. */
@@ -24,6 +26,9 @@ export class OpenFiles {
   readonly shares: Shares;
   /** RocksDB's `maxOpenFiles`. Log and snapshots get a quarter of the reserve each; log segments, Node and outgoing connections need the rest. */
   readonly filesPerStore: number;
+  /** Receives a warning about refused connections, at most once a minute. */
+  logger: Pick<Logger, 'log'> | null = null;
+  private warnedAtMs = -Infinity;
   private readonly used = { client: 0, peer: 0, http: 0 };
 
   constructor(readonly limit: number) {
@@ -35,11 +40,21 @@ export class OpenFiles {
   admit(share: keyof Shares, socket: Socket): boolean {
     if (this.used[share] >= this.shares[share]) {
       socket.destroy();
+      this.warn(share);
       return false;
     }
     this.used[share] += 1;
     socket.once('close', () => (this.used[share] -= 1));
     return true;
+  }
+
+  private warn(share: keyof Shares): void {
+    if (performance.now() - this.warnedAtMs < WARNING_INTERVAL_MS) return;
+    this.warnedAtMs = performance.now();
+    this.logger?.log('warn', `refusing ${share} connections because of the open-file limit; raise it (ulimit -n, LimitNOFILE)`, {
+      openFileLimit: this.limit,
+      allowed: this.shares[share],
+    });
   }
 }
 
