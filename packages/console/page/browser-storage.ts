@@ -1,11 +1,11 @@
-/** What the browser keeps for this page, for other tabs and later visits. Where it keeps nothing, it is known until the page is closed. */
+/** In-memory fallback for localStorage. It lasts until the page is closed. */
 const untilClosed = new Map<string, string>();
 
 export function recall(key: string): string | null {
   try {
     return localStorage.getItem(key) ?? untilClosed.get(key) ?? null;
   } catch {
-    // Site data is blocked.
+    // The browser blocks site data.
     return untilClosed.get(key) ?? null;
   }
 }

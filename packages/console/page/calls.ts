@@ -1,12 +1,12 @@
 import { answeredBy, troubled } from './connection';
 import { isAdmitted, token } from './token';
 
-/** What a failed call says. */
+/** The error of a failed RPC. */
 export class CallError extends Error {
   constructor(
-    /** As gRPC names it: `not_found`, `unavailable`, … */
+    /** gRPC status code, such as `not_found` or `unavailable`. */
     readonly code: string,
-    /** Grove's name of the error: NONODE, BADVERSION, …; empty where it has none. */
+    /** Grove error name, such as NONODE or BADVERSION. Empty if the error has none. */
     readonly reason: string,
     message: string,
   ) {
@@ -15,16 +15,16 @@ export class CallError extends Error {
 }
 
 export interface CallOptions {
-  /** Default CoordinationService. */
+  /** Defaults to CoordinationService. */
   readonly service?: string;
-  /** Ask this replica alone; left out: the one that answers. */
+  /** Sends the request to this replica only. By default, any available replica serves it. */
   readonly replica?: number;
   readonly signal?: AbortSignal;
 }
 
 /**
- * Asks the cluster: `await call<GetDataResponse>('GetData', { path })`. Requests and answers are those of `proto/` as JSON: names in lowerCamelCase,
- * 64-bit numbers as text, bytes in base64; what has its default value is left out. Throws a CallError.
+ * Calls a unary RPC: `await call<GetDataResponse>('GetData', { path })`. Messages use the proto3 JSON mapping: lowerCamelCase names, 64-bit
+ * integers as strings, bytes as base64, and default values omitted. Throws a CallError.
  */
 export async function call<T>(method: string, request: object = {}, options: CallOptions = {}): Promise<T> {
   const answer = await post(method, request, options);
@@ -34,8 +34,8 @@ export async function call<T>(method: string, request: object = {}, options: Cal
 }
 
 /**
- * Follows a stream of the cluster: `onMessage` is called with each message, `onEnd` once at the end, with what went wrong or null. The answer ends the
- * stream, and then nothing is called any more.
+ * Calls a server-streaming RPC. Invokes `onMessage` for each message, then `onEnd` once with the error or null. Returns a function that
+ * cancels the stream; no callback runs after cancellation.
  */
 // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- who calls knows what is answered
 export function stream<T>(
@@ -75,7 +75,7 @@ export function stream<T>(
   return () => stopped.abort();
 }
 
-/** As the replicas send it. */
+/** JSON body of an error response. */
 interface ErrorBody {
   readonly code?: string;
   readonly message?: string;
@@ -95,7 +95,7 @@ async function post(method: string, request: object, { service = 'CoordinationSe
     throw new CallError('unavailable', 'CONNECTIONLOSS', `${why} (${String(error)})`);
   });
   const endpoint = answer.headers.get('grove-replica');
-  // What one replica says of itself does not tell which one the page works with.
+  // A request addressed to a specific replica does not change which replica the page shows as connected.
   if (endpoint !== null && replica === undefined) answeredBy(endpoint);
   if (answer.ok) return answer;
   const error = errorOf((await answer.json().catch(() => ({}))) as ErrorBody);

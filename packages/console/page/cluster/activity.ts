@@ -1,36 +1,36 @@
 import type { Examination } from '@grove/wire';
 
-/** What the cluster did between two looks. */
+/** Cluster load between two polls. */
 export interface Activity {
   readonly atMs: number;
   readonly readsPerSecond: number;
   readonly writesPerSecond: number;
-  /** Half of the writes were answered within it; null: there was none. */
+  /** p50 write latency, or null if there were no writes. */
   readonly medianWriteMs: number | null;
-  /** 99 of 100 were. */
+  /** p99 write latency, or null if there were no writes. */
   readonly slowWriteMs: number | null;
 }
 
 const KEPT_MS = 5 * 60_000;
-/** Looks further apart tell nothing of when it happened. */
+/** Samples further apart than this are too coarse to plot. */
 const APART_MS_MAX = 10_000;
 const WITHIN = /^writes-within-(\d+)-us-count$/;
 
-/** Counts since the start of a replica. */
+/** Cumulative counters since the replica started. */
 interface Counts {
   readonly uptimeMs: number;
   readonly reads: number;
   readonly writes: number;
-  /** Writes that took at most so many milliseconds: by ascending bounds, each with those before it. */
+  /** Cumulative histogram of write latency, sorted by ascending upper bound. */
   readonly within: readonly { readonly boundMs: number; readonly count: number }[];
 }
 
-/** Makes rates of the replicas' counts, and keeps those of the last minutes. */
+/** Converts the replicas' counters to rates and keeps the last few minutes of samples. */
 export class ActivityLog {
   private readonly counts = new Map<number, Counts>();
   private kept: readonly Activity[] = [];
 
-  /** Null: nobody could be compared with an earlier look. */
+  /** Records one poll and returns the retained samples. Adds no sample if no replica has a usable previous poll. */
   add(atMs: number, examinations: readonly Examination[]): readonly Activity[] {
     const since = examinations.flatMap((examination) => {
       const { replica } = examination.status;
@@ -56,7 +56,7 @@ function countsOf({ figures }: Examination): Counts | null {
   return { uptimeMs, reads, writes, within: within.sort((one, other) => one.boundMs - other.boundMs) };
 }
 
-/** Null: the replica has started anew, or was not asked for long. */
+/** Returns null if the replica restarted or the previous poll is too old. */
 function difference(before: Counts, now: Counts): Counts | null {
   const uptimeMs = now.uptimeMs - before.uptimeMs;
   if (uptimeMs <= 0 || uptimeMs > APART_MS_MAX) return null;
@@ -78,7 +78,7 @@ function activityOf(atMs: number, since: readonly Counts[]): Activity {
   };
 }
 
-/** Within how long such a share of the writes was answered, as if they lay evenly between two bounds. */
+/** Estimates a latency quantile by linear interpolation within a histogram bucket. */
 function withinMs(within: Counts['within'], writes: number, share: number): number | null {
   if (writes === 0 || within.length === 0) return null;
   const wanted = share * writes;

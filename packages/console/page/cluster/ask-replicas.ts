@@ -3,7 +3,7 @@ import type { Silence } from '../../src/diagnosis';
 import { CallError, call } from '../calls';
 import { memberOf, type MemberJson } from './examination-json';
 
-/** Each replica has so long to answer, as for `grove check`. */
+/** Response timeout per replica, the same as in `grove check`. */
 const ANSWER_MS = 2_000;
 const MEMBERS_KEPT_MS = 10_000;
 
@@ -14,7 +14,7 @@ export type Answer<T> = { readonly replica: number; readonly sentMs: number } & 
 let known: readonly ClusterMember[] = [];
 let readMs = -Infinity;
 
-/** The members of the cluster, as they were known last: nobody waits for a newer list. Rejects with a CallError where none was ever had. */
+/** Returns the cached member list and refreshes it in the background. Rejects with a CallError if the list has never been loaded. */
 export async function clusterMembers(): Promise<readonly ClusterMember[]> {
   if (known.length === 0) await readMembers();
   else if (Date.now() - readMs > MEMBERS_KEPT_MS) void readMembers().catch(() => undefined);
@@ -27,13 +27,13 @@ async function readMembers(): Promise<void> {
   known = members.map(memberOf);
 }
 
-/** Those that gave no answer in time when they were asked last. */
+/** Replicas whose last request timed out. */
 const hanging = new Set<number>();
 
-/** Asks one replica, and no other in its place. */
+/** Sends a request to one specific replica, without failover. */
 export async function askReplica<T>(replica: number, method: string, request: object, service: string): Promise<Answer<T>> {
   let answer = await askOnce<T>(replica, method, request, service);
-  // The first question of a day can take it longer, and one late answer is no hanging replica.
+  // Retry once before reporting a replica as hung: its first request can be slow.
   if (answer.silence?.kind === 'hangs' && !hanging.has(replica)) answer = await askOnce<T>(replica, method, request, service);
   if (answer.silence?.kind === 'hangs') hanging.add(replica);
   else hanging.delete(replica);
@@ -54,7 +54,7 @@ async function askOnce<T>(replica: number, method: string, request: object, serv
   }
 }
 
-/** Asks all members at once, for what each of them alone knows. */
+/** Sends the same request to all members in parallel. */
 export async function askReplicas<T>(method: string, request: object, service: string): Promise<readonly Answer<T>[]> {
   const members = await clusterMembers();
   return Promise.all(members.map(({ replica }) => askReplica<T>(replica, method, request, service)));
@@ -62,7 +62,7 @@ export async function askReplicas<T>(method: string, request: object, service: s
 
 function silenceOf(error: unknown): Silence {
   const { code, reason, message: told } = error instanceof CallError ? error : { code: '', reason: '', message: String(error) };
-  // Whose port it is stands beside it.
+  // Strip the error name and the address. The page already shows which replica failed.
   const message = told.replace(/^[A-Z]+: ([^ ]+:\d+: )?/, '');
   if (reason === 'NOAUTH' || reason === 'AUTHFAILED') return { kind: 'refuses', reason: message };
   if (reason === 'OPERATIONTIMEOUT' || code === 'deadline_exceeded') return { kind: 'hangs', reason: message };

@@ -5,10 +5,10 @@ import { hashOf } from '../route';
 import { rateText } from './texts';
 
 const SHOWN = 8;
-/** Of the busiest: who has less is not what anybody looks for. */
+/** Rows with less than this fraction of the top row's traffic are hidden. */
 const LEAST_SHARE = 0.005;
 
-/** Which clients and which paths have the most requests. */
+/** Tables of the clients and paths with the most requests. */
 export function Busiest({ rates }: { readonly rates: TrafficRates | null }): JSX.Element {
   if (rates === null) return <p class="faint">Who reads and writes most stands here as soon as a replica has told.</p>;
   if (rates.clients.length === 0 && rates.paths.length === 0) {

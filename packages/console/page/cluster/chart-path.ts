@@ -1,16 +1,16 @@
-/** The inner size of a chart; it is stretched to the width that there is. */
+/** Size of the SVG viewBox. The chart is stretched to the available width. */
 export const WIDTH = 300;
 export const HEIGHT = 60;
-/** Looks that are further apart are not joined by a line. */
+/** Points further apart than this are not connected. */
 const JOINED_MS = 10_000;
 
 export interface Point {
   readonly atMs: number;
-  /** Null: there is none. */
+  /** Null if the sample has no value. */
   readonly value: number | null;
 }
 
-/** The next of 1, 2, 5, 10, 20 … that is no smaller: a scale that people read, and that does not jump with every look. */
+/** Rounds the largest value up to 1, 2, 5, 10, 20 and so on, which keeps the axis readable and stable between polls. */
 export function scaleMax(values: readonly (number | null)[]): number {
   const most = Math.max(0, ...values.map((value) => value ?? 0));
   if (most === 0) return 1;
@@ -23,7 +23,7 @@ export function xOf(atMs: number, nowMs: number, spanMs: number): number {
   return Math.round(10 * WIDTH * (1 - (nowMs - atMs) / spanMs)) / 10;
 }
 
-/** A line through the points, for the attribute `d` of a path. */
+/** Returns the SVG path data (the `d` attribute) for a line through the points. */
 export function linePath(points: readonly Point[], max: number, nowMs: number, spanMs: number): string {
   let path = '';
   let lastMs = -Infinity;

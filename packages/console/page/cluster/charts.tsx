@@ -5,13 +5,13 @@ import { latencyText, rateText } from './texts';
 
 const MINUTE_MS = 60_000;
 
-/** What the cluster does and how long it takes, over the last minutes. */
+/** Charts of recent throughput and write latency. */
 export function Charts({ activity, nowMs }: { readonly activity: readonly Activity[]; readonly nowMs: number }): JSX.Element {
   const line = (name: string, value: (each: Activity) => number | null) => ({
     name,
     points: activity.map((each) => ({ atMs: each.atMs, value: value(each) })),
   });
-  // As many whole minutes as there is something to show of.
+  // Round the time span up to whole minutes.
   const spanMs = MINUTE_MS * Math.max(1, Math.ceil((nowMs - (activity[0]?.atMs ?? nowMs)) / MINUTE_MS));
   const chart = { nowMs, spanMs };
   return (

@@ -9,7 +9,7 @@ import { SuperuserNote } from './superuser-note';
 import { useCluster } from './use-cluster';
 import { useTraffic } from './use-traffic';
 
-/** Whether the cluster is well, what to do if it is not, and how busy it is. */
+/** The Cluster view: health, findings with their remedies, and load. */
 export function ClusterView(): JSX.Element {
   const { look, error } = useCluster();
   const rates = useTraffic();

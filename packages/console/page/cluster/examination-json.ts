@@ -1,8 +1,8 @@
 import type { ClusterMember, Examination, Finding, ReplicaStatus, SessionDetails, Severity, Traffic, TrafficShare } from '@grove/wire';
 
 /**
- * The answers of MaintenanceService and DiagnosticsService as the rest of Grove has them. In proto3's JSON numbers of 64 bits are text, and what has its
- * default value is left out.
+ * Converts JSON responses of MaintenanceService and DiagnosticsService to Grove's internal types. In proto3 JSON, 64-bit integers are
+ * strings and default values are omitted.
  */
 
 type Integer = string | number;
@@ -95,7 +95,7 @@ export function examinationOf(json: ExaminationJson): Examination {
 }
 
 function findingOf({ severity = '', name = '', problem = '', remedy = '', ofCluster = false }: FindingJson): Finding {
-  // One that this page does not know is worse than those that it knows.
+  // Treat an unknown severity as the most severe.
   return { severity: severities[severity] ?? 'problem', name, problem, remedy, ofCluster };
 }
 

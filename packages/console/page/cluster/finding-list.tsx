@@ -3,7 +3,7 @@ import type { ClusterFinding } from '../../src/diagnosis';
 
 const severityWords = { problem: 'Problem', warning: 'Warning', note: 'Note' } as const;
 
-/** What somebody should look at, in words, with what to do about it. */
+/** Lists the health findings, each with its remedy. */
 export function FindingList({ findings }: { readonly findings: readonly ClusterFinding[] }): JSX.Element {
   return (
     <ul class="findings">
@@ -24,7 +24,7 @@ export function FindingList({ findings }: { readonly findings: readonly ClusterF
   );
 }
 
-/** Commands stand between backticks. */
+/** Renders text between backticks as code. */
 function WithCommands({ text }: { readonly text: string }): JSX.Element {
   return <>{text.split('`').map((part, at) => (at % 2 === 1 ? <code key={at}>{part}</code> : <Fragment key={at}>{part}</Fragment>))}</>;
 }

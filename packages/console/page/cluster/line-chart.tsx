@@ -3,7 +3,7 @@ import type { JSX, TargetedPointerEvent } from 'preact';
 import { HEIGHT, WIDTH, linePath, scaleMax, xOf, type Point } from './chart-path';
 
 export interface ChartLine {
-  /** What it shows, where there are several. */
+  /** Legend label, shown if the chart has several lines. */
   readonly name: string;
   readonly points: readonly Point[];
 }
@@ -14,11 +14,11 @@ interface Props {
   readonly nowMs: number;
   readonly spanMs: number;
   readonly text: (value: number) => string;
-  /** Said in place of a value where there is none. */
+  /** Placeholder shown if there is no value. */
   readonly none: string;
 }
 
-/** A few lines over the last minutes, with the newest values in words; those under the pointer where it points. */
+/** A time series chart. The caption shows the latest values, or the values under the pointer. */
 export function LineChart({ title, lines, nowMs, spanMs, text, none }: Props): JSX.Element {
   const [pointedMs, setPointedMs] = useState<number | null>(null);
   const max = scaleMax(lines.flatMap(({ points }) => points.map(({ value }) => value)));
