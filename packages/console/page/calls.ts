@@ -89,8 +89,8 @@ async function post(method: string, request: object, { service = 'CoordinationSe
     body: JSON.stringify(request),
     ...(signal !== undefined && { signal }),
   }).catch((error: unknown) => {
-    if (signal?.aborted === true) throw new CallError('canceled', '', 'the call was given up');
-    const why = 'the console does not answer: does `grove console` or `npm start` still run?';
+    if (signal?.aborted === true) throw new CallError('canceled', '', 'the request was canceled');
+    const why = 'cannot reach the console server; check that `grove console` or `npm start` is still running';
     troubled(why, true);
     throw new CallError('unavailable', 'CONNECTIONLOSS', `${why} (${String(error)})`);
   });
@@ -104,10 +104,10 @@ async function post(method: string, request: object, { service = 'CoordinationSe
   throw error;
 }
 
-function errorOf({ code = 'unknown', message = 'the answer could not be read' }: ErrorBody): CallError {
+function errorOf({ code = 'unknown', message = 'could not parse the response' }: ErrorBody): CallError {
   return new CallError(code, /^[A-Z]{4,}(?=$|:)/.exec(message)?.[0] ?? '', message);
 }
 
 function brokenOff(error: unknown): CallError {
-  return new CallError('unavailable', 'CONNECTIONLOSS', `the answer broke off (${String(error)})`);
+  return new CallError('unavailable', 'CONNECTIONLOSS', `the response was interrupted (${String(error)})`);
 }

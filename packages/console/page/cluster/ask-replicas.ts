@@ -47,7 +47,7 @@ async function askOnce<T>(replica: number, method: string, request: object, serv
   try {
     return { replica, sentMs, answer: await call<T>(method, request, { service, replica, signal: late.signal }), silence: null };
   } catch (error) {
-    const silence: Silence = late.signal.aborted ? { kind: 'hangs', reason: `no answer within ${ANSWER_MS / 1_000} s` } : silenceOf(error);
+    const silence: Silence = late.signal.aborted ? { kind: 'hangs', reason: `no response within ${ANSWER_MS / 1_000} s` } : silenceOf(error);
     return { replica, sentMs, answer: null, silence };
   } finally {
     clearTimeout(timer);

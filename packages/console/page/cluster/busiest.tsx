@@ -10,11 +10,11 @@ const LEAST_SHARE = 0.005;
 
 /** Tables of the clients and paths with the most requests. */
 export function Busiest({ rates }: { readonly rates: TrafficRates | null }): JSX.Element {
-  if (rates === null) return <p class="faint">Who reads and writes most stands here as soon as a replica has told.</p>;
+  if (rates === null) return <p class="faint">Waiting for traffic statistics…</p>;
   if (rates.clients.length === 0 && rates.paths.length === 0) {
     return (
       <p class="faint">
-        Nobody has read or written anything in the last minute. The busiest clients and paths stand here when there are some.
+        No reads or writes in the last minute.
       </p>
     );
   }

@@ -15,15 +15,15 @@ export function Charts({ activity, nowMs }: { readonly activity: readonly Activi
   const spanMs = MINUTE_MS * Math.max(1, Math.ceil((nowMs - (activity[0]?.atMs ?? nowMs)) / MINUTE_MS));
   const chart = { nowMs, spanMs };
   return (
-    <section class="charts" aria-label="Load of the last minutes">
+    <section class="charts" aria-label="Recent load">
       <LineChart {...chart} title="Reads" text={rateText} none="counting…" lines={[line('reads', (each) => each.readsPerSecond)]} />
       <LineChart {...chart} title="Writes" text={rateText} none="counting…" lines={[line('writes', (each) => each.writesPerSecond)]} />
       <LineChart
         {...chart}
-        title="A write takes"
+        title="Write latency"
         text={latencyText}
         none="no writes"
-        lines={[line('half within', (each) => each.medianWriteMs), line('99 % within', (each) => each.slowWriteMs)]}
+        lines={[line('p50', (each) => each.medianWriteMs), line('99 % within', (each) => each.slowWriteMs)]}
       />
     </section>
   );

@@ -13,7 +13,7 @@ import { useTraffic } from './use-traffic';
 export function ClusterView(): JSX.Element {
   const { look, error } = useCluster();
   const rates = useTraffic();
-  if (look === null) return error === null ? <p class="faint">Asking every replica…</p> : <Unreachable error={error} />;
+  if (look === null) return error === null ? <p class="faint">Contacting replicas…</p> : <Unreachable error={error} />;
   const { cluster, findings, activity, atMs, isRefused } = look;
   const isWell = findings.every(({ severity }) => severity !== 'problem');
   return (
@@ -22,14 +22,14 @@ export function ClusterView(): JSX.Element {
         {verdict(cluster, isWell)}
       </h1>
       {findings.length > 0 && <FindingList findings={findings} />}
-      {isRefused ? <SuperuserNote what="what the replicas have left and who is busy" /> : <Charts activity={activity} nowMs={atMs} />}
+      {isRefused ? <SuperuserNote what="resource usage and traffic" /> : <Charts activity={activity} nowMs={atMs} />}
       <section>
         <h2>Replicas</h2>
         <MemberTable look={look} />
       </section>
       {!isRefused && (
         <section>
-          <h2>Who read and wrote most in the last minute</h2>
+          <h2>Busiest clients and paths in the last minute</h2>
           <Busiest rates={rates} />
         </section>
       )}
@@ -41,20 +41,19 @@ function verdict({ asked, members, leader }: WholeCluster, isWell: boolean): str
   const count = members.length || asked.length;
   const isCounted = (replica: number): boolean => members.length === 0 || members.some((member) => member.replica === replica);
   const answering = asked.filter((each) => isAnswering(each) && isCounted(each.replica)).length;
-  const leads = leader === 0 ? 'none leads' : `replica ${leader} leads`;
-  return `${isWell ? 'The cluster works' : 'The cluster has a problem'}: ${answering} of ${count} replicas answer, ${leads}`;
+  const leads = leader === 0 ? 'there is no leader' : `replica ${leader} is the leader`;
+  return `${isWell ? 'The cluster is healthy' : 'The cluster has a problem'}: ${answering} of ${count} replicas are up, ${leads}`;
 }
 
 function Unreachable({ error }: { readonly error: unknown }): JSX.Element {
   return (
     <>
       <h1 class="verdict is-problem" aria-live="polite">
-        No replica can be reached
+        No replica is reachable
       </h1>
       <ErrorNote error={error} />
       <p>
-        See whether the replicas run, and whether the console was started with their addresses: <code>grove console --help</code>. This page
-        asks again every few seconds.
+        Check that the replicas are running and that the console was started with their addresses (see <code>grove console --help</code>). This page retries every few seconds.
       </p>
     </>
   );

@@ -74,7 +74,7 @@ export function LineChart({ title, lines, nowMs, spanMs, text, none }: Props): J
         <span>
           {pointedMs === null || first?.point === undefined ? `${minutes} min ago` : new Date(first.point.atMs).toLocaleTimeString()}
         </span>
-        <span>top: {text(max)}</span>
+        <span>max: {text(max)}</span>
         <span>now</span>
       </div>
     </figure>
