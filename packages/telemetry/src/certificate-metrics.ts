@@ -5,7 +5,10 @@ export interface CertificateEnd {
   readonly endMs: number;
 }
 
-/** Declares when the own certificates end; `ends` is called for each scrape. One that is not set has no series: 0 would be an alarm. */
+/**
+ * Registers the certificate expiry gauge. `ends` is called on each scrape. A certificate that is not configured has no series, because a
+ * value of 0 would trigger the expiry alert.
+ */
 export function declareCertificateExpiry(registry: Registry, ends: () => readonly CertificateEnd[]): void {
   const gauge: Gauge<'certificate'> = new Gauge({
     name: 'grove_certificate_expiry_timestamp_seconds',

@@ -1,6 +1,6 @@
 import { monitorEventLoopDelay, type IntervalHistogram } from 'node:perf_hooks';
 
-/** How late the event loop turned, in seconds, since the last reading. */
+/** Event loop lag over one measurement window, in seconds. */
 export interface EventLoopLag {
   readonly mean: number;
   readonly p99: number;
@@ -10,11 +10,9 @@ export interface EventLoopLag {
 const resolutionMs = 10;
 
 /**
- * Measures how late the event loop comes to its timers.
- *
- * The monitor's own interval is part of what it records, so it is taken off again. A window ends with the reading
- * that comes at least `windowMs` after the one before; readings in between get the last whole window, so that two
- * scrapers do not take the peaks from each other.
+ * Measures how late the event loop runs its timers, excluding the monitor's own sampling interval.
+ * A window ends at the first read at least `windowMs` after it began. Earlier reads return the last complete window, so that one scraper
+ * cannot hide a peak from another.
  */
 export class EventLoopLagMonitor {
   private readonly histogram: IntervalHistogram;
@@ -49,6 +47,6 @@ export class EventLoopLagMonitor {
 }
 
 function lagSeconds(nanoseconds: number): number {
-  // An empty histogram has NaN for its mean.
+  // The mean of an empty histogram is NaN.
   return Number.isFinite(nanoseconds) ? Math.max(0, nanoseconds / 1e9 - resolutionMs / 1e3) : 0;
 }

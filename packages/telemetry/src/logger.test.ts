@@ -25,7 +25,7 @@ describe('logger', () => {
     closeSync(fd);
     rmSync(directory, { recursive: true });
     expect(lines).toHaveLength(2);
-    // The first may still be on its way while the second is flushed: which comes first is not promised.
+    // The first line may still be in flight when the second is flushed, so their order is not guaranteed.
     const [info, error] = ['info', 'error'].map((level) => lines.find((line) => line['level'] === level));
     expect(info).toMatchObject({ level: 'info', replica: 2, term: 4, message: 'leads' });
     expect(Date.parse(String(info?.['time']))).not.toBeNaN();

@@ -6,27 +6,27 @@ export type LogFields = Readonly<Record<string, string | number | boolean | null
 /** Structured logging, one JSON object per line. */
 export interface Logger {
   log(level: LogLevelName, message: string, fields?: LogFields): void;
-  /** An error with its stack. */
+  /** Logs an error with its stack trace. */
   failure(message: string, error: Error, fields?: LogFields): void;
-  /** Whole lines of another log, between those of this one. False: they were dropped, because nobody reads. */
+  /** Writes complete, preformatted lines to the same destination. Returns false if they were dropped because the buffer is full. */
   writeLines(text: string): boolean;
   /**
-   * Writes out what is buffered, at once: for the last words of a process. A line that is being written at that moment may
-   * come out behind them: the lines' times tell their order.
+   * Flushes the buffer synchronously, for use before the process exits. A line whose write is already in progress may appear after the
+   * flushed lines; use the timestamps to order them.
    */
   flush(): void;
 }
 
-/** Log lines that wait for a reader that does not read: beyond this they are dropped. */
+/** Maximum log output buffered for a slow reader. Further lines are dropped. */
 const backlogBytesMax = 4 * 1024 * 1024;
 
 /**
- * Logs to a file descriptor, 1 by default. Writing does not wait for the reader: a terminal or collector that
- * stalls must not stall a leader. Every line has the fields of `base`.
+ * Creates a logger that writes to `fd` (default: stdout). Writes are asynchronous, so that a stalled terminal or log collector cannot stall
+ * the leader. Every line includes the fields of `base`.
  */
 export function createLogger(level: LogLevelName, base: LogFields, fd = 1): Logger {
   const destination = pino.destination({ dest: fd, sync: false, minLength: 0, maxLength: backlogBytesMax });
-  // A reader that went away (EPIPE) is no reason to stop serving.
+  // Keep serving if the reader closes the pipe (EPIPE).
   destination.on('error', () => undefined);
   let drops = 0;
   destination.on('drop', () => (drops += 1));
@@ -53,7 +53,7 @@ export function createLogger(level: LogLevelName, base: LogFields, fd = 1): Logg
       try {
         destination.flushSync();
       } catch {
-        // Not open yet, or the reader is gone: there is nobody left to tell.
+        // The destination is not open yet or has been closed, so the error cannot be reported.
       }
     },
   };

@@ -5,9 +5,7 @@ import { SumCounter } from './sum-counter';
 import { TallyCounter } from './tally-counter';
 import { WeightedHistogram } from './weighted-histogram';
 
-/**
- * What the gauges show; read once for each scrape. The same names as in `/status`.
- */
+/** Values of the replica's gauges, read once per scrape. The names match those in `/status`. */
 export interface ReplicaGauges {
   readonly term: number;
   readonly isLeader: boolean;
@@ -19,12 +17,12 @@ export interface ReplicaGauges {
   readonly historyBytes: number;
   readonly znodes: number;
   readonly quotasExceeded: number;
-  /** Null where it is not known. */
+  /** Null if unknown. */
   readonly diskFreeBytes: number | null;
   readonly diskReserveBytes: number;
   readonly diskLow: boolean;
   readonly memoryBytes: number;
-  /** 0 where there is no limit. */
+  /** 0 if there is no limit. */
   readonly memoryMaxBytes: number;
   readonly watchLimitReached?: boolean;
   readonly refusedForMemory: boolean;
@@ -37,16 +35,16 @@ export interface ReplicaGauges {
   readonly featureLevel: number;
 }
 
-/** Half a millisecond to ten seconds: what a request or a step of the log can take. */
+/** Latency buckets for requests, from 0.5 ms to 10 s. */
 const requestSeconds = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10];
-/** An fsync takes 0.25 ms on a good disk and seconds on a failing one. */
+/** An fsync takes about 0.25 ms on a healthy disk and seconds on a failing one. */
 const fsyncSeconds = [0.0001, 0.00025, 0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1, 2.5];
-/** Blocks are applied in turns of the event loop, which should stay well under 50 ms. */
+/** Applying entries blocks the event loop, so one run should take well under 50 ms. */
 const applySeconds = [0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5];
 const snapshotSeconds = [0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300];
 
 /**
- * prom-client's own metrics that Prometheus' linter objects to (a gauge called `_total`), or that this package
+ * Default prom-client metrics to remove: gauges named `_total`, which fail `promtool check metrics`, and event loop lag, which this package
  * measures itself.
  */
 const defaultMetricsLeftOut: readonly (string | RegExp)[] = [
@@ -58,16 +56,15 @@ const defaultMetricsLeftOut: readonly (string | RegExp)[] = [
 
 const UNUSED_MONITOR_MS = 60_000;
 
-/** Nothing else of it counts: what prom-client's own methods would take in is not shown. */
+/** Exposes only `observeMany`, because observations made through prom-client's inherited methods are not exported. */
 type Weighing = Pick<WeightedHistogram, 'observeMany'>;
 
 export type Metrics = ReturnType<typeof createMetrics>;
 
 /**
- * Every metric of a replica, declared once. Names follow Prometheus' conventions (`promtool check metrics` has
- * nothing to say); a label has a handful of values that the program text fixes, so none grows with data.
- *
- * `gauges` is called once by each `registry.metrics()`, and by nothing else; null while there is nothing to show yet.
+ * Declares the metrics of a replica. Names follow the Prometheus conventions and pass `promtool check metrics`. Every label has a small,
+ * fixed set of values, so cardinality does not grow with the data.
+ * `gauges` is called exactly once per scrape. It returns null until the replica has a state to report.
  */
 export function createMetrics(gauges: () => ReplicaGauges | null) {
   let shown: ReplicaGauges | null = null;
@@ -75,7 +72,8 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
     shown = gauges();
   });
   const registers = [registry];
-  // Its monitor of the event loop is left out below; at its own precision it would wake an idle process a hundred times a second.
+  // prom-client's event loop metrics are removed below. At its default precision, its monitor would still wake an idle process 100 times
+  // per second.
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: UNUSED_MONITOR_MS });
   for (const metric of registry.getMetricsAsArray()) {
     if (defaultMetricsLeftOut.some((left) => (typeof left === 'string' ? left === metric.name : left.test(metric.name)))) {
@@ -168,19 +166,19 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
       registers,
     }),
 
-    /** Ends the measurements that hold resources. */
+    /** Stops the event loop lag monitor. */
     stop: (): void => lag.stop(),
   };
 }
 
-/** Why a client of ZooKeeper's was sent away. */
+/** Reason for refusing a ZooKeeper client connection. */
 export type ZooKeeperRefusal = 'too_many' | 'too_many_of_address' | 'tls_handshake' | 'auth_failed';
 
 function refusals(registers: Registry[]): { add(reason: ZooKeeperRefusal): void } {
   const name = 'grove_zookeeper_connections_refused_total';
   const help = "Connections of ZooKeeper's clients that were refused, by reason.";
   const counter = new TallyCounter({ name, help, registers }, 'reason');
-  // Told from the start: an increase from nothing is none to Prometheus.
+  // Export every series from startup, because Prometheus does not count a series' first sample as an increase.
   const reasons: readonly ZooKeeperRefusal[] = ['too_many', 'too_many_of_address', 'tls_handshake', 'auth_failed'];
   for (const reason of reasons) counter.add(reason, 0);
   return counter;
@@ -192,7 +190,7 @@ function peerCounter(name: string, help: string, registers: Registry[]): TallyCo
   return counter;
 }
 
-/** Gauges of the replica's state: filled in when somebody scrapes, at no cost otherwise. */
+/** Registers the gauges of the replica's state. They are computed only during a scrape. */
 function declareGauges(read: () => ReplicaGauges | null, registers: Registry[]): void {
   const declare = (name: string, help: string, value: (gauges: ReplicaGauges) => number): void => {
     const gauge: Gauge = new Gauge({

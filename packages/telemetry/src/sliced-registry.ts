@@ -3,13 +3,16 @@ import { Registry } from 'prom-client';
 
 const SLICE_MS = 1;
 
-/** A scrape in slices: its code runs too seldom to be compiled well, and in one go it would be a replica's longest turn. */
+/**
+ * A registry that yields to the event loop during a scrape. Scrape code runs too rarely for the JIT to optimize it, so an uninterrupted
+ * scrape would be the replica's longest pause.
+ */
 export class SlicedRegistry extends Registry {
   private last: Promise<unknown> = Promise.resolve();
-  /** Not begun yet. All who ask meanwhile share it, so no backlog grows. */
+  /** The queued scrape, which has not started yet. Concurrent callers share it, so no backlog builds up. */
   private next: Promise<string> | null = null;
 
-  /** Scrapes follow each other, so what `beforeScrape` reads holds for the whole of one. */
+  /** Scrapes never overlap, so the values that `beforeScrape` reads stay valid for the entire scrape. */
   constructor(private readonly beforeScrape: () => void) {
     super();
   }

@@ -1,6 +1,9 @@
 import { Counter, type CounterConfiguration } from 'prom-client';
 
-/** A counter without labels that costs an addition. prom-client's own checks its arguments and looks up its value at each call; here it does so once a scrape. */
+/**
+ * An unlabeled counter whose increment is a single addition. prom-client validates arguments and looks up the value on every call, so its
+ * counter is updated only once per scrape.
+ */
 export class SumCounter {
   private sinceScrape = 0;
 

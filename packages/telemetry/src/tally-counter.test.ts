@@ -20,7 +20,7 @@ test('a registry that is reset starts anew where the counts go on, and a count o
   counter.add('large', 3);
   const lines = async (): Promise<string[]> => (await registry.metrics()).split('\n').filter((line) => line.startsWith('things_total'));
   expect(await lines()).toEqual(['things_total{kind="none"} 0', 'things_total{kind="large"} 3']);
-  // Told again, not added again; nothing that the registry does to its metrics takes from the counts.
+  // Neither a repeated scrape nor a registry reset changes the counts.
   registry.resetMetrics();
   counter.add('large');
   expect(await lines()).toEqual(['things_total{kind="none"} 0', 'things_total{kind="large"} 4']);

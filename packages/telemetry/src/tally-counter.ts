@@ -1,9 +1,9 @@
 import { Counter, type CounterConfiguration } from 'prom-client';
 
 /**
- * A counter with one label whose values the program fixes, that costs an addition: what a hot path may use. prom-client's own makes,
- * sorts and joins a text of the labels at each call; here it is told for a scrape alone, and nobody else reaches it. Prometheus cannot
- * tell it from any other; a value that was never counted is not told, one that was counted as 0 is.
+ * A counter for hot paths, with one label that has a fixed set of values. An increment is a single addition. prom-client builds a label key
+ * on every call, so its counter is kept private and updated only during a scrape. A label value is exported once `add` has been called for
+ * it, even with a count of 0.
  */
 export class TallyCounter<Label extends string> {
   private readonly counts: Record<string, number> = {};
@@ -13,7 +13,7 @@ export class TallyCounter<Label extends string> {
     this.told = new Counter({ ...configuration, labelNames: [label], collect: () => this.tell(label) });
   }
 
-  /** Adds to the count of one value of the label. */
+  /** Adds `count` to the series with the given label value. */
   add(value: string, count = 1): void {
     this.counts[value] = (this.counts[value] ?? 0) + count;
   }

@@ -1,21 +1,19 @@
 import { Histogram, type HistogramConfiguration, type MetricObjectWithValues, type MetricValueWithName } from 'prom-client';
 
 /**
- * A histogram without labels that takes many equal observations in one call and allocates nothing while it does:
- * what a hot path may use. Prometheus cannot tell it from any other.
- *
- * The counts lie in a typed array here instead of in prom-client's object per label set, which has no way to add
- * more than one observation at a time.
+ * An unlabeled histogram for hot paths that records many equal observations in one call, without allocating. It is exported as an ordinary
+ * Prometheus histogram.
+ * The counts are kept in a typed array because prom-client can add only one observation at a time.
  */
 export class WeightedHistogram extends Histogram {
   private readonly metricName: string;
   private readonly metricHelp: string;
   private readonly bounds: Float64Array;
-  /** Not cumulative; the last is for what is above every bound. */
+  /** Non-cumulative bucket counts. The last element is the +Inf bucket. */
   private readonly counts: Float64Array;
   private sum = 0;
 
-  /** `configuration.buckets`: upper bounds, ascending, in the metric's unit. */
+  /** `configuration.buckets` lists the upper bounds in ascending order, in the metric's unit. */
   constructor(configuration: HistogramConfiguration<string> & { readonly buckets: number[] }) {
     super(configuration);
     this.metricName = configuration.name;
@@ -44,7 +42,7 @@ export class WeightedHistogram extends Histogram {
     return Promise.resolve({
       name: this.metricName,
       help: this.metricHelp,
-      // prom-client's enum has numbers, but what it prints is the word.
+      // prom-client types this field as a numeric enum but prints it as a string.
       type: 'histogram' as unknown as MetricObjectWithValues<MetricValueWithName<string>>['type'],
       aggregator: 'sum',
       collect: () => undefined,
@@ -52,7 +50,7 @@ export class WeightedHistogram extends Histogram {
     });
   }
 
-  /** prom-client's registry prefers this over `get` where a metric has it. */
+  /** prom-client's registry calls this instead of `get` if it is defined. */
   getForPromString(): Promise<MetricObjectWithValues<MetricValueWithName<string>>> {
     return this.get();
   }
