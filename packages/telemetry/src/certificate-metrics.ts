@@ -12,7 +12,7 @@ export interface CertificateEnd {
 export function declareCertificateExpiry(registry: Registry, ends: () => readonly CertificateEnd[]): void {
   const gauge: Gauge<'certificate'> = new Gauge({
     name: 'grove_certificate_expiry_timestamp_seconds',
-    help: "When this replica's certificate, or one that it is verified through, expires, in Unix seconds.",
+    help: "Earliest expiry time in this replica's certificate chain, as a Unix timestamp in seconds, by `certificate` (client or peer).",
     labelNames: ['certificate'],
     registers: [registry],
     collect: () => {

@@ -8,7 +8,7 @@ async function until(condition: () => boolean): Promise<void> {
 }
 
 describe('logger', () => {
-  test('each line is one JSON object with level, time, message and fields; levels below are left out', async () => {
+  test('writes one JSON object per line with level, time, message and fields, and filters by level', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'grove-log-'));
     const file = join(directory, 'log');
     const fd = openSync(file, 'w');

@@ -27,7 +27,7 @@ const gauges: ReplicaGauges = {
 };
 
 describe('metrics', () => {
-  test('a slow scrape lets other work in, and shows the replica at one moment; those who wait share the next, even its failure', async () => {
+  test('a slow scrape yields to the event loop and reports consistent gauges; waiting callers share the next scrape, even if it fails', async () => {
     let nowMs = 0;
     const clock = jest.spyOn(performance, 'now').mockImplementation(() => (nowMs += 1));
     let reads = 0;
@@ -47,7 +47,7 @@ describe('metrics', () => {
     expect(texts[3]).toMatch(/^grove_term 3$.*^grove_feature_level 3$/ms);
   });
 
-  test('equal observations made in one call count as so many', async () => {
+  test('observeMany counts every observation', async () => {
     const metrics = createMetrics(() => null);
     metrics.writeLatencySeconds.observeMany(0.004, 250);
     metrics.writeLatencySeconds.observeMany(99, 2);
@@ -70,7 +70,7 @@ describe('metrics', () => {
     expect(text).toContain('grove_fsync_seconds_bucket{le="0.001"} 1\n');
   });
 
-  test('gauges are read anew for each scrape and are 0 before there is a state', async () => {
+  test('gauges are read on each scrape and are 0 until the replica has a state', async () => {
     let state: ReplicaGauges | null = null;
     const metrics = createMetrics(() => state);
     expect(await metrics.registry.metrics()).toContain('grove_term 0\n');
@@ -95,7 +95,7 @@ describe('metrics', () => {
     }
   });
 
-  test('every counter ends in _total, nothing else does, and every name of ours starts with grove_', async () => {
+  test('only counters end in _total, and all Grove metrics start with grove_', async () => {
     const metrics = createMetrics(() => gauges);
     const described = await metrics.registry.getMetricsAsJSON();
     metrics.stop();

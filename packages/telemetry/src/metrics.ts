@@ -90,78 +90,78 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
   return {
     registry,
 
-    readsTotal: counter('grove_reads_total', 'Reads answered to own clients.'),
-    writesReceivedTotal: counter('grove_writes_received_total', 'Writes taken in from own clients.'),
-    writesTotal: counter('grove_writes_total', 'Writes of own clients that were answered.'),
+    readsTotal: counter('grove_reads_total', "Number of reads served to this replica's clients."),
+    writesReceivedTotal: counter('grove_writes_received_total', "Number of writes received from this replica's clients."),
+    writesTotal: counter('grove_writes_total', "Number of writes from this replica's clients that have received a response."),
     writeLatencySeconds: histogram(
       'grove_write_latency_seconds',
-      'From taking a write in to answering it. All writes answered in one block count with the time of the oldest.',
+      'Time from receiving a write to responding, in seconds. Writes completed in the same batch are all recorded with the latency of the oldest.',
       requestSeconds,
     ),
-    auditLinesLostTotal: counter('grove_audit_lines_lost_total', 'Lines of the audit log that could not be written.'),
+    auditLinesLostTotal: counter('grove_audit_lines_lost_total', 'Number of audit log lines that could not be written.'),
     slowRequestsTotal: counter(
       'grove_slow_requests_total',
-      'Requests of own clients that took longer than `--slow-request-ms`; the log says why.',
+      "Number of requests from this replica's clients that took longer than `--slow-request-ms`. The server log reports the cause.",
     ),
 
-    proposalsTotal: counter('grove_proposals_total', 'Blocks that this replica proposed as the leader.'),
-    proposedEntriesTotal: counter('grove_proposed_entries_total', 'Entries in the blocks that this replica proposed.'),
-    proposedBytesTotal: counter('grove_proposed_bytes_total', 'Bytes in the blocks that this replica proposed.'),
+    proposalsTotal: counter('grove_proposals_total', 'Number of blocks (batches of log entries) that this replica proposed as leader.'),
+    proposedEntriesTotal: counter('grove_proposed_entries_total', 'Number of log entries that this replica proposed as leader.'),
+    proposedBytesTotal: counter('grove_proposed_bytes_total', 'Total size of the log entry batches that this replica proposed as leader, in bytes.'),
     leaderChangesTotal: counter(
       'grove_leader_changes_total',
-      'Changes of leader that this replica has seen; the first leader after its start is none.',
+      'Number of leader changes seen by this replica, excluding the first leader after startup.',
     ),
 
-    fsyncSeconds: histogram('grove_fsync_seconds', 'Time to write a block of the log and sync it to disk.', fsyncSeconds),
-    logWrittenBytesTotal: counter('grove_log_written_bytes_total', 'Bytes of log written and synced.'),
-    appliedEntriesTotal: counter('grove_applied_entries_total', 'Entries applied to the tree.'),
+    fsyncSeconds: histogram('grove_fsync_seconds', 'Time to write a batch of log entries and sync it to disk, in seconds.', fsyncSeconds),
+    logWrittenBytesTotal: counter('grove_log_written_bytes_total', 'Bytes written to the log and synced to disk.'),
+    appliedEntriesTotal: counter('grove_applied_entries_total', 'Number of log entries applied to the tree.'),
     applySeconds: histogram(
       'grove_apply_seconds',
-      'Time to apply one run of committed entries, in one turn of the event loop.',
+      'Time spent applying committed log entries in one event loop iteration, in seconds.',
       applySeconds,
     ),
 
-    snapshotsTotal: counter('grove_snapshots_total', 'Snapshots taken.'),
-    snapshotSeconds: histogram('grove_snapshot_seconds', 'Time to take a snapshot, beside the other work.', snapshotSeconds),
-    snapshotBytes: new Gauge({ name: 'grove_snapshot_bytes', help: 'Size of the newest snapshot that this replica took.', registers }),
+    snapshotsTotal: counter('grove_snapshots_total', 'Number of snapshots taken by this replica.'),
+    snapshotSeconds: histogram('grove_snapshot_seconds', 'Time to take a snapshot in the background, in seconds.', snapshotSeconds),
+    snapshotBytes: new Gauge({ name: 'grove_snapshot_bytes', help: 'Size of the latest snapshot taken by this replica, in bytes.', registers }),
 
-    watchEventsTotal: counter('grove_watch_events_total', 'Watch events sent to own clients.'),
-    sessionsExpiredTotal: counter('grove_sessions_expired_total', 'Sessions that this replica expired as the leader.'),
+    watchEventsTotal: counter('grove_watch_events_total', "Number of watch events sent to this replica's clients."),
+    sessionsExpiredTotal: counter('grove_sessions_expired_total', 'Number of sessions that this replica expired as leader.'),
     digestDifferencesTotal: counter(
       'grove_digest_differences_total',
-      'Checkpoints at which a peer had another digest of the replicated state than this replica. Never anything but 0 while all is well.',
+      "Number of checkpoints at which a peer's state digest differed from this replica's. Any value above 0 means that replicas diverged.",
     ),
 
-    framesReceivedTotal: counter('grove_frames_received_total', 'Frames received on session streams.'),
-    framesSentTotal: counter('grove_frames_sent_total', 'Frames sent on session streams.'),
-    frameReceivedBytesTotal: counter('grove_frame_received_bytes_total', 'Bytes of frames received on session streams.'),
-    frameSentBytesTotal: counter('grove_frame_sent_bytes_total', 'Bytes of frames sent on session streams.'),
+    framesReceivedTotal: counter('grove_frames_received_total', 'Number of frames received on Session RPC streams.'),
+    framesSentTotal: counter('grove_frames_sent_total', 'Number of frames sent on Session RPC streams.'),
+    frameReceivedBytesTotal: counter('grove_frame_received_bytes_total', 'Total size of the frames received on Session RPC streams, in bytes.'),
+    frameSentBytesTotal: counter('grove_frame_sent_bytes_total', 'Total size of the frames sent on Session RPC streams, in bytes.'),
 
     unaryCallsTotal: new Counter({
       name: 'grove_unary_calls_total',
-      help: 'Unary calls answered, by method and code (0 is success).',
+      help: 'Number of completed unary RPCs, by `method` and status `code` (0 means success).',
       labelNames: ['method', 'code'] as const,
       registers,
     }),
-    unaryCallSeconds: histogram('grove_unary_call_seconds', 'Time from receiving a unary call to answering it.', requestSeconds),
-    watchStreams: new Gauge({ name: 'grove_watch_streams', help: 'Open streams of the Watch RPC.', registers }),
-    sessionStreams: new Gauge({ name: 'grove_session_streams', help: 'Open streams of the Session RPC.', registers }),
+    unaryCallSeconds: histogram('grove_unary_call_seconds', 'Time from receiving a unary RPC to responding, in seconds.', requestSeconds),
+    watchStreams: new Gauge({ name: 'grove_watch_streams', help: 'Number of open Watch RPC streams.', registers }),
+    sessionStreams: new Gauge({ name: 'grove_session_streams', help: 'Number of open Session RPC streams.', registers }),
 
     zooKeeperConnectionsRefusedTotal: refusals(registers),
 
-    peerMessagesSentTotal: peerCounter('grove_peer_messages_sent_total', 'Messages sent to other replicas.', registers),
-    peerSentBytesTotal: peerCounter('grove_peer_sent_bytes_total', 'Bytes of messages sent to other replicas.', registers),
-    peerMessagesReceivedTotal: peerCounter('grove_peer_messages_received_total', 'Messages received from other replicas.', registers),
-    peerReceivedBytesTotal: peerCounter('grove_peer_received_bytes_total', 'Bytes of messages received from other replicas.', registers),
+    peerMessagesSentTotal: peerCounter('grove_peer_messages_sent_total', 'Number of messages sent to other replicas, by `channel` (control, append or snapshot).', registers),
+    peerSentBytesTotal: peerCounter('grove_peer_sent_bytes_total', 'Bytes sent to other replicas, by `channel` (control, append or snapshot).', registers),
+    peerMessagesReceivedTotal: peerCounter('grove_peer_messages_received_total', 'Number of messages received from other replicas, by `channel` (control, append or snapshot).', registers),
+    peerReceivedBytesTotal: peerCounter('grove_peer_received_bytes_total', 'Bytes received from other replicas, by `channel` (control, append or snapshot).', registers),
     peerMessagesDroppedTotal: peerCounter(
       'grove_peer_messages_dropped_total',
-      'Messages to other replicas dropped: no connection, or the peer does not read.',
+      'Number of messages to other replicas dropped because the peer was disconnected or not reading, by `channel` (control, append or snapshot).',
       registers,
     ),
-    peerResetsTotal: peerCounter('grove_peer_resets_total', 'Connections to or from other replicas that broke or were refused.', registers),
+    peerResetsTotal: peerCounter('grove_peer_resets_total', 'Number of peer connections that failed or were refused, by `channel` (control, append or snapshot).', registers),
     peerConnections: new Gauge({
       name: 'grove_peer_connections',
-      help: 'Open connections to other replicas.',
+      help: 'Number of open connections to other replicas, by `channel` (control, append or snapshot).',
       labelNames: ['channel'] as const,
       registers,
     }),
@@ -176,7 +176,7 @@ export type ZooKeeperRefusal = 'too_many' | 'too_many_of_address' | 'tls_handsha
 
 function refusals(registers: Registry[]): { add(reason: ZooKeeperRefusal): void } {
   const name = 'grove_zookeeper_connections_refused_total';
-  const help = "Connections of ZooKeeper's clients that were refused, by reason.";
+  const help = 'Number of ZooKeeper client connections refused, by `reason` (too_many, too_many_of_address, tls_handshake or auth_failed).';
   const counter = new TallyCounter({ name, help, registers }, 'reason');
   // Export every series from startup, because Prometheus does not count a series' first sample as an increase.
   const reasons: readonly ZooKeeperRefusal[] = ['too_many', 'too_many_of_address', 'tls_handshake', 'auth_failed'];
@@ -203,52 +203,52 @@ function declareGauges(read: () => ReplicaGauges | null, registers: Registry[]):
       },
     });
   };
-  declare('grove_term', 'The current term.', (g) => g.term);
-  declare('grove_is_leader', '1 where this replica leads.', (g) => Number(g.isLeader));
-  declare('grove_has_leader', '1 where this replica knows a leader.', (g) => Number(g.hasLeader));
-  declare('grove_ready', '1 where this replica serves clients.', (g) => Number(g.ready));
-  declare('grove_commit_index', 'The highest log index known to be committed.', (g) => g.commitIndex);
-  declare('grove_applied_index', 'The highest log index applied to the tree.', (g) => g.appliedIndex);
-  declare('grove_history_first_zxid', 'The first zxid that the history of changes still holds.', (g) => g.historyFirstZxid);
-  declare('grove_history_bytes', 'What the history of changes holds, towards its bound.', (g) => g.historyBytes);
-  declare('grove_znodes', 'Znodes in the tree.', (g) => g.znodes);
-  declare('grove_quotas_exceeded', 'Limits of quotas that are exceeded.', (g) => g.quotasExceeded);
+  declare('grove_term', 'Current Raft term of this replica.', (g) => g.term);
+  declare('grove_is_leader', '1 if this replica is the leader, otherwise 0.', (g) => Number(g.isLeader));
+  declare('grove_has_leader', '1 if this replica knows the current leader, otherwise 0.', (g) => Number(g.hasLeader));
+  declare('grove_ready', '1 if this replica is ready to serve clients, otherwise 0.', (g) => Number(g.ready));
+  declare('grove_commit_index', 'Highest log index that this replica knows to be committed.', (g) => g.commitIndex);
+  declare('grove_applied_index', 'Highest log index that this replica has applied to the tree.', (g) => g.appliedIndex);
+  declare('grove_history_first_zxid', 'Oldest zxid retained in the change history, from which watches resume.', (g) => g.historyFirstZxid);
+  declare('grove_history_bytes', 'Size of the change history as counted toward its size limit, in bytes.', (g) => g.historyBytes);
+  declare('grove_znodes', 'Number of znodes in the tree.', (g) => g.znodes);
+  declare('grove_quotas_exceeded', 'Number of quota limits that are currently exceeded.', (g) => g.quotasExceeded);
   declare(
     'grove_disk_free_bytes',
-    'Free space on the volume that holds the log; NaN where it is not known.',
+    'Free space on the file system that holds the log, in bytes. NaN if unknown.',
     (g) => g.diskFreeBytes ?? NaN,
   );
   declare(
     'grove_disk_reserve_bytes',
-    'Below so much free space this replica is short of disk; 0 where it is not watched.',
+    'Free disk space below which this replica reports low disk, in bytes. 0 if disk space is not monitored.',
     (g) => g.diskReserveBytes,
   );
-  declare('grove_disk_low', '1 where the disk reserve is reached.', (g) => Number(g.diskLow));
-  declare('grove_memory_bytes', 'Accounted memory of data, caches, watches and waiting requests.', (g) => g.memoryBytes);
-  declare('grove_memory_max_bytes', 'With so much of it writes that grow the data are refused; 0 for no limit.', (g) => g.memoryMaxBytes);
-  declare('grove_watch_limit_reached', '1 if this replica refused a watch in the last five minutes because of --watches-max-bytes.', (g) =>
+  declare('grove_disk_low', "1 if this replica's free disk space has fallen to the reserve, otherwise 0.", (g) => Number(g.diskLow));
+  declare('grove_memory_bytes', 'Accounted memory used by data, caches, watches and pending requests, in bytes.', (g) => g.memoryBytes);
+  declare('grove_memory_max_bytes', 'Accounted memory at which writes that grow the data are refused, in bytes. 0 means no limit.', (g) => g.memoryMaxBytes);
+  declare('grove_watch_limit_reached', '1 if this replica refused a watch in the last five minutes because of `--watches-max-bytes`, otherwise 0.', (g) =>
     Number(g.watchLimitReached === true),
   );
   declare(
     'grove_refused_for_memory',
-    '1 where writes that grow the data are refused in the cluster: a replica has reached its limit of memory.',
+    '1 if the cluster refuses writes that grow the data because a replica has reached its memory limit, otherwise 0.',
     (g) => Number(g.refusedForMemory),
   );
   declare(
     'grove_refused_for_disk',
-    '1 where writes that grow the data are refused in the cluster: no majority has space on its disks.',
+    '1 if the cluster refuses writes that grow the data because too few replicas have free disk space to form a quorum, otherwise 0.',
     (g) => Number(g.refusedForDisk),
   );
   declare(
     'grove_disk_waiting_seconds',
-    "For how long the log's disk has confirmed nothing of what waits for it; 0 where nothing waits.",
+    'Time for which pending log writes have waited without the disk completing any, in seconds. 0 if none are pending.',
     (g) => g.diskWaitingMs / 1_000,
   );
-  declare('grove_watches', 'Watches set on this replica.', (g) => g.watches);
-  declare('grove_sessions', 'Living sessions in the cluster.', (g) => g.sessions);
-  declare('grove_connections', 'Client connections to this replica.', (g) => g.connections);
-  declare('grove_members', 'Members of the cluster, whether they vote or not, as this replica knows them.', (g) => g.members);
-  declare('grove_feature_level', 'The replicated feature level.', (g) => g.featureLevel);
+  declare('grove_watches', 'Number of watches registered on this replica.', (g) => g.watches);
+  declare('grove_sessions', 'Number of active sessions in the cluster.', (g) => g.sessions);
+  declare('grove_connections', 'Number of client connections to this replica.', (g) => g.connections);
+  declare('grove_members', 'Number of cluster members, voting and non-voting, known to this replica.', (g) => g.members);
+  declare('grove_feature_level', 'Current feature level of the cluster.', (g) => g.featureLevel);
 }
 
 function declareEventLoopLag(monitor: EventLoopLagMonitor, registers: Registry[]): void {
@@ -260,7 +260,7 @@ function declareEventLoopLag(monitor: EventLoopLagMonitor, registers: Registry[]
       collect: () => gauge.set(monitor.read()[statistic]),
     });
   };
-  declare('mean', 'How late the event loop turned, mean of the last window of at least 5 s.');
-  declare('p99', 'How late the event loop turned, 99th percentile of the last window of at least 5 s.');
-  declare('max', 'How late the event loop turned, worst of the last window of at least 5 s.');
+  declare('mean', 'Mean event loop lag over the last measurement window (at least 5 s), in seconds.');
+  declare('p99', '99th percentile of event loop lag over the last measurement window (at least 5 s), in seconds.');
+  declare('max', 'Maximum event loop lag over the last measurement window (at least 5 s), in seconds.');
 }

@@ -1,7 +1,7 @@
 import { Registry } from 'prom-client';
 import { SumCounter } from './sum-counter';
 
-test('each scrape shows the sum so far, from 0 on', async () => {
+test('each scrape reports the running total, starting at 0', async () => {
   const registry = new Registry();
   const counter = new SumCounter({ name: 'things_total', help: 'Things.', registers: [registry] });
   expect(await registry.metrics()).toContain('things_total 0\n');

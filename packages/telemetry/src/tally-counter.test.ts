@@ -1,7 +1,7 @@
 import { Registry } from 'prom-client';
 import { TallyCounter } from './tally-counter';
 
-test('it is shown as any counter with a label, with the values that were counted', async () => {
+test('exports an ordinary labeled counter with one series per counted value', async () => {
   const registry = new Registry();
   const counter = new TallyCounter({ name: 'things_total', help: 'Things.', registers: [registry] }, 'kind');
   expect(await registry.metrics()).toBe('# HELP things_total Things.\n# TYPE things_total counter\n');
@@ -13,7 +13,7 @@ test('it is shown as any counter with a label, with the values that were counted
   );
 });
 
-test('a registry that is reset starts anew where the counts go on, and a count of 0 is told', async () => {
+test('keeps its counts across a registry reset and exports counts of 0', async () => {
   const registry = new Registry();
   const counter = new TallyCounter({ name: 'things_total', help: 'Things.', registers: [registry] }, 'kind');
   counter.add('none', 0);
@@ -26,7 +26,7 @@ test('a registry that is reset starts anew where the counts go on, and a count o
   expect(await lines()).toEqual(['things_total{kind="none"} 0', 'things_total{kind="large"} 4']);
 });
 
-test('what prom-client would count apart from it cannot be reached', () => {
+test("does not expose prom-client's mutating methods", () => {
   const counter = new TallyCounter({ name: 'things_total', help: 'Things.', registers: [new Registry()] }, 'kind');
   for (const name of ['inc', 'reset', 'remove', 'labels']) expect(Reflect.has(counter, name)).toBe(false);
 });
