@@ -5,11 +5,11 @@ import type { Block, LogPosition, Message, ReplicaId } from './types';
 type Append = Extract<Message, { type: 'append' }>;
 
 /**
- * Takes blocks from the leader (Raft §3.5). The caller has made sure that the message is of the current term.
- * The acknowledgement names what will be durable and waits for the write that makes it so.
+ * Handles an append from the leader (Raft §3.5). The caller has checked that the message is from the current term. The acknowledgement is
+ * not sent until the acknowledged blocks are durable.
  */
 export function onAppend(core: Core, from: ReplicaId, append: Append): void {
-  // What is being installed replaces the whole log: an append now would be written into the old one.
+  // The snapshot being installed replaces the entire log, so an append now would be written to the old log.
   if (core.incoming?.installing === true) return;
   const flaw = gapIn(append);
   if (flaw !== null) {
@@ -23,7 +23,7 @@ export function onAppend(core: Core, from: ReplicaId, append: Append): void {
   following.appendHeard = true;
   const blocks = skipCompacted(core, append);
   if (blocks === null) {
-    // Everything named lies in the compacted part: it is committed, so it is equal.
+    // The entire append lies in the compacted prefix, which is committed and therefore matches.
     acknowledge(core, from, core.commitIndex);
     return;
   }
@@ -39,7 +39,10 @@ export function onAppend(core: Core, from: ReplicaId, append: Append): void {
   acknowledge(core, from, last);
 }
 
-/** Contiguity is asserted where blocks are sent and checked again where they come in: a gap is never stored. */
+/**
+ * Returns an error message if the blocks of an append are not contiguous and well formed, otherwise null. Both the sender and the receiver
+ * check this, so a gap is never stored.
+ */
 export function gapIn(append: Append): string | null {
   let { index, term } = append.prev;
   for (const block of append.blocks) {
@@ -56,7 +59,7 @@ export function gapIn(append: Append): string | null {
   return null;
 }
 
-/** The blocks that lie after the start of the held log; null where the append ends before it. */
+/** Returns the blocks after the compacted prefix of the log, or null if there are none. */
 function skipCompacted(core: Core, append: Append): readonly Block[] | null {
   const start = core.log.start.index;
   if (append.prev.index >= start) return append.blocks;
@@ -64,7 +67,10 @@ function skipCompacted(core: Core, append: Append): readonly Block[] | null {
   return first === -1 ? null : append.blocks.slice(first);
 }
 
-/** Null where the log holds `prev`; else the hint: a block end at or before which the logs may meet (Raft §3.5). */
+/**
+ * Returns null if the log contains `prev`. Otherwise returns a conflict hint: the latest block end at which the two logs may match (Raft
+ * §3.5).
+ */
 function mismatchAt(core: Core, from: ReplicaId, prev: LogPosition): LogPosition | null {
   const own = core.log.positionAt(prev.index);
   if (own !== null && own.term === prev.term) {
@@ -75,7 +81,10 @@ function mismatchAt(core: Core, from: ReplicaId, prev: LogPosition): LogPosition
   return hintBefore(core, own === null ? prev.index : prev.index - 1, prev.term);
 }
 
-/** A whole term of disagreement is skipped at once. What is committed is equal on every leader: no need to go below. */
+/**
+ * Computes a conflict hint that skips an entire conflicting term at once. Committed entries match on every leader, so the hint need not go
+ * below the commit index.
+ */
 function hintBefore(core: Core, index: number, term: number): LogPosition {
   const hint = core.log.endAtOrBefore(index, term);
   if (index >= core.commitIndex && (hint === null || hint.index < core.commitIndex)) {
@@ -85,8 +94,8 @@ function hintBefore(core: Core, index: number, term: number): LogPosition {
 }
 
 /**
- * Writes what the log does not hold yet. A block that differs from the leader's ends what came from an earlier
- * leader: it and everything behind it is dropped, in the same write that brings the new blocks (Raft §3.5).
+ * Writes the blocks that the log does not have yet. The first block that conflicts with the leader's, and every block after it, is
+ * truncated in the same write (Raft §3.5).
  */
 function store(core: Core, from: ReplicaId, blocks: readonly Block[]): void {
   const { log } = core;
@@ -142,7 +151,7 @@ function acknowledge(core: Core, to: ReplicaId, index: number): void {
   );
 }
 
-/** Refusals keep their place among the acknowledgements: the leader takes the newest word for the truth. */
+/** Sends a rejection, ordered after all earlier acknowledgements, because the leader trusts the most recent reply. */
 export function refuse(core: Core, to: ReplicaId, refusedIndex: number, hint: LogPosition): void {
   core.send(
     to,
@@ -151,7 +160,10 @@ export function refuse(core: Core, to: ReplicaId, refusedIndex: number, hint: Lo
   );
 }
 
-/** The leader believes that this log holds `index`, or must be asked for its commit index: make it send an append. */
+/**
+ * Prompts the leader to send an append by rejecting `index`. Used to verify that the logs match at `index`, or to learn the leader's commit
+ * index.
+ */
 export function askForAppend(core: Core, leader: ReplicaId, index: number): void {
   refuse(core, leader, index, hintBefore(core, index, Number.MAX_SAFE_INTEGER));
 }

@@ -8,18 +8,18 @@ interface HeldBlock {
   readonly lastIndex: number;
   readonly chain: number;
   readonly byteLength: number;
-  /** Null where the bytes were dropped from memory; the disk has them. */
+  /** Null if the block was evicted from memory. It can be reloaded from disk. */
   block: Block | null;
 }
 
 /**
- * The index of all blocks held: where each starts and ends, its term and chain; and the bytes of the newest ones,
- * within a bound. Blocks are the unit everywhere: every position named is a block's end (or the log's start).
+ * In-memory index of the log: the range, term and chain checksum of every block, plus a bounded cache of the newest blocks' bytes. Every
+ * position refers to the end of a block or to the start of the log.
  */
 export class BlockLog {
   private origin: LogPosition;
   private held: HeldBlock[] = [];
-  /** Blocks before this place in `held` have no bytes in memory. */
+  /** Index into `held` of the oldest block whose bytes are cached. */
   private cachedFrom = 0;
   private cachedBytes = 0;
 
@@ -30,7 +30,7 @@ export class BlockLog {
     this.origin = position(start);
   }
 
-  /** The position before the first held block. */
+  /** The position just before the first retained block. */
   get start(): LogPosition {
     return this.origin;
   }
@@ -53,26 +53,29 @@ export class BlockLog {
     return this.cachedBytes;
   }
 
-  /** The position whose block ends exactly at `index`, or null. */
+  /** Returns the position of the block that ends exactly at `index`, or null. */
   positionAt(index: number): LogPosition | null {
     if (index === this.origin.index) return this.origin;
     const block = this.held[this.placeOf(index)];
     return block !== undefined && block.lastIndex === index ? endOf(block) : null;
   }
 
-  /** The term of the entry at `index`; null outside of what is held. */
+  /** Returns the term of the entry at `index`, or null if the index is outside the retained log. */
   termAt(index: number): number | null {
     if (index === this.origin.index) return this.origin.term;
     return this.held[this.placeOf(index)]?.term ?? null;
   }
 
-  /** The end of the block that begins at `firstIndex`, or null. */
+  /** Returns the end position of the block that starts at `firstIndex`, or null. */
   blockEndFrom(firstIndex: number): LogPosition | null {
     const block = this.held[this.placeOf(firstIndex)];
     return block !== undefined && block.firstIndex === firstIndex ? endOf(block) : null;
   }
 
-  /** The last block end at or before `index` whose term is at most `term` (terms never fall along the log); null where it lies before the start. */
+  /**
+   * Returns the last block end at or before `index` whose term is at most `term`, or null if it precedes the start of the log. Relies on
+   * terms never decreasing along the log.
+   */
   endAtOrBefore(index: number, term: number): LogPosition | null {
     let low = 0;
     let high = this.held.length;
@@ -88,8 +91,8 @@ export class BlockLog {
   }
 
   /**
-   * Adds a block at the end. Bytes of blocks up to `durableIndex` may leave memory to keep the bound; newer ones
-   * stay, because no disk could give them back.
+   * Appends a block. Blocks up to `durableIndex` may be evicted to respect the cache limit. Newer blocks stay cached because they are not
+   * on disk yet.
    */
   append(block: Block, durableIndex: number): void {
     const last = this.last;
@@ -110,7 +113,7 @@ export class BlockLog {
     this.release(durableIndex, this.cacheBytesMax);
   }
 
-  /** Drops the bytes of the oldest blocks from memory until `keptBytes` are left, but of none behind `durableIndex`. */
+  /** Evicts the oldest blocks until at most `keptBytes` remain cached. Blocks after `durableIndex` are never evicted. */
   release(durableIndex: number, keptBytes: number): void {
     while (this.cachedBytes > keptBytes) {
       const oldest = this.held[this.cachedFrom];
@@ -121,7 +124,7 @@ export class BlockLog {
     }
   }
 
-  /** Drops the block that begins at `firstIndex` and all after it. */
+  /** Removes the block that starts at `firstIndex` and all later blocks. */
   truncateFrom(firstIndex: number): void {
     const place = this.placeOf(firstIndex);
     if (this.held[place]?.firstIndex !== firstIndex) fail(`truncation at ${firstIndex}, where no block begins`);
@@ -130,7 +133,7 @@ export class BlockLog {
     this.cachedFrom = Math.min(this.cachedFrom, place);
   }
 
-  /** Forgets everything up to a block end; a position before the start changes nothing. */
+  /** Discards all blocks up to the block end `to`. Does nothing if `to` precedes the start of the log. */
   compactTo(to: LogPosition): void {
     if (to.index <= this.origin.index) return;
     const own = this.positionAt(to.index);
@@ -144,7 +147,7 @@ export class BlockLog {
     this.origin = position(to);
   }
 
-  /** Empties the log; it goes on after `start`. */
+  /** Empties the log. The next block will follow `start`. */
   restartAt(start: LogPosition): void {
     this.held = [];
     this.cachedFrom = 0;
@@ -153,8 +156,8 @@ export class BlockLog {
   }
 
   /**
-   * Blocks from `firstIndex` on, as many as fit into `maxBytes`, at least one. Empty at the log's end; null where
-   * the first is not in memory.
+   * Returns as many blocks from `firstIndex` as fit in `maxBytes`, but at least one. Returns an empty array at the end of the log, and null
+   * if the first block is not cached.
    */
   read(firstIndex: number, maxBytes: number): Block[] | null {
     const blocks: Block[] = [];
@@ -173,7 +176,7 @@ export class BlockLog {
     return blocks;
   }
 
-  /** The place in `held` of the block that covers `index`; past the ends where none does. */
+  /** Returns the index into `held` of the block that contains `index`, or `held.length` if there is none. */
   private placeOf(index: number): number {
     let low = 0;
     let high = this.held.length;

@@ -2,9 +2,9 @@ import type { Core } from './core';
 import { fail } from './invariant';
 
 /**
- * Commits by counting (Raft §3.5, §3.6.2): the highest index that a quorum has on disk, this replica
- * among them only as far as its own disk has confirmed; and only where the block there is of the current term. A
- * block of an older term on a majority may still be replaced by a later leader (figure 3.7).
+ * Advances the leader's commit index to the highest index that is durable on a quorum (Raft §3.5, §3.6.2). The leader counts itself only up
+ * to its own durable index. Only a block of the current term is committed this way, because a later leader may still replace an older block
+ * that is on a majority (figure 3.7).
  */
 export function advanceCommit(core: Core): void {
   const { leading } = core;
@@ -18,20 +18,20 @@ export function advanceCommit(core: Core): void {
   if (at.term === core.term) core.commitIndex = index;
 }
 
-/** A follower commits what its leader has committed, as far as it is known to hold the same (Raft §3.5). */
+/** Advances a follower's commit index to the leader's, but not beyond the prefix known to match the leader's log (Raft §3.5). */
 export function followCommit(core: Core): void {
   const { following } = core;
   const index = Math.min(following.leaderCommit, following.matched);
   if (index <= core.commitIndex) return;
-  // Both are block ends on the leader; below `matched` the logs are equal.
+  // Both indexes are block ends on the leader, and the logs are identical up to `matched`.
   if (core.log.positionAt(index) === null) fail(`the leader committed ${index}, which ends no block here`);
   core.commitIndex = index;
 }
 
 /**
- * A damaged log may lack blocks that this replica once acknowledged. It holds all of them again when it has, on its
- * disk, everything up to a commit index that a leader of the current term reached in that term: such an index
- * covers whatever any majority had before.
+ * Clears the `damaged` flag once the log is complete again. A damaged log may lack blocks that this replica acknowledged. It is complete
+ * when it is durable up to a commit index that the current leader reached in its own term, because that index covers everything committed
+ * earlier.
  */
 export function proveWhole(core: Core): void {
   const { learntCommit } = core.following;

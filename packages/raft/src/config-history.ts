@@ -5,7 +5,7 @@ interface ConfigAt {
   readonly config: ClusterConfig;
 }
 
-/** The configurations that the held log has gone through. The last one is in force, committed or not (Raft §4.1). */
+/** The cluster configurations in the retained log. The latest one is in effect, whether or not it is committed (Raft §4.1). */
 export class ConfigHistory {
   private steps: ConfigAt[];
 
@@ -17,12 +17,12 @@ export class ConfigHistory {
     return this.steps[this.steps.length - 1]?.config ?? { members: [] };
   }
 
-  /** The index of the entry that brought the current one; of the snapshot or 0 where it stands before the log. */
+  /** Index of the entry that introduced the current configuration. If that entry precedes the log, this is the snapshot index or 0. */
   get currentIndex(): number {
     return this.steps[this.steps.length - 1]?.index ?? 0;
   }
 
-  /** Whether there is such a one among those before the current one, which come back where that is truncated. */
+  /** Returns true if an earlier configuration, which a truncation could restore, satisfies the predicate. */
   mayReturnTo(isSuch: (config: ClusterConfig) => boolean): boolean {
     return this.steps.some(({ config }, at) => at < this.steps.length - 1 && isSuch(config));
   }
@@ -31,14 +31,14 @@ export class ConfigHistory {
     this.steps.push({ index, config });
   }
 
-  /** Takes back what a truncated tail had brought; true where the current one changed. */
+  /** Reverts the configurations in a truncated tail. Returns true if the current configuration changed. */
   truncateFrom(index: number): boolean {
     const before = this.steps.length;
     while (this.steps.length > 1 && this.currentIndex >= index) this.steps.pop();
     return this.steps.length !== before;
   }
 
-  /** Nothing up to `index` will be truncated any more. */
+  /** Discards configurations that can no longer be restored, given that entries up to `index` will never be truncated. */
   settleTo(index: number): void {
     while (this.steps.length > 1 && (this.steps[1]?.index ?? Infinity) <= index) this.steps.shift();
   }
