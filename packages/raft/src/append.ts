@@ -13,7 +13,7 @@ export function onAppend(core: Core, from: ReplicaId, append: Append): void {
   if (core.incoming?.installing === true) return;
   const flaw = gapIn(append);
   if (flaw !== null) {
-    core.note(`append of replica ${from} refused: ${flaw}`);
+    core.note(`rejected an append from replica ${from}: ${flaw}`);
     refuse(core, from, append.prev.index, core.log.last);
     return;
   }
@@ -52,7 +52,7 @@ export function gapIn(append: Append): string | null {
     if (block.term < term || block.term > append.term) {
       return `block ${block.firstIndex} has term ${block.term} after ${term} in an append of term ${append.term}`;
     }
-    if (block.type === 'config' && block.config === undefined) return `config block ${block.firstIndex} without its configuration`;
+    if (block.type === 'config' && block.config === undefined) return `config block ${block.firstIndex} has no configuration`;
     index = block.lastIndex;
     term = block.term;
   }
@@ -75,7 +75,7 @@ function mismatchAt(core: Core, from: ReplicaId, prev: LogPosition): LogPosition
   const own = core.log.positionAt(prev.index);
   if (own !== null && own.term === prev.term) {
     if (own.chain === prev.chain) return null;
-    core.note(`log corrupt: at index ${prev.index}, term ${prev.term} the chain is ${own.chain}, at leader ${from} ${prev.chain}`);
+    core.note(`log corrupt: the chain checksum at index ${prev.index}, term ${prev.term} is ${own.chain}, but leader ${from} has ${prev.chain}`);
     return hintBefore(core, prev.index - 1, prev.term);
   }
   return hintBefore(core, own === null ? prev.index : prev.index - 1, prev.term);
@@ -105,10 +105,10 @@ function store(core: Core, from: ReplicaId, blocks: readonly Block[]): void {
     const block = blocks[at];
     if (block === undefined || block.firstIndex > log.lastIndex) break;
     const own =
-      log.blockEndFrom(block.firstIndex) ?? fail(`index ${block.firstIndex} begins no block here, but the position before it is equal`);
+      log.blockEndFrom(block.firstIndex) ?? fail(`no block starts at index ${block.firstIndex}, although the previous position matches the leader`);
     if (own.term === block.term && own.index === block.lastIndex && own.chain === block.chain) continue;
     if (own.term === block.term) {
-      core.note(`log corrupt: block ${block.firstIndex} of term ${block.term} has chain ${own.chain}, at leader ${from} ${block.chain}`);
+      core.note(`log corrupt: block ${block.firstIndex} of term ${block.term} has chain checksum ${own.chain}, but leader ${from} has ${block.chain}`);
     }
     truncateFrom = block.firstIndex;
     break;
@@ -128,12 +128,12 @@ function store(core: Core, from: ReplicaId, blocks: readonly Block[]): void {
 function truncate(core: Core, fromIndex: number): void {
   if (fromIndex <= core.commitIndex) {
     fail(
-      `truncation from ${fromIndex} would touch committed entries: commit index ${core.commitIndex}, term ${core.term}, leader ${core.leader}`,
+      `truncation from ${fromIndex} would remove committed entries: commit index ${core.commitIndex}, term ${core.term}, leader ${core.leader}`,
     );
   }
   if (fromIndex <= core.following.matched) {
     fail(
-      `truncation from ${fromIndex} would touch what leader ${core.leader} of term ${core.term} has matched up to ${core.following.matched}`,
+      `truncation from ${fromIndex} would remove entries that leader ${core.leader} of term ${core.term} has matched up to ${core.following.matched}`,
     );
   }
   core.log.truncateFrom(fromIndex);
@@ -143,7 +143,7 @@ function truncate(core: Core, fromIndex: number): void {
 }
 
 function acknowledge(core: Core, to: ReplicaId, index: number): void {
-  const at = core.log.positionAt(index) ?? fail(`acknowledgement of ${index}, which ends no block`);
+  const at = core.log.positionAt(index) ?? fail(`cannot acknowledge index ${index}: no block ends there`);
   core.send(
     to,
     { type: 'appendReply', term: core.term, accepted: true, index, hintTerm: at.term, hintChain: at.chain, refusedIndex: 0 },

@@ -99,7 +99,7 @@ export class BlockLog {
     if (block.firstIndex !== last.index + 1 || block.lastIndex < block.firstIndex) {
       fail(`block ${block.firstIndex}..${block.lastIndex} does not follow index ${last.index}`);
     }
-    if (block.term < last.term) fail(`block ${block.firstIndex} of term ${block.term} follows one of term ${last.term}`);
+    if (block.term < last.term) fail(`block ${block.firstIndex} of term ${block.term} follows a block of term ${last.term}`);
     this.held.push({
       type: block.type,
       term: block.term,
@@ -127,7 +127,7 @@ export class BlockLog {
   /** Removes the block that starts at `firstIndex` and all later blocks. */
   truncateFrom(firstIndex: number): void {
     const place = this.placeOf(firstIndex);
-    if (this.held[place]?.firstIndex !== firstIndex) fail(`truncation at ${firstIndex}, where no block begins`);
+    if (this.held[place]?.firstIndex !== firstIndex) fail(`cannot truncate at index ${firstIndex}: no block starts there`);
     for (let at = Math.max(place, this.cachedFrom); at < this.held.length; at++) this.cachedBytes -= this.held[at]?.byteLength ?? 0;
     this.held.length = place;
     this.cachedFrom = Math.min(this.cachedFrom, place);
@@ -138,7 +138,7 @@ export class BlockLog {
     if (to.index <= this.origin.index) return;
     const own = this.positionAt(to.index);
     if (own === null || own.term !== to.term || own.chain !== to.chain) {
-      fail(`compaction to index ${to.index} of term ${to.term}, where the log has ${own === null ? 'no block end' : `term ${own.term}`}`);
+      fail(`cannot compact to index ${to.index} of term ${to.term}: the log has ${own === null ? 'no block end' : `term ${own.term}`} at that index`);
     }
     const place = this.placeOf(to.index) + 1;
     for (let at = this.cachedFrom; at < place; at++) this.cachedBytes -= this.held[at]?.byteLength ?? 0;
@@ -163,7 +163,7 @@ export class BlockLog {
     const blocks: Block[] = [];
     if (firstIndex > this.lastIndex) return blocks;
     let place = this.placeOf(firstIndex);
-    if (this.held[place]?.firstIndex !== firstIndex) fail(`read at ${firstIndex}, where no block begins`);
+    if (this.held[place]?.firstIndex !== firstIndex) fail(`cannot read at index ${firstIndex}: no block starts there`);
     let bytes = 0;
     for (; place < this.held.length; place++) {
       const held = this.held[place];

@@ -14,7 +14,7 @@ export function advanceCommit(core: Core): void {
     return leading.peers.get(voter)?.match ?? 0;
   });
   if (index <= core.commitIndex) return;
-  const at = core.log.positionAt(index) ?? fail(`a quorum has index ${index}, which ends no block of the leader`);
+  const at = core.log.positionAt(index) ?? fail(`a quorum has reached index ${index}, but no block ends there in the leader's log`);
   if (at.term === core.term) core.commitIndex = index;
 }
 
@@ -24,7 +24,7 @@ export function followCommit(core: Core): void {
   const index = Math.min(following.leaderCommit, following.matched);
   if (index <= core.commitIndex) return;
   // Both indexes are block ends on the leader, and the logs are identical up to `matched`.
-  if (core.log.positionAt(index) === null) fail(`the leader committed ${index}, which ends no block here`);
+  if (core.log.positionAt(index) === null) fail(`the leader committed index ${index}, but no block ends there in the local log`);
   core.commitIndex = index;
 }
 
@@ -38,6 +38,6 @@ export function proveWhole(core: Core): void {
   if (!core.damaged || learntCommit === 0 || core.toldCommit < learntCommit) return;
   if (core.log.positionAt(learntCommit)?.term !== core.term) return;
   core.damaged = false;
-  core.note(`the damaged log is whole again up to ${learntCommit}`);
+  core.note(`the damaged log has been repaired up to index ${learntCommit}`);
   core.restartElectionTimer();
 }
