@@ -1,15 +1,12 @@
 #!/usr/bin/env node
 /*
- * Finds out whether the native binding of `rocksdb` works on this Node, and makes it work where it does not: with the binary that Grove
- * brings for a platform that the package has none for, with the symbols of the binary bound to itself, and built from source at last.
- *
- * Plain CommonJS without dependencies: it runs after `npm ci` and before any build. A binary that does not fit aborts the
- * process that loads it, with nothing to catch, so a child process tries: it opens a database in a temporary folder and makes one synced write.
- *
- *   node services/replica/check-native.cjs           check, mend where needed; exit code 0, or 1 with what to install
- *   node services/replica/check-native.cjs --force   build from source in any case
- *
- * GROVE_ROCKSDB_MODULE: the module to load in place of `rocksdb` (tests). GROVE_NATIVE_CACHE: where results are kept.
+ * Checks that the `rocksdb` native binding works on this Node.js version, and repairs it if not. The repairs, in order: unpack Grove's
+ * prebuilt binary, make the binary's symbols local, build from source.
+ * This file is CommonJS without dependencies because it runs after `npm ci` and before any build. An incompatible binary aborts the process
+ * that loads it, so the check runs in a child process, which opens a temporary database and makes one synced write.
+ * Usage: `node services/replica/check-native.cjs [--force]`. `--force` always builds from source. Exits with 0 on success, or with 1 after
+ * printing what to install.
+ * GROVE_ROCKSDB_MODULE names a module to load instead of `rocksdb` (for tests). GROVE_NATIVE_CACHE sets the directory for cached results.
  */
 'use strict';
 
@@ -27,18 +24,18 @@ function say(text) {
   process.stdout.write(`grove: ${text}\n`);
 }
 
-/** The folder of the package `rocksdb`: beside this file where Grove was installed as a package; throws where it is not installed. */
+/** Returns the directory of the `rocksdb` package, which is next to this file in an installed package. Throws if it is missing. */
 function packageFolder() {
   const beside = path.join(__dirname, 'rocksdb');
   return fs.existsSync(beside) ? beside : path.dirname(require.resolve('rocksdb/package.json', { paths: [__dirname] }));
 }
 
-/** What is to be `require`d for the binding. */
+/** Returns the path to `require` for the binding. */
 function moduleToLoad() {
   return process.env.GROVE_ROCKSDB_MODULE || packageFolder();
 }
 
-/** Runs in the child, which may die of it: the parent made the folder and removes it. */
+/** Runs in the child process, which may crash. The parent therefore creates and removes the directory. */
 function probe(modulePath, folder) {
   const end = (error) => {
     if (error) process.stderr.write(`${error.message}\n`);
@@ -58,7 +55,7 @@ function probe(modulePath, folder) {
   }
 }
 
-/** Null where the binding works, else what became of the child. */
+/** Returns null if the binding works, or a description of how the child process failed. */
 function probeInChild(modulePath) {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'grove-native-'));
   try {
@@ -70,7 +67,7 @@ function probeInChild(modulePath) {
 
 function probeIn(folder, modulePath) {
   const args = [__filename, '--probe', modulePath, folder];
-  // A child that aborts should not leave a core file behind.
+  // Disable core dumps in case the child aborts.
   const [command, commandArgs] =
     process.platform === 'win32' ? [process.execPath, args] : ['/bin/sh', ['-c', 'ulimit -c 0; exec "$0" "$@"', process.execPath, ...args]];
   const child = spawnSync(command, commandArgs, { encoding: 'utf8', timeout: PROBE_TIMEOUT_MS, stdio: ['ignore', 'ignore', 'pipe'] });
@@ -79,12 +76,12 @@ function probeIn(folder, modulePath) {
   if (child.signal !== null) return `the process that loaded it died of ${child.signal}`;
   const lines = (child.stderr || '').trim().split('\n').filter(Boolean);
   const said = lines.find((line) => /^(\w*Error|Corruption|IO error)/.test(line)) || lines[0];
-  // A shell tells a signal as 128 and its number.
+  // A shell reports a signal as exit code 128 plus the signal number.
   const died = child.status > 128 ? `the process that loaded it died of signal ${child.status - 128}` : `exit code ${child.status}`;
   return said ? `${died}: ${said}` : died;
 }
 
-/** Names this Node and this very binary: a result for another one says nothing. */
+/** Returns the cache file path, which is specific to this Node.js version and this binary. */
 function cacheFile(modulePath) {
   const identity = [process.version, process.platform, process.arch, modulePath];
   for (const folder of [
@@ -105,7 +102,7 @@ function cacheFile(modulePath) {
   return path.join(root, `native-${process.version}-${key}`);
 }
 
-/** Null where the binding works on this Node. A success is remembered; a failure is tried again each time. */
+/** Returns null if the binding works, or the reason why it does not. Only successes are cached. */
 function checkBinding() {
   let modulePath;
   try {
@@ -125,11 +122,11 @@ function remember(marker) {
     fs.mkdirSync(path.dirname(marker), { recursive: true });
     fs.writeFileSync(marker, 'works\n');
   } catch {
-    // A read-only installation checks at each start instead.
+    // A read-only installation cannot cache the result, so it repeats the check at every startup.
   }
 }
 
-/** What takes no compiler, in order; each answers whether it changed something. */
+/** Repairs that need no compiler, in the order to try them. Each returns true if it changed something. */
 const quickRepairs = [unpackBinary, bindOwnSymbols];
 
 async function main(force) {
@@ -143,7 +140,7 @@ async function main(force) {
       if (reason === null) return 0;
     }
   } catch (error) {
-    // Not installed, or an installation that may not be written.
+    // The package is not installed, or the installation is read-only.
     reason = folder === undefined ? reason : `${reason}; ${error.message}`;
   }
   say(`the RocksDB binding that comes with the package does not work on Node ${process.version}: ${reason}`);

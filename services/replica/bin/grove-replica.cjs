@@ -1,9 +1,9 @@
 #!/usr/bin/env node
 'use strict';
-// Here before anything is built, so that npm can link it.
+// This launcher exists before the build, so that npm can link it.
 const { existsSync } = require('node:fs');
 const { join } = require('node:path');
 
-/** Built in a checkout, or bundled in the package that people install. */
+/** Entry point in a built checkout. The installed package uses the bundled copy instead. */
 const built = join(__dirname, '..', 'dist', 'replica.js');
 require(existsSync(built) ? built : join(__dirname, '..', '..', '..', 'dist', 'grove', 'replica', 'dist', 'replica.js'));

@@ -1,14 +1,10 @@
 #!/usr/bin/env node
 /*
- * Builds the RocksDB binding for Linux on ARM64 out of the sources in the npm package `rocksdb`, and puts the result
- * beside this file. Runs on Linux, x64 or ARM64, after `npm ci`; needs npm and Python 3 with pip, and no compiler.
- *
- *   node services/replica/native/build-arm64.mjs                 both binaries: for glibc and for musl
- *   node services/replica/native/build-arm64.mjs musl            one of them
- *   node services/replica/native/build-arm64.mjs --work FOLDER   works there, not in .grove/build-arm64 (0.5 GB)
- *   node services/replica/native/build-arm64.mjs --jobs 2        so many compilers at a time, not one for each core
- *
- * Each binary takes some 10 minutes on two cores.
+ * Builds the RocksDB binding for Linux on ARM64 from the sources in the `rocksdb` npm package, and writes it to `linux-arm64/`. Run it on
+ * Linux (x64 or ARM64) after `npm ci`. It requires npm and Python 3 with pip, but no compiler. Each binary takes about 10 minutes on two
+ * cores.
+ * Usage: `node services/replica/native/build-arm64.mjs [glibc|musl] [--work DIR] [--jobs N]`
+ * By default it builds both binaries, uses .grove/build-arm64 as the work directory (0.5 GB), and runs one compiler per core.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -19,11 +15,11 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { brotliCompressSync, constants } from 'node:zlib';
 
-/** Other versions make other bytes. */
+/** Tool versions are pinned so that the build is reproducible. */
 const ZIG = '0.17.1';
 const NODE_API_HEADERS = '1.9.0';
 
-/** glibc 2.28 is what Node's own binaries ask for. */
+/** The official Node.js binaries also require glibc 2.28. */
 const TARGETS = { glibc: 'aarch64-linux-gnu.2.28', musl: 'aarch64-linux-musl' };
 
 const { values: options, positionals } = parseArgs({
@@ -55,7 +51,7 @@ function fetchTools() {
   must('npm', ['install', '--silent', '--ignore-scripts', '--prefix', headers, `node-api-headers@${NODE_API_HEADERS}`]);
 }
 
-/** A copy, so that every path given to the compiler is relative: paths end up in messages inside the binary. */
+/** Copies the sources so that all compiler paths are relative. Paths are embedded in the binary's messages. */
 function copySources() {
   const require = createRequire(import.meta.url);
   const rocksdb = dirname(require.resolve('rocksdb/package.json'));
@@ -66,8 +62,7 @@ function copySources() {
   cpSync(join(work, 'headers', 'node_modules', 'node-api-headers', 'include'), include, { recursive: true });
   cpSync(createRequire(join(rocksdb, 'package.json')).resolve('napi-macros/napi-macros.h'), join(include, 'napi-macros.h'));
 
-  // `wfe` puts a core to sleep until some event, in a loop that means to wait for nanoseconds. Later releases of
-  // RocksDB have `isb` there.
+  // `wfe` suspends the core until the next event, which is too long for a spin loop. Later RocksDB releases use `isb`.
   const port = join(sources, 'deps/rocksdb/rocksdb/port/port_posix.h');
   const text = readFileSync(port, 'utf8');
   if (!text.includes('asm volatile("wfe")')) throw new Error(`${port} has no "wfe" any more: look whether it still needs a change`);
@@ -75,29 +70,26 @@ function copySources() {
 }
 
 /**
- * The C++ files that a gyp file names, but those for Windows, and for locks on ranges of keys: nothing here uses them,
- * and what they need is not in the package as a whole.
+ * Returns the C++ files listed in a gyp file, except those for Windows and for range locks. Grove uses neither, and the package lacks some
+ * of their dependencies.
  */
 function filesIn(gyp) {
   const names = [...readFileSync(join(sources, gyp), 'utf8').matchAll(/^[ ,]*'([^']+\.cc)'/gm)].map((match) => match[1]);
   return names.filter((name) => !/port\/win\/|lock\/range\//.test(name)).map((name) => join(dirname(gyp), name));
 }
 
-/** What the gyp files of the package set on Linux. */
+/** The same definitions that the package's gyp files use on Linux. */
 const defines = ['SNAPPY=1', 'ROCKSDB_PLATFORM_POSIX=1', 'OS_LINUX=1', 'ROCKSDB_LIB_IO_POSIX=1', 'ROCKSDB_AUXV_GETAUXVAL_PRESENT=1'];
 const includes = ['deps/rocksdb/rocksdb', 'deps/rocksdb/rocksdb/include', 'deps/snappy/linux', 'deps/snappy/snappy-1.1.7'];
 const rocksdbFlags = [...defines.map((it) => `-D${it}`), ...includes.map((it) => `-I${it}`)];
 const snappyFlags = ['-DHAVE_CONFIG_H=1', ...includes.slice(2).map((it) => `-I${it}`)];
 const bindingFlags = ['-DNODE_GYP_MODULE_NAME=leveldown', '-DBUILDING_NODE_EXTENSION', '-Iinclude', `-I${includes[1]}`];
 
-/** These look at run time whether the processor has the instructions. No other file may use them. */
+/** Only these files may use the CRC instructions, because they detect CPU support at run time. */
 const checksumFile = /\/crc32c(_arm64)?\.cc$/;
 const checksumFlags = [...rocksdbFlags, '-mcpu=generic+crc+aes+sha2'];
 
-/**
- * RocksDB's files are compiled by the dozen, as one file that includes them: reading the headers again for each would
- * be most of the work. RocksDB's own Makefile can do the same with all of them ("unity").
- */
+/** Groups RocksDB's files into unity builds of twelve files each. Parsing the headers once per file would dominate the build time. */
 function compilations() {
   const rocksdb = filesIn('deps/rocksdb/rocksdb.gyp');
   const alone = rocksdb.filter((file) => checksumFile.test(file));
@@ -120,7 +112,7 @@ const commonFlags = [
   ...['-O2', '-g0', '-std=gnu++17', '-fPIC', '-pthread', '-fvisibility=hidden', '-ffunction-sections', '-fdata-sections', '-w'],
   // The sources predate compilers that no longer include <cstdint> on their own.
   ...['-include', 'cstdint'],
-  // RocksDB's own checks stay in, as in the package's binaries for other platforms.
+  // Keep RocksDB's assertions enabled, as in the package's binaries for other platforms.
   '-UNDEBUG',
   `-ffile-prefix-map=${join(work, 'zig', 'ziglang')}=zig`,
 ];
@@ -156,20 +148,20 @@ async function compile(library) {
 
 async function build(library) {
   const objects = await compile(library);
-  // Node's executable exports the C++ library that it was linked with: all but the entry points stays inside.
+  // Export only the entry points, to avoid conflicts with the C++ library that the Node.js executable exports.
   const symbols = join(work, 'symbols.map');
   writeFileSync(symbols, '{ global: napi_register_module_v*; node_api_module_get_api_version_v*; local: *; };\n');
   const file = join(work, `node.napi.${library}.node`);
   const linking = [
     ...['--gc-sections', '--strip-all', '-Bsymbolic', '--build-id=none', `--version-script=${symbols}`],
-    // RocksDB's threads outlive a worker thread of Node that loaded it, so its code must stay too.
+    // Never unload the library: RocksDB's threads can outlive the worker thread that loaded it.
     '-z,nodelete',
   ].map((it) => `-Wl,${it}`);
   await runZig(['-target', TARGETS[library], '-shared', '-O2', '-pthread', ...linking, '-o', file, ...objects]);
   return file;
 }
 
-/** The sums are those of the binaries as they are loaded: compressors differ. */
+/** Compresses a binary and records its checksum. The checksum covers the uncompressed bytes, because compressor output can vary. */
 function keep(file) {
   const name = basename(file);
   const bytes = readFileSync(file);

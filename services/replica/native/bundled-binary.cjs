@@ -1,7 +1,6 @@
 /*
- * The RocksDB binding for platforms that the npm package `rocksdb` has no binary for.
- *
- * Plain CommonJS without dependencies: it runs before anything is built.
+ * Unpacks the RocksDB binding on platforms for which the `rocksdb` npm package has no binary.
+ * This file is CommonJS without dependencies because it runs before the build.
  */
 'use strict';
 
@@ -10,7 +9,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { brotliDecompressSync } = require('node:zlib');
 
-/** The binaries of a platform: name and SHA-256, as the file of sums has them. */
+/** Returns the name and SHA-256 checksum of each binary listed in a platform's `sha256sums` file. */
 function bundled(folder) {
   const lines = fs.readFileSync(path.join(folder, 'sha256sums'), 'utf8').matchAll(/^([0-9a-f]{64}) {2}(\S+)\r?$/gm);
   return Array.from(lines, ([, sum, name]) => ({ sum, name }));
@@ -31,7 +30,7 @@ function readBinary(source, sum) {
 
 function unpack(source, sum, target) {
   const bytes = readBinary(source, sum);
-  // Whoever loads the binding meanwhile, or after a power cut, finds a whole file or none; only names in .node are loaded.
+  // Write and then rename, so that neither a concurrent load nor a power loss exposes a partial file. Only *.node files are loaded.
   const unfinished = `${target}.${process.pid}.new`;
   try {
     fs.writeFileSync(unfinished, bytes, { mode: 0o755, flush: true });
@@ -42,9 +41,8 @@ function unpack(source, sum, target) {
 }
 
 /**
- * Puts the binaries for a platform where the package `rocksdb` looks for them, for each C library one. True where it
- * wrote something: not where they are there, nor where none are bundled. Throws where the folder cannot be written or a
- * bundled file is damaged.
+ * Copies a platform's binaries (one per C library) to the location that the `rocksdb` package loads from. Returns true if it wrote a file,
+ * and false if the binaries already exist or none are bundled. Throws if the directory is not writable or a bundled file is corrupted.
  */
 function unpackBinary(packageFolder, platform = `${process.platform}-${process.arch}`) {
   const source = path.join(__dirname, platform);

@@ -1,9 +1,8 @@
 /*
- * Binds an add-on's symbols to itself.
- *
- * Node 22 and newer export functions of the C++ library (std::regex among them) that the binary of `rocksdb` holds too, made by another
- * compiler. The loader gives the add-on Node's, and it aborts. A symbol that is marked as the file's own (in the table for the loader: binding
- * STB_LOCAL, visibility hidden) is looked up nowhere else, by glibc and by musl. No byte moves and no code changes, so neither does what is stored.
+ * Patches a native add-on so that it resolves its symbols locally.
+ * Node.js 22 and later export C++ standard library functions (such as std::regex) that the `rocksdb` binary also contains, built by a
+ * different compiler. The dynamic loader picks the Node.js versions, and the add-on aborts. Both glibc and musl resolve a symbol locally if
+ * the dynamic symbol table marks it STB_LOCAL and hidden. The patch changes no code and no offsets, so it cannot affect stored data.
  */
 'use strict';
 
@@ -15,10 +14,10 @@ const SYMBOL_BYTES = 24;
 const STV_HIDDEN = 2;
 const ELF_MAGIC = 0x7f454c46;
 
-/** What Node looks up in an add-on, and the loader in any library. */
+/** Symbols that must stay exported because Node.js or the dynamic loader looks them up. */
 const FOUND_FROM_OUTSIDE = /^(napi_|node_api_|_init$|_fini$)/;
 
-/** Changes the bytes of an ELF file (64 bit, little-endian); true where something was to change, false for anything else. */
+/** Marks the symbols of a 64-bit little-endian ELF file as local, in place. Returns true if it changed anything. */
 function markOwnSymbols(bytes) {
   if (bytes.length < 64 || bytes.readUInt32BE(0) !== ELF_MAGIC || bytes[4] !== 2 || bytes[5] !== 1) return false;
   const number = (at) => Number(bytes.readBigUInt64LE(at));
@@ -37,7 +36,7 @@ function markOwnSymbols(bytes) {
       if (!definedHere || binding === 0) continue;
       const nameAt = names + bytes.readUInt32LE(symbol);
       if (FOUND_FROM_OUTSIDE.test(bytes.toString('latin1', nameAt, bytes.indexOf(0, nameAt)))) continue;
-      bytes[symbol + 4] &= 0x0f; // The type stays.
+      bytes[symbol + 4] &= 0x0f; // Keep the symbol type.
       bytes[symbol + 5] = (bytes[symbol + 5] & ~3) | STV_HIDDEN;
       changed = true;
     }
@@ -45,7 +44,7 @@ function markOwnSymbols(bytes) {
   return changed;
 }
 
-/** Does that for every Linux binary of a package folder; true where a file was changed. */
+/** Patches every Linux binary in a package directory. Returns true if it changed a file. */
 function bindOwnSymbols(packageFolder) {
   const prebuilds = path.join(packageFolder, 'prebuilds');
   let changed = false;
@@ -56,7 +55,7 @@ function bindOwnSymbols(packageFolder) {
       const file = path.join(prebuilds, platform, name);
       const bytes = fs.readFileSync(file);
       if (!markOwnSymbols(bytes)) continue;
-      // Another process may be running the old file: the new one takes its name.
+      // Replace the file by renaming, because another process may have the old file loaded.
       const next = `${file}.${process.pid}`;
       fs.writeFileSync(next, bytes, { mode: 0o755 });
       fs.renameSync(next, file);

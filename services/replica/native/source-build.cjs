@@ -1,6 +1,4 @@
-/*
- * Builds the native binding of `rocksdb` from its sources: the last resort, where no binary serves. It takes 5 to 20 minutes.
- */
+/* Builds the `rocksdb` native binding from source. This is the last resort if no prebuilt binary works, and takes 5 to 20 minutes. */
 'use strict';
 
 const { spawn, spawnSync } = require('node:child_process');
@@ -14,7 +12,7 @@ function runs(command, args = ['--version']) {
   return spawnSync(command, args, { stdio: 'ignore' }).status === 0;
 }
 
-/** What is missing for a build, in words; empty where nothing is. */
+/** Returns the names of the build tools that are missing. */
 function missingTools() {
   const missing = [];
   if (!['c++', 'g++', 'clang++'].some((compiler) => runs(process.env.CXX || compiler))) missing.push('a C++ compiler');
@@ -23,7 +21,10 @@ function missingTools() {
   return missing;
 }
 
-/** Node's headers: those of this installation, else the system's (the binding's interface is stable over releases), else node-gyp downloads them. */
+/**
+ * Selects the Node.js headers: this installation's if present, otherwise the system's (Node-API is stable across releases). If neither
+ * exists, node-gyp downloads them.
+ */
 function headersArgument() {
   for (const root of [path.resolve(path.dirname(process.execPath), '..'), '/usr', '/usr/local']) {
     if (fs.existsSync(path.join(root, 'include', 'node', 'node_api.h'))) return [`--nodedir=${root}`];
@@ -31,7 +32,7 @@ function headersArgument() {
   return [];
 }
 
-/** The command that runs node-gyp: the one that npm brings along, else npx. */
+/** Returns the command that runs node-gyp: the copy bundled with npm, or npx as a fallback. */
 function nodeGyp() {
   const roots = [path.resolve(path.dirname(process.execPath), '..', 'lib', 'node_modules')];
   const npmRoot = spawnSync('npm', ['root', '-g'], { encoding: 'utf8' });
@@ -43,7 +44,7 @@ function nodeGyp() {
   return ['npx', '--yes', 'node-gyp'];
 }
 
-/** Files to compile, roughly: for the progress alone. */
+/** Estimates the number of files to compile, for progress reporting. */
 function sourceCount(folder) {
   let count = 1;
   for (const name of fs.existsSync(path.join(folder, 'deps')) ? fs.readdirSync(path.join(folder, 'deps'), { recursive: true }) : []) {
@@ -52,7 +53,7 @@ function sourceCount(folder) {
   return count;
 }
 
-/** Builds in place, and tells `say` how far it is; resolves with null, or with what went wrong. */
+/** Builds in place and reports progress through `say`. Resolves to null on success, or to an error message. */
 function buildFromSource(folder, say) {
   const [command, ...first] = nodeGyp();
   const jobs = Math.max(1, os.availableParallelism ? os.availableParallelism() : os.cpus().length);
@@ -61,7 +62,7 @@ function buildFromSource(folder, say) {
     ...process.env,
     // The sources predate compilers that no longer include <cstdint> on their own.
     CXXFLAGS: `${process.env.CXXFLAGS || ''} -include cstdint`.trim(),
-    // Binds the library's own symbols to itself: Node exports others of the same names.
+    // Resolve the library's symbols locally, because Node.js exports symbols with the same names.
     LDFLAGS: linux ? `${process.env.LDFLAGS || ''} -Wl,-Bsymbolic`.trim() : process.env.LDFLAGS || '',
   };
   const total = sourceCount(folder);
