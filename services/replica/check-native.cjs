@@ -71,13 +71,13 @@ function probeIn(folder, modulePath) {
   const [command, commandArgs] =
     process.platform === 'win32' ? [process.execPath, args] : ['/bin/sh', ['-c', 'ulimit -c 0; exec "$0" "$@"', process.execPath, ...args]];
   const child = spawnSync(command, commandArgs, { encoding: 'utf8', timeout: PROBE_TIMEOUT_MS, stdio: ['ignore', 'ignore', 'pipe'] });
-  if (child.error) return child.error.code === 'ETIMEDOUT' ? `no answer within ${PROBE_TIMEOUT_MS / 1000} s` : child.error.message;
+  if (child.error) return child.error.code === 'ETIMEDOUT' ? `timed out after ${PROBE_TIMEOUT_MS / 1000} s` : child.error.message;
   if (child.status === 0) return null;
-  if (child.signal !== null) return `the process that loaded it died of ${child.signal}`;
+  if (child.signal !== null) return `the process that loaded it was terminated by ${child.signal}`;
   const lines = (child.stderr || '').trim().split('\n').filter(Boolean);
   const said = lines.find((line) => /^(\w*Error|Corruption|IO error)/.test(line)) || lines[0];
   // A shell reports a signal as exit code 128 plus the signal number.
-  const died = child.status > 128 ? `the process that loaded it died of signal ${child.status - 128}` : `exit code ${child.status}`;
+  const died = child.status > 128 ? `the process that loaded it was terminated by signal ${child.status - 128}` : `exit code ${child.status}`;
   return said ? `${died}: ${said}` : died;
 }
 
@@ -130,7 +130,7 @@ function remember(marker) {
 const quickRepairs = [unpackBinary, bindOwnSymbols];
 
 async function main(force) {
-  let reason = force ? 'asked to build from source' : checkBinding();
+  let reason = force ? '--force was specified' : checkBinding();
   if (reason === null) return 0;
   let folder;
   try {
@@ -143,27 +143,27 @@ async function main(force) {
     // The package is not installed, or the installation is read-only.
     reason = folder === undefined ? reason : `${reason}; ${error.message}`;
   }
-  say(`the RocksDB binding that comes with the package does not work on Node ${process.version}: ${reason}`);
+  say(`the prebuilt RocksDB binding does not work on Node ${process.version}: ${reason}`);
   if (folder === undefined) return 1;
   if (!fs.existsSync(path.join(folder, 'binding.gyp'))) {
-    say('its sources are not here: a checkout of Grove builds it with `node services/replica/check-native.cjs`.');
+    say('this installation does not include the sources; build the binding in a Grove checkout with `node services/replica/check-native.cjs`.');
     return 1;
   }
   const missing = missingTools();
   if (missing.length > 0) {
-    say(`it can be built from source, but this machine lacks ${missing.join(', ')}.`);
+    say(`the binding can be built from source, but these tools are missing: ${missing.join(', ')}.`);
     say(`install: ${installHint()}.`);
     return 1;
   }
-  say('building it from source; this takes some minutes, once');
+  say('building the binding from source; this is needed only once and takes several minutes');
   const failed = await buildFromSource(folder, say);
   if (failed !== null) {
-    say(`building failed: ${failed}`);
+    say(`the build failed: ${failed}`);
     return 1;
   }
   const still = checkBinding();
   if (still !== null) {
-    say(`it was built, and still does not work: ${still}`);
+    say(`the binding was built but still does not work: ${still}`);
     return 1;
   }
   say('the RocksDB binding was built and works');

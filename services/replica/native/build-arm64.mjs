@@ -30,7 +30,7 @@ const libraries = positionals.length > 0 ? positionals : Object.keys(TARGETS);
 const unknown = libraries.find((name) => !Object.hasOwn(TARGETS, name));
 const jobs = Number(options.jobs ?? availableParallelism());
 if (unknown !== undefined || !Number.isInteger(jobs) || jobs < 1) {
-  console.error(unknown === undefined ? '--jobs is a whole number from 1' : `"${unknown}" is neither glibc nor musl`);
+  console.error(unknown === undefined ? '--jobs must be a positive integer' : `"${unknown}" is neither glibc nor musl`);
   process.exit(2);
 }
 const work = resolve(options.work ?? join(import.meta.dirname, '..', '..', '..', '.grove', 'build-arm64'));
@@ -65,7 +65,7 @@ function copySources() {
   // `wfe` suspends the core until the next event, which is too long for a spin loop. Later RocksDB releases use `isb`.
   const port = join(sources, 'deps/rocksdb/rocksdb/port/port_posix.h');
   const text = readFileSync(port, 'utf8');
-  if (!text.includes('asm volatile("wfe")')) throw new Error(`${port} has no "wfe" any more: look whether it still needs a change`);
+  if (!text.includes('asm volatile("wfe")')) throw new Error(`${port} no longer contains "wfe"; check whether this patch is still needed`);
   writeFileSync(port, text.replace('asm volatile("wfe")', 'asm volatile("isb")'));
 }
 
@@ -122,7 +122,7 @@ function runZig(args) {
     const env = { ...process.env, ZIG_GLOBAL_CACHE_DIR: join(work, 'cache'), ZIG_LOCAL_CACHE_DIR: join(work, 'cache') };
     const child = spawn(zig, ['c++', ...args], { cwd: sources, env, stdio: 'inherit' });
     child.once('error', failed);
-    child.once('exit', (code, signal) => (code === 0 ? done() : failed(new Error(`zig ended with ${signal ?? code}: ${args.join(' ')}`))));
+    child.once('exit', (code, signal) => (code === 0 ? done() : failed(new Error(`zig exited with ${signal ?? code}: ${args.join(' ')}`))));
   });
 }
 

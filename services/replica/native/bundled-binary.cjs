@@ -21,10 +21,10 @@ function readBinary(source, sum) {
   try {
     bytes = brotliDecompressSync(compressed);
   } catch (error) {
-    throw new Error(`${source} is damaged: ${error.message}`, { cause: error });
+    throw new Error(`${source} is corrupted: ${error.message}`, { cause: error });
   }
   const found = createHash('sha256').update(bytes).digest('hex');
-  if (found !== sum) throw new Error(`${source} is damaged: its content has the SHA-256 sum ${found}, not ${sum}`);
+  if (found !== sum) throw new Error(`${source} is corrupted: its SHA-256 checksum is ${found}, expected ${sum}`);
   return bytes;
 }
 

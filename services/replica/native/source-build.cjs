@@ -90,7 +90,7 @@ function buildFromSource(folder, say) {
       resolve(reason === null ? null : `${reason}\n${tail}`);
     };
     child.once('error', (error) => end(error.message));
-    child.once('close', (code, signal) => end(code === 0 ? null : `the build ended with ${signal || `code ${code}`}`));
+    child.once('close', (code, signal) => end(code === 0 ? null : `the build exited with ${signal || `code ${code}`}`));
   });
 }
 
