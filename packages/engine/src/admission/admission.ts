@@ -10,64 +10,64 @@ export type AdmissionLimits = Pick<
   'maxDataBytes' | 'maxFrameBytes' | 'maxPathBytes' | 'maxMultiParts' | 'maxOutstandingRequests' | 'maxPendingBytes' | 'maxSessions'
 >;
 
-/** Writes have fields below this one, reads from it on. */
+/** Operation fields below this number are writes; the rest are reads. */
 const FIRST_READ_FIELD = OperationField.exists;
 
-/** A delay told with THROTTLEDOP: the least, and the most, when all that may wait does. */
+/** Range of the retry delay returned with THROTTLEDOP. The maximum applies when the pending queue is full. */
 const RETRY_AFTER_MS_MIN = 100;
 const RETRY_AFTER_MS_MAX = 1000;
-/** So many starts of sessions may be on their way to the leader, however few sessions there may be. */
+/** Lower bound for the limit on pending session starts, in case `maxSessions` is small. */
 const STARTS_PENDING_MIN = 1_000;
-/** Space does not come back by waiting a moment. */
+/** Retry delay under memory or disk pressure, which takes longer to clear than a full queue. */
 const RETRY_AFTER_SHORTAGE_MS = 5000;
 const TOO_MANY_WAIT = 'too many requests wait for their answers';
 
-/** Fields of the messages that carry data or lists. */
+/** Protobuf field numbers of the messages that carry data or ACLs. */
 const Field = { path: 1, sequential: 4, data: 2, setAclEntries: 2, createAclEntries: 6, parts: 1, partCreate: 1, partSetData: 3 } as const;
-/** `call`, as a length-delimited field: the options of a unary call. */
+/** Protobuf key of the `call` field, which holds the options of a unary call. */
 const CALL_OPTIONS_KEY = 15 * 8 + 2;
 /** Digits that a sequential create appends to its path. */
 const SEQUENCE_BYTES = 10;
-/** Operations and parts are length-delimited fields. */
+/** Protobuf wire type of length-delimited fields. */
 const WIRE_BYTES = 2;
 
-/** The operation changes the replicated state: it goes to the leader, and takes a sequence number. */
+/** Returns true if the operation changes replicated state, so it goes to the leader and consumes a sequence number. */
 export function isWrite(field: number): boolean {
   return field >= OperationField.create && field < FIRST_READ_FIELD;
 }
 
 /**
- * The bounds on what is let in. They are looked at here, at the door of the replica that the client is connected to, and not when
- * an entry is applied: each replica may be set differently, and the same entry must do the same on all.
+ * Admission control. Limits are checked on the replica that receives the request, never when an entry is applied: replicas may be
+ * configured differently, and an entry must have the same effect on all of them.
  */
 export class Admission {
   private readonly reader = new ByteReader();
-  /** Sessions that are on their way: until their entry is applied, or given up. */
+  /** Number of sessions whose open entry has been neither applied nor abandoned. */
   opening = 0;
 
   constructor(
     readonly limits: AdmissionLimits,
     private readonly forwarder: Pick<Forwarder, 'pendingBytes' | 'withdrawablePending'>,
     private readonly shortage: Pick<ClusterShortage, 'refused' | 'reason'>,
-    /** Of the data of a znode, as it is now. */
+    /** Returns the current data size of a znode, in bytes. */
     private readonly lengthOf: (path: string) => number,
     private readonly exists: (path: string) => boolean,
   ) {}
 
-  /** There is room for a write on its way to the leader. */
+  /** True if the forwarder can accept another write. */
   get hasRoom(): boolean {
     return this.forwarder.pendingBytes < this.limits.maxPendingBytes;
   }
 
   /**
-   * 0, or the code with which a write is refused before it is logged. The operation is buffer[start, end), its tag included; what
-   * is malformed is let in: it gets its error when it is applied. `outstanding`: requests of the same session without an answer.
+   * Returns the error code that rejects a write before it is logged, or 0 to admit it. The operation is buffer[start, end), including its
+   * tag. Malformed operations are admitted and fail when applied. `outstanding` counts the session's unanswered requests.
    *
-   * `waits`: of a front end that has waited for room (`StreamManner.waitsForRoom`). It is not to wait where growth is refused, for that may last: its clients get
-   * an error, and not THROTTLEDOP, by which it would send them away to try again.
+   * `waits` is set for front ends that use backpressure (`waitsForRoom`). Under resource pressure they get QUOTAEXCEEDED instead of
+   * THROTTLEDOP, which would make their clients retry for a long time.
    *
-   * Options of a unary call (they are cut off before) are BADARGUMENTS in a request of a stream and in a part: what is let in
-   * lies in every replica's log as it is, and they hold a session's secret and passwords.
+   * `call` options in a stream request or a multi part are rejected with BADARGUMENTS: they contain secrets, and admitted bytes are logged
+   * verbatim.
    */
   refusal(field: number, buffer: Uint8Array, start: number, end: number, outstanding: number, waits = false): number {
     const { limits, shortage } = this;
@@ -84,10 +84,11 @@ export class Admission {
   }
 
   /**
-   * Why no session can be opened or attached now, in words; null: one can. A start is an entry on its way to the leader as a write is, and
-   * one that was given up leaves its number behind until there is a leader: without this, whoever comes and goes while there is none
-   * would leave more and more. `sessions`: those that there are; those that are being opened here are counted with them. Null: it is
-   * attached, and no writes of others may keep it from its time.
+   * Returns the reason why a session cannot be opened or attached now, or null if it can. Pending starts are limited because an abandoned
+   * start keeps its sequence number until a leader is elected.
+   *
+   * `sessions` is the current session count, or null for an attach. An attach ignores the pending-bytes limit, so that other clients'
+   * writes cannot make the session expire.
    */
   startRefusal(sessions: number | null): string | null {
     const { forwarder, limits } = this;
@@ -99,7 +100,7 @@ export class Admission {
     return `there are ${limits.maxSessions} sessions: try again in ${this.retryAfterMs()} ms`;
   }
 
-  /** The same for a read: only a multiRead has a bound. */
+  /** Returns the error code that rejects a read, or 0. Only multiRead has a limit. */
   readRefusal(field: number, buffer: Uint8Array, start: number, end: number): number {
     if (field !== OperationField.multiRead || end - start <= 2 * this.limits.maxMultiParts) return 0;
     const reader = this.reader.reset(buffer, start, end);
@@ -178,7 +179,7 @@ export class Admission {
     return !sequential && this.exists(decodeUtf8(reader.buffer, pathStart, pathEnd) ?? '') ? 0 : ErrorCode.BADARGUMENTS;
   }
 
-  /** What a refusal says in words; empty for codes that are not of admission. */
+  /** Returns the error message for an admission error code, or an empty string for other codes. */
   reason(code: number): string {
     const { limits } = this;
     switch (code) {
@@ -195,7 +196,7 @@ export class Admission {
     }
   }
 
-  /** How long a refused client should wait: the fuller, the longer. In milliseconds, never 0. */
+  /** Returns the delay that a throttled client should wait. It grows with the pending queue and is never 0. */
   retryAfterMs(): number {
     if (this.shortage.refused !== 0) return RETRY_AFTER_SHORTAGE_MS;
     const full = Math.min(1, this.forwarder.pendingBytes / Math.max(1, this.limits.maxPendingBytes));

@@ -1,11 +1,11 @@
 import type { CacheLimits } from '@grove/tree';
 
-/** Data and caches together aim at this share of the memory limit, which is below the alert threshold of 80 %. */
+/** Target for data plus caches, as a fraction of the memory limit. It is below the alert threshold of 80%. */
 const TARGET_SHARE = 0.75;
-/** Share of the memory limit that each cache keeps above the target, so that watches can still resume after a reconnect. */
+/** Fraction of the memory limit that each cache keeps even if the target is exceeded, so that watches can resume after a reconnect. */
 const FLOOR_SHARE = 1 / 16;
 
-/** Returns how large the caches may be beside `dataBytes`. The change history has priority: without it a watch cannot resume. */
+/** Returns the cache size limits for a tree of `dataBytes`. The change history has priority because watches need it to resume. */
 export function cacheLimits(maxBytes: number, dataBytes: number, historyBytes: number): CacheLimits {
   const floor = maxBytes * FLOOR_SHARE;
   const room = maxBytes * TARGET_SHARE - dataBytes;

@@ -3,34 +3,34 @@ import { ErrorCode, decodeUtf8 } from '@grove/wire';
 import { fixedLimits } from '../defaults';
 import type { Caller, Credential } from '../ports';
 
-/** The identity of a superuser: it passes every check of rights but those that nobody passes. Nobody can prove it but by configuration. */
+/** The superuser identity, which bypasses ACL checks. Only the server configuration can grant it. */
 export const SUPER_IDENTITY = 'super:';
 
-/** Identities are replicated state: the longest, `scheme:id`, in bytes, as the tree has it. A password may be as long. */
+/** Maximum size of an identity (`scheme:id`) in the replicated state. Credentials have the same limit. */
 const IDENTITY_BYTES_MAX = 1024;
 const CREDENTIAL_BYTES_MAX = 1024;
-/** What an identity has beside its user: `digest:`, a colon and the hash. */
+/** Size of a digest identity without the user name: `digest:`, a colon and the hash. */
 const DIGEST_BYTES = 7 + 1 + 28;
 
 const NOBODY: readonly string[] = [];
 const COLON = 0x3a;
 const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 
-/** Who is superuser; empty for nobody. */
+/** Superuser configuration. An empty string disables the corresponding method. */
 export interface SuperuserOptions {
   /** `user:base64(SHA-1(user:password))`. */
   readonly superuserDigest: string;
-  /** The subject of a client's certificate. */
+  /** Subject of the superuser's client certificate. */
   readonly superuserX509: string;
 }
 
-/** Identities, `scheme:id` each, or why there are none. */
+/** The authenticated identities, each as `scheme:id`, or the authentication error. */
 export type CallerResult =
   { readonly ok: true; readonly identities: readonly string[] } | { readonly ok: false; readonly code: number; readonly message: string };
 
 /**
- * Tells by which identities a caller is judged, at the replica that it is connected to. Only what comes out of here is
- * logged and replicated: a hash, never a password.
+ * Resolves a caller's identities on the replica it is connected to. Only these identities are logged and replicated; they contain hashes,
+ * never passwords.
  */
 export class CallerIdentities {
   private readonly superDigest: string | null;
@@ -41,23 +41,23 @@ export class CallerIdentities {
     this.superX509 = options.superuserX509 === '' ? null : `x509:${options.superuserX509}`;
   }
 
-  /** The identity that makes a superuser of whoever proves it by addAuth; empty for none. */
+  /** The superuser's digest identity, or an empty string if none is configured. */
   get superuser(): string {
     return this.superDigest ?? '';
   }
 
-  /** What the connection itself proves: its address, its certificate, and `super:` where that is the superuser's. */
+  /** Returns the connection's identities: its address, its certificate, and `super:` if the certificate is the superuser's. */
   ofConnection(caller: Caller | undefined): readonly string[] {
     if (caller === undefined) return NOBODY;
-    // Only the shell's own schemes: an identity of another would be believed without proof.
+    // Accept only the schemes that the transport authenticates. Any other identity would be trusted without a credential.
     const proven = caller.identities.filter((identity) => identity.startsWith('ip:') || identity.startsWith('x509:'));
     return this.superX509 !== null && proven.includes(this.superX509) ? [...proven, SUPER_IDENTITY] : proven;
   }
 
   /**
-   * What one credential proves (addAuth). AUTHFAILED for a scheme that takes none and for a text that is no `user:password`; with
-   * `takesAnyDigest` one without a colon is a user, as in ZooKeeper.
-   * As ZooKeeper's scheme digest, no list of users is asked: whoever knows the password has the identity.
+   * Returns the identities for one addAuth credential, or AUTHFAILED if the scheme is not `digest` or the credential is not
+   * `user:password`. With `takesAnyDigest`, a credential without a colon is a user name.
+   * As in ZooKeeper's digest scheme, there is no user database: the identity is derived from the password.
    */
   ofCredential(credential: Credential, takesAnyDigest = false): CallerResult {
     if (credential.scheme !== 'digest') return refused(`the scheme '${credential.scheme.slice(0, 32)}' takes no credentials`);
@@ -68,7 +68,7 @@ export class CallerIdentities {
     return { ok: true, identities: identity === this.superDigest ? [identity, SUPER_IDENTITY] : [identity] };
   }
 
-  /** What the connection and the credentials of one call prove together, each identity once. */
+  /** Returns the deduplicated identities of the connection and of one call's credentials. */
   ofCall(caller: Caller | undefined, credentials: readonly Credential[] = []): CallerResult {
     const connection = this.ofConnection(caller);
     if (credentials.length === 0) return { ok: true, identities: connection };
@@ -89,7 +89,10 @@ export function refused(message: string): CallerResult {
   return { ok: false, code: ErrorCode.AUTHFAILED, message };
 }
 
-/** The part before the first colon; null where there is none, no user (both only unless any text will do), or one too long for an identity. */
+/**
+ * Returns the user name before the first colon, or null if it is too long. Unless `takesAny` is set, also returns null if the colon or the
+ * name is missing.
+ */
 function userOf(credential: Uint8Array, takesAny: boolean): string | null {
   const text = decodeUtf8(credential, 0, credential.length);
   if (text === null) return null;
@@ -99,7 +102,7 @@ function userOf(credential: Uint8Array, takesAny: boolean): string | null {
   return userBytes + DIGEST_BYTES > IDENTITY_BYTES_MAX ? null : text.slice(0, colon);
 }
 
-/** With padding, as ZooKeeper writes digests. */
+/** Encodes padded base64, the format of ZooKeeper's digests. */
 function base64(bytes: Uint8Array): string {
   let text = '';
   for (let index = 0; index < bytes.length; index += 3) {

@@ -7,9 +7,9 @@ import { LogIntake } from './log-intake';
 import type { IntakeEvents } from './log-intake';
 import type { MemoryLimit } from './memory-limit';
 
-/** What the leader tells everybody. */
+/** The cluster-wide resource pressure that the leader announces. */
 export interface ToldShortage {
-  /** Bits of `Shortage`: for want of it writes that grow the tree are refused everywhere. */
+  /** Bit set of exhausted resources. While it is nonzero, every replica rejects writes that grow the tree. */
   readonly shortage: number;
   readonly shortReplicas: readonly number[];
 }
@@ -18,7 +18,7 @@ export interface ShortageParts extends IntakeEvents {
   readonly replica: ReplicaId;
   readonly memory: Pick<MemoryLimit, 'isReached'>;
   readonly disk: Pick<DiskReserve, 'isReached' | 'leftBytes' | 'reserveBytes' | 'spend'>;
-  /** The configuration in force. */
+  /** Returns the current cluster configuration. */
   config(): ClusterConfig;
   nowMs(): number;
   readonly log: Host['log'];
@@ -31,27 +31,27 @@ interface Report {
 
 const NONE: ToldShortage = { shortage: 0, shortReplicas: [] };
 
-/** Reports come ten times a second. A member that is silent for so long holds up no log: whether it has space does not matter, but that it is missing does. */
+/** Members report ten times per second. A member that is silent for this long counts as down, whatever its disk space. */
 const SILENT_MS = 5_000;
 
 /**
- * What the members are short of, as they report it to the leader, and what follows for all: the leader decides, and answers each report with it. So it is
- * known at every door before a write is logged, and an entry of the log does the same everywhere.
+ * Tracks memory and disk pressure across the cluster. Members report their state to the leader, which replies with the cluster-wide
+ * decision. Every replica enforces it at admission, so applying an entry never depends on it.
  *
- * - **Memory**: all voters hold the same data, so the first one whose limit is reached is everybody's. Going on would end its process, and with members alike all
- *   of them at once. A learner's does not count: no majority needs it.
- * - **Disk**: what fills a disk differs from machine to machine, and a replica can go without new log for a while (`log-intake.ts`). So writes go on while a
- *   majority of voters has space, also through the one that has none: its refusing them would help neither it nor its clients. When there is no such majority
- *   each further write would bring the last one nearer to the end of its disk, where nothing can be committed any more, not even a deletion.
+ * - **Memory**: writes are rejected as soon as one voter reaches its limit. All voters hold the same data, so identically sized voters
+ * would run out of memory together. Learners are ignored because no quorum needs them.
+ * - **Disk**: writes continue, through any replica, while a quorum of voters has space. A replica that is low on space can stop accepting
+ * log entries for a while (`log-intake.ts`). Without such a quorum, more writes would fill a disk that is needed to commit anything,
+ * including deletions.
  */
 export class ClusterShortage {
-  /** Bits of `Shortage`: writes that grow the tree are refused for want of it, at this replica's door too. */
+  /** Bit set of exhausted resources for which this replica rejects writes that grow the tree. */
   refused = 0;
-  /** Whether this replica's disk takes what the leader sends. */
+  /** Decides whether this replica has disk space for the leader's appends. */
   readonly intake: LogIntake;
   private told = NONE;
   private readonly reports = new Map<ReplicaId, Report>();
-  /** What the leader before had told, for as long as members have not reported to this one. */
+  /** The previous leader's decision. It stays in effect until the members have reported to this leader. */
   private inherited = NONE;
   private leadsSinceMs: number | null = null;
 
@@ -59,23 +59,23 @@ export class ClusterShortage {
     this.intake = new LogIntake({ ...parts, isClusterShort: () => (this.refused & Shortage.disk) !== 0 });
   }
 
-  /** Bits of `Shortage`, of this replica. */
+  /** Bit set of the resources that are exhausted on this replica. */
   get own(): number {
     const { memory, disk } = this.parts;
     return (memory.isReached ? Shortage.memory : 0) | (disk.isReached ? Shortage.disk : 0);
   }
 
-  /** For want of what is missing there growth is refused. */
+  /** The replicas whose resource pressure causes writes to be rejected. */
   get shortReplicas(): readonly number[] {
     return this.told.shortReplicas.length > 0 ? this.told.shortReplicas : [this.parts.replica];
   }
 
-  /** The leader hears it with the reports of sessions. A replica of an earlier version is short of nothing. */
+  /** Records a member's resource pressure, which arrives with its session report. Older versions always report 0. */
   hear(from: ReplicaId, shortage: number): void {
     this.reports.set(from, { shortage, atMs: this.parts.nowMs() });
   }
 
-  /** What the leader answers to each report. */
+  /** Computes the decision that the leader returns for each report. */
   decide(): ToldShortage {
     const { nowMs, replica } = this.parts;
     const config = this.parts.config();
@@ -91,7 +91,7 @@ export class ClusterShortage {
       if ((shortage & Shortage.memory) !== 0) shortOfMemory.push(id);
       if ((shortage & Shortage.disk) !== 0) shortOfDisk.push(id);
     }
-    // A leader that has just begun has heard nobody yet.
+    // A newly elected leader has not received any reports yet.
     const isNew = silent.length > 0 && this.leadsSinceMs !== null && nowMs() - this.leadsSinceMs < SILENT_MS;
     const hasSpace = (id: ReplicaId): boolean => !shortOfDisk.includes(id) && (isNew || !silent.includes(id));
     const lacksDisk = shortOfDisk.length > 0 && !isQuorum(electorateOf(config), hasSpace);
@@ -107,7 +107,7 @@ export class ClusterShortage {
     return report === undefined || nowMs - report.atMs >= SILENT_MS ? null : report.shortage;
   }
 
-  /** What the leader says. */
+  /** Applies the leader's decision. */
   onTold(told: ToldShortage): void {
     this.told = told;
     this.settle();
@@ -124,13 +124,13 @@ export class ClusterShortage {
     this.reports.clear();
   }
 
-  /** Called some times a second. */
+  /** Must be called several times per second. */
   look(): void {
     if (this.leadsSinceMs !== null) this.told = this.decide();
     this.settle();
   }
 
-  /** A voter to which a leader whose own disk is short should hand over, and none that is about to leave; null for none. */
+  /** If this leader is low on disk space, returns the most up-to-date voter that has space. Otherwise returns null. */
   successor(progressOf: (id: ReplicaId) => number): ReplicaId | null {
     const { config, disk, nowMs, replica } = this.parts;
     if (!disk.isReached) return null;
@@ -141,7 +141,7 @@ export class ClusterShortage {
     return able.sort((a, b) => progressOf(b.id) - progressOf(a.id))[0]?.id ?? null;
   }
 
-  /** The own memory counts at once, and where the leader is of a version that decides nothing. */
+  /** Updates `refused`. Local memory pressure applies immediately, even if the leader runs a version that announces no decision. */
   private settle(): void {
     const { config, log, memory, replica } = this.parts;
     const isVoter = memory.isReached && votersOf(config()).includes(replica);
@@ -153,7 +153,7 @@ export class ClusterShortage {
     else log(grew ? 'error' : 'warn', this.reason, { replicas: this.shortReplicas.join(', ') });
   }
 
-  /** Why writes are refused and what to do, for whoever sent one. */
+  /** The error message for a rejected write, with the cause and the remedy. */
   get reason(): string {
     const { refused } = this;
     const what = [

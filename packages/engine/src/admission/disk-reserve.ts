@@ -1,45 +1,45 @@
 import type { DiskSpace, Host } from '../ports';
 
-/** Free space is asked for so often; and so often where little is left. */
+/** Polling intervals for free disk space: normal, and when space is low. */
 const LOOK_EVERY_MS = 2_000;
 const LOOK_CLOSELY_EVERY_MS = 250;
-/** Little is left below so many times the reserve. */
+/** Poll faster when free space is below this multiple of the reserve. */
 const CLOSE_FACTOR = 2;
-/** A question that was not answered for this long is asked again: a hanging file system answers none. */
+/** Retry a free-space query after this long, because a hung file system never responds. */
 const ANSWER_MS_MAX = 30_000;
-/** There is space again when so much more than the reserve is free, so that the two do not alternate. */
+/** Hysteresis: disk pressure clears only when this multiple of the reserve is free. */
 const RETURN_FACTOR = 1.25;
-/** What is written to the log lies there twice for a while: as it came, and in the table that takes its place. */
+/** Log data is briefly stored twice: in the write-ahead log and in the table that replaces it. */
 const WRITTEN_FACTOR = 2;
 
 export interface ReserveOptions {
-  /** Absent: nothing is watched. */
+  /** Undefined disables monitoring. */
   readonly space: DiskSpace | undefined;
-  /** 0: nothing is watched. */
+  /** 0 disables monitoring. */
   readonly reserveBytes: number;
-  /** What the next snapshot takes, about. */
+  /** Returns the estimated size of the next snapshot. */
   snapshotBytes(): number;
   readonly log: Host['log'];
 }
 
 /**
- * Watches the free space of the volume that holds the log. When the next snapshot would leave less than the reserve this replica is short of disk, and tells the leader;
- * what follows is decided for the whole cluster (`cluster-shortage.ts`). What is left is for what must go on: ends of sessions, deletions, and that snapshot: without
- * it the log never shrinks, and no deletion brings space back.
+ * Monitors free space on the disk that holds the log. The replica reports disk pressure to the leader if the next snapshot would leave less
+ * than the reserve (see `cluster-shortage.ts`). The reserve is kept for closing sessions, deletions and the snapshot, without which the log
+ * cannot be compacted.
  *
- * It is measured, and no file is kept to be deleted in need: such a file helps once, and whoever writes first gets its space.
+ * A ballast file is not used: it helps only once, and any process can take the space it frees.
  */
 export class DiskReserve {
   private low = false;
   private free: number | null = null;
   private askedMs: number | null = null;
   private dueMs = 0;
-  /** Given to the disk since the space was measured. */
+  /** Bytes written since the last measurement. */
   private writtenBytes = 0;
 
   constructor(private readonly host: ReserveOptions) {}
 
-  /** Less than the reserve is free. */
+  /** True if free space is below the reserve. */
   get isReached(): boolean {
     return this.low;
   }
@@ -48,22 +48,22 @@ export class DiskReserve {
     return this.host.reserveBytes;
   }
 
-  /** As of the last answer; null where it is not known. */
+  /** The last measured free space, or null if unknown. */
   get freeBytes(): number | null {
     return this.free;
   }
 
-  /** What is left now, about, where it is watched and known; else no bound. */
+  /** Estimated current free space, or Infinity if it is unknown or not monitored. */
   get leftBytes(): number {
     return this.free === null || this.reserveBytes === 0 ? Infinity : this.free - this.writtenBytes * WRITTEN_FACTOR;
   }
 
-  /** So much is about to be written. */
+  /** Accounts for bytes that are about to be written. */
   spend(bytes: number): void {
     this.writtenBytes += bytes;
   }
 
-  /** Called now and then. `nowMs` is monotonic. */
+  /** Must be called periodically with the monotonic time. */
   look(nowMs: number): void {
     const { space, reserveBytes } = this.host;
     if (space === undefined || reserveBytes === 0) return;
@@ -82,7 +82,7 @@ export class DiskReserve {
 
   private judge(freeBytes: number | null): void {
     this.free = freeBytes;
-    // Unknown is no reason to change anything: the first write that fails ends the process all the same.
+    // Keep the current state if the query failed. A failed write stops the process anyway.
     if (freeBytes === null) return;
     const { reserveBytes, log } = this.host;
     const snapshotBytes = this.host.snapshotBytes();

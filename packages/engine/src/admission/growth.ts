@@ -1,6 +1,6 @@
 import { OperationField, Shortage, decodeOperation } from '@grove/wire';
 
-/** They end something, or make it smaller, whatever is in them. */
+/** Operations that never increase resource usage, whatever their arguments. */
 const NEVER_GROWS: ReadonlySet<number> = new Set([
   OperationField.delete,
   OperationField.close,
@@ -10,10 +10,10 @@ const NEVER_GROWS: ReadonlySet<number> = new Set([
 const MAY_GROW: ReadonlySet<number> = new Set([OperationField.setData, OperationField.multi]);
 
 /**
- * Whether a write takes more of what there is a shortage of (bits of `Shortage`). Memory: data that is no longer than what it replaces takes none. Disk: all
- * data does, until a snapshot lets go of the log. `lengthOf`: of the data of a znode, as it is now.
+ * Returns true if a write uses more of an exhausted resource (`shortage` is a bit set). Replacing data with data of the same or a smaller
+ * size uses no more memory, but does use disk space until the log is compacted.
  *
- * Asked in need alone, so it may decode.
+ * This is called only under resource pressure, so the cost of decoding is acceptable.
  */
 export function grows(shortage: number, field: number, operation: Uint8Array, lengthOf: (path: string) => number): boolean {
   if (NEVER_GROWS.has(field)) return false;
