@@ -20,7 +20,7 @@ const RETRY_AFTER_MS_MAX = 1000;
 const STARTS_PENDING_MIN = 1_000;
 /** Retry delay under memory or disk pressure, which takes longer to clear than a full queue. */
 const RETRY_AFTER_SHORTAGE_MS = 5000;
-const TOO_MANY_WAIT = 'too many requests wait for their answers';
+const TOO_MANY_WAIT = 'too many outstanding requests';
 
 /** Protobuf field numbers of the messages that carry data or ACLs. */
 const Field = { path: 1, sequential: 4, data: 2, setAclEntries: 2, createAclEntries: 6, parts: 1, partCreate: 1, partSetData: 3 } as const;
@@ -95,9 +95,9 @@ export class Admission {
     const startsMax = Math.max(STARTS_PENDING_MIN, limits.maxSessions);
     const isFull = sessions !== null && forwarder.pendingBytes >= limits.maxPendingBytes;
     if (isFull || forwarder.withdrawablePending >= startsMax)
-      return `too many sessions wait for the leader: try again in ${this.retryAfterMs()} ms`;
+      return `too many sessions are waiting for the leader; retry in ${this.retryAfterMs()} ms`;
     if (sessions === null || sessions + this.opening < limits.maxSessions) return null;
-    return `there are ${limits.maxSessions} sessions: try again in ${this.retryAfterMs()} ms`;
+    return `the limit of ${limits.maxSessions} sessions is reached; retry in ${this.retryAfterMs()} ms`;
   }
 
   /** Returns the error code that rejects a read, or 0. Only multiRead has a limit. */
@@ -184,11 +184,11 @@ export class Admission {
     const { limits } = this;
     switch (code) {
       case ErrorCode.DATATOOLARGE:
-        return `at most ${limits.maxDataBytes} bytes of data, ${limits.maxFrameBytes} of a request`;
+        return `the request is too large: the limits are ${limits.maxDataBytes} bytes of data and ${limits.maxFrameBytes} bytes per request`;
       case ErrorCode.BADARGUMENTS:
         return `the request exceeds a limit: a new path can have at most ${limits.maxPathBytes} bytes (--path-max-bytes), a multi at most ${limits.maxMultiParts} parts (--multi-max-parts), and only unary calls accept \`call\` options`;
       case ErrorCode.INVALIDACL:
-        return `at most ${fixedLimits.maxAclEntries} entries`;
+        return `an ACL can have at most ${fixedLimits.maxAclEntries} entries`;
       case ErrorCode.THROTTLEDOP:
         return this.shortage.refused === 0 ? TOO_MANY_WAIT : this.shortage.reason;
       default:

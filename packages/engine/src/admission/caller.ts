@@ -60,10 +60,10 @@ export class CallerIdentities {
    * As in ZooKeeper's digest scheme, there is no user database: the identity is derived from the password.
    */
   ofCredential(credential: Credential, takesAnyDigest = false): CallerResult {
-    if (credential.scheme !== 'digest') return refused(`the scheme '${credential.scheme.slice(0, 32)}' takes no credentials`);
+    if (credential.scheme !== 'digest') return refused(`unsupported authentication scheme '${credential.scheme.slice(0, 32)}'`);
     if (credential.credential.length > CREDENTIAL_BYTES_MAX) return refused(`the credential is longer than ${CREDENTIAL_BYTES_MAX} bytes`);
     const user = userOf(credential.credential, takesAnyDigest);
-    if (user === null) return refused('the credential is not `user:password` in UTF-8');
+    if (user === null) return refused('a digest credential must be `user:password` in UTF-8');
     const identity = `digest:${user}:${base64(sha1(credential.credential))}`;
     return { ok: true, identities: identity === this.superDigest ? [identity, SUPER_IDENTITY] : [identity] };
   }
@@ -73,7 +73,7 @@ export class CallerIdentities {
     const connection = this.ofConnection(caller);
     if (credentials.length === 0) return { ok: true, identities: connection };
     if (credentials.length > fixedLimits.maxIdentities) {
-      return { ok: false, code: ErrorCode.BADARGUMENTS, message: `at most ${fixedLimits.maxIdentities} credentials` };
+      return { ok: false, code: ErrorCode.BADARGUMENTS, message: `a call can carry at most ${fixedLimits.maxIdentities} credentials` };
     }
     const all = new Set(connection);
     for (const credential of credentials) {

@@ -149,7 +149,7 @@ export class ClusterShortage {
     if (refused === this.refused) return;
     const grew = refused > this.refused;
     this.refused = refused;
-    if (refused === 0) log('info', 'writes that grow the data are taken again');
+    if (refused === 0) log('info', 'resource pressure cleared; accepting all writes again');
     else log(grew ? 'error' : 'warn', this.reason, { replicas: this.shortReplicas.join(', ') });
   }
 
@@ -157,15 +157,15 @@ export class ClusterShortage {
   get reason(): string {
     const { refused } = this;
     const what = [
-      ...((refused & Shortage.memory) === 0 ? [] : ['the data has reached its limit of memory']),
+      ...((refused & Shortage.memory) === 0 ? [] : ['the data has reached the memory limit']),
       ...((refused & Shortage.disk) === 0 ? [] : ['the disk is nearly full']),
     ];
     const remedy = [
       'delete data',
       ...((refused & Shortage.memory) === 0 ? [] : ['give the replicas more memory']),
-      ...((refused & Shortage.disk) === 0 ? [] : ['make space on the volume']),
+      ...((refused & Shortage.disk) === 0 ? [] : ['free up disk space']),
     ];
-    return `${what.join(' and ')} (${replicasInWords(this.shortReplicas)}): no write is taken that grows the data; ${remedy.join(', or ')}`;
+    return `${what.join(' and ')} (${replicasInWords(this.shortReplicas)}): writes that add data are rejected; ${remedy.join(', or ')}`;
   }
 }
 
