@@ -1,28 +1,31 @@
 import { Store } from './store';
 
-/** How the page stands to the cluster. */
+/** State of the page's connection to the cluster. */
 export interface Connection {
-  /** host:port of the replica that answered last; empty: none has yet. */
+  /** host:port of the replica that responded last. Empty before the first response. */
   readonly replica: string;
-  /** Set while no replica answers, or none tells of changes: why. */
+  /** The error message while no replica responds or a watch is disconnected. Otherwise empty. */
   readonly trouble: string;
-  /** It is the server of this page that does not answer. */
+  /** True if the console server itself is unreachable. */
   readonly isConsoleGone: boolean;
-  /** The replica that was lost before this one; empty where that is long ago. */
+  /** The previous replica, for a short time after a failover. Otherwise empty. */
   readonly lost: string;
 }
 
-/** So long it is told that another replica answers. */
+/** How long the failover notice stays visible. */
 const toldMs = 15_000;
 
 export const connection = new Store<Connection>({ replica: '', trouble: '', isConsoleGone: false, lost: '' });
 
 let forget: ReturnType<typeof setTimeout> | undefined;
 let answeredLast = '';
-/** Watches that broke and have not begun again. */
+/** Watches that were interrupted and have not resumed. */
 const brokenWatches = new Set<object>();
 
-/** A replica has answered. One that is cut off from the others does so as well: that all is well is known only when the watches have begun again. */
+/**
+ * Records a response from a replica. A partitioned replica also responds, so the connection counts as healthy only after all watches have
+ * resumed.
+ */
 export function answeredBy(replica: string): void {
   answeredLast = replica;
   const before = connection.get();
@@ -40,12 +43,12 @@ export function answeredBy(replica: string): void {
   forget = setTimeout(() => connection.set({ ...connection.get(), lost: '' }), toldMs);
 }
 
-/** No replica took a call, or the console itself did not. */
+/** Records that a request reached no replica, or not even the console server. */
 export function troubled(why: string, isConsoleGone = false): void {
   connection.set({ ...connection.get(), trouble: why, isConsoleGone });
 }
 
-/** Nobody tells a watch of changes. Where the console has ended, that stays the reason. */
+/** Records an interrupted watch. If the console server is unreachable, that remains the reported cause. */
 export function watchBroke(watch: object, why: string): void {
   brokenWatches.add(watch);
   if (!connection.get().isConsoleGone) troubled(why);
@@ -55,7 +58,7 @@ export function watchBegan(watch: object): void {
   if (brokenWatches.delete(watch) && brokenWatches.size === 0) answeredBy(answeredLast);
 }
 
-/** Nobody wants it any more. */
+/** Forgets a watch that was canceled. */
 export function watchEnded(watch: object): void {
   brokenWatches.delete(watch);
 }

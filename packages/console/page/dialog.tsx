@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 
-/** A question or a form in front of the page. Escape closes it, and the focus goes back to where it was. */
+/** A modal dialog. Escape closes it and restores the previous focus. */
 export function Dialog({
   title,
   onClose,

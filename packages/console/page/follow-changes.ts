@@ -1,7 +1,7 @@
 import { stream, type CallError } from './calls';
 import { watchBegan, watchBroke, watchEnded } from './connection';
 
-/** What happened to a znode, as `Watch` tells it. */
+/** A znode event from the `Watch` RPC. */
 export interface ChangeEvent {
   readonly type:
     'EVENT_TYPE_NODE_CREATED' | 'EVENT_TYPE_NODE_DELETED' | 'EVENT_TYPE_NODE_DATA_CHANGED' | 'EVENT_TYPE_NODE_CHILDREN_CHANGED';
@@ -16,23 +16,26 @@ interface WatchResponse {
 }
 
 export interface ChangeListener {
-  /** In the order in which it happened, each change once. */
+  /** Receives every event once, in order. */
   onEvents(events: readonly ChangeEvent[]): void;
-  /** Changes behind this zxid are told; what was read before may be older. Called at the beginning, and after changes were missed. */
+  /**
+   * Called when the watch starts and after events were missed. Changes after this zxid will be delivered; data read earlier may be stale
+   * and must be reloaded.
+   */
   onAnew(zxid: string | undefined): void;
-  /** It cannot go on: the path is refused, say. */
+  /** Called on a permanent failure, such as denied access to the path. */
   onFailure(error: CallError): void;
 }
 
-/** A replica that is lost is noticed after three times this. */
+/** A dead replica is detected after three of these intervals. */
 const bookmarkIntervalMs = 1_000;
 const pauseMsMin = 50;
 const pauseMsMax = 2_000;
 const passing = new Set(['unavailable', 'deadline_exceeded', 'resource_exhausted', 'unknown', 'internal']);
 
 /**
- * Follows the changes of these types at a path and below it, from one replica to the next. While nobody looks at the page it rests, since a browser has six
- * connections to a server for all its tabs, and goes on from the same place.
+ * Watches a subtree for events of the given types, across replica failovers. Browsers allow only six connections per server for all tabs,
+ * so the watch pauses while the tab is hidden and then resumes from its cursor. Returns a function that cancels the watch.
  */
 export function followChanges(path: string, types: readonly ChangeEvent['type'][], listener: ChangeListener): () => void {
   let cursor = '';
@@ -55,7 +58,7 @@ export function followChanges(path: string, types: readonly ChangeEvent['type'][
         listener.onFailure(error);
         return;
       }
-      // The history no longer reaches back to the cursor, or the cluster is another one: what is shown is read anew.
+      // The cursor was compacted or belongs to another cluster. Restart the watch and reload the data.
       cursor = '';
     } else {
       watchBroke(listener, error?.message ?? 'the replica ended the stream');

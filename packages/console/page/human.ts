@@ -1,10 +1,10 @@
-/** Figures as people read them. */
+/** Human-readable formatting of numbers. */
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 const dayMs = 24 * hourMs;
 
-/** A length of time: `250 ms`, `4 s`, `12 min`, `3 h`, `8 days`. */
+/** Formats a duration: `250 ms`, `4 s`, `12 min`, `3 h`, `8 days`. */
 export function duration(ms: number): string {
   if (ms < 1_000) return `${Math.round(ms)} ms`;
   if (ms < minuteMs) return `${Math.floor(ms / 1_000)} s`;
@@ -13,14 +13,14 @@ export function duration(ms: number): string {
   return `${Math.floor(ms / dayMs)} days`;
 }
 
-/** How long ago something was; the day, where it is longer ago than a month. */
+/** Formats a relative time, or the date if it is more than a month ago. */
 export function ago(ms: number, nowMs: number): string {
   const passedMs = nowMs - ms;
   if (passedMs < 1_000) return 'just now';
   return passedMs < 31 * dayMs ? `${duration(passedMs)} ago` : new Date(ms).toISOString().slice(0, 10);
 }
 
-/** `512 B`, `1.5 KB`, `20 MB`. */
+/** Formats a size: `512 B`, `1.5 KB`, `20 MB`. */
 export function bytes(count: number): string {
   const units = ['B', 'KB', 'MB', 'GB', 'TB'];
   let value = count;
@@ -32,7 +32,7 @@ export function bytes(count: number): string {
   return `${value < 10 && unit > 0 ? value.toFixed(1) : Math.round(value)} ${units[unit] ?? ''}`;
 }
 
-/** `12,345` */
+/** Formats an integer with thousands separators: `12,345`. */
 export function whole(count: number): string {
   return count.toLocaleString('en-US');
 }

@@ -1,6 +1,8 @@
 import { useEffect, useRef } from 'preact/hooks';
 
-/** Keys that work wherever the focus is, except where somebody types, and behind a question. By their names: `?`, `Delete`. */
+/**
+ * Registers global keyboard shortcuts by key name, such as `?` or `Delete`. They are disabled in text fields and while a dialog is open.
+ */
 export function useKeys(keys: Readonly<Record<string, () => void>>): void {
   const current = useRef(keys);
   current.current = keys;

@@ -14,7 +14,7 @@ import { isAdmitted } from './token';
 import { TreeView } from './tree/tree-view';
 
 const titles: Readonly<Record<ViewName, string>> = { tree: 'Tree', locks: 'Locks', sessions: 'Sessions', cluster: 'Cluster' };
-/** Each is given what stands behind its name in the address. */
+/** Each view receives the part of the URL fragment after its name. */
 const components = { tree: TreeView, locks: LocksView, sessions: SessionsView, cluster: ClusterView };
 
 function App() {
@@ -56,7 +56,7 @@ function App() {
   );
 }
 
-/** Which replica answers, and what became of the one before. */
+/** Shows the connected replica, a recent failover, or a connection error. */
 function ConnectionNote() {
   const { replica, trouble, isConsoleGone, lost } = useStore(connection);
   const state = trouble !== '' ? 'lost' : lost !== '' ? 'moved' : 'good';
@@ -74,7 +74,7 @@ function ConnectionNote() {
   );
 }
 
-/** All that is shown to somebody without the printed address. */
+/** Shown instead of the console if the access token is missing or invalid. */
 function Locked() {
   return (
     <main class="locked">

@@ -4,12 +4,12 @@ import { CallError } from './calls';
 import { ago, bytes, whole } from './human';
 import { hashOf } from './route';
 
-/** What several views show in the same way. */
+/** Components shared by several views. */
 
-/** 64-bit numbers come as text. */
+/** In JSON, 64-bit integers arrive as strings. */
 type Figure = number | string;
 
-/** How long ago a moment was, and when exactly. `ms`: milliseconds since 1970. */
+/** A relative time, with the exact time as a tooltip. `ms` is in Unix milliseconds. */
 export function Ago({ ms }: { readonly ms: Figure }) {
   const [nowMs, setNowMs] = useState(() => Date.now());
   const atMs = Number(ms);
@@ -26,12 +26,12 @@ export function Ago({ ms }: { readonly ms: Figure }) {
   );
 }
 
-/** A size, and its exact number. */
+/** A rounded size, with the exact byte count as a tooltip. */
 export function Bytes({ count }: { readonly count: Figure }) {
   return <span title={`${whole(Number(count))} bytes`}>{bytes(Number(count))}</span>;
 }
 
-/** What the errors mean that people meet. */
+/** Explanations of common errors. */
 const meanings: Readonly<Record<string, string>> = {
   NONODE: 'This znode does not exist.',
   NOAUTH: 'The console may not do this: start it with --auth for an identity that may.',
@@ -46,7 +46,7 @@ const meanings: Readonly<Record<string, string>> = {
   THROTTLEDOP: 'The cluster has too much to do: try again in a moment.',
 };
 
-/** What went wrong, in words; nothing where nothing did. */
+/** Renders an error with its explanation, or nothing if there is no error. */
 export function ErrorNote({ error }: { readonly error: unknown }) {
   if (error === null || error === undefined) return null;
   const meaning = error instanceof CallError ? meanings[error.reason] : undefined;
@@ -58,7 +58,7 @@ export function ErrorNote({ error }: { readonly error: unknown }) {
   );
 }
 
-/** A path that leads to its znode. */
+/** A link to a znode in the Tree view. */
 export function PathLink({ path }: { readonly path: string }) {
   return (
     <a class="path" href={hashOf('tree', path)}>
@@ -70,21 +70,21 @@ export function PathLink({ path }: { readonly path: string }) {
 export interface Column<Row> {
   readonly title: string;
   readonly cell: (row: Row) => ComponentChildren;
-  /** Figures stand below each other. */
+  /** Aligns the column for numbers. */
   readonly isNumber?: boolean;
 }
 
 export interface TableProps<Row> {
-  /** For those who cannot see it. */
+  /** Accessible name for screen readers. */
   readonly label: string;
   readonly columns: readonly Column<Row>[];
   readonly rows: readonly Row[];
   readonly keyOf: (row: Row) => string | number;
-  /** Stands in place of the rows where there are none. */
+  /** Text shown if there are no rows. */
   readonly empty: string;
 }
 
-/** Rows below titles; on a narrow screen it scrolls sideways by itself. */
+/** A table that scrolls horizontally on narrow screens. */
 export function Table<Row>({ label, columns, rows, keyOf, empty }: TableProps<Row>) {
   if (rows.length === 0) return <p class="faint">{empty}</p>;
   return (

@@ -3,10 +3,10 @@ import { Store } from './store';
 export const views = ['tree', 'locks', 'sessions', 'cluster'] as const;
 export type ViewName = (typeof views)[number];
 
-/** What the address names: `#/tree/app/a%20b` is the view `tree` with the rest `/app/a b`. */
+/** A parsed URL fragment. For `#/tree/app/a%20b`, the view is `tree` and the rest is `/app/a b`. */
 export interface Route {
   readonly view: ViewName;
-  /** Empty where the address ends behind the view. */
+  /** Empty if nothing follows the view name. */
   readonly rest: string;
 }
 
@@ -16,7 +16,7 @@ export function routeOf(hash: string): Route {
   return view === undefined ? { view: 'tree', rest: '' } : { view, rest: decoded(rest) };
 }
 
-/** The address of a view: `hashOf('tree', '/app')`, `hashOf('sessions', '/17')`. */
+/** Builds the URL fragment of a view: `hashOf('tree', '/app')`, `hashOf('sessions', '/17')`. */
 export function hashOf(view: ViewName, rest = ''): string {
   return `#/${view}${rest.split('/').map(encodeURIComponent).join('/')}`;
 }
@@ -25,7 +25,7 @@ function decoded(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
-    // Somebody typed a lone %.
+    // Invalid percent-encoding, such as a lone %.
     return text;
   }
 }

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 
-/** A value that several parts of the page show, and that changes. */
+/** An observable value shared between components. */
 export class Store<T> {
   private readonly listeners = new Set<(value: T) => void>();
 
@@ -22,7 +22,7 @@ export class Store<T> {
   }
 }
 
-/** The value, and a new look at the component whenever it changes. */
+/** Returns the store's value and re-renders the component when it changes. */
 export function useStore<T>(store: Store<T>): T {
   const [value, setValue] = useState(() => store.get());
   useEffect(() => {

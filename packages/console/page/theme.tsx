@@ -17,7 +17,7 @@ function kept(): Theme {
 
 wear(kept());
 
-/** Dark or light: as the system says, or as one chooses. */
+/** A button that cycles through the system, light and dark themes. */
 export function ThemeSwitch() {
   const [theme, setTheme] = useState(kept);
   const next = themes[(themes.indexOf(theme) + 1) % themes.length] ?? 'system';

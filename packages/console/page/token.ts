@@ -4,24 +4,24 @@ import { Store } from './store';
 const key = 'grove-token';
 
 /**
- * What proves to the server of this page that its printed address was opened. It stands behind the `#`, which browsers send to nobody, and is
- * kept for other tabs and for a reload; a server that is started again has another one.
+ * The access token that authenticates the page to the console server. It arrives in the URL fragment, which browsers never send, and is
+ * stored for reloads and other tabs. The server generates a new token at every start.
  */
 export const token = new Store(taken());
 
-/** The server knows the token. */
+/** False if there is no token or the server rejected it. */
 export const isAdmitted = new Store(token.get() !== '');
 
 function taken(): string {
   const [, given] = /^#([A-Za-z0-9_-]{16,})$/.exec(location.hash) ?? [];
   if (given === undefined) return recall(key) ?? '';
   keep(key, given);
-  // Out of the address: it would stand in bookmarks and on pictures of the screen.
+  // Remove the token from the URL to keep it out of bookmarks and screenshots.
   history.replaceState(null, '', '#/tree');
   return given;
 }
 
-/** The printed address was opened in a tab that shows the page already, or in another one. */
+/** Picks up a new token after the console URL is opened in this or another tab. */
 function renew(): void {
   const given = taken();
   if (given === token.get()) return;

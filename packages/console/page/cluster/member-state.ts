@@ -8,7 +8,7 @@ export interface MemberState {
   readonly text: string;
 }
 
-/** How a replica is, in a few words. */
+/** Returns a short label for a replica's state. */
 export function memberState(
   { replica, status, silence }: AskedReplica,
   member: ClusterMember | undefined,

@@ -6,7 +6,7 @@ import { Bytes } from '../parts';
 import { memberState } from './member-state';
 import type { ClusterLook } from './use-cluster';
 
-/** The members: who leads, who is missing, and what each has left. */
+/** Table of cluster members with their role, replication lag and resource usage. */
 export function MemberTable({ look }: { readonly look: ClusterLook }): JSX.Element {
   const { members, asked } = look.cluster;
   const rows = asked.map((each) => ({ asked: each, member: members.find(({ replica }) => replica === each.replica) }));

@@ -1,4 +1,4 @@
-/** What to do where the replicas tell something to the superuser alone. */
+/** Explains how to see information that is restricted to the superuser. */
 export function SuperuserNote({ what }: { readonly what: string }) {
   return (
     <p class="warning">

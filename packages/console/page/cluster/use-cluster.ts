@@ -7,27 +7,27 @@ import { examinationOf, statusOf, type ExaminationJson, type StatusJson } from '
 import { useRepeatedly } from './use-repeatedly';
 
 const LOOK_EVERY_MS = 2_000;
-/** While another view is shown. */
+/** Poll interval while another view is open. */
 const COUNT_EVERY_MS = 5_000;
-/** An election is over within it: to tell of it would only frighten. */
+/** Wait this long for an election to finish before reporting that there is no leader. */
 const ELECTION_MS = 600;
 
 export interface ClusterLook {
   readonly atMs: number;
   readonly cluster: WholeCluster;
   readonly findings: readonly ClusterFinding[];
-  /** Nobody tells this caller more than whether the replicas answer: there is a superuser, and it is another one. */
+  /** True if the replicas denied diagnostics because the caller is not the superuser. Only their status is available. */
   readonly isRefused: boolean;
-  /** Of the last minutes. */
+  /** Load samples of the last few minutes. */
   readonly activity: readonly Activity[];
-  /** When each of those that do not answer was first missed; null: already at the first look. */
+  /** Time at which each unresponsive replica first failed a poll, or null if it was already down at the first poll. */
   readonly missedSinceMs: ReadonlyMap<number, number | null>;
 }
 
-/** Of the whole time for which the page is open. */
+/** Shared by all views for the lifetime of the page. */
 const log = new ActivityLog();
 
-/** The whole cluster, looked at again and again; `error`: why nobody tells who belongs to it. */
+/** Polls the cluster's health. `error` is set if the member list could not be loaded. */
 export function useCluster(): { readonly look: ClusterLook | null; readonly error: unknown } {
   const [state, setState] = useState<{ readonly look: ClusterLook | null; readonly error: unknown }>({ look: null, error: null });
   const last = useRef<ClusterLook | null>(null);
@@ -48,7 +48,7 @@ export function useCluster(): { readonly look: ClusterLook | null; readonly erro
   return state;
 }
 
-/** Counts for the charts while the view itself does not, so that they have a past when it opens. */
+/** Collects load samples while the Cluster view is closed, so that its charts have history when it opens. */
 export function useLoadCounts(isWanted: boolean): void {
   useRepeatedly(COUNT_EVERY_MS, async () => {
     if (!isWanted) return;
@@ -59,7 +59,7 @@ export function useLoadCounts(isWanted: boolean): void {
         asked.flatMap(({ examination }) => examination ?? []),
       );
     } catch {
-      // That nobody answers is told at the top.
+      // The page header already reports connection failures.
     }
   }, [isWanted]);
 }
@@ -68,11 +68,11 @@ async function lookAgain(before: ClusterLook | null): Promise<ClusterLook> {
   let asked = await examineAll();
   if (wholeOf(asked).leader === 0 && before?.cluster.leader !== 0 && asked.some(isAnswering)) {
     await new Promise((resolve) => setTimeout(resolve, ELECTION_MS));
-    // Who hangs or is lost is so a moment later.
+    // Poll only the replicas that responded. The others are unlikely to have recovered yet.
     asked = await Promise.all(asked.map(async (each) => (isAnswering(each) ? examine(each.replica, each.endpoint) : each)));
   }
   const atMs = Date.now();
-  // What had been committed at the look before should have been applied by now.
+  // A replica is lagging if it has not applied what was already committed at the previous poll.
   const cluster = wholeOf(asked, before === null ? [] : behindOf(asked, committedOf(before.cluster.asked)));
   const examinations = asked.flatMap(({ examination }) => examination ?? []);
   const isRefused = examinations.length === 0 && asked.some(({ silence }) => silence?.kind === 'refuses');

@@ -1,13 +1,13 @@
 import { useEffect } from 'preact/hooks';
 
-/** Between the end of one time and the beginning of the next. */
+/** Minimum pause between two runs. */
 const PAUSE_MS_MIN = 200;
-/** For work that grows with the cluster: with this `restShare` it takes a fifth of the time at most. */
+/** A `restShare` for work that grows with the cluster. It limits the duty cycle to 20%. */
 export const MOSTLY_RESTING = 4;
 
 /**
- * Does `work` at once, and again in this rhythm, one after another, as long as the view is there and its tab is seen. `signal` ends with the view, or when one of
- * `inputs` changes. `restShare`: it rests at least so many times as long as it took.
+ * Runs `work` immediately and then every `everyMs`, without overlap, while the component is mounted and the tab is visible. `signal` is
+ * aborted on unmount or when one of `inputs` changes. The pause after a run is at least `restShare` times the run's duration.
  */
 export function useRepeatedly(
   everyMs: number,
@@ -36,7 +36,7 @@ async function repeat(
   }
 }
 
-/** Ends early when the tab is seen again: what it shows is old then. */
+/** Resolves early when the tab's visibility changes, so that stale data is refreshed at once. */
 function pause(ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {

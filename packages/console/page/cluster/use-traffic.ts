@@ -5,10 +5,10 @@ import { trafficOf, type TrafficJson } from './examination-json';
 import { useRepeatedly } from './use-repeatedly';
 
 const ASK_EVERY_MS = 5_000;
-/** Each replica is asked for more than is shown: a path may have a little at each, and much in all. */
+/** Request more rows than are shown: a path can rank low on each replica but high in total. */
 const ASKED = 100;
 
-/** Who reads and writes most, and what; null: nobody has told yet. */
+/** Polls the request rates of the busiest clients and paths. Returns null until a replica has responded. */
 export function useTraffic(): TrafficRates | null {
   const [rates, setRates] = useState<TrafficRates | null>(null);
   useRepeatedly(
@@ -19,7 +19,7 @@ export function useTraffic(): TrafficRates | null {
         const told = answers.flatMap(({ replica, answer }) => (answer === null ? [] : [{ replica, traffic: trafficOf(answer) }]));
         if (!signal.aborted && told.length > 0) setRates(trafficRates(told));
       } catch {
-        // That nobody answers is told by the look at the whole cluster.
+        // The cluster health poll already reports unreachable replicas.
       }
     },
     [],

@@ -2,19 +2,19 @@ import { call } from '../calls';
 import { sessionOf, type SessionJson } from '../cluster/examination-json';
 import { locksAmong, type BusyLock } from './locks-among';
 
-/** So many answers are read: some thousand sessions. */
+/** Maximum number of ListSessions pages to read, which covers a few thousand sessions. */
 const PAGES_MAX = 20;
 const SHOWN_MAX = 12;
 
 export interface BusyLocks {
   readonly locks: readonly BusyLock[];
-  /** So many sessions were looked at. */
+  /** Number of sessions scanned. */
   readonly sessions: number;
-  /** That were all, with all that they own. */
+  /** True if the scan covered every session and all of their ephemeral znodes. */
   readonly isWhole: boolean;
 }
 
-/** The busiest locks of the cluster. Every replica knows who owns what, so any may tell. */
+/** Returns the most contended locks. Ephemeral ownership is replicated, so any replica can serve the request. */
 export async function busiestLocks(): Promise<BusyLocks> {
   const paths: string[] = [];
   let sessions = 0;

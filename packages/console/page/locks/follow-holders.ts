@@ -1,20 +1,20 @@
 import { stream, type CallError } from '../calls';
 
-/** Somebody who holds a lock or waits for it. */
+/** A holder or waiter of a lock. */
 export interface Holder {
   readonly znode: string;
   readonly holds: boolean;
-  /** What it says of itself, as text; empty: nothing. */
+  /** The lock node's data as text. Empty if it has none. */
   readonly name: string;
-  /** Milliseconds since 1970; 0, as the session: the caller may not read the znode. */
+  /** Creation time in Unix milliseconds. This and `sessionId` are 0 if the caller may not read the znode. */
   readonly sinceMs: number;
   readonly sessionId: number;
 }
 
 export interface Queue {
-  /** In the order of their places. */
+  /** In queue order. */
   readonly holders: readonly Holder[];
-  /** With those beyond the first. */
+  /** Total number of holders and waiters, including those beyond the limit. */
   readonly count: number;
 }
 
@@ -29,17 +29,18 @@ interface HoldersJson {
   readonly count?: number;
 }
 
-/** More are counted, and not shown. */
+/** Entries beyond this limit are counted but not shown. */
 const TOLD_MAX = 500;
-/** A list comes every few seconds, also without a change. */
+/** Idle timeout of the stream. The server sends the list every few seconds even if nothing changed. */
 const SILENT_MS = 15_000;
 const AGAIN_MS = 1_000;
-/** To ask again would change nothing. */
+/** Errors that are not retried. */
 const FINAL = ['NOAUTH', 'AUTHFAILED', 'BADARGUMENTS', 'UNIMPLEMENTED'];
 
 /**
- * Tells who holds and who waits below a path, now and after every change; or why nobody tells it, and then it tries again by itself, unless that is in vain.
- * While the tab is not seen it rests, since a browser has few connections to a server. The answer ends it.
+ * Streams the holders and waiters of a lock: the current queue first, then after every change. Reports errors to `fail` and retries unless
+ * the error is permanent. Pauses while the tab is hidden, because browsers limit connections per server. Returns a function that cancels
+ * the stream.
  */
 export function followHolders(path: string, tell: (queue: Queue) => void, fail: (error: CallError) => void): () => void {
   let stop: (() => void) | null = null;
@@ -91,14 +92,14 @@ function queueOf({ holders = [], count = 0 }: HoldersJson): Queue {
   };
 }
 
-/** Data in base64 as a name; what is no text is told by its size. */
+/** Decodes base64 data as a display name. Returns the size instead if the data is not text. */
 export function nameIn(data: string): string {
   const bytes = Uint8Array.from(atob(data), (character) => character.charCodeAt(0));
   try {
     const text = new TextDecoder('utf-8', { fatal: true }).decode(bytes);
     if (!/[\p{Cc}\p{Cf}]/u.test(text.trim())) return text.trim();
   } catch {
-    // No text.
+    // Not valid UTF-8.
   }
   return `${bytes.length} bytes of data`;
 }

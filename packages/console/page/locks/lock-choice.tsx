@@ -8,13 +8,13 @@ import { recentLocks } from './recent-locks';
 
 const ASK_EVERY_MS = 5_000;
 
-/** Locks to choose from: those in use, and those that were looked at before. */
+/** Sidebar that lists active and recently viewed locks. */
 export function LockChoice({ chosen }: { readonly chosen: string }): JSX.Element {
   const [busy, setBusy] = useState<BusyLocks | 'untold' | null>(null);
   useRepeatedly(
     ASK_EVERY_MS,
     async (signal) => {
-      // Who may not ask for sessions still may type a path.
+      // A user who may not list sessions can still enter a path.
       const locks = await busiestLocks().catch(() => 'untold' as const);
       if (!signal.aborted) setBusy(locks);
     },

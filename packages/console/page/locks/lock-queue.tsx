@@ -8,7 +8,7 @@ import { shortPath } from './short-path';
 import { useAddresses } from './use-addresses';
 import { useHolders } from './use-holders';
 
-/** Who holds a lock and who waits, in their order, as it changes. */
+/** Live table of a lock's holders and waiters, in queue order. */
 export function LockQueue({ path }: { readonly path: string }): JSX.Element {
   const { queue, error } = useHolders(path);
   const addresses = useAddresses(path, queue);
@@ -69,7 +69,7 @@ export function LockQueue({ path }: { readonly path: string }): JSX.Element {
   );
 }
 
-/** A row that begins to hold is a new one: it is seen to change. */
+/** Row key. It changes when a waiter acquires the lock, so that the row is highlighted. */
 function stateOf({ znode, holds }: Holder): string {
   return `${holds ? 'holds' : 'waits'} ${znode}`;
 }

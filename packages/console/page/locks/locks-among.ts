@@ -1,18 +1,18 @@
 import { parseLockNode } from '@grove/lock-rules';
 
-/** A path that somebody holds or waits for. */
+/** A lock that has at least one holder or waiter. */
 export interface BusyLock {
   readonly path: string;
-  /** Holders and those who wait. */
+  /** Number of holders and waiters. */
   readonly places: number;
 }
 
-/** Whether a znode with this name holds or waits for a lock. Service instances do neither. */
+/** Returns true if the name is that of a lock node. Service discovery instances are not lock nodes. */
 export function isLockNode(name: string): boolean {
   return (parseLockNode(name)?.kind ?? 'instance') !== 'instance';
 }
 
-/** Locks among the znodes that sessions own; those with most places first. */
+/** Finds the locks among the given ephemeral znode paths, most contended first. */
 export function locksAmong(paths: readonly string[]): readonly BusyLock[] {
   const places = new Map<string, number>();
   for (const path of paths) {

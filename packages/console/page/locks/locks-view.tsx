@@ -5,7 +5,7 @@ import { LockChoice } from './lock-choice';
 import { LockQueue } from './lock-queue';
 import { rememberLock } from './recent-locks';
 
-/** Who holds a lock, and who waits for it. `rest`: its path. */
+/** The Locks view. `rest` is the path of the selected lock. */
 export function LocksView({ rest }: { readonly rest: string }): JSX.Element {
   const path = wholePath(rest);
   const [typed, setTyped] = useState(path);
@@ -49,7 +49,7 @@ export function LocksView({ rest }: { readonly rest: string }): JSX.Element {
   );
 }
 
-/** People type paths with a slash too many or too few. */
+/** Normalizes the leading and trailing slashes of a typed path. */
 function wholePath(text: string): string {
   return text === '' ? '' : `/${text.replace(/^\/+|\/+$/g, '')}`;
 }

@@ -3,7 +3,7 @@ import { keep, recall } from '../browser-storage';
 const KEY = 'grove-recent-locks';
 const KEPT_MAX = 6;
 
-/** Paths that were looked at in this browser, the last one first. */
+/** Returns the lock paths viewed in this browser, most recent first. */
 export function recentLocks(): readonly string[] {
   try {
     const kept: unknown = JSON.parse(recall(KEY) ?? '[]');

@@ -3,12 +3,12 @@ import { MOSTLY_RESTING, useRepeatedly } from '../cluster/use-repeatedly';
 import { readSessions } from '../sessions/read-sessions';
 import type { Queue } from './follow-holders';
 
-/** So soon after somebody has come the address is asked for. */
+/** How often to check for new holders whose address is not known yet. */
 const LOOK_EVERY_MS = 500;
-/** A client may go on elsewhere with the same session. */
+/** How often to refresh known addresses. A session can reconnect from another address. */
 const ASK_EVERY_MS = 10_000;
 
-/** Where those are who hold or wait, by the ids of their sessions. */
+/** Returns the client addresses of a lock's holders and waiters, by session ID. */
 export function useAddresses(path: string, queue: Queue | null): ReadonlyMap<number, string> {
   const [addresses, setAddresses] = useState<ReadonlyMap<number, string>>(new Map());
   const holders = useRef(queue?.holders ?? []);
@@ -27,7 +27,7 @@ export function useAddresses(path: string, queue: Queue | null): ReadonlyMap<num
           if (isTold) setAddresses((before) => new Map([...(isWhole ? [] : before), ...found]));
         });
       } catch {
-        // The list of holders is worth more than their addresses.
+        // Addresses are optional, so keep showing the holders without them.
       }
     },
     [path],

@@ -2,13 +2,13 @@ import { useEffect, useState } from 'preact/hooks';
 import { followHolders, type Queue } from './follow-holders';
 
 export interface FollowedQueue {
-  /** Null: not told yet. */
+  /** Null until the first response. */
   readonly queue: Queue | null;
-  /** Why it is not told any more; null: it is. */
+  /** The stream's error, or null while it is healthy. */
   readonly error: unknown;
 }
 
-/** Who holds and who waits below a path, as it changes. */
+/** Subscribes to the holders and waiters of a lock. */
 export function useHolders(path: string): FollowedQueue {
   const [state, setState] = useState<FollowedQueue>({ queue: null, error: null });
   useEffect(() => {

@@ -1,6 +1,9 @@
 import { duration } from '../human';
 
-/** When a session was last heard; null: no replica that answers knows. Replicas look ten times a second. */
+/**
+ * Formats the time since a session's last activity, which replicas sample every 100 ms. `silentMs` is null if no reachable replica knows
+ * it.
+ */
 export function heardText(silentMs: number | null): string {
   if (silentMs === null) return 'not known';
   return silentMs < 1_000 ? 'now' : `${duration(silentMs)} ago`;

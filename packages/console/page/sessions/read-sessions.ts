@@ -3,23 +3,23 @@ import type { Silence } from '../../src/diagnosis';
 import { askReplica, clusterMembers } from '../cluster/ask-replicas';
 import { sessionOf, type SessionJson } from '../cluster/examination-json';
 
-/** Paths that a line shows; all of a session are asked for when it is opened. */
+/** Number of ephemeral paths shown per row. The details panel loads more. */
 export const PATHS_SHOWN = 3;
 
 export interface SessionsRead {
   readonly sessions: ReadonlyMap<number, KnownSession>;
-  /** Of clients that are connected there only the host is known. */
+  /** Replicas that did not respond. For clients connected to them, only the host is known. */
   readonly missing: readonly { readonly replica: number; readonly silence: Silence }[];
   readonly isWhole: boolean;
-  /** One replica has told all that it knows, which is every session. */
+  /** True if at least one replica returned its last page, so every session is listed. */
   readonly hasAll: boolean;
-  /** At least one replica has answered. */
+  /** True if at least one replica responded. */
   readonly isTold: boolean;
 }
 
 export interface SessionsFilter {
   readonly sessionId?: string;
-  /** Only those that own something at or below this path. */
+  /** Selects only sessions that own an ephemeral znode at or below this path. */
   readonly owningBelow?: string;
 }
 
@@ -28,7 +28,7 @@ interface SessionsJson {
   readonly nextAfter?: string;
 }
 
-/** Reads the sessions from all replicas at once, in pages; `tell` is called after each round of pages with what is known so far. */
+/** Reads the sessions from all replicas in parallel, page by page. Calls `onProgress` after each round with the results so far. */
 export async function readSessions(
   filter: SessionsFilter,
   signal: AbortSignal,

@@ -12,7 +12,7 @@ import { heardText } from './heard-text';
 import { readSessions, type SessionsRead } from './read-sessions';
 
 const ASK_EVERY_MS = 1_000;
-/** As many as a replica tells. */
+/** The maximum number of paths that a replica returns per session. */
 const PATHS_MAX = 100;
 
 const protocols: Readonly<Record<string, string>> = {
@@ -23,12 +23,12 @@ const protocols: Readonly<Record<string, string>> = {
 
 interface State {
   readonly session: KnownSession | null;
-  /** Null: nobody was asked yet. */
+  /** Null until the first poll completes. */
   readonly read: SessionsRead | null;
   readonly error: unknown;
 }
 
-/** One session: where its client is, and everything that ends with it. */
+/** Details of one session: its client, its connection and its ephemeral znodes. */
 export function SessionDetails({ sessionId }: { readonly sessionId: number }): JSX.Element {
   const [state, setState] = useState<State>({ session: null, read: null, error: null });
   useRepeatedly(
@@ -36,7 +36,7 @@ export function SessionDetails({ sessionId }: { readonly sessionId: number }): J
     async (signal) => {
       try {
         const tell = (read: SessionsRead): void =>
-          // While nobody tells, it stays as it was known last.
+          // Keep the last known state while no replica responds.
           setState((before) => ({ session: read.isTold ? (read.sessions.get(sessionId) ?? null) : before.session, read, error: null }));
         await readSessions({ sessionId: String(sessionId) }, signal, tell, PATHS_MAX);
       } catch (error) {
@@ -60,7 +60,7 @@ export function SessionDetails({ sessionId }: { readonly sessionId: number }): J
   );
 }
 
-/** Whether it lives is not known. */
+/** Shown if no replica returned the session's state. */
 function Untold({ missing }: Pick<SessionsRead, 'missing'>): JSX.Element {
   if (missing.every(({ silence }) => silence.kind === 'refuses')) return <SuperuserNote what="whether it lives" />;
   const reasons = missing.map(({ replica, silence }) => `replica ${replica}: ${silence.reason}`);
@@ -100,7 +100,7 @@ function Facts({ session }: { readonly session: KnownSession }): JSX.Element {
   );
 }
 
-/** Leads to the queue in which a znode stands. */
+/** Links a lock node to its lock's queue. */
 function LockOf({ path }: { readonly path: string }): JSX.Element | null {
   const slash = path.lastIndexOf('/');
   if (!isLockNode(path.slice(slash + 1))) return null;

@@ -8,13 +8,13 @@ export interface Order {
   readonly isDescending: boolean;
 }
 
-/** Sessions that have a text in their address, number, kind of client or what they own, in an order. */
+/** Filters sessions by a substring of their address, ID, protocol or paths, and sorts them. */
 export function selectSessions(sessions: Iterable<KnownSession>, search: string, { by, isDescending }: Order): readonly KnownSession[] {
   const wanted = search.trim().toLowerCase();
   const selected = [...sessions].filter((session) => wanted === '' || has(session, wanted));
   const sign = isDescending ? -1 : 1;
   const compare = comparisons[by];
-  // Equal ones stay in their places while the list is read again and again.
+  // Break ties by session ID so that rows do not move between polls.
   return selected.sort((one, other) => sign * compare(one, other) || one.sessionId - other.sessionId);
 }
 
@@ -32,7 +32,7 @@ const comparisons: Readonly<Record<Sorting, (one: KnownSession, other: KnownSess
   owns: (one, other) => one.ephemerals - other.ephemerals,
 };
 
-/** One that nobody has heard is silent for longest. */
+/** A session with no known activity sorts as idle for the longest time. */
 function silence({ silentMs }: KnownSession): number {
   return silentMs ?? Number.MAX_SAFE_INTEGER;
 }

@@ -8,7 +8,7 @@ import { PATHS_SHOWN } from './read-sessions';
 import type { Order, Sorting } from './session-order';
 import { useVisibleRows } from './visible-rows';
 
-/** As the style sheet has it. */
+/** Must match the row height in sessions.css. */
 const ROW_PX = 36;
 
 interface Props {
@@ -18,7 +18,7 @@ interface Props {
   readonly opened: number;
 }
 
-/** Any number of sessions; only the rows in sight are in the document. */
+/** A virtualized table of sessions: only the visible rows are rendered. */
 export function SessionTable({ sessions, order, onOrder, opened }: Props): JSX.Element {
   const { scrolling, onScroll, first, end } = useVisibleRows(sessions.length, ROW_PX);
   const head = { order, onOrder };
@@ -46,7 +46,7 @@ export function SessionTable({ sessions, order, onOrder, opened }: Props): JSX.E
   );
 }
 
-/** Takes the place of rows that are out of sight. */
+/** Spacer for the rows that are scrolled out of view. */
 function Gap({ rows }: { readonly rows: number }): JSX.Element | null {
   if (rows <= 0) return null;
   return (
@@ -101,7 +101,7 @@ function SessionRow({ session, index, isOpened }: RowProps): JSX.Element {
   );
 }
 
-/** The arrows go from row to row. */
+/** Moves the focus between rows with the arrow keys. */
 function moveFocus(event: KeyboardEvent): void {
   const step = event.key === 'ArrowDown' ? 'nextElementSibling' : event.key === 'ArrowUp' ? 'previousElementSibling' : null;
   const row = document.activeElement?.closest('tr[data-session]');

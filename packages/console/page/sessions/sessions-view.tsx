@@ -11,10 +11,7 @@ import { useSessions } from './use-sessions';
 
 const TYPING_MS = 300;
 
-/**
- * The clients of the cluster: where they are, whether they are heard, and what they own. `rest`: `/17` opens that session, `/of/10.0.0.7` looks for those of
- * that address.
- */
+/** The Sessions view. A `rest` of `/17` opens that session, and `/of/10.0.0.7` searches for that client address. */
 export function SessionsView({ rest }: { readonly rest: string }): JSX.Element {
   const opened = /^\/\d+$/.test(rest) ? Number(rest.slice(1)) : 0;
   const [search, setSearch] = useState('');
@@ -54,13 +51,16 @@ export function SessionsView({ rest }: { readonly rest: string }): JSX.Element {
   );
 }
 
-/** Who owns something at a path is asked of the replicas: the list has only the first paths of each session. */
+/**
+ * Returns the search text if it is a path. The replicas evaluate path searches, because the list has only the first few paths of each
+ * session.
+ */
 function pathIn(search: string): string {
   const path = search.trim().replace(/\/+$/, '');
   return path.startsWith('/') ? path : '';
 }
 
-/** A text that is being typed, when that has paused. */
+/** Returns the text after it has stopped changing. */
 function useSettled(text: string): string {
   const [settled, setSettled] = useState(text);
   useEffect(() => {

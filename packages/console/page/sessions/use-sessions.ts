@@ -4,7 +4,7 @@ import { readSessions, type SessionsRead } from './read-sessions';
 
 const READ_EVERY_MS = 2_000;
 
-/** The sessions, read again and again; with a path those alone that own something there. */
+/** Polls the session list. If `owningBelow` is set, lists only sessions with ephemeral znodes at or below that path. */
 export function useSessions(owningBelow: string): { readonly read: SessionsRead | null; readonly error: unknown } {
   const [state, setState] = useState<{ readonly read: SessionsRead | null; readonly error: unknown }>({ read: null, error: null });
   const shown = useRef({ owningBelow, isWhole: false });
@@ -17,7 +17,7 @@ export function useSessions(owningBelow: string): { readonly read: SessionsRead 
       }
       try {
         await readSessions(owningBelow === '' ? {} : { owningBelow }, signal, (read) => {
-          // The first time what is there is shown at once; later a whole list takes the place of the one before.
+          // Show partial results during the first load only. After that, replace the list only with a complete one.
           if (!read.isWhole && shown.current.isWhole) return;
           shown.current.isWhole ||= read.isWhole;
           setState({ read: { ...read, sessions: new Map(read.sessions) }, error: null });

@@ -1,19 +1,19 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { RefObject } from 'preact';
 
-/** Rows beyond both edges, so that the keyboard finds the next one. */
+/** Extra rows rendered beyond each edge, so that keyboard navigation can reach the next row. */
 const BEYOND = 8;
 
 export interface VisibleRows {
-  /** For the element that scrolls. */
+  /** Ref for the scroll container. */
   readonly scrolling: RefObject<HTMLDivElement | null>;
   readonly onScroll: () => void;
   readonly first: number;
-  /** The one behind the last. */
+  /** Exclusive. */
   readonly end: number;
 }
 
-/** Which rows of a long list are in sight. All are of one height. */
+/** Returns the visible range of a list whose rows all have the same height. */
 export function useVisibleRows(count: number, rowPx: number): VisibleRows {
   const scrolling = useRef<HTMLDivElement>(null);
   const [sight, setSight] = useState({ topPx: 0, heightPx: 600 });

@@ -1,4 +1,4 @@
-/** Bytes, as the protocol's JSON carries them. */
+/** Znode data. The JSON protocol carries it as base64. */
 
 export type Bytes = Uint8Array<ArrayBuffer>;
 
@@ -8,12 +8,12 @@ export function fromBase64(text: string): Bytes {
 
 export function toBase64(bytes: Uint8Array): string {
   let text = '';
-  // As many arguments as every engine takes.
+  // Convert in chunks to stay below the engine's limit on function arguments.
   for (let at = 0; at < bytes.length; at += 8_192) text += String.fromCharCode(...bytes.subarray(at, at + 8_192));
   return btoa(text);
 }
 
-/** 16 bytes a line: where they stand, what they are, and the letters among them. */
+/** Formats a hex dump with 16 bytes per line: offset, hex values and ASCII. */
 export function hexLines(bytes: Uint8Array): string {
   const lines: string[] = [];
   for (let at = 0; at < bytes.length; at += 16) {
@@ -25,7 +25,7 @@ export function hexLines(bytes: Uint8Array): string {
   return lines.join('\n');
 }
 
-/** `68 65 6c` or `68656c`; null where it is none. */
+/** Parses `68 65 6c` or `68656c`. Returns null if the text is not valid hex. */
 export function fromHex(text: string): Bytes | null {
   const digits = text.replace(/\s+/g, '');
   if (digits.length % 2 !== 0 || /[^0-9a-f]/i.test(digits)) return null;
@@ -39,14 +39,14 @@ export function toHex(bytes: Uint8Array): string {
     .trimEnd();
 }
 
-/** Unpacked data is shown up to here: a few bytes can unpack to any size. */
+/** Limit on decompressed data, as a guard against compression bombs. */
 export const unpackedBytesMax = 8 * 1024 * 1024;
 
 export function isGzip(bytes: Uint8Array): boolean {
   return bytes[0] === 0x1f && bytes[1] === 0x8b && bytes[2] === 0x08;
 }
 
-/** Null where it is damaged, or unpacks to more than is shown. */
+/** Returns null if the data is corrupted or exceeds the size limit when decompressed. */
 export async function gunzip(bytes: Bytes): Promise<Bytes | null> {
   const reader = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip')).getReader();
   const pieces: Bytes[] = [];

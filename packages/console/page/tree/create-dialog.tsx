@@ -6,14 +6,14 @@ import { toBase64 } from './bytes';
 import { callInOrder } from './in-order';
 import { childOf } from './paths';
 
-/** Ephemeral znodes belong to a session, which a page has not. */
+/** Ephemeral znodes are not offered, because the page has no session. */
 const kinds = {
   NODE_KIND_PERSISTENT: 'Persistent: stays until it is deleted',
   NODE_KIND_CONTAINER: 'Container: goes some time after its last child',
   NODE_KIND_TTL: 'With a time to live: goes when it was not changed for so long',
 } as const;
 
-/** Asks for a new child of a znode, makes it, and shows it. */
+/** Dialog that creates a child znode and then opens it. */
 export function CreateDialog({ parent, onClose }: { readonly parent: string; readonly onClose: () => void }) {
   const [form, setForm] = useState({
     name: '',

@@ -4,10 +4,10 @@ import { fromBase64, gunzip, isGzip, type Bytes } from './bytes';
 import { readingOf } from './reading';
 import type { Znode } from './znode';
 
-/** So much is shown at first: a browser takes its time for a megabyte of text. */
+/** Initial display limit. Browsers are slow to render a megabyte of text. */
 const charactersAtFirst = 50_000;
 
-/** The data of a znode, as what it is. */
+/** Shows a znode's data in its detected format. */
 export function DataView({ znode }: { readonly znode: Znode }) {
   const bytes = useMemo(() => fromBase64(znode.data ?? ''), [znode.data]);
   const { isDamaged, unpacked } = useUnpacked(bytes);
@@ -35,7 +35,7 @@ export function DataView({ znode }: { readonly znode: Znode }) {
   );
 }
 
-/** What gzip has packed; null where nothing is packed, or could be unpacked yet. */
+/** Decompresses gzip data. `unpacked` is null if the data is not gzip, is still being decompressed, or cannot be decompressed. */
 function useUnpacked(bytes: Bytes): { readonly isDamaged: boolean; readonly unpacked: Bytes | null } {
   const [result, setResult] = useState<{ readonly of: Bytes; readonly unpacked: Bytes | null } | null>(null);
   useEffect(() => {

@@ -10,20 +10,20 @@ import { isEphemeral, type ChildrenPage, type Stat } from './znode';
 
 const namesShown = 5;
 
-/** What the question says. */
+/** The state of the znode that the user is asked to confirm. */
 interface Seen {
   readonly stat: Stat;
-  /** All znodes below it. */
+  /** Number of descendants. */
   readonly count: number;
   readonly names: readonly string[];
 }
 
-/** Asks before a znode is deleted, and names what goes with it. */
+/** Confirmation dialog for deleting a znode and its descendants. */
 export function DeleteDialog({ path, onClose }: { readonly path: string; readonly onClose: () => void }) {
   const [seen, setSeen] = useState<Seen | null>(null);
   const [hasChanged, setChanged] = useState(false);
   const [error, setError] = useState<unknown>(null);
-  /** So many have gone, in all attempts. */
+  /** Number of znodes deleted so far, over all attempts. */
   const [deleted, setDeleted] = useState(0);
   const [isDeleting, setDeleting] = useState(false);
   const closed = useRef(new AbortController());
@@ -39,7 +39,7 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
     setError(null);
     setDeleting(true);
     try {
-      // A yes counts for what the question has said.
+      // The confirmation covers only what the dialog showed, so check for changes first.
       const now = await look(path);
       if (signal.aborted) return;
       const isMore = now.count > seen.count || now.stat.czxid !== seen.stat.czxid || now.stat.version !== seen.stat.version;
@@ -56,7 +56,7 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
     } catch (failure) {
       if (signal.aborted) return;
       setError(failure);
-      // What is left is less than what the question has said.
+      // Refresh the count after a partial deletion.
       look(path).then(setSeen, () => undefined);
     }
     setDeleting(false);
@@ -97,7 +97,7 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
   );
 }
 
-/** As the whole cluster knows it, not only the replica that is asked. */
+/** Reads the znode's stat and descendants with linearizable consistency. */
 async function look(path: string): Promise<Seen> {
   const request = { path, call: { consistency: 'CONSISTENCY_LINEARIZABLE' } };
   const [{ count = '0' }, { children = [], stat = {} }] = await Promise.all([

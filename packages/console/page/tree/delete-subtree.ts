@@ -3,9 +3,9 @@ import { callInOrder } from './in-order';
 import { childOf } from './paths';
 import type { ChildrenPage } from './znode';
 
-/** Children that go in one write. */
+/** Maximum number of children deleted in one write. */
 const childrenAtOnce = 500;
-/** Others may make znodes there all the time. */
+/** Bounds the retries, because other clients may keep creating znodes in the subtree. */
 const roundsMax = 5;
 
 interface Deleted {
@@ -18,16 +18,15 @@ interface MultiResponse {
   readonly zxid?: string;
 }
 
-/** What a deletion needs beside the path. */
 interface Deletion {
   readonly signal: AbortSignal;
-  /** Is told how many have gone with each part. */
+  /** Called after each write with the number of znodes it deleted. */
   readonly onDeleted: (count: number) => void;
 }
 
 /**
- * Deletes a znode of this version and all below it: in one write, or where the cluster has a limit below that, part by part. A failure leaves the rest. Left
- * out, the version may be any.
+ * Deletes a znode and its descendants in one write, or in several if the subtree exceeds the cluster's limit. A failure can leave the
+ * subtree partially deleted. A `version` of -1 matches any version.
  */
 export async function deleteSubtree(path: string, deletion: Deletion, version = -1): Promise<void> {
   const { signal, onDeleted } = deletion;
@@ -42,7 +41,7 @@ export async function deleteSubtree(path: string, deletion: Deletion, version = 
   }
 }
 
-/** Answers whether there were any. */
+/** Returns true if the znode had children. */
 async function deleteChildren(parent: string, deletion: Deletion): Promise<boolean> {
   for (let hadAny = false; ; hadAny = true) {
     const page = { path: parent, pageSize: childrenAtOnce };
@@ -55,7 +54,7 @@ async function deleteChildren(parent: string, deletion: Deletion): Promise<boole
   }
 }
 
-/** Deletes these with all below them in as few writes as the limit allows: where they are too many for one, or one has gone already, half of them at a time. */
+/** Deletes the subtrees in as few writes as possible. Splits the batch in half if it is too large or one of its znodes no longer exists. */
 async function deleteAll(paths: readonly string[], deletion: Deletion): Promise<void> {
   const [only = ''] = paths;
   try {

@@ -1,13 +1,13 @@
 import { fromHex, gunzip, gzip, isGzip, toHex, type Bytes } from './bytes';
 import { textOf } from './reading';
 
-/** How data is edited, so that what is not changed stays as it is, to the byte. */
+/** An editable form of znode data that preserves unedited content byte for byte. */
 export interface Draft {
   readonly form: 'text' | 'hex';
   readonly text: string;
-  /** A form on a page knows one end of line. */
+  /** The original line ending. A textarea normalizes line endings to LF. */
   readonly lineEnd: '\n' | '\r\n';
-  /** It is packed again. */
+  /** True if the data must be compressed again on save. */
   readonly isGzip: boolean;
 }
 
@@ -21,7 +21,7 @@ export async function draftOf(bytes: Bytes): Promise<Draft> {
   return { form: isText ? 'text' : 'hex', text: isText ? edited : toHex(plain), lineEnd, isGzip: unpacked !== null };
 }
 
-/** The bytes of an edited draft; null where it is no hexadecimal. */
+/** Encodes a draft. Returns null if a hex draft is not valid hex. */
 export async function bytesOf(draft: Draft): Promise<Bytes | null> {
   const { form, text, lineEnd } = draft;
   const plain = form === 'hex' ? fromHex(text) : new TextEncoder().encode(text.replaceAll('\n', lineEnd));
