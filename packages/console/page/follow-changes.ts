@@ -61,7 +61,7 @@ export function followChanges(path: string, types: readonly ChangeEvent['type'][
       // The cursor was compacted or belongs to another cluster. Restart the watch and reload the data.
       cursor = '';
     } else {
-      watchBroke(listener, error?.message ?? 'the replica ended the stream');
+      watchBroke(listener, error?.message ?? 'the replica closed the stream');
     }
     timer = setTimeout(start, pauseMs);
     pauseMs = Math.min(pauseMs * 2, pauseMsMax);

@@ -1,16 +1,16 @@
 import { Dialog } from './dialog';
 
 const keys: readonly (readonly [string, string])[] = [
-  ['1 2 3 4', 'tree, locks, sessions, cluster'],
+  ['1 2 3 4', 'Switch to Tree, Locks, Sessions or Cluster'],
   ['/', 'search'],
-  ['↑ ↓', 'the znode above or below'],
-  ['→ ←', 'open it, or go to its first child; close it, or go to its parent'],
-  ['Home End PageUp PageDown', 'far through the tree'],
-  ['Enter', 'show the znode'],
-  ['e  n  Delete', 'edit the znode that is shown, make a child, delete it'],
-  ['Ctrl+Enter', 'save what was edited'],
-  ['Escape', 'leave the search, a form or a question; back to the tree'],
-  ['?', 'this list'],
+  ['↑ ↓', 'Move to the previous or next znode'],
+  ['→ ←', 'Expand or move to the first child; collapse or move to the parent'],
+  ['Home End PageUp PageDown', 'Jump to the start or end of the tree, or move by a page'],
+  ['Enter', 'Open the znode'],
+  ['e  n  Delete', 'Edit the open znode, create a child, or delete the znode'],
+  ['Ctrl+Enter', 'Save changes'],
+  ['Escape', 'Close the search, editor or dialog and return to the tree'],
+  ['?', 'Show keyboard shortcuts'],
 ];
 
 export function KeysHelp({ onClose }: { readonly onClose: () => void }) {

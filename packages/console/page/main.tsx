@@ -43,7 +43,7 @@ function App() {
           ))}
         </nav>
         <ConnectionNote />
-        <button type="button" class="quiet" onClick={() => setHelp(true)} aria-label="Keys" title="Keys (?)">
+        <button type="button" class="quiet" onClick={() => setHelp(true)} aria-label="Keys" title="Keyboard shortcuts (?)">
           ?
         </button>
         <ThemeSwitch />
@@ -62,13 +62,13 @@ function ConnectionNote() {
   const state = trouble !== '' ? 'lost' : lost !== '' ? 'moved' : 'good';
   const text = {
     lost: isConsoleGone
-      ? 'The console has ended: start it again'
-      : `${replica === '' ? 'No replica answers' : 'Lost touch with the cluster'}; trying again`,
-    moved: `${lost} was lost; ${replica} answers`,
+      ? 'The console server has stopped. Restart it.'
+      : `${replica === '' ? 'No replica is reachable' : 'Connection to the cluster lost'}; retrying`,
+    moved: `Failed over from ${lost} to ${replica}`,
     good: replica,
   }[state];
   return (
-    <span class={`connection ${state}`} role="status" title={trouble === '' ? 'The replica that answers' : trouble}>
+    <span class={`connection ${state}`} role="status" title={trouble === '' ? 'Connected replica' : trouble}>
       {text}
     </span>
   );
@@ -80,8 +80,7 @@ function Locked() {
     <main class="locked">
       <h1>Grove</h1>
       <p>
-        Open the address that <code>npm start</code>, <code>grove start</code> or <code>grove console</code> printed when it started. It
-        ends with a secret, which changes with each start.
+        Open the URL that <code>npm start</code>, <code>grove start</code> or <code>grove console</code> printed at startup. The URL contains an access token that changes with every start.
       </p>
     </main>
   );

@@ -34,16 +34,16 @@ export function Bytes({ count }: { readonly count: Figure }) {
 /** Explanations of common errors. */
 const meanings: Readonly<Record<string, string>> = {
   NONODE: 'This znode does not exist.',
-  NOAUTH: 'The console may not do this: start it with --auth for an identity that may.',
-  BADVERSION: 'Somebody else has changed it meanwhile.',
-  NODEEXISTS: 'A znode of this name exists already.',
-  NOTEMPTY: 'It has children.',
+  NOAUTH: 'Permission denied. Restart the console with --auth and credentials that have access.',
+  BADVERSION: 'Another client modified this znode in the meantime.',
+  NODEEXISTS: 'A znode with this name already exists.',
+  NOTEMPTY: 'This znode has children.',
   NOCHILDRENFOREPHEMERALS: 'An ephemeral znode cannot have children.',
-  QUOTAEXCEEDED: 'A quota above it is full.',
-  DATATOOLARGE: 'This is more data than a znode may have.',
-  CONNECTIONLOSS: 'No replica answers.',
-  OUTCOMEUNKNOWN: 'It may have been done, or may still happen: look before you try again.',
-  THROTTLEDOP: 'The cluster has too much to do: try again in a moment.',
+  QUOTAEXCEEDED: 'The quota on this subtree is exhausted.',
+  DATATOOLARGE: 'The data exceeds the maximum znode size.',
+  CONNECTIONLOSS: 'No replica is reachable.',
+  OUTCOMEUNKNOWN: 'The write may have been applied, or may still be applied. Check before you retry.',
+  THROTTLEDOP: 'The cluster is overloaded. Try again shortly.',
 };
 
 /** Renders an error with its explanation, or nothing if there is no error. */

@@ -27,7 +27,7 @@ export function ThemeSwitch() {
     setTheme(next);
   };
   return (
-    <button type="button" class="quiet" onClick={change} title={`Colours: ${theme}. Change to ${next}.`} aria-label={`Colours: ${theme}`}>
+    <button type="button" class="quiet" onClick={change} title={`Theme: ${theme}. Switch to ${next}.`} aria-label={`Theme: ${theme}`}>
       {theme === 'system' ? '◐' : theme === 'light' ? '☀' : '☾'}
     </button>
   );

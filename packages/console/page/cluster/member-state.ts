@@ -15,14 +15,14 @@ export function memberState(
   { atMs, cluster, missedSinceMs }: Pick<ClusterLook, 'atMs' | 'cluster' | 'missedSinceMs'>,
 ): MemberState {
   if (status === null) {
-    if (member?.voter === false && member.incarnation === '') return { tone: 'warning', text: 'has never come' };
-    if (replica !== null && cluster.heard.includes(replica)) return { tone: 'warning', text: 'works, but cannot be reached from here' };
+    if (member?.voter === false && member.incarnation === '') return { tone: 'warning', text: 'never joined' };
+    if (replica !== null && cluster.heard.includes(replica)) return { tone: 'warning', text: 'up, but unreachable from the console' };
     const sinceMs = missedSinceMs.get(replica ?? 0) ?? null;
     const time = sinceMs === null || atMs - sinceMs < 1_000 ? '' : ` for ${duration(atMs - sinceMs)}`;
-    return { tone: 'problem', text: silence?.kind === 'hangs' ? `hangs: no answer${time}` : `lost: no answer${time}` };
+    return { tone: 'problem', text: silence?.kind === 'hangs' ? `not responding${time}` : `down${time}` };
   }
   if (status.role === 'leader' && status.replica === cluster.leader) return { tone: 'good', text: 'leads' };
-  if (status.leader === 0) return { tone: 'problem', text: 'has no leader' };
-  if (status.observer === true) return { tone: 'plain', text: 'observes, without a vote' };
-  return { tone: 'plain', text: status.role === 'learner' ? 'joins: catching up before it votes' : 'follows' };
+  if (status.leader === 0) return { tone: 'problem', text: 'no leader' };
+  if (status.observer === true) return { tone: 'plain', text: 'observer (non-voting)' };
+  return { tone: 'plain', text: status.role === 'learner' ? 'learner (catching up)' : 'follows' };
 }

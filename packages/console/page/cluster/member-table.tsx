@@ -21,7 +21,7 @@ export function MemberTable({ look }: { readonly look: ClusterLook }): JSX.Eleme
           <th scope="col">Memory</th>
           <th scope="col">Clients</th>
           <th scope="col">Version</th>
-          <th scope="col">Running for</th>
+          <th scope="col">Uptime</th>
         </tr>
       </thead>
       <tbody>
@@ -59,7 +59,7 @@ function MemberRow({ asked, member, look }: RowProps): JSX.Element {
       <td data-label="Memory">{examination === null ? '–' : <Memory figures={examination.figures} />}</td>
       <td data-label="Clients">{status === null ? '–' : whole(status.connections)}</td>
       <td data-label="Version">{status?.version ?? '–'}</td>
-      <td data-label="Running for">{uptimeMs === undefined ? '–' : duration(uptimeMs)}</td>
+      <td data-label="Uptime">{uptimeMs === undefined ? '–' : duration(uptimeMs)}</td>
     </tr>
   );
 }

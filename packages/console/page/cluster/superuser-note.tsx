@@ -2,7 +2,7 @@
 export function SuperuserNote({ what }: { readonly what: string }) {
   return (
     <p class="warning">
-      {`Only the superuser of this cluster sees ${what}. Start the console with its name: `}
+      {`Only the superuser can see ${what}. Start the console with the superuser's credentials: `}
       <code>grove --auth digest:USER:PASSWORD console</code>
     </p>
   );

@@ -25,20 +25,20 @@ export function LockChoice({ chosen }: { readonly chosen: string }): JSX.Element
   const recent = recentLocks().filter((path) => !locks.some((lock) => lock.path === path));
   return (
     <nav class="lock-choice" aria-label="Locks">
-      <h2>In use</h2>
+      <h2>Active locks</h2>
       {busy === null && <p class="faint">Looking for locks…</p>}
-      {busy === 'untold' && <p class="faint">Nobody tells which locks are in use. Type the path of one.</p>}
+      {busy === 'untold' && <p class="faint">Could not list active locks. Enter a lock path instead.</p>}
       {busy !== 'untold' && busy?.locks.length === 0 && <p class="faint">{noneText(busy)}</p>}
       <ul>
         {locks.map(({ path, places }) => (
           <li key={path}>
-            <LockLink path={path} chosen={chosen} note={places === 1 ? 'held' : `${whole(places - 1)} behind`} />
+            <LockLink path={path} chosen={chosen} note={places === 1 ? 'held' : `${whole(places - 1)} queued`} />
           </li>
         ))}
       </ul>
       {recent.length > 0 && (
         <>
-          <h2>Looked at before</h2>
+          <h2>Recently viewed</h2>
           <ul>
             {recent.map((path) => (
               <li key={path}>
@@ -53,8 +53,8 @@ export function LockChoice({ chosen }: { readonly chosen: string }): JSX.Element
 }
 
 function noneText({ sessions, isWhole }: BusyLocks): string {
-  if (isWhole) return 'Nobody holds a lock. Those in use are offered here.';
-  return `None was found at the first ${whole(sessions)} sessions, in the first 100 znodes of each. Type the path of one.`;
+  if (isWhole) return 'No locks are held.';
+  return `No locks found in the first ${whole(sessions)} sessions (up to 100 znodes each). Enter a lock path instead.`;
 }
 
 function LockLink({ path, chosen, note }: { readonly path: string; readonly chosen: string; readonly note?: string }): JSX.Element {

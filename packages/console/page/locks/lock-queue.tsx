@@ -18,27 +18,27 @@ export function LockQueue({ path }: { readonly path: string }): JSX.Element {
   useEffect(() => {
     if (queue !== null) known.current = states;
   });
-  if (queue === null) return error === null ? <p class="faint">Asking who holds it…</p> : <ErrorNote error={error} />;
+  if (queue === null) return error === null ? <p class="faint">Loading lock holders…</p> : <ErrorNote error={error} />;
   const { holders, count } = queue;
   return (
     <>
       {error !== null && (
         <p class="warning" role="status">
-          The connection is lost: this is what was known last. Trying again…
+          Connection lost. Showing the last known state while reconnecting…
         </p>
       )}
       <h2 aria-live="polite">{summary(holders, count)}</h2>
       {holders.length === 0 ? (
         <p class="faint">
-          Whoever asks for this lock appears here at once: by Grove's recipes, <code>grove lock</code>, Curator or kazoo.{' '}
-          <PathLink path={path} /> shows what else is there.
+          Clients appear here as soon as they request this lock with Grove's recipes, <code>grove lock</code>, Curator or kazoo.{' '}
+          <PathLink path={path} /> shows the znode in the tree.
         </p>
       ) : (
         <table class="cards holders">
           <thead>
             <tr>
-              <th scope="col">Place</th>
-              <th scope="col">Who</th>
+              <th scope="col">Position</th>
+              <th scope="col">Name</th>
               <th scope="col">Address</th>
               <th scope="col">Since</th>
               <th scope="col">Session</th>
@@ -58,11 +58,10 @@ export function LockQueue({ path }: { readonly path: string }): JSX.Element {
           </tbody>
         </table>
       )}
-      {count > holders.length && <p class="faint">{`${whole(count - holders.length)} more wait behind these.`}</p>}
+      {count > holders.length && <p class="faint">{`${whole(count - holders.length)} more waiters are not shown.`}</p>}
       {holders.length > 0 && (
         <p class="faint">
-          To take the lock from a stuck holder, stop its client. Deleting its znode or closing its session admits the next holder at once,
-          and only fencing tokens then protect a resource from the old one.
+          To release a stuck lock, stop the client that holds it. If you delete its lock node or close its session instead, the next waiter acquires the lock immediately, and only fencing tokens protect the resource from the previous holder.
         </p>
       )}
     </>
@@ -77,10 +76,10 @@ function stateOf({ znode, holds }: Holder): string {
 function summary(holders: readonly Holder[], count: number): string {
   const holding = holders.filter(({ holds }) => holds);
   const waiting = count - holding.length;
-  if (count === 0) return 'Nobody holds it, nobody waits';
+  if (count === 0) return 'Not held, no waiters';
   const [first] = holding;
-  const who = holding.length === 1 && first !== undefined ? `${first.name || 'One client'} holds it` : `${holding.length} hold it`;
-  return `${who}, ${waiting === 0 ? 'nobody waits' : `${whole(waiting)} ${waiting === 1 ? 'waits' : 'wait'}`}`;
+  const who = holding.length === 1 && first !== undefined ? `Held by ${first.name || 'one client'}` : `Held by ${holding.length} clients`;
+  return `${who}, ${waiting === 0 ? 'no waiters' : `${whole(waiting)} ${waiting === 1 ? 'waiter' : 'waiters'}`}`;
 }
 
 interface RowProps {
@@ -99,8 +98,8 @@ function HolderRow({ holder, place, address, isNew }: RowProps): JSX.Element {
           <span class="faint">{place}.</span> <span class={`state is-${holds ? 'good' : 'plain'}`}>{holds ? 'holds' : 'waits'}</span>
         </span>
       </td>
-      <td data-label="Who">{name || <span class="faint">says no name</span>}</td>
-      <td data-label="Address">{address || <span class="faint">not known</span>}</td>
+      <td data-label="Who">{name || <span class="faint">unnamed</span>}</td>
+      <td data-label="Address">{address || <span class="faint">unknown</span>}</td>
       <td data-label="Since">{sinceMs === 0 ? '–' : <Ago ms={sinceMs} />}</td>
       <td data-label="Session">{sessionId === 0 ? '–' : <a href={hashOf('sessions', `/${sessionId}`)}>{sessionId}</a>}</td>
       <td data-label="Znode">

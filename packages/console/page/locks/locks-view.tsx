@@ -22,7 +22,7 @@ export function LocksView({ rest }: { readonly rest: string }): JSX.Element {
       <section class="lock">
         <form class="lock-path" role="search" onSubmit={open}>
           <label class="field">
-            Path of a lock, a semaphore or an election
+            Lock, semaphore or election path
             <input
               type="search"
               name="path"
@@ -39,7 +39,7 @@ export function LocksView({ rest }: { readonly rest: string }): JSX.Element {
           </button>
         </form>
         {path === '' ? (
-          <p class="faint">Choose a lock, or type its path: who holds it and who waits stands here, and follows every change.</p>
+          <p class="faint">Select a lock or enter its path to see its holders and waiters in real time.</p>
         ) : (
           <LockQueue key={path} path={path} />
         )}

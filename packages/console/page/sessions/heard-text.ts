@@ -5,6 +5,6 @@ import { duration } from '../human';
  * it.
  */
 export function heardText(silentMs: number | null): string {
-  if (silentMs === null) return 'not known';
+  if (silentMs === null) return 'unknown';
   return silentMs < 1_000 ? 'now' : `${duration(silentMs)} ago`;
 }

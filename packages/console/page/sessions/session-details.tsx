@@ -18,7 +18,7 @@ const PATHS_MAX = 100;
 const protocols: Readonly<Record<string, string>> = {
   grpc: 'gRPC',
   zookeeper: "ZooKeeper's protocol",
-  '': 'single calls, or it has gone and will expire',
+  '': 'unary calls, or disconnected and about to expire',
 };
 
 interface State {
@@ -55,16 +55,16 @@ export function SessionDetails({ sessionId }: { readonly sessionId: number }): J
       {error !== null && <ErrorNote error={error} />}
       {session !== null && <Facts session={session} />}
       {read?.isTold === false && <Untold missing={read.missing} />}
-      {read?.isTold === true && session === null && <p>It has ended: its locks and registrations are gone with it.</p>}
+      {read?.isTold === true && session === null && <p>This session has ended. Its ephemeral znodes, including locks and service registrations, were deleted.</p>}
     </aside>
   );
 }
 
 /** Shown if no replica returned the session's state. */
 function Untold({ missing }: Pick<SessionsRead, 'missing'>): JSX.Element {
-  if (missing.every(({ silence }) => silence.kind === 'refuses')) return <SuperuserNote what="whether it lives" />;
+  if (missing.every(({ silence }) => silence.kind === 'refuses')) return <SuperuserNote what="session details" />;
   const reasons = missing.map(({ replica, silence }) => `replica ${replica}: ${silence.reason}`);
-  return <p class="warning">{`No replica tells whether it lives (${reasons.join('; ')}).`}</p>;
+  return <p class="warning">{`Could not get the session's state from any replica (${reasons.join('; ')}).`}</p>;
 }
 
 function Facts({ session }: { readonly session: KnownSession }): JSX.Element {
@@ -75,16 +75,16 @@ function Facts({ session }: { readonly session: KnownSession }): JSX.Element {
         <dt>Client</dt>
         <dd>{address || 'unknown address'}</dd>
         <dt>Connected to</dt>
-        <dd>{replica === null ? 'no replica that answers' : `replica ${replica}`}</dd>
-        <dt>Speaks</dt>
+        <dd>{replica === null ? 'no reachable replica' : `replica ${replica}`}</dd>
+        <dt>Protocol</dt>
         <dd>{protocols[protocol] ?? protocol}</dd>
-        <dt>Last heard</dt>
-        <dd>{`${heardText(silentMs)}; it ends after ${duration(timeoutMs)} of silence`}</dd>
-        <dt>Waits for</dt>
-        <dd>{`${outstandingRequests} ${outstandingRequests === 1 ? 'answer' : 'answers'}, and has ${watches} ${watches === 1 ? 'watch' : 'watches'}`}</dd>
+        <dt>Last seen</dt>
+        <dd>{`${heardText(silentMs)}; session timeout ${duration(timeoutMs)}`}</dd>
+        <dt>Activity</dt>
+        <dd>{`${outstandingRequests} pending ${outstandingRequests === 1 ? 'request' : 'requests'}, ${watches} ${watches === 1 ? 'watch' : 'watches'}`}</dd>
       </dl>
-      <h3>{ephemerals === 0 ? 'It owns nothing' : `It owns ${whole(ephemerals)} ${ephemerals === 1 ? 'znode' : 'znodes'}`}</h3>
-      {ephemerals > 0 && <p class="faint">What it owns is deleted when it ends.</p>}
+      <h3>{ephemerals === 0 ? 'No ephemeral znodes' : `${whole(ephemerals)} ephemeral ${ephemerals === 1 ? 'znode' : 'znodes'}`}</h3>
+      {ephemerals > 0 && <p class="faint">Ephemeral znodes are deleted when the session ends.</p>}
       <ul class="owned">
         {paths.map((path) => (
           <li key={path}>
@@ -104,5 +104,5 @@ function Facts({ session }: { readonly session: KnownSession }): JSX.Element {
 function LockOf({ path }: { readonly path: string }): JSX.Element | null {
   const slash = path.lastIndexOf('/');
   if (!isLockNode(path.slice(slash + 1))) return null;
-  return <a href={hashOf('locks', path.slice(0, slash) || '/')}>who else waits</a>;
+  return <a href={hashOf('locks', path.slice(0, slash) || '/')}>view lock queue</a>;
 }

@@ -28,7 +28,7 @@ export function SessionTable({ sessions, order, onOrder, opened }: Props): JSX.E
         <thead>
           <tr aria-rowindex={1}>
             <SortHead {...head} by="address" text="Address" />
-            <SortHead {...head} by="silent" text="Last heard" />
+            <SortHead {...head} by="silent" text="Last seen" />
             <SortHead {...head} by="owns" text="Owns" />
             <SortHead {...head} by="replica" text="Replica" />
             <SortHead {...head} by="session" text="Session" />
@@ -94,7 +94,7 @@ function SessionRow({ session, index, isOpened }: RowProps): JSX.Element {
         </a>
       </td>
       <td class={`column-silent ${isFading ? 'is-fading' : ''}`}>{heardText(silentMs)}</td>
-      <td class="column-owns">{ephemerals === 0 ? <span class="faint">nothing</span> : `${paths.map(shortPath).join(' ')}${more}`}</td>
+      <td class="column-owns">{ephemerals === 0 ? <span class="faint">none</span> : `${paths.map(shortPath).join(' ')}${more}`}</td>
       <td class="column-replica">{replica ?? '–'}</td>
       <td class="column-session">{sessionId}</td>
     </tr>

@@ -26,7 +26,7 @@ export function SessionsView({ rest }: { readonly rest: string }): JSX.Element {
     <div class="sessions-view">
       <form class="session-search" role="search" onSubmit={(event) => event.preventDefault()}>
         <label class="field">
-          Find a session by its address, its number or a path that it owns
+          Search by client address, session ID or ephemeral znode path
           <input
             type="search"
             name="search"
@@ -71,35 +71,35 @@ function useSettled(text: string): string {
 }
 
 function countText(shown: number, read: SessionsRead | null, search: string): string {
-  if (read === null) return 'asking every replica…';
+  if (read === null) return 'Loading…';
   if (!read.isTold) return '';
   const all = read.sessions.size;
   const found = search === '' || pathIn(search) !== '' ? '' : `${whole(shown)} of `;
-  return `${found}${whole(all)} ${all === 1 ? 'session' : 'sessions'}${read.isWhole ? (read.hasAll ? '' : ', and maybe more') : ' so far…'}`;
+  return `${found}${whole(all)} ${all === 1 ? 'session' : 'sessions'}${read.isWhole ? (read.hasAll ? '' : ', possibly more') : ' so far…'}`;
 }
 
 function Missing({ missing }: Pick<SessionsRead, 'missing'>): JSX.Element | null {
   if (missing.length === 0) return null;
-  if (missing.every(({ silence }) => silence.kind === 'refuses')) return <SuperuserNote what="who is connected" />;
+  if (missing.every(({ silence }) => silence.kind === 'refuses')) return <SuperuserNote what="sessions" />;
   return (
     <ul class="warning">
       {missing.map(({ replica, silence }) => (
         <li
           key={replica}
-        >{`Replica ${replica} does not tell (${silence.reason}): of clients that are connected there only the host is known.`}</li>
+        >{`Could not query replica ${replica} (${silence.reason}). For clients connected to it, only the host is shown.`}</li>
       ))}
     </ul>
   );
 }
 
 function Nobody({ search, hasAll }: { readonly search: string; readonly hasAll: boolean }): JSX.Element {
-  if (!hasAll) return <p class="faint">None was found, but no replica has told all sessions: the answers stopped.</p>;
+  if (!hasAll) return <p class="faint">No sessions found, but the list is incomplete because the replicas stopped responding.</p>;
   if (search === '')
-    return <p class="faint">Nobody is connected. Every client with a session stands here, with its address and what it owns.</p>;
-  if (pathIn(search) !== '') return <p class="faint">No session owns anything at or below this path. Znodes that stay belong to nobody.</p>;
+    return <p class="faint">There are no open sessions.</p>;
+  if (pathIn(search) !== '') return <p class="faint">No session owns an ephemeral znode at or below this path. Persistent znodes have no owner.</p>;
   return (
     <p class="faint">
-      {`No session has this in its address, its number or the first ${PATHS_SHOWN} znodes that it owns. A text that begins with / is looked for in all of them.`}
+      {`No match in any session's address, ID or first ${PATHS_SHOWN} ephemeral znodes. Start the search with / to search all ephemeral znodes by path.`}
     </p>
   );
 }

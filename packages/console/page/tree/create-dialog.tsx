@@ -8,9 +8,9 @@ import { childOf } from './paths';
 
 /** Ephemeral znodes are not offered, because the page has no session. */
 const kinds = {
-  NODE_KIND_PERSISTENT: 'Persistent: stays until it is deleted',
-  NODE_KIND_CONTAINER: 'Container: goes some time after its last child',
-  NODE_KIND_TTL: 'With a time to live: goes when it was not changed for so long',
+  NODE_KIND_PERSISTENT: 'Persistent: exists until deleted',
+  NODE_KIND_CONTAINER: 'Container: deleted some time after its last child',
+  NODE_KIND_TTL: 'TTL: deleted if not modified within its time to live',
 } as const;
 
 /** Dialog that creates a child znode and then opens it. */
@@ -53,7 +53,7 @@ export function CreateDialog({ parent, onClose }: { readonly parent: string; rea
             class="mono"
             required={!form.isSequential}
             pattern="[^\/]+"
-            title="A name without /"
+            title="The name must not contain /"
             autocomplete="off"
             value={form.name}
             onInput={({ currentTarget }) => change({ name: currentTarget.value })}
@@ -65,7 +65,7 @@ export function CreateDialog({ parent, onClose }: { readonly parent: string; rea
             checked={form.isSequential}
             onChange={({ currentTarget }) => change({ isSequential: currentTarget.checked })}
           />{' '}
-          Append the next number of the parent
+          Sequential: append a sequence number to the name
         </label>
         <label class="field">
           Data
@@ -83,7 +83,7 @@ export function CreateDialog({ parent, onClose }: { readonly parent: string; rea
         </label>
         {form.kind === 'NODE_KIND_TTL' && (
           <label class="field">
-            Seconds without a change
+            TTL in seconds
             <input
               type="number"
               min="0.001"

@@ -18,8 +18,8 @@ export function DataView({ znode }: { readonly znode: Znode }) {
   return (
     <>
       <p class="faint data-kind">
-        {unpacked !== null && 'gzip, unpacked: '}
-        {isDamaged && 'gzip that is damaged, or too large to unpack here: '}
+        {unpacked !== null && 'gzip, decompressed: '}
+        {isDamaged && 'gzip, corrupted or too large to decompress: '}
         {kind} · <Size count={(unpacked ?? bytes).length} />
         {remark !== '' && ` · ${remark}`}
       </p>
@@ -28,7 +28,7 @@ export function DataView({ znode }: { readonly znode: Znode }) {
       </pre>
       {!isShort && (
         <button type="button" onClick={() => setWhole(true)}>
-          Show all of it
+          Show all
         </button>
       )}
     </>

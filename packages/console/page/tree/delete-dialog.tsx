@@ -69,24 +69,24 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
         <p class="path">{path}</p>
         {hasChanged && (
           <p class="warning" role="alert">
-            It has changed since you were asked: look again.
+            This znode or its subtree changed after the dialog opened. Review it and confirm again.
           </p>
         )}
         {count > 0 && (
           <p class="warning">
-            With it {count === 1 ? 'goes the znode' : `go all ${whole(count)} znodes`} below it:{' '}
+            This also deletes {count === 1 ? 'the znode' : `all ${whole(count)} znodes`} below it:{' '}
             <span class="path">{names.join(', ')}</span>
             {count > names.length && ' and more'}.
           </p>
         )}
         {isEphemeral(stat) && (
-          <p class="warning">It belongs to session {stat.ownerSessionId}, which may hold a lock by it, and is not asked.</p>
+          <p class="warning">This ephemeral znode belongs to session {stat.ownerSessionId}, which may be using it to hold a lock.</p>
         )}
         <ErrorNote error={error} />
-        {error !== null && deleted > 0 && <p class="warning">{whole(deleted)} have gone already.</p>}
+        {error !== null && deleted > 0 && <p class="warning">{whole(deleted)} already deleted.</p>}
         <div class="actions">
           <button type="button" onClick={onClose}>
-            {isDeleting ? 'Stop' : 'Keep it'}
+            {isDeleting ? 'Stop' : 'Cancel'}
           </button>
           <button type="submit" class="danger" disabled={seen === null || isDeleting}>
             {isDeleting ? `Deleted ${whole(deleted)} …` : count > 0 ? `Delete ${whole(count + 1)} znodes` : 'Delete'}
