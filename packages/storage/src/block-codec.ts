@@ -20,14 +20,14 @@ const CHAIN_OFFSET = 36;
 const TYPE_NUMBERS: Readonly<Record<BlockType, number>> = { entries: 1, noop: 2, config: 3, level: 4 };
 const TYPES: readonly (BlockType | null)[] = [null, 'entries', 'noop', 'config', 'level'];
 
-/** An entry of a block of entries takes so many bytes of its body at least: a count that the body cannot hold would be gone through for nothing. */
+/** Minimum encoded size of a log entry. Used to reject an entry count that the body cannot hold before iterating over it. */
 const ENTRY_BYTES_MIN = 2;
 
 function countFits(type: BlockType, count: number, bodyLength: number): boolean {
   return count === 1 || (type === 'entries' && count * ENTRY_BYTES_MIN <= bodyLength);
 }
 
-/** The place before the log's beginning. */
+/** The position before the first log entry. */
 export const LOG_ORIGIN: LogPosition = { index: 0, term: 0, chain: 0 };
 
 export type OpenedBlock = { readonly ok: true; readonly block: Block } | { readonly ok: false; readonly reason: string };
@@ -36,12 +36,12 @@ function refused(reason: string): OpenedBlock {
   return { ok: false, reason };
 }
 
-/** The place at a block's end. */
+/** Returns the log position of the block's last entry. */
 export function endOf(block: Block): LogPosition {
   return { index: block.lastIndex, term: block.term, chain: block.chain };
 }
 
-/** The block's body: a view of its bytes. */
+/** Returns a view of the block's body, without copying. */
 export function bodyOf(block: Block): Uint8Array {
   return block.bytes.subarray(BLOCK_HEADER_BYTES);
 }
@@ -82,7 +82,7 @@ function seal(prev: LogPosition, term: number, type: BlockType, count: number, b
   return { ...block, config };
 }
 
-/** The body of a block that raises the feature level: four bytes, little-endian. */
+/** Encodes the body of a block that raises the feature level: 4 bytes, little-endian. */
 export function encodeLevel(level: number): Uint8Array {
   const body = new Uint8Array(4);
   viewOf(body).setUint32(0, level, true);
@@ -93,14 +93,14 @@ function decodeLevel(body: Uint8Array): number | null {
   return body.length === 4 ? viewOf(body).getUint32(0, true) : null;
 }
 
-/** The chain value that a sealed block names as the one before it, read from its header without proving anything. */
+/** Returns the previous block's chain value from the header of `block`, without verifying it. */
 export function previousChainOf(block: Block): number {
   return viewOf(block.bytes).getUint32(32, true);
 }
 
 /**
- * Proves that the bytes are a whole block and, where `prev` is given, that it is the one that follows it. The
- * block keeps the bytes. Never throws: what cannot be proven is refused with the reason.
+ * Decodes and verifies a block and, if `prev` is given, checks that the block directly follows it. The result references `bytes`. Never
+ * throws: an invalid block yields a reason instead.
  */
 export function openBlock(bytes: Uint8Array, prev: LogPosition | null): OpenedBlock {
   if (bytes.length < BLOCK_HEADER_BYTES) return refused(`${bytes.length} bytes are no block`);
@@ -119,7 +119,7 @@ export function openBlock(bytes: Uint8Array, prev: LogPosition | null): OpenedBl
   const firstIndex = readUint64(view, 16);
   const count = view.getUint32(24, true);
   const lastIndex = firstIndex + count - 1;
-  // The checksum was right, so a writer of another mind made this block.
+  // The checksum matches, so an invalid field below indicates an incompatible writer, not corruption.
   if (type === null || view.getUint16(6, true) !== 0) return refused(`block type ${String(bytes[5])}`);
   if (term < 0 || firstIndex < 1 || count < 1 || !Number.isSafeInteger(lastIndex)) return refused('numbers out of range');
   if (!countFits(type, count, bodyLength)) return refused(`${count} entries in a body of ${bodyLength} bytes`);
@@ -138,5 +138,5 @@ export function openBlock(bytes: Uint8Array, prev: LogPosition | null): OpenedBl
   return config === null ? refused('the body is no configuration') : { ok: true, block: { ...block, config } };
 }
 
-/** The format, as the consensus core wants it. */
+/** The block encoder used by the Raft core. */
 export const blockCodec: BlockSealer = { seal, encodeConfig };

@@ -1,13 +1,13 @@
 import type { Block, LogPosition } from '@grove/raft';
 
-/** A stored block without its bytes. */
+/** Metadata of a stored block. */
 export interface IndexedBlock {
   readonly firstIndex: number;
   readonly lastIndex: number;
   readonly term: number;
   readonly chain: number;
   readonly byteLength: number;
-  /** It is on disk. */
+  /** True once the block is durable. */
   synced: boolean;
 }
 
@@ -22,10 +22,10 @@ export function indexed(block: Block, synced: boolean): IndexedBlock {
   };
 }
 
-/** Which blocks the log holds, in order: contiguous from the start. */
+/** In-memory index of the log's blocks, in order and contiguous from the log's start. */
 export class BlockIndex {
   private blocks: IndexedBlock[];
-  /** Blocks at the front that were dropped but not yet moved out of the array. */
+  /** Number of leading elements of `blocks` that were compacted away but not yet removed from the array. */
   private dropped = 0;
   private bytes = 0;
 
@@ -59,12 +59,12 @@ export class BlockIndex {
     this.bytes += block.byteLength;
   }
 
-  /** The n-th held block. */
+  /** Returns the n-th retained block. */
   at(n: number): IndexedBlock | undefined {
     return n < 0 ? undefined : this.blocks[this.dropped + n];
   }
 
-  /** The number of held blocks that begin below `index`: the place of the first that does not. */
+  /** Returns the number of retained blocks whose first index is below `index`. */
   countBefore(index: number): number {
     let low = 0;
     let high = this.length;
@@ -76,7 +76,7 @@ export class BlockIndex {
     return low;
   }
 
-  /** The last block end at or before `index`; the start where no block ends there. */
+  /** Returns the last block boundary at or before `index`, or the log's start if there is none. */
   endAtOrBefore(index: number): LogPosition {
     const count = this.countBefore(index + 1);
     for (const n of [count - 1, count - 2]) {
@@ -86,21 +86,21 @@ export class BlockIndex {
     return this.from;
   }
 
-  /** Drops the blocks that begin at or after `index`; answers them. */
+  /** Removes and returns the blocks that begin at or after `index`. */
   cut(index: number): readonly IndexedBlock[] {
     const removed = this.blocks.splice(this.dropped + this.countBefore(index));
     for (const block of removed) this.bytes -= block.byteLength;
     return removed;
   }
 
-  /** Drops the blocks up to `position`, which is a block's end; answers them. */
+  /** Removes and returns the blocks up to `position`, which must be the end of a block. */
   dropTo(position: LogPosition): readonly IndexedBlock[] {
     const count = this.countBefore(position.index + 1);
     const removed = this.blocks.slice(this.dropped, this.dropped + count);
     for (const block of removed) this.bytes -= block.byteLength;
     this.dropped += count;
     this.from = position;
-    // Moving the rest forward now and then costs little per dropped block.
+    // Copy the array only occasionally, to keep the amortized cost per block constant.
     if (this.dropped > 1024 && this.dropped > this.blocks.length / 2) {
       this.blocks = this.blocks.slice(this.dropped);
       this.dropped = 0;
@@ -108,7 +108,7 @@ export class BlockIndex {
     return removed;
   }
 
-  /** Drops all and starts at `position`; answers what was held. */
+  /** Removes and returns all blocks, and restarts the index at `position`. */
   reset(position: LogPosition): readonly IndexedBlock[] {
     const removed = this.blocks.slice(this.dropped);
     this.blocks = [];

@@ -1,13 +1,13 @@
-/** Little-endian fields of a record. */
+/** Little-endian encoding of record fields. */
 
-/** An unsigned integer up to 2^53 − 1 in 8 bytes. */
+/** Writes an unsigned integer of at most 2^53 − 1 as 8 bytes. */
 export function writeUint64(view: DataView, offset: number, value: number): void {
   if (!Number.isSafeInteger(value) || value < 0) throw new RangeError(`not an unsigned safe integer: ${value}`);
   view.setUint32(offset, value >>> 0, true);
   view.setUint32(offset + 4, Math.floor(value / 0x100000000), true);
 }
 
-/** The integer, or −1 where it is above 2^53 − 1: a number that Grove never wrote. */
+/** Reads an 8-byte unsigned integer. Returns −1 if it exceeds 2^53 − 1, which Grove never writes. */
 export function readUint64(view: DataView, offset: number): number {
   const value = view.getUint32(offset + 4, true) * 0x100000000 + view.getUint32(offset, true);
   return Number.isSafeInteger(value) ? value : -1;

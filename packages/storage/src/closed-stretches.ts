@@ -5,10 +5,13 @@ import type { StretchList } from './stretch-list';
 
 type Done = (error: Error | null) => void;
 
-/** The number of the log's own store. It stays open for its lock, and keeps its records, by which older versions refuse the volume. */
+/**
+ * Segment number of the log's root store. That store stays open to hold the lock, and keeps its metadata records so that older versions
+ * refuse the data directory.
+ */
 export const FIRST_STRETCH = 0;
 
-/** Reads and removes the stretches that are written no more. An open one lies in memory whole, so at most one is open. */
+/** Reads and deletes closed log segments. Opening a segment loads all of it into memory, so at most one is open at a time. */
 export class ClosedStretches {
   private readonly jobs = new OneAtATime();
   private reader: { readonly number: number; readonly store: KeyValueStore } | null = null;
@@ -25,7 +28,7 @@ export class ClosedStretches {
     if (number !== FIRST_STRETCH) this.inBackground((done) => store.close(done));
   }
 
-  /** One that is gone has no rows. */
+  /** Scans a segment. A deleted segment yields no rows. */
   scan(number: number, range: ScanRange, done: (error: Error | null, rows: readonly KeyValueRow[]) => void): void {
     if (number === FIRST_STRETCH) return this.first.scan(range, done);
     this.jobs.run((end) => {
@@ -45,12 +48,12 @@ export class ClosedStretches {
     });
   }
 
-  /** Nobody is likely to read on: the memory is given back. */
+  /** Closes the open segment to free its memory. Call it when no further reads are expected. */
   rest(): void {
     this.inBackground((done) => this.closeReader(done));
   }
 
-  /** To be called when this list is on disk. */
+  /** Deletes the segments that are not in `list`. Call it only after `list` is durable. */
   keepOnly(list: StretchList): void {
     const kept = new Set(list.map(({ number }) => number));
     for (const number of this.onDisk) {

@@ -3,13 +3,11 @@ import type { ClusterConfig, Member } from '@grove/raft';
 import { viewOf } from './bytes';
 
 /**
- * A cluster configuration as it lies in a config block, in snapshot metadata and in ProbeReply.initial_config:
- * version (1 byte), number of members (1), then each member: id (1), flags (1; bit 0: voter), and incarnation,
- * peer address, client address, each as a length (2, little-endian) and UTF-8.
- *
- * Version 2 alone has the flags of observers (bit 1), of a joint configuration (bit 2: a voter before, bit 3: one that leaves) and of members
- * that are being replaced (bit 4). It is
- * written only where one of them is set, which takes `Feature.jointMembership`.
+ * Encoding of a cluster configuration, used in config blocks, snapshot metadata and `ProbeReply.initial_config`: version (1 byte), member
+ * count (1), then for each member: id (1), flags (1; bit 0: voter), incarnation, peer address and client address. Each string is a length
+ * (2, little-endian) followed by UTF-8.
+ * Version 2 adds flags for observers (bit 1), joint configurations (bit 2: voter in the old configuration, bit 3: leaving) and members
+ * being replaced (bit 4). It is written only if one of these flags is set, which requires `Feature.jointMembership`.
  */
 const CONFIG_VERSION = 1;
 const CONFIG_VERSION_EXTENDED = 2;
@@ -63,7 +61,7 @@ export function encodeConfig(config: ClusterConfig): Uint8Array {
   return bytes;
 }
 
-/** The configuration, or null where the bytes are none. */
+/** Returns null if the bytes are not a valid configuration. */
 export function decodeConfig(bytes: Uint8Array): ClusterConfig | null {
   const isExtended = bytes[0] === CONFIG_VERSION_EXTENDED;
   if (bytes.length < 2 || (bytes[0] !== CONFIG_VERSION && !isExtended)) return null;

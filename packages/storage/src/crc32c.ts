@@ -1,8 +1,7 @@
 /**
- * CRC32C (Castagnoli, RFC 3720 appendix B.4): by tables, sixteen bytes a step; long inputs are folded first.
- *
- * Own code because blocks are checked on every replica for every write: reading 32-bit words instead of bytes
- * takes two thirds of the time of the `crc-32` package (DESIGN.md), against which the tests compare it.
+ * CRC32C (Castagnoli, RFC 3720 appendix B.4), table-driven, 16 bytes per step. Long inputs are folded first.
+ * Every replica checksums every block, so this is a hot path. Reading 32-bit words takes two thirds of the time of the `crc-32` package,
+ * which the tests use as the reference.
  */
 
 const REVERSED_POLYNOMIAL = 0x82f63b78;
@@ -23,7 +22,7 @@ function table(previous: Int32Array | null, first: Int32Array | null): Int32Arra
   return result;
 }
 
-// Sixteen constants rather than an array of arrays: the engine keeps each as a known typed array.
+// Separate constants instead of a nested array, so that V8 treats each as a known typed array.
 const T0 = table(null, null);
 const T1 = table(T0, T0);
 const T2 = table(T1, T0);
@@ -41,10 +40,10 @@ const TD = table(TC, T0);
 const TE = table(TD, T0);
 const TF = table(TE, T0);
 
-/** Words of a typed array are in the machine's order; the steps below want the low byte first. */
+/** Typed arrays use the machine's byte order, and the word-based loop requires little-endian. */
 const LITTLE_ENDIAN = new Uint8Array(new Uint32Array([1]).buffer)[0] === 1;
 
-/* The casts below say what masks and loop bounds prove: no lookup misses. */
+/* The casts below are safe: masks and loop bounds keep every index in range. */
 
 function bytewise(crc: number, data: Uint8Array, start: number, end: number): number {
   let c = crc;
@@ -52,10 +51,7 @@ function bytewise(crc: number, data: Uint8Array, start: number, end: number): nu
   return c;
 }
 
-/**
- * The CRC of data[start, end), going on from `seed` (0 for the first piece: the CRC of two pieces in a row is the
- * CRC of the whole). Unsigned 32 bits.
- */
+/** Returns the CRC32C of data[start, end) as an unsigned 32-bit integer. To checksum data in pieces, pass the previous result as `seed`. */
 export function crc32c(data: Uint8Array, start = 0, end = data.length, seed = 0): number {
   const crc = end - start < FOLDED_BYTES_MIN ? byTables(~seed, data, start, end) : byFolding(~seed, data, start, end);
   return ~crc >>> 0;
@@ -70,13 +66,13 @@ const SPAN_BYTES = SPAN_WORDS * 8;
 const TAPS = [0, 14, 39, 54, 144] as const;
 const PIECE_BYTES = 16 * 1024;
 const FOLDED_BYTES_MIN = 12 * 1024;
-/** The 209 words that were removed last, then the piece at hand. */
+/** Scratch buffer: the last 209 folded words, followed by the current piece of input. */
 const WORDS = new BigInt64Array(SPAN_WORDS + PIECE_BYTES / 8);
 const BYTES = new Uint8Array(WORDS.buffer);
 const HALVES = new Int32Array(WORDS.buffer);
 
 function fold(words: number): void {
-  // The mask changes nothing; it shows V8 that no index overflows.
+  // The mask has no effect on the value; it lets V8 prove that no index overflows.
   for (let i = 0; i < (words & 0xfff); i++) {
     WORDS[i + SPAN_WORDS] =
       (WORDS[i + SPAN_WORDS] as bigint) ^
@@ -91,7 +87,7 @@ function fold(words: number): void {
 function byFolding(crc: number, data: Uint8Array, start: number, end: number): number {
   const rest = start + ((end - start - SPAN_BYTES) & ~7);
   BYTES.fill(0, 0, SPAN_BYTES);
-  // The first word is added to the first of the data alone, and that is where a seed belongs.
+  // Word 0 is XORed only into the first data word, which is where the seed must be applied.
   for (let n = 0; n < 4; n++) BYTES[n] = crc >>> (8 * n);
   for (let at = start; at < rest; at += PIECE_BYTES) {
     const length = Math.min(PIECE_BYTES, rest - at);

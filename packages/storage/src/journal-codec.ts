@@ -19,27 +19,27 @@ const RECORD_HEADER_BYTES = 40;
 const OPERATION_HEADER_BYTES = 6;
 const DELETION = 0xffffffff;
 
-/** Which use of the journal a record belongs to, as eight bytes: what earlier uses left behind in it is not read. */
+/** An 8-byte ID for one period of use of the journal. Records left over from other generations are ignored. */
 export type JournalGeneration = Uint8Array;
 export const GENERATION_BYTES = 8;
-/** The generation of a journal in which nothing is. */
+/** The generation of an empty journal. */
 export const NO_GENERATION: JournalGeneration = new Uint8Array(GENERATION_BYTES);
 
 export interface JournalRecord {
-  /** Grows by one from record to record. */
+  /** Increases by one with each record. */
   readonly sequence: number;
-  /** Which start of the volume it was written after: a checksum of the store's record of its boots. */
+  /** Identifies the process start that wrote the record: a checksum of the store's boot counter record. */
   readonly life: number;
-  /** Views of the content that was read. */
+  /** Keys and values are views into the buffer that was read. */
   readonly ops: readonly KeyValueOp[];
 }
 
 export interface JournalRecords {
-  /** From the first page on, without a gap in their numbers; those that the store has already may be among them. */
+  /** Consecutively numbered records from the start of the journal. May include records that the store already has. */
   readonly records: readonly JournalRecord[];
-  /** The first has not the number that follows the mark's, nor one before it: the store lacks what lay here before. */
+  /** True if records are missing between the store's mark and the first record in the journal. */
   readonly hasGap: boolean;
-  /** A record that the store does not have lies behind one that cannot be read. */
+  /** True if an unreadable record is followed by a record that the store does not have. */
   readonly isBroken: boolean;
 }
 
@@ -47,7 +47,7 @@ export function sameGeneration(a: JournalGeneration, b: JournalGeneration): bool
   return a.every((byte, i) => byte === b[i]);
 }
 
-/** The first page. */
+/** Encodes the header page. */
 export function encodeJournalHeader(generation: JournalGeneration): Uint8Array {
   const page = new Uint8Array(JOURNAL_PAGE_BYTES);
   const payload = new Uint8Array(8 + GENERATION_BYTES);
@@ -59,14 +59,14 @@ export function encodeJournalHeader(generation: JournalGeneration): Uint8Array {
   return page;
 }
 
-/** Bytes that a record of these operations takes, in whole pages. */
+/** Returns the size of a record with these operations, in bytes, rounded up to full pages. */
 export function journalRecordBytes(ops: readonly KeyValueOp[]): number {
   let bytes = RECORD_HEADER_BYTES;
   for (const op of ops) bytes += OPERATION_HEADER_BYTES + op.key.length + (op.type === 'put' ? op.value.length : 0);
   return Math.ceil(bytes / JOURNAL_PAGE_BYTES) * JOURNAL_PAGE_BYTES;
 }
 
-/** Writes the record to the start of `pages`, which it fits into; what lies behind it in the last page stays as it is. */
+/** Writes the record at the start of `pages`, which must be large enough. The rest of the last page is left unchanged. */
 export function writeJournalRecord(pages: Uint8Array, generation: JournalGeneration, { sequence, life, ops }: JournalRecord): void {
   const view = viewOf(pages);
   let at = RECORD_HEADER_BYTES;
@@ -89,7 +89,7 @@ export function writeJournalRecord(pages: Uint8Array, generation: JournalGenerat
   view.setUint32(4, crc32c(pages, 8, at), true);
 }
 
-/** The generation that the first page tells; null: it is no header of ours. */
+/** Returns the generation from the header page, or null if the header is invalid. */
 export function readJournalHeader(content: Uint8Array): JournalGeneration | null {
   const payload = openRecord(content.subarray(0, 8 + GENERATION_BYTES + 4));
   if (payload === null || payload.length !== 8 + GENERATION_BYTES) return null;
@@ -98,7 +98,7 @@ export function readJournalHeader(content: Uint8Array): JournalGeneration | null
   return payload.slice(8);
 }
 
-/** What the mark's generation left in the journal. Nothing is trusted that its checksum does not prove. */
+/** Reads the records of the mark's generation, verifying the checksum of each. */
 export function readJournalRecords(content: Uint8Array, mark: JournalMark): JournalRecords {
   const records: JournalRecord[] = [];
   let sequence = mark.sequence;
@@ -116,7 +116,7 @@ export function readJournalRecords(content: Uint8Array, mark: JournalMark): Jour
   return { records, hasGap, isBroken: hasLaterRecord(content, at, mark.generation, sequence) };
 }
 
-/** Records are written one after the other, each on disk before the next begins: behind the end lie only older ones. */
+/** Each record is durable before the next is written, so an intact journal has only older records past its end. */
 function hasLaterRecord(content: Uint8Array, from: number, generation: JournalGeneration, sequence: number): boolean {
   for (let at = from; at < content.length; at += JOURNAL_PAGE_BYTES) {
     const record = readRecord(content, at, generation);
@@ -152,7 +152,7 @@ function readOperations(body: Uint8Array, count: number): readonly KeyValueOp[] 
   return at === body.length && ops.length === count ? ops : null;
 }
 
-/** What the store says of the journal: all records of the generation up to this number are in the store. */
+/** Checkpoint kept in the store: the store contains all records of this generation up to this sequence number. */
 export interface JournalMark {
   readonly generation: JournalGeneration;
   readonly sequence: number;

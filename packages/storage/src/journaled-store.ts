@@ -20,56 +20,57 @@ import { CHECKSUM_BYTES } from './record-codec';
 type Done = (error: Error | null) => void;
 
 export interface JournaledStoreOptions {
-  /** Runs it in a little while: what the journal holds goes to the store then. */
+  /** Runs a callback after a short delay. Used to flush journaled operations to the store. */
   readonly later: (run: () => void) => void;
-  /** Eight random bytes. */
+  /** Returns 8 random bytes. */
   readonly newGeneration: () => JournalGeneration;
-  /** A write failed that no call waits for: the process must end all the same. */
+  /** Called if a background write fails. The process must exit. */
   readonly onFailure: (error: Error) => void;
 }
 
 export interface OpenedJournal {
   readonly store: JournaledStore;
-  /** Why batches that were acknowledged may be missing from what the store gives, or null. */
+  /** The reason why acknowledged batches may be missing from the store, or null if none are. */
   readonly lost: string | null;
 }
 
-/** A larger record goes to the store at once: written twice it would cost more than a sync of the store does. */
+/** Larger batches bypass the journal, because writing them twice would cost more than syncing the store. */
 const RECORD_BYTES_MAX = 4 * JOURNAL_PAGE_BYTES;
 
-/** How far the journal can be used. */
 type JournalState =
-  /** Not before the store has been synced: its header is not readable, or what the store lacks of its records could not all be read. */
+  /** Unusable until the store has been synced: the header or some unflushed records are unreadable. */
   | { readonly kind: 'stale'; readonly generation: JournalGeneration | null }
-  /** Its header says that nothing is in it. */
+  /** The header marks the journal as empty. */
   | { readonly kind: 'blank' }
   | { readonly kind: 'active'; readonly generation: JournalGeneration };
 
 /**
- * A key-value store whose small synced batches are made durable by one write to a journal, and are given to the store behind it
- * together, a little later and without a sync of their own (DESIGN.md). What is read has them.
- *
- * Batches and clears take effect one at a time, in the order of the calls. The first error is final.
+ * A key-value store that makes small synced batches durable with a single journal write, and flushes them to the underlying store later,
+ * together and unsynced (see DESIGN.md). Reads include journaled batches.
+ * Batches and clears take effect one at a time, in call order. After the first error, every call fails.
  */
 export class JournaledStore implements KeyValueStore {
   private state: JournalState;
-  /** Of the newest record that was written, or that the store has. */
+  /** Sequence number of the newest record in the journal or the store. */
   private sequence: number;
-  /** Of the mark in the store, with what is under way to it. */
+  /** Sequence number of the mark in the store, including writes in flight. */
   private markedSequence: number;
-  /** See `JournalRecord`. */
+  /** See `JournalRecord.bootId`. */
   private life: number;
-  /** Where the next record goes; the end of the file: nowhere before the store has been synced. */
+  /** Offset of the next record. If it is the end of the file, the journal cannot be used until the store has been synced. */
   private position: number;
-  /** The store was written to without a sync and without the journal: a sync that is asked for now is about that as well. */
+  /** True if the store has unsynced writes that are not in the journal. The next synced batch must make them durable too. */
   private hasUnsynced = false;
-  /** What was read of a header may lie in the page cache alone, where a failed write left it: no sync brings it to the disk. */
+  /**
+   * False until this process has written the header. After a failed write, the header that was read may exist only in the page cache, and
+   * no sync would persist it.
+   */
   private headerIsOnDisk = false;
   private readonly pages = new Uint8Array(RECORD_BYTES_MAX);
-  /** In the journal, not given to the store yet. */
+  /** Operations in the journal that have not been flushed to the store. */
   private held: KeyValueOp[] = [];
   private moveIsDue = false;
-  /** Batches at the store that hold what the journal had. */
+  /** Number of batches in flight to the underlying store. */
   private moving = 0;
   private readonly writes = new OneAtATime();
   private failure: Error | null = null;
@@ -88,7 +89,7 @@ export class JournaledStore implements KeyValueStore {
     this.held = held;
   }
 
-  /** Reads what the journal has and the store has not. Nothing is written yet. */
+  /** Reads the journal records that the store lacks. Writes nothing. */
   static open(
     store: KeyValueStore,
     journal: JournalFile,
@@ -120,7 +121,7 @@ export class JournaledStore implements KeyValueStore {
     }, done);
   }
 
-  /** The journal is emptied first, on disk: what it holds must never be put into a store that was cleared. */
+  /** Durably empties the journal first, so that its records are never replayed into a cleared store. */
   clear(gte: Uint8Array, lt: Uint8Array, done: Done): void {
     this.inTurn((end) => {
       const clearNow = (error: Error | null): void => {
@@ -130,7 +131,7 @@ export class JournaledStore implements KeyValueStore {
         this.store.clear(gte, lt, end);
       };
       if (this.state.kind !== 'active') {
-        // Of a journal that is broken: what could be read of it belongs before the clear.
+        // The readable records of a corrupted journal must be applied before the clear.
         if (this.held.length === 0) clearNow(null);
         else this.toStore([], false, clearNow);
         return;
@@ -150,7 +151,7 @@ export class JournaledStore implements KeyValueStore {
     this.whole((error) => (error === null ? this.store.scan(range, done) : done(error, [])));
   }
 
-  /** After the writes given before it; the store has everything then, and on disk what was synced. */
+  /** Waits for earlier writes and flushes the journal to the store, then closes both. Every synced batch is then durable in the store. */
   close(done: Done): void {
     this.inTurn((end) => {
       const closeBoth = (writeError: Error | null): void => {
@@ -162,7 +163,10 @@ export class JournaledStore implements KeyValueStore {
     }, done);
   }
 
-  /** A new life is told by the store: what the journal has of the one before goes there first. */
+  /**
+   * Returns true if the batch can go to the journal. A boot counter update never can: the previous boot's records must reach the store
+   * first.
+   */
   private fits(ops: readonly KeyValueOp[]): boolean {
     if (ops.some(({ key }) => sameKey(key, LogKey.boots))) return false;
     const bytes = journalRecordBytes(ops);
@@ -191,13 +195,13 @@ export class JournaledStore implements KeyValueStore {
     });
   }
 
-  /** What the journal holds goes along, before `ops`, with a mark that says so: all or nothing. */
+  /** Atomically writes the unflushed journal operations, then `ops`, then the updated mark. */
   private toStore(ops: readonly KeyValueOp[], sync: boolean, end: Done): void {
     const { state, held } = this;
     this.held = [];
     for (const op of ops) if (op.type === 'put' && sameKey(op.key, LogKey.boots)) this.life = lifeOf(op.value);
     const whole = held.length === 0 ? [...ops] : held.concat(ops);
-    // With a sync that empties it a journal that is blank is taken into use.
+    // A synced batch activates a blank journal by starting a new generation.
     const generation = state.kind !== 'blank' ? state.generation : sync ? this.options.newGeneration() : null;
     if (generation !== null && (state.kind === 'blank' || this.sequence !== this.markedSequence)) {
       whole.push(markOf({ generation, sequence: this.sequence }));
@@ -212,7 +216,7 @@ export class JournaledStore implements KeyValueStore {
         this.position = JOURNAL_PAGE_BYTES;
         return end(null);
       }
-      // What was found lost has been noted in the store by whoever was told; only now may the journal forget it.
+      // The caller has recorded any data loss in the store by now, so it is safe to erase the evidence in the journal.
       this.writeHeader(state.kind === 'blank' && generation !== null ? generation : NO_GENERATION, end);
     });
   }
@@ -227,11 +231,11 @@ export class JournaledStore implements KeyValueStore {
     });
   }
 
-  /** Calls back when the store has all that was written: reads do not see the journal. */
+  /** Calls back once the store contains every completed write. Reads need this because they do not consult the journal. */
   private whole(then: Done): void {
     if (this.failure !== null) return this.refuse(this.failure, then);
     if (this.held.length === 0 && this.moving === 0) return then(null);
-    // Empty where all is under way: it ends behind it.
+    // If everything is already in flight, this batch is empty and acts as a barrier.
     this.toStore([], false, (error) => {
       this.noteUnheard(error);
       then(error);
@@ -244,7 +248,7 @@ export class JournaledStore implements KeyValueStore {
     this.options.onFailure(error);
   }
 
-  /** By way of the store: a callback never comes from within the call. */
+  /** Reports the failure through an empty batch, so that the callback is never synchronous. */
   private refuse(failure: Error, done: Done): void {
     this.store.batch([], false, () => done(failure));
   }
@@ -253,7 +257,7 @@ export class JournaledStore implements KeyValueStore {
     this.writes.run((next) => {
       const end: Done = (error) => {
         this.failure ??= error;
-        // The disk first: it should not wait for what the answer causes.
+        // Start the next write first, so that the disk does not wait for the callback.
         next();
         done(error);
       };
@@ -267,7 +271,7 @@ function markOf(mark: JournalMark): KeyValueOp {
   return { type: 'put', key: LogKey.journal, value: encodeJournalMark(mark) };
 }
 
-/** Without the record's own checksum at its end: over both a CRC is the same whatever the record says. */
+/** Excludes the record's trailing checksum, because the CRC of data followed by its own CRC is a constant. */
 function lifeOf(boots: Uint8Array | null): number {
   return boots === null ? 0 : crc32c(boots, 0, Math.max(0, boots.length - CHECKSUM_BYTES));
 }
@@ -280,14 +284,14 @@ interface Found {
   readonly lost: string | null;
 }
 
-/** Compares the journal with the mark that the store has of it. */
+/** Compares the journal with the store's mark to find unflushed records and detect data loss. */
 function judge(content: Uint8Array, stored: Uint8Array | null, life: number, storeIsEmpty: boolean): Found {
   const stale: Found = { state: { kind: 'stale', generation: null }, life, sequence: 0, held: [], lost: null };
   const generation = readJournalHeader(content);
   const mark = stored === null ? null : decodeJournalMark(stored);
   if (generation !== null && sameGeneration(generation, NO_GENERATION)) return { ...stale, state: { kind: 'blank' } };
   if (stored === null) {
-    // A new volume, or one of a version without a journal.
+    // The data directory is new, or was written by a version without a journal.
     if (generation === null || storeIsEmpty) return stale;
     return { ...stale, lost: 'the record of how far the journal was taken into the log is gone' };
   }
@@ -297,7 +301,7 @@ function judge(content: Uint8Array, stored: Uint8Array | null, life: number, sto
   const { records, hasGap, isBroken } = readJournalRecords(content, mark);
   if (hasGap) return { ...stale, lost: 'the log is older than what the journal begins with' };
   const fresh = records.filter(({ sequence }) => sequence > mark.sequence);
-  // Another start since: a version that knows no journal has written past them.
+  // The boot ID changed, so a version without a journal has written to the store since these records.
   if (fresh.some((record) => record.life !== life)) return { ...stale, lost: 'the log was written to without its journal' };
   return {
     life,

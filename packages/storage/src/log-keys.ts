@@ -1,4 +1,4 @@
-/** Keys of the log's store: `m` and a name for the records, `b` and the first index (8 bytes, big-endian) for the blocks. */
+/** Keys in the log store: `m/` plus a name for metadata records, and `b` plus the first index (8 bytes, big-endian) for blocks. */
 
 function named(name: string): Uint8Array {
   return Uint8Array.from(`m/${name}`, (character) => character.charCodeAt(0));
@@ -36,7 +36,7 @@ export function blockKey(firstIndex: number): Uint8Array {
   return key;
 }
 
-/** The first index that a block's key names, or null where it is no such key. */
+/** Returns the first index encoded in a block key, or null if `key` is not a block key. */
 export function firstIndexOf(key: Uint8Array): number | null {
   if (key.length !== 9 || key[0] !== BLOCK_PREFIX) return null;
   const view = new DataView(key.buffer, key.byteOffset, key.byteLength);

@@ -17,53 +17,54 @@ import {
 } from './record-codec';
 import { decodeWitness, newerHardState, type Witness } from './witness-codec';
 
-/** What the volume holds, and what of it could be proven. Nothing has been written yet. */
+/** The result of verifying the log in a data directory. Verification writes nothing. */
 export type ProvenLog =
   | { readonly kind: 'empty' }
-  /** It was in use, but who it was or how it voted is unknown: it must not go on as the old member. */
+  /** The data directory was in use, but its identity or vote is lost. The replica must not continue as the same member. */
   | {
       readonly kind: 'termLost';
       readonly reason: string;
-      /** Set if the whole store is gone and the tail marker still has the identity, the term and the vote. */
+      /** Set if the entire store is gone but the tail marker still has the identity, the term and the vote. */
       readonly survivor?: Witness;
     }
-  /** Not ours to touch. */
+  /** The data directory is incompatible and must not be modified. */
   | { readonly kind: 'refused'; readonly reason: string }
   | {
       readonly kind: 'formed';
       readonly identity: VolumeIdentity;
       readonly hardState: HardState;
       readonly base: LogBase;
-      /** The longest run from the start that could be proven. */
+      /** The longest prefix of the log that passed verification. */
       readonly blocks: readonly Block[];
-      /** Keys that are not part of it: a torn compaction's, or behind a break. */
+      /** Keys to delete: leftovers of an interrupted compaction, and blocks after a corruption. */
       readonly strayKeys: readonly Uint8Array[];
       readonly boots: number;
-      /** What is missing or broken, or null. Stays until the log is marked as repaired. */
+      /** Describes the corruption, or null if there is none. Persists across restarts until the log is marked as repaired. */
       readonly damage: string | null;
-      /** The damage was found now: the log's end goes back. */
+      /** True if this verification found the corruption, so the log may be shorter than before. */
       readonly damagedNow: boolean;
       readonly initialConfig: ClusterConfig | null;
       readonly startConfig: ClusterConfig | null;
       readonly lineage: Lineage;
-      /** Up to here the log was known to be committed; 0 where that is not known, or the log is damaged. */
+      /** Highest index known to be committed. 0 if it is unknown or the log is corrupted. */
       readonly committed: number;
     };
 
-/** Blocks read at a time: bounds memory beyond what the result holds. */
+/** Number of blocks read per scan. Limits temporary memory use. */
 const PAGE_ROWS = 64;
 
 interface BlockWalk {
   readonly blocks: Block[];
   readonly strayKeys: Uint8Array[];
-  /** Why the walk ended before the last row, or null. */
+  /** The reason why verification stopped before the last row, or null. */
   broken: string | null;
 }
 
 /**
- * Reads the whole volume and proves it (DESIGN.md): each block's checksum, the chain from the start through all
- * of them, and the end against the witness. `lost`: what the store says itself that it may lack. `levelMax`: the highest feature level that is
- * supported. An error is one of the ports'.
+ * Reads and verifies the entire log (see DESIGN.md): each block's checksum, the checksum chain, and the end of the log against the tail
+ * marker.
+ * `lost` is any data loss that the store itself reported. `levelMax` is the highest supported feature level. `done` receives an error only
+ * for I/O failures; corruption is reported in the result.
  */
 export function proveLog(
   kv: KeyValueStore,
@@ -101,7 +102,7 @@ export function proveLog(
       const base = find(records, LogKey.base);
       const knownBase = base === null ? null : decodeLogBase(base);
       const walk: BlockWalk = { blocks: [], strayKeys: [], broken: null };
-      // Without its start nothing hangs anywhere; the rows are still visited, to be deleted.
+      // No block can be verified without the start position. The rows are still scanned so that they can be deleted.
       if (knownBase === null) walk.broken = "the record of the log's start is lost";
       walkBlocks(kv, knownBase?.start ?? LOG_ORIGIN, walk, BLOCKS_START, (walkError) => {
         if (walkError !== null) return done(walkError, null);
@@ -115,7 +116,7 @@ function find(records: readonly KeyValueRow[], key: Uint8Array): Uint8Array | nu
   return records.find((row) => sameKey(row.key, key))?.value ?? null;
 }
 
-/** No identity: the volume is new, or its formatting was cut short, or it lost everything. */
+/** Classifies a store without an identity record: it is new, its formatting was interrupted, or its contents were lost. */
 function proveEmpty(
   kv: KeyValueStore,
   records: readonly KeyValueRow[],
@@ -139,7 +140,7 @@ function proveEmpty(
   });
 }
 
-/** Describes an empty, damaged log that continues the volume of `witness`. The configuration must come from a peer. */
+/** Describes an empty log, marked as corrupted, that keeps the identity in the tail marker. The configuration must come from a peer. */
 export function emptyLogOf(witness: Witness, clusterName: string): ProvenLog {
   return {
     kind: 'formed',
@@ -172,7 +173,7 @@ function walkBlocks(kv: KeyValueStore, start: LogPosition, walk: BlockWalk, gte:
 
 function visitBlock(start: LogPosition, walk: BlockWalk, row: KeyValueRow): void {
   const firstIndex = firstIndexOf(row.key);
-  // A compaction makes the new start durable before it deletes: what lies before the start is its remainder.
+  // Compaction persists the new start before deleting, so blocks before the start are leftovers.
   const stray = walk.broken !== null || (firstIndex !== null && firstIndex <= start.index);
   if (stray) {
     walk.strayKeys.push(row.key);
@@ -206,7 +207,7 @@ function judge(
     return { kind: 'termLost', reason: 'neither the log nor the witness file has the term and the vote' };
   const hardState = recorded === null ? witness?.hardState : witness === null ? recorded : newerHardState(recorded, witness.hardState);
   const lastTerm = walk.blocks[walk.blocks.length - 1]?.term ?? 0;
-  // Whoever wrote a block of a term had recorded that term first, and may have voted in it.
+  // A term is always persisted before its blocks, so the record of a later term, and possibly a vote, has been lost.
   if (hardState === undefined || lastTerm > hardState.term) {
     return {
       kind: 'termLost',
@@ -227,7 +228,7 @@ function judge(
     kind: 'formed',
     identity,
     hardState,
-    // Cuts only grow: what was witnessed of a lost history must never be taken for a later one.
+    // The truncation count never decreases, so a tail marker for a lost history is never compared with a later history.
     base: { start: base.start, cuts: Math.max(base.cuts, witness?.cuts ?? 0) },
     blocks: walk.blocks,
     strayKeys: walk.strayKeys,
@@ -236,13 +237,13 @@ function judge(
     damagedNow: found !== null,
     initialConfig: read(LogKey.initialConfig, decodeConfigRecord),
     startConfig: read(LogKey.startConfig, decodeConfigRecord),
-    // Lost, it is that of a cluster of the past, and the others say so.
+    // If the record is lost, assume the original lineage. Peers of a recovered cluster then report the mismatch.
     lineage: read(LogKey.lineage, decodeLineage) ?? FORMED_LINEAGE,
     committed: found === null && remembered === null ? committedIn(walk.blocks, read(LogKey.committed, decodeLogBase)) : 0,
   };
 }
 
-/** The record counts for the very log that it was written beside. */
+/** Returns the recorded commit index if the log has a block with that end index and chain value, otherwise 0. */
 function committedIn(blocks: readonly Block[], record: LogBase | null): number {
   if (record === null) return 0;
   const { index, chain } = record.start;
@@ -250,8 +251,8 @@ function committedIn(blocks: readonly Block[], record: LogBase | null): number {
 }
 
 /**
- * What the witness has seen synced and the log has not, or null. A witness of fewer cuts than the log was
- * written before the last cut and says nothing about what came after it.
+ * Describes the synced entries that the tail marker recorded but the log lacks, or returns null. A tail marker with a lower truncation
+ * count predates the last truncation and is ignored.
  */
 function missingTail(witness: Witness, base: LogBase, blocks: readonly Block[]): string | null {
   if (witness.cuts > base.cuts) return `the log was cut ${base.cuts} times, the witness saw ${witness.cuts}`;
@@ -259,7 +260,7 @@ function missingTail(witness: Witness, base: LogBase, blocks: readonly Block[]):
   const last = blocks[blocks.length - 1];
   const end = last === undefined ? base.start : endOf(last);
   if (end.index < witness.lastIndex) return `the log ends at index ${end.index}, the witness saw ${witness.lastIndex} synced`;
-  // Compacted since.
+  // The recorded position has since been compacted away.
   if (witness.lastIndex < base.start.index) return null;
   const chain =
     witness.lastIndex === base.start.index ? base.start.chain : blocks.find((block) => block.lastIndex === witness.lastIndex)?.chain;

@@ -8,7 +8,7 @@ import { MemoryJournalFile } from './testing/memory-journal-file';
 import { MemoryKeyValueStore } from './testing/memory-key-value-store';
 import { MemoryWitnessFile } from './testing/memory-witness-file';
 
-/** What the tests of the log store share: one simulated machine, and blocks to put on it. */
+/** Fixtures for the log store tests: a simulated machine and sample blocks. */
 
 export const CLUSTER = 'test';
 
@@ -21,11 +21,11 @@ export interface Machine {
   readonly queue: CallbackQueue;
   readonly kv: MemoryKeyValueStore;
   readonly witness: MemoryWitnessFile;
-  /** Null: the log goes straight to its store. */
+  /** Null if the log writes directly to its store. */
   readonly journal: MemoryJournalFile | null;
 }
 
-/** Few enough pages that the journal begins again every few batches. */
+/** Small enough that the journal wraps around every few batches. */
 const JOURNAL_PAGES = 6;
 
 export function makeMachine(random = (): number => 0.5, journaled = false): Machine {
@@ -39,7 +39,7 @@ export function makeMachine(random = (): number => 0.5, journaled = false): Mach
   };
 }
 
-/** Power is lost; what was not synced is kept as told, or at random. */
+/** Simulates a power loss. The arguments select which unsynced writes survive; the default is random. */
 export function crash(machine: Machine, keep?: number | 'all' | 'none', witnessKeep?: 'all' | 'none', journalKeep?: 'all' | 'none'): void {
   machine.kv.crash(keep);
   machine.witness.crash(witnessKeep);
@@ -48,7 +48,7 @@ export function crash(machine: Machine, keep?: number | 'all' | 'none', witnessK
 
 export type Formed = Extract<OpenedLog, { kind: 'formed' }>;
 
-/** Begins to open the volume, by way of its journal where it has one. */
+/** Starts opening the log, through the journal if the machine has one. */
 export function beginOpen(
   machine: Machine,
   done: (error: Error | null, opened: OpenedLog | null) => void,
@@ -95,7 +95,7 @@ export function open(machine: Machine, onFailure?: (error: Error) => void): Form
   return opened;
 }
 
-/** Runs what is due and expects that `call` was answered without an error. */
+/** Runs all pending callbacks and checks that `call` completed without an error. */
 export function finish(machine: Machine, call: (done: (error: Error | null) => void) => void): void {
   let answer: Error | null | undefined;
   call((error) => (answer = error));
@@ -104,7 +104,7 @@ export function finish(machine: Machine, call: (done: (error: Error | null) => v
   if (answer !== null) throw answer;
 }
 
-/** An opened, formatted volume at term 1. */
+/** Returns a machine with an open, formatted log at term 1. */
 export function formedMachine(random?: () => number, journaled = false): Machine & { readonly store: LogStore } {
   const machine = makeMachine(random, journaled);
   const opened = tryOpen(machine);
@@ -114,7 +114,7 @@ export function formedMachine(random?: () => number, journaled = false): Machine
   return { ...machine, store: opened.store };
 }
 
-/** `count` blocks in a row after `prev`, of 1, 2, 3, 1, … entries; `salt` makes bodies differ. */
+/** Returns `count` consecutive blocks after `prev`, with 1, 2, 3, 1, … entries. `salt` varies the bodies. */
 export function blocksAfter(prev: LogPosition, term: number, count: number, salt = 0): Block[] {
   const blocks: Block[] = [];
   let end = prev;
@@ -129,7 +129,7 @@ export function blocksAfter(prev: LogPosition, term: number, count: number, salt
   return blocks;
 }
 
-/** A random source of the tests' own: the same on every run. */
+/** Returns a deterministic random number generator. */
 export function seededRandom(seed: number): () => number {
   let state = seed >>> 0;
   return () => {
