@@ -53,10 +53,10 @@ function chainOf(bytes: Uint8Array): number {
 function seal(prev: LogPosition, term: number, type: BlockType, count: number, body: Uint8Array): Block {
   const firstIndex = prev.index + 1;
   const lastIndex = prev.index + count;
-  if (!Number.isInteger(count) || count < 1 || count > 0xffffffff) throw new RangeError(`a block of ${count} entries`);
-  if (!countFits(type, count, body.length)) throw new RangeError(`a block of type ${type} with ${count} entries in ${body.length} bytes`);
-  if (!Number.isSafeInteger(lastIndex)) throw new RangeError(`index ${lastIndex} is past 2^53 - 1`);
-  if (term < prev.term) throw new RangeError(`term ${term} after term ${prev.term}`);
+  if (!Number.isInteger(count) || count < 1 || count > 0xffffffff) throw new RangeError(`invalid block entry count: ${count}`);
+  if (!countFits(type, count, body.length)) throw new RangeError(`a block of type ${type} cannot hold ${count} entries in ${body.length} bytes`);
+  if (!Number.isSafeInteger(lastIndex)) throw new RangeError(`log index ${lastIndex} exceeds 2^53 - 1`);
+  if (term < prev.term) throw new RangeError(`term ${term} is lower than the previous term ${prev.term}`);
   const bytes = new Uint8Array(BLOCK_HEADER_BYTES + body.length);
   const view = viewOf(bytes);
   view.setUint32(0, MAGIC, true);
@@ -73,12 +73,12 @@ function seal(prev: LogPosition, term: number, type: BlockType, count: number, b
   const block: Block = { type, term, firstIndex, lastIndex, chain, bytes };
   if (type === 'level') {
     const level = decodeLevel(body);
-    if (level === null) throw new RangeError('a level block whose body is no feature level');
+    if (level === null) throw new RangeError('the body of a level block is not a valid feature level');
     return { ...block, level };
   }
   if (type !== 'config') return block;
   const config = decodeConfig(body);
-  if (config === null) throw new RangeError('a config block whose body is no configuration');
+  if (config === null) throw new RangeError('the body of a config block is not a valid configuration');
   return { ...block, config };
 }
 
@@ -103,16 +103,16 @@ export function previousChainOf(block: Block): number {
  * throws: an invalid block yields a reason instead.
  */
 export function openBlock(bytes: Uint8Array, prev: LogPosition | null): OpenedBlock {
-  if (bytes.length < BLOCK_HEADER_BYTES) return refused(`${bytes.length} bytes are no block`);
+  if (bytes.length < BLOCK_HEADER_BYTES) return refused(`block is too short: ${bytes.length} bytes`);
   const view = viewOf(bytes);
-  if (view.getUint32(0, true) !== MAGIC) return refused('no block magic');
-  if (bytes[4] !== BLOCK_FORMAT_VERSION) return refused(`block format version ${String(bytes[4])}`);
+  if (view.getUint32(0, true) !== MAGIC) return refused('invalid block magic number');
+  if (bytes[4] !== BLOCK_FORMAT_VERSION) return refused(`unsupported block format version ${String(bytes[4])}`);
   const bodyLength = view.getUint32(28, true);
   if (bytes.length !== BLOCK_HEADER_BYTES + bodyLength)
-    return refused(`body of ${bytes.length - BLOCK_HEADER_BYTES} bytes, header says ${bodyLength}`);
+    return refused(`block body is ${bytes.length - BLOCK_HEADER_BYTES} bytes, expected ${bodyLength}`);
   const chain = view.getUint32(CHAIN_OFFSET, true);
   const computed = chainOf(bytes);
-  if (computed !== chain) return refused(`checksum ${computed.toString(16)}, header says ${chain.toString(16)}`);
+  if (computed !== chain) return refused(`block checksum is ${computed.toString(16)}, expected ${chain.toString(16)}`);
 
   const type = TYPES[bytes[5] ?? 0] ?? null;
   const term = readUint64(view, 8);
@@ -120,22 +120,22 @@ export function openBlock(bytes: Uint8Array, prev: LogPosition | null): OpenedBl
   const count = view.getUint32(24, true);
   const lastIndex = firstIndex + count - 1;
   // The checksum matches, so an invalid field below indicates an incompatible writer, not corruption.
-  if (type === null || view.getUint16(6, true) !== 0) return refused(`block type ${String(bytes[5])}`);
-  if (term < 0 || firstIndex < 1 || count < 1 || !Number.isSafeInteger(lastIndex)) return refused('numbers out of range');
-  if (!countFits(type, count, bodyLength)) return refused(`${count} entries in a body of ${bodyLength} bytes`);
+  if (type === null || view.getUint16(6, true) !== 0) return refused(`unknown block type ${String(bytes[5])}`);
+  if (term < 0 || firstIndex < 1 || count < 1 || !Number.isSafeInteger(lastIndex)) return refused('block term, index or entry count is out of range');
+  if (!countFits(type, count, bodyLength)) return refused(`${count} entries do not fit in a block body of ${bodyLength} bytes`);
   if (prev !== null) {
-    if (firstIndex !== prev.index + 1) return refused(`first index ${firstIndex} after index ${prev.index}`);
-    if (view.getUint32(32, true) !== prev.chain) return refused(`chain broken at index ${firstIndex}`);
-    if (term < prev.term) return refused(`term ${term} after term ${prev.term}`);
+    if (firstIndex !== prev.index + 1) return refused(`first index ${firstIndex} does not follow index ${prev.index}`);
+    if (view.getUint32(32, true) !== prev.chain) return refused(`checksum chain broken at index ${firstIndex}`);
+    if (term < prev.term) return refused(`term ${term} is lower than the previous term ${prev.term}`);
   }
   const block: Block = { type, term, firstIndex, lastIndex, chain, bytes };
   if (type === 'level') {
     const level = decodeLevel(bytes.subarray(BLOCK_HEADER_BYTES));
-    return level === null ? refused('the body is no feature level') : { ok: true, block: { ...block, level } };
+    return level === null ? refused('block body is not a valid feature level') : { ok: true, block: { ...block, level } };
   }
   if (type !== 'config') return { ok: true, block };
   const config = decodeConfig(bytes.subarray(BLOCK_HEADER_BYTES));
-  return config === null ? refused('the body is no configuration') : { ok: true, block: { ...block, config } };
+  return config === null ? refused('block body is not a valid configuration') : { ok: true, block: { ...block, config } };
 }
 
 /** The block encoder used by the Raft core. */

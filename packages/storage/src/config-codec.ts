@@ -39,7 +39,7 @@ export function encodeConfig(config: ClusterConfig): Uint8Array {
   for (const { texts } of members) {
     length += 2;
     for (const text of texts) {
-      if (text.length > 0xffff) throw new RangeError(`a member's text is ${text.length} bytes long`);
+      if (text.length > 0xffff) throw new RangeError(`member incarnation or address is too long: ${text.length} bytes`);
       length += 2 + text.length;
     }
   }

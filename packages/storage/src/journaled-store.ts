@@ -293,21 +293,21 @@ function judge(content: Uint8Array, stored: Uint8Array | null, life: number, sto
   if (stored === null) {
     // The data directory is new, or was written by a version without a journal.
     if (generation === null || storeIsEmpty) return stale;
-    return { ...stale, lost: 'the record of how far the journal was taken into the log is gone' };
+    return { ...stale, lost: "the log's journal checkpoint is missing" };
   }
-  if (mark === null) return { ...stale, lost: 'the record of how far the journal was taken into the log is damaged' };
-  if (generation === null) return { ...stale, lost: 'the journal is gone or damaged' };
-  if (!sameGeneration(generation, mark.generation)) return { ...stale, lost: 'the journal is not the one that belongs to the log' };
+  if (mark === null) return { ...stale, lost: "the log's journal checkpoint is corrupted" };
+  if (generation === null) return { ...stale, lost: 'the journal is missing or corrupted' };
+  if (!sameGeneration(generation, mark.generation)) return { ...stale, lost: 'the journal does not belong to this log' };
   const { records, hasGap, isBroken } = readJournalRecords(content, mark);
-  if (hasGap) return { ...stale, lost: 'the log is older than what the journal begins with' };
+  if (hasGap) return { ...stale, lost: 'records are missing between the end of the log and the start of the journal' };
   const fresh = records.filter(({ sequence }) => sequence > mark.sequence);
   // The boot ID changed, so a version without a journal has written to the store since these records.
-  if (fresh.some((record) => record.life !== life)) return { ...stale, lost: 'the log was written to without its journal' };
+  if (fresh.some((record) => record.life !== life)) return { ...stale, lost: 'the log was modified without its journal' };
   return {
     life,
     state: { kind: isBroken ? 'stale' : 'active', generation },
     sequence: fresh[fresh.length - 1]?.sequence ?? mark.sequence,
     held: fresh.flatMap(({ ops }) => ops),
-    lost: isBroken ? 'a record of the journal is damaged' : null,
+    lost: isBroken ? 'a journal record is corrupted' : null,
   };
 }

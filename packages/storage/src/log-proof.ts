@@ -79,7 +79,7 @@ export function proveLog(
     if (witness !== null && 'foreignVersion' in witness) {
       return done(null, {
         kind: 'refused',
-        reason: `the witness file has format version ${witness.foreignVersion}, which this release does not know`,
+        reason: `the tail marker file has format version ${witness.foreignVersion}, which this release does not support`,
       });
     }
     kv.scan({ gte: RECORDS_START, lt: RECORDS_END, limit: 100 }, (recordsError, records) => {
@@ -89,21 +89,21 @@ export function proveLog(
       if (identity !== null && 'foreignVersion' in identity) {
         return done(null, {
           kind: 'refused',
-          reason: `its cluster was raised to feature level ${identity.foreignVersion}, which this version does not support: start a newer one`,
+          reason: `the cluster was raised to feature level ${identity.foreignVersion}, which this version does not support; start a newer version`,
         });
       }
       if (identity === null) return proveEmpty(kv, records, witness, (error, proven) => done(error, proven, witness));
       if (witness !== null && witness.incarnation !== identity.incarnation) {
         return done(null, {
           kind: 'termLost',
-          reason: `the log is of volume ${identity.incarnation}, the witness file of volume ${witness.incarnation}`,
+          reason: `the log belongs to incarnation ${identity.incarnation}, but the tail marker file belongs to incarnation ${witness.incarnation}`,
         });
       }
       const base = find(records, LogKey.base);
       const knownBase = base === null ? null : decodeLogBase(base);
       const walk: BlockWalk = { blocks: [], strayKeys: [], broken: null };
       // No block can be verified without the start position. The rows are still scanned so that they can be deleted.
-      if (knownBase === null) walk.broken = "the record of the log's start is lost";
+      if (knownBase === null) walk.broken = "the log's start position is missing or corrupted";
       walkBlocks(kv, knownBase?.start ?? LOG_ORIGIN, walk, BLOCKS_START, (walkError) => {
         if (walkError !== null) return done(walkError, null);
         done(null, judge(identity, witness, records, knownBase, walk, lost), witness);
@@ -123,9 +123,9 @@ function proveEmpty(
   witness: Witness | null,
   done: (error: Error | null, proven: ProvenLog | null) => void,
 ): void {
-  if (records.length > 0) return done(null, { kind: 'termLost', reason: "the record of the volume's identity is lost" });
+  if (records.length > 0) return done(null, { kind: 'termLost', reason: "the data directory's identity record is missing or corrupted" });
   if (witness?.formed === true) {
-    const reason = `the witness file is of volume ${witness.incarnation}, whose log is gone`;
+    const reason = `the tail marker file belongs to incarnation ${witness.incarnation}, whose log is missing`;
     // At term 0 the replica has neither voted nor acknowledged anything, and may never have been a member.
     if (witness.hardState.term === 0) return done(null, { kind: 'termLost', reason });
     return kv.scan({ gte: BLOCKS_START, lt: BLOCKS_END, limit: 1 }, (error, rows) => {
@@ -133,10 +133,10 @@ function proveEmpty(
       done(null, rows.length > 0 ? { kind: 'termLost', reason } : { kind: 'termLost', reason, survivor: witness });
     });
   }
-  if (witness?.replaced === true) return done(null, { kind: 'termLost', reason: 'replacing a volume whose term was lost did not end' });
+  if (witness?.replaced === true) return done(null, { kind: 'termLost', reason: 'reinitializing the data directory after its term was lost was interrupted' });
   kv.scan({ gte: BLOCKS_START, lt: BLOCKS_END, limit: 1 }, (error, rows) => {
     if (error !== null) return done(error, null);
-    done(null, rows.length > 0 ? { kind: 'termLost', reason: 'there are blocks, but no record of whose they are' } : { kind: 'empty' });
+    done(null, rows.length > 0 ? { kind: 'termLost', reason: 'the log has blocks but no identity record' } : { kind: 'empty' });
   });
 }
 
@@ -150,7 +150,7 @@ export function emptyLogOf(witness: Witness, clusterName: string): ProvenLog {
     blocks: [],
     strayKeys: [],
     boots: witness.boots,
-    damage: 'its store was lost or set aside',
+    damage: 'the log store was lost or quarantined',
     damagedNow: true,
     initialConfig: null,
     startConfig: null,
@@ -186,7 +186,7 @@ function visitBlock(start: LogPosition, walk: BlockWalk, row: KeyValueRow): void
     walk.blocks.push(opened.block);
     return;
   }
-  walk.broken = `after index ${prev.index}: ${opened.ok ? `a block of index ${opened.block.firstIndex} under the key of ${String(firstIndex)}` : opened.reason}`;
+  walk.broken = `after index ${prev.index}: ${opened.ok ? `block ${opened.block.firstIndex} is stored under the key for index ${String(firstIndex)}` : opened.reason}`;
   walk.strayKeys.push(row.key);
 }
 
@@ -204,25 +204,25 @@ function judge(
   };
   const recorded = read(LogKey.hardState, decodeHardState);
   if (recorded === null && witness === null)
-    return { kind: 'termLost', reason: 'neither the log nor the witness file has the term and the vote' };
+    return { kind: 'termLost', reason: 'the term and vote are missing from both the log and the tail marker file' };
   const hardState = recorded === null ? witness?.hardState : witness === null ? recorded : newerHardState(recorded, witness.hardState);
   const lastTerm = walk.blocks[walk.blocks.length - 1]?.term ?? 0;
   // A term is always persisted before its blocks, so the record of a later term, and possibly a vote, has been lost.
   if (hardState === undefined || lastTerm > hardState.term) {
     return {
       kind: 'termLost',
-      reason: `the log holds blocks of term ${lastTerm}, the newest record of the term says ${String(hardState?.term)}`,
+      reason: `the log has blocks of term ${lastTerm}, but the latest recorded term is ${String(hardState?.term)}`,
     };
   }
 
   const base = knownBase ?? { start: LOG_ORIGIN, cuts: witness?.cuts ?? 0 };
   const found =
     walk.broken ??
-    (witness === null ? 'the witness file is lost: a missing tail would not be seen' : missingTail(witness, base, walk.blocks)) ??
+    (witness === null ? 'the tail marker file is missing or corrupted, so the end of the log cannot be verified' : missingTail(witness, base, walk.blocks)) ??
     lost;
   const remembered =
     find(records, LogKey.damage) !== null || witness?.damaged === true
-      ? (read(LogKey.damage, decodeText) ?? 'found damaged at an earlier start')
+      ? (read(LogKey.damage, decodeText) ?? 'corruption was detected at an earlier startup')
       : null;
   return {
     kind: 'formed',
@@ -255,14 +255,14 @@ function committedIn(blocks: readonly Block[], record: LogBase | null): number {
  * count predates the last truncation and is ignored.
  */
 function missingTail(witness: Witness, base: LogBase, blocks: readonly Block[]): string | null {
-  if (witness.cuts > base.cuts) return `the log was cut ${base.cuts} times, the witness saw ${witness.cuts}`;
+  if (witness.cuts > base.cuts) return `the log records ${base.cuts} truncations, but the tail marker records ${witness.cuts}`;
   if (witness.cuts < base.cuts) return null;
   const last = blocks[blocks.length - 1];
   const end = last === undefined ? base.start : endOf(last);
-  if (end.index < witness.lastIndex) return `the log ends at index ${end.index}, the witness saw ${witness.lastIndex} synced`;
+  if (end.index < witness.lastIndex) return `the log ends at index ${end.index}, but the tail marker shows that index ${witness.lastIndex} was synced`;
   // The recorded position has since been compacted away.
   if (witness.lastIndex < base.start.index) return null;
   const chain =
     witness.lastIndex === base.start.index ? base.start.chain : blocks.find((block) => block.lastIndex === witness.lastIndex)?.chain;
-  return chain === witness.lastChain ? null : `the log has another history at index ${witness.lastIndex} than the witness saw`;
+  return chain === witness.lastChain ? null : `the log's checksum at index ${witness.lastIndex} does not match the tail marker`;
 }

@@ -85,7 +85,7 @@ export function tryOpen(machine: Machine, onFailure?: (error: Error) => void): O
   );
   machine.queue.runAll();
   if (failures[0] !== undefined) throw failures[0];
-  if (result === null) throw new Error('open never answered');
+  if (result === null) throw new Error('open never called back');
   return result;
 }
 
@@ -100,7 +100,7 @@ export function finish(machine: Machine, call: (done: (error: Error | null) => v
   let answer: Error | null | undefined;
   call((error) => (answer = error));
   machine.queue.runAll();
-  if (answer === undefined) throw new Error('never answered');
+  if (answer === undefined) throw new Error('the operation never called back');
   if (answer !== null) throw answer;
 }
 
@@ -108,7 +108,7 @@ export function finish(machine: Machine, call: (done: (error: Error | null) => v
 export function formedMachine(random?: () => number, journaled = false): Machine & { readonly store: LogStore } {
   const machine = makeMachine(random, journaled);
   const opened = tryOpen(machine);
-  if (opened.kind !== 'empty') throw new Error('a new volume is empty');
+  if (opened.kind !== 'empty') throw new Error('expected a new data directory to be empty');
   finish(machine, (done) => opened.store.format('one', CLUSTER, done));
   finish(machine, (done) => opened.store.persist({ term: 1, votedFor: 1 }, null, [], done));
   return { ...machine, store: opened.store };
