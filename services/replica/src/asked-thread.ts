@@ -1,21 +1,23 @@
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 
-/** The built program of a thread that lies beside the bundle; from sources as well: Node runs no TypeScript. */
+/**
+ * Returns the path of a worker's built script. The path is in `dist/` even when running from source, because Node.js cannot run TypeScript.
+ */
 export function threadProgram(name: string): string {
   return join(__dirname, '..', 'dist', `${name}.js`);
 }
 
 export interface ThreadOptions {
   readonly file: string;
-  /** How long it stays when nobody asks, and its memory with it. */
+  /** How long an idle worker is kept before it is terminated to free its memory. */
   readonly lingerMs: number;
   readonly heapMegabytesMax: number;
-  /** It ended by itself, for this reason. */
+  /** Called with the reason if the worker exits unexpectedly. */
   readonly lost?: (reason: string) => void;
 }
 
-/** The thread had no memory left for this question. */
+/** The worker ran out of memory while handling this request. */
 export class QuestionTooLarge extends Error {}
 
 interface Asked<Question, Answer> {
@@ -27,25 +29,29 @@ interface Asked<Question, Answer> {
 }
 
 /**
- * A thread that answers questions, for what would hold up the event loop: started by the first question, ended when nobody has asked for a while. One that
- * could not start or died fails the questions that it was asked, and the next question starts another; where memory ran out, only the question that was at work
- * fails. It never keeps the process alive.
+ * A worker thread for requests that would block the event loop. It starts on the first request, stops when idle, and never keeps the
+ * process alive.
+ * If the worker fails to start or crashes, its pending requests fail and the next request starts a new worker. If it runs out of memory,
+ * only the request being handled fails.
  */
 export class AskedThread<Question extends object, Answer extends { readonly id: number }> {
   private worker: Worker | null = null;
   private lastId = 0;
-  /** In the order in which they are answered. */
+  /** Pending requests, in the order in which the worker handles them. */
   private readonly waiting = new Map<number, Asked<Question, Answer>>();
   private linger: NodeJS.Timeout | null = null;
 
   constructor(private readonly options: ThreadOptions) {}
 
-  /** `bytes`, which stay as they are until the answer, are copied and posted as the question's field of that name; questions are answered in their order. */
+  /**
+   * Sends a request with a copy of `bytes` in the field `name`. The caller must not modify `bytes` until the response arrives. Requests are
+   * handled in order.
+   */
   ask(question: Question, name: string, bytes: Uint8Array): Promise<Answer> {
     return new Promise((resolve, reject) => this.post({ question, name, bytes, resolve, reject }));
   }
 
-  /** Ends the thread; questions without an answer fail. */
+  /** Terminates the worker and fails all pending requests. */
   close(): void {
     const { worker } = this;
     if (worker === null) return;
@@ -57,21 +63,21 @@ export class AskedThread<Question extends object, Answer extends { readonly id: 
     try {
       this.worker ??= this.start();
     } catch (error) {
-      // The system gives no thread.
+      // The operating system could not create a thread.
       asked.reject(error);
       return;
     }
     if (this.linger !== null) clearTimeout(this.linger);
     this.lastId += 1;
     this.waiting.set(this.lastId, asked);
-    // A copy: what is posted would be copied with all of the memory around it.
+    // Copy the bytes, because posting a view would clone its entire underlying buffer.
     const copy = new Uint8Array(asked.bytes);
     this.worker.postMessage({ ...asked.question, id: this.lastId, [asked.name]: copy }, [copy.buffer]);
   }
 
   private start(): Worker {
     const { file, heapMegabytesMax } = this.options;
-    // Options that the process was started with are not for this thread.
+    // The worker must not inherit the process's command-line options.
     const worker = new Worker(file, { execArgv: [], resourceLimits: { maxOldGenerationSizeMb: heapMegabytesMax } });
     worker.on('message', (answer: Answer) => this.answered(answer));
     worker.on('error', (error: unknown) => {
@@ -79,7 +85,7 @@ export class AskedThread<Question extends object, Answer extends { readonly id: 
       this.gone(worker, error instanceof Error ? error : new Error(String(error)), isOutOfMemory);
     });
     worker.on('exit', (code) => this.gone(worker, new Error(`its thread ended with ${code}`), false));
-    // Last: a listener for messages makes it count again.
+    // This must come last, because adding a message listener references the worker again.
     worker.unref();
     return worker;
   }
@@ -92,7 +98,7 @@ export class AskedThread<Question extends object, Answer extends { readonly id: 
     this.linger.unref();
   }
 
-  /** An exit follows an error, and perhaps the start of another: only the first news of a thread counts. */
+  /** Handles a worker's failure once. An 'exit' event follows an 'error' event, possibly after a new worker has started. */
   private gone(worker: Worker, error: Error, isOutOfMemory: boolean): void {
     if (this.worker !== worker) return;
     const waiting = this.forget();
@@ -101,12 +107,12 @@ export class AskedThread<Question extends object, Answer extends { readonly id: 
       for (const { reject } of waiting) reject(error);
       return;
     }
-    // What it had answered has come before this news, so the first one was at work. The others had no part in it.
+    // All earlier responses have been delivered, so the first pending request exhausted the memory. Retry the others.
     waiting.shift()?.reject(new QuestionTooLarge(error.message));
     for (const asked of waiting) this.post(asked);
   }
 
-  /** Answers what the thread has not. */
+  /** Drops the worker and returns its pending requests. */
   private forget(): Asked<Question, Answer>[] {
     this.worker = null;
     if (this.linger !== null) clearTimeout(this.linger);

@@ -2,10 +2,13 @@ import { mkdir, open, rename, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 const FILES = 10;
-/** Longer than any line. */
+/** Number of bytes to read from the end of a file. Larger than the longest audit record. */
 const TAIL_BYTES = 256 * 1024;
 
-/** A file of lines that moves to FILE.1 … FILE.9 as it fills. After a failed write it is opened again, which libraries' streams are not. */
+/**
+ * An audit log file that rotates to FILE.1 through FILE.9 as it fills. Unlike common logging libraries, it reopens the file after a failed
+ * write.
+ */
 export class AuditFile {
   private handle: FileHandle | null = null;
   private size = 0;
@@ -15,7 +18,7 @@ export class AuditFile {
     private readonly bytesMax: number,
   ) {}
 
-  /** Answers the highest zxid that was written before; Infinity where there was no audit log. */
+  /** Opens the file. Returns the highest zxid already recorded, or Infinity if no audit log existed. */
   async begin(): Promise<number> {
     const tails = await Promise.all([this.path, `${this.path}.1`].map(tailOf));
     await this.open();
@@ -23,7 +26,7 @@ export class AuditFile {
     return [...tails.join('').matchAll(/"zxid":(\d+)\}\n/g)].reduce((most, [, zxid]) => Math.max(most, Number(zxid)), 0);
   }
 
-  /** One call at a time. */
+  /** Appends records. Calls must not overlap. */
   async write(lines: Uint8Array): Promise<void> {
     try {
       if (this.size > 0 && this.size + lines.length > this.bytesMax / FILES) await this.rotate();
@@ -47,7 +50,7 @@ export class AuditFile {
     const handle = await open(this.path, 'a', 0o640);
     this.handle = handle;
     this.size = (await handle.stat()).size;
-    // A line that a crash or a full disk has cut must not spoil the next one.
+    // Terminate a line that was truncated by a crash or a full disk, so that it does not corrupt the next record.
     if (this.size > 0 && (await tailOf(this.path))?.endsWith('\n') === false) await handle.appendFile('\n');
     return handle;
   }

@@ -1,11 +1,11 @@
 import type { AuditedOperation, Principal } from '@grove/engine';
 import { errorName } from '@grove/wire';
 
-/** A longer path is cut, and ends in an ellipsis. */
+/** Longer paths are truncated and end in an ellipsis. */
 const PATH_BYTES_MAX = 4_096;
-/** Time, numbers, operation and result, and a path of which every byte is escaped. */
+/** Maximum size of a record without the caller's identity, assuming that every byte of the path is escaped. */
 const REST_BYTES_MAX = 512 + 6 * PATH_BYTES_MAX;
-/** A caller chooses the names of its digests freely. */
+/** Digest user names are truncated to this length, because the client can choose any name. */
 const DIGEST_NAME_MAX = 64;
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
@@ -17,8 +17,8 @@ const ZXID = Buffer.from(',"zxid":');
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 /**
- * Writes lines of the audit log as bytes. A write has a few microseconds in all, so no string is made for its line: the writes of one frame
- * differ only in path and zxid, and the rest is copied from the line before.
+ * Encodes audit records directly into a buffer. This is on the write path, so it creates no strings. The writes in one frame differ only in
+ * path and zxid, so the other fields are copied from the previous record.
  */
 export class AuditLines {
   length = 0;
@@ -27,7 +27,7 @@ export class AuditLines {
   private readonly outcomes = new Map<string, Uint8Array>();
   private time = NO_BYTES;
   private timeMs = 0;
-  /** What the last line says in front of its path. */
+  /** The bytes of the previous record that precede its path. */
   private head = NO_BYTES;
   private principal: Principal | null = null;
   private sessionId = 0;
@@ -53,14 +53,14 @@ export class AuditLines {
     this.count += 1;
   }
 
-  /** A line about the log itself. */
+  /** Adds a record about the audit log itself, such as a count of omitted records. */
   note(operation: string, count: number): void {
     this.reserve(0);
     this.put(noteOf(operation, count));
     this.count += 1;
   }
 
-  /** The buffer with the lines so far; the next ones go into `next`. */
+  /** Returns the buffer with the records so far, and continues in `next`. */
   take(next: Buffer): Buffer {
     const { bytes } = this;
     this.bytes = next;
@@ -90,7 +90,7 @@ export class AuditLines {
   private callerOf(principal: Principal): Uint8Array {
     let bytes = this.callers.get(principal);
     if (bytes === undefined) {
-      // A digest's hash is as good as its password to whoever has time.
+      // Omit the hash from digest identities, because it allows the password to be cracked offline.
       const identity = principal.names.map((name) =>
         name.startsWith('digest:') ? name.slice(0, Math.min(DIGEST_NAME_MAX, name.lastIndexOf(':'))) : name,
       );

@@ -7,21 +7,24 @@ import { AuditLines, noteOf } from './audit-lines';
 
 const FLUSH_MS = 100;
 const FLUSH_BYTES = 256 * 1024;
-/** Lines that wait for a slow disk. Beyond it they are lost and counted: the audit log never holds up the cluster. */
+/** Limit on records buffered for a slow disk. Further records are dropped and counted, so that auditing never blocks the cluster. */
 const WAITING_BYTES_MAX = 16 * 1024 * 1024;
-/** Bytes a second for refusals, which anybody can cause: they must not push the writes out of the buffer or the files. */
+/**
+ * Rate limits for records of denied requests, in bytes per second. Any client can cause denials, and they must not displace the records of
+ * writes.
+ */
 const REFUSAL_BYTES = { ofAddress: 64 * 1024, ofAll: 256 * 1024 };
 
 export type AuditSink = Pick<AuditFile, 'write' | 'close'>;
 
-/** Gathers the lines of the audit log and writes them in the background. */
+/** Buffers audit records and writes them in the background. */
 export class AuditWriter implements AuditLog {
   private readonly lines = new AuditLines(Buffer.allocUnsafe(2 * FLUSH_BYTES));
   private spare: Buffer = Buffer.allocUnsafe(2 * FLUSH_BYTES);
   private writing: Promise<void> | null = null;
-  /** Since the log last said so. */
+  /** Number of dropped records that have not yet been reported in the audit log. */
   private lost = 0;
-  /** Of this second. */
+  /** Denied requests in the current second. */
   private refusals = { byAddress: new Map<string, number>(), bytes: 0, omitted: 0 };
   private readonly eachSecond = setInterval(() => this.renewBudget(), 1_000).unref();
   private readonly timer = setInterval(() => void this.flush(), FLUSH_MS).unref();
@@ -104,7 +107,7 @@ export class AuditWriter implements AuditLog {
   }
 }
 
-/** Through the logger, so that no line of one log lands inside a line of the other. */
+/** Writes to standard output through the logger, so that audit records and log lines never interleave. */
 function outputOf(logger: Logger): AuditSink {
   return {
     write: (lines) =>

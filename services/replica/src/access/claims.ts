@@ -11,7 +11,7 @@ export function claimAt(claims: unknown, path: string): unknown {
   return undefined;
 }
 
-/** Returns true if the token says that the claim has values which it does not include. */
+/** Returns true if the token indicates that the issuer omitted the claim's values. */
 export function isClaimOmitted(claims: Claims, path: string): boolean {
   const [root = path] = path.split('.');
   if ([path, root].some((name) => claimAt(claims['_claim_names'], name) !== undefined)) return true;

@@ -1,6 +1,6 @@
 /**
- * Runs one piece of work at a time, by turns of the callers' addresses. Cryptography runs in the threads that write the log too, so a
- * flood of wrong credentials gets one of them, and delays another address by one check.
+ * Runs one task at a time, round-robin across client addresses. Credential checks share a thread pool with log writes. This queue limits a
+ * flood of invalid credentials to one thread, and delays other addresses by only one check.
  */
 export class FairQueue {
   private readonly lanes = new Map<string, (() => Promise<void>)[]>();
@@ -14,11 +14,11 @@ export class FairQueue {
 
   isFull(address: string): boolean {
     const own = this.lanes.get(address)?.length ?? 0;
-    // The second half is kept for addresses of which nothing waits.
+    // Half of the capacity is reserved for addresses that have nothing queued.
     return own >= this.laneMax || this.waiting >= (own === 0 ? this.waitingMax : this.waitingMax / 2);
   }
 
-  /** Null: too much waits already. */
+  /** Queues a task. Returns null if the queue is full. */
   run<Result>(address: string, work: () => Promise<Result>): Promise<Result> | null {
     const lane = this.lanes.get(address) ?? [];
     if (this.isFull(address)) return null;

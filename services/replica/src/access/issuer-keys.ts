@@ -4,15 +4,15 @@ import type { JWTVerifyGetKey } from 'jose' with { 'resolution-mode': 'import' }
 import type { Issuer } from './issuers';
 import type { KeySet } from './saved-keys';
 
-/** Between two loads: anybody can send a token with an unknown key. */
+/** Minimum interval between key fetches, because any client can trigger one by sending a token with an unknown key. */
 const LOAD_GAP_MS = 1_000;
 
-/** The current keys of one issuer. While they cannot be loaded, the last ones stay in use, also across a restart. */
+/** Caches one token issuer's signing keys. If a refresh fails, the previous keys stay in use, even across a restart. */
 export class IssuerKeys {
   name: string | null;
-  /** Null: none were loaded yet. */
+  /** Null until keys have been loaded. */
   keys: JWTVerifyGetKey | null = null;
-  /** Why the last load failed; null: it did not. */
+  /** The error from the last load, or null if it succeeded. */
   problem: string | null = null;
   /** Resolves after the first load or, if that fails, after the saved keys were read. */
   readonly initialized: Promise<void>;
@@ -33,7 +33,10 @@ export class IssuerKeys {
     this.initialized = this.refresh().then(() => this.restore());
   }
 
-  /** Resolves after a load that began later than this call, so that it has every key that the issuer had used by then. */
+  /**
+   * Reloads the keys. Resolves after a load that started after this call, so the result includes every key that the issuer had used by
+   * then.
+   */
   refresh(): Promise<void> {
     if (this.next === null) {
       this.next = this.rested.then(() => {

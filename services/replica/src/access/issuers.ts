@@ -11,19 +11,19 @@ import { SavedKeys, type KeySet } from './saved-keys';
 const TIMEOUT_MS = 5_000;
 const BODY_BYTES_MAX = 1024 * 1024;
 const DISCOVERY_PATH = '/.well-known/openid-configuration';
-/** A withdrawn key counts for so much longer. */
+/** Key refresh intervals. A revoked key remains valid for up to this long. */
 const REFRESH_MS = { file: 2_000, server: 60_000 };
 const NAME = /^\P{Cc}{1,1000}$/u;
 
-/** Who signs tokens: where its keys are, and what its claims mean. */
+/** A token issuer: how to load its keys, and how to map its claims to identities. */
 export interface Issuer {
-  /** Its `iss`, where that is known before `load`. */
+  /** The issuer's `iss` value, or null if it is known only after `load`. */
   readonly name: string | null;
   readonly refreshMs: number;
   /** Null if the keys are not saved across restarts. */
   readonly saved: SavedKeys | null;
   load(): Promise<KeySet>;
-  /** `scheme:id`, the bearer's own name first; or why the claims name nobody. */
+  /** Returns the token's identities as `scheme:id`, with the subject first, or an error message if the claims are invalid. */
   identitiesOf(claims: Readonly<Record<string, unknown>>): string[] | string;
 }
 
@@ -61,7 +61,7 @@ function oidcIssuer(
       const groups = [claimAt(claims, groupsClaim) ?? []].flat();
       if (!isName(own)) return `the token has no name in its claim ${nameClaim}`;
       if (nameClaim === 'email' && !isEmailVerified(claims)) return 'the e-mail address in the token is not verified';
-      // Leaving one out could lift a denial.
+      // Reject incomplete group lists, because a missing group could bypass a deny rule.
       if (isClaimOmitted(claims, groupsClaim))
         return `the issuer omitted the claim ${groupsClaim} (_claim_names or hasgroups), usually because of too many groups; configure it to send only the groups assigned to this application`;
       if (!groups.every(isName) || hasMalformedParent(claims, groupsClaim))

@@ -10,15 +10,15 @@ import { BUSY, VerdictCache } from './verdict-cache';
 const TOKEN_BYTES_MAX = 32 * 1024;
 const WAITING_OF_ADDRESS_MAX = 2_000;
 const WAITING_MAX = 10_000;
-/** For `nbf`, where the issuer's clock is ahead. The engine judges the expiry exactly. */
+/** Clock skew allowed for `nbf`. The engine checks expiry separately, without tolerance. */
 const CLOCK_TOLERANCE_S = 60;
 const ALGORITHMS = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256', 'ES384', 'ES512', 'EdDSA', 'Ed25519'];
 
-/** Newer keys may change this verdict. */
+/** The only rejection that refreshing the issuer's keys can change. */
 const NOT_SIGNED = { type: 'refused', reason: 'the token is not signed by a key of its issuer' } as const;
 const NO_KEYS = { type: 'unavailable', reason: "the keys of the token's issuer cannot be loaded; the replica's log says why" } as const;
 
-/** Checks JSON Web Tokens, by `jose`. */
+/** Authenticates JSON Web Tokens, using `jose`. */
 export class Tokens {
   private readonly verdicts = new VerdictCache<TokenClaims>();
   private readonly queue = new FairQueue(WAITING_OF_ADDRESS_MAX, WAITING_MAX);
@@ -53,7 +53,7 @@ export class Tokens {
     const verify = () => this.queue.run(address, () => this.verify(token, from).catch(refusalOf)) ?? BUSY;
     const first = await verify();
     if (first !== NOT_SIGNED) return first;
-    // The caller waits for the issuer's newest keys, so that no call fails when they rotate.
+    // Refresh the keys and retry, so that key rotation does not fail any call.
     await from.refresh();
     return from.problem === null ? verify() : NO_KEYS;
   }

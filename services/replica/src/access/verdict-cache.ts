@@ -2,12 +2,15 @@ import { createHmac, randomBytes } from 'node:crypto';
 import type { Verdict } from '@grove/engine';
 
 const KEPT_MAX = 10_000;
-/** Calls of one address that wait for a check, each with its request in memory. */
+/** Limit on calls per address that wait for a credential check. Each holds its request in memory. */
 const WAITING_MAX = 10_000;
 
 export const BUSY = { type: 'unavailable', reason: 'too many credentials wait to be checked at this replica' } as const;
 
-/** Remembers which proofs were valid, since unary callers send theirs with every call. It keeps keyed hashes, not the proofs. */
+/**
+ * Caches successful credential checks, because unary clients send credentials with every call. It stores keyed hashes, never the
+ * credentials.
+ */
 export class VerdictCache<Proved> {
   private readonly secret = randomBytes(32);
   private valid = new Map<string, Verdict<Proved>>();
@@ -18,7 +21,10 @@ export class VerdictCache<Proved> {
     return (this.waiting.get(address) ?? 0) >= WAITING_MAX;
   }
 
-  /** `against`: what the verdict depends on beside the proof. `check` never rejects. */
+  /**
+   * Calls `done` with the cached result, or runs `check`, which must never reject. `against` is any other input that the result depends on,
+   * such as the stored password hash.
+   */
   ask(
     proof: Uint8Array,
     against: string,
@@ -56,7 +62,7 @@ export class VerdictCache<Proved> {
     else this.waiting.set(address, waiting);
   }
 
-  /** Checks that are under way are not remembered either. */
+  /** Clears the cache. Results of checks in progress are not cached either. */
   forget(): void {
     this.valid = new Map();
   }

@@ -6,21 +6,21 @@ import { apiOf } from './stateful-set';
 
 export interface TokenSettings {
   readonly audience: string;
-  /** An OpenID Connect issuer. `keysFile`: null where it is asked for its keys. */
+  /** The OpenID Connect issuer, if any. If `keysFile` is null, keys are fetched from the issuer. */
   readonly oidc: {
     readonly issuer: string;
     readonly keysFile: string | null;
     readonly nameClaim: string;
     readonly groupsClaim: string;
   } | null;
-  /** The API server whose service accounts are taken. */
+  /** The Kubernetes API server whose service account tokens are accepted, if any. */
   readonly kubernetes: { readonly url: string; readonly accountDir: string } | null;
 }
 
 export interface AuditSettings {
-  /** Null: standard output. */
+  /** Null means standard output. */
   readonly file: string | null;
-  /** Of the file and the older ones together. */
+  /** Maximum total size of the current file and the rotated files. */
   readonly bytesMax: number;
 }
 
@@ -56,13 +56,13 @@ export function auditSettings(values: SettingValues): AuditSettings | null {
   return to === '' ? null : { file: isOutput ? null : resolve(values['data-dir'], to), bytesMax: values['audit-log-max-bytes'] };
 }
 
-/** Whoever can change keys on their way can be anybody. */
+/** Returns true for HTTPS and loopback URLs. An attacker who can modify keys in transit can forge any token. */
 export function isSafeSource(url: string): boolean {
   const { protocol = '', hostname = '' } = URL.canParse(url) ? new URL(url) : {};
   return protocol === 'https:' || (protocol === 'http:' && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname));
 }
 
-/** The keys of a JSON Web Key Set, in UTF-8 or UTF-16. @throws Error that says what is wrong, and repeats nothing of the content. */
+/** Parses a JSON Web Key Set encoded in UTF-8 or UTF-16. Throws if it is invalid; the error never quotes the content. */
 export function keysIn(bytes: Buffer): object[] {
   const [first, second] = bytes;
   const encoding = first === 0xfe || first === 0 ? 'utf-16be' : first === 0xff || second === 0 ? 'utf-16le' : 'utf-8';

@@ -1,6 +1,6 @@
 import { ConfigurationMistake } from './configuration-mistake';
 
-/** `--browser-origins`: a list of what browsers send as `Origin`. Not all pages there are: their users would not know what these do to the tree. */
+/** Parses `--browser-origins`. There is no wildcard, because it would let any web page access the tree through a visitor's browser. */
 export function parseOrigins(list: string): ReadonlySet<string> {
   const origins = list
     .split(',')

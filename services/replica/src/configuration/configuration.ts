@@ -12,12 +12,12 @@ import { environmentName, settingGroups, type Setting, type SettingValues } from
 import { readTls, type Tls } from './tls';
 import { fourLetterWords } from './zookeeper-words';
 
-/** Everything a replica is told from outside. */
+/** The validated configuration of a replica. */
 export interface Configuration {
   readonly engine: EngineOptions;
   readonly dataDir: string;
   readonly logLevel: LogLevelName;
-  /** Of a collector of traces; null: there is none. */
+  /** URL of the OpenTelemetry collector, or null if tracing is disabled. */
   readonly otlpEndpoint: string | null;
   readonly listenHost: string;
   readonly clientPort: number;
@@ -25,13 +25,13 @@ export interface Configuration {
   readonly httpPort: number;
   readonly zooKeeper: ZooKeeperSettings;
   readonly tokens: TokenSettings;
-  /** Null: there is no audit log. */
+  /** Null if audit logging is disabled. */
   readonly audit: AuditSettings | null;
   readonly peer: PeerSettings;
   readonly client: ClientSettings;
-  /** Null: the members are changed by command alone. */
+  /** The StatefulSet that membership follows, or null if membership is changed only by command. */
   readonly statefulSet: StatefulSet | null;
-  /** Between "not ready" and the end of the service; part of the timeout. */
+  /** How long the replica keeps serving after it reports not ready. Counts toward `shutdownTimeoutMs`. */
   readonly shutdownPauseMs: number;
   readonly shutdownTimeoutMs: number;
 }
@@ -41,59 +41,59 @@ export interface PeerSettings {
   readonly keepaliveMs: number;
   readonly keepaliveTimeoutMs: number;
   readonly backlogBytesMax: number;
-  /** Mutual; null: plain text. */
+  /** Mutual TLS settings, or null for plaintext. */
   readonly tls: Tls | null;
 }
 
 export interface ClientSettings {
   readonly connectionsMax: number;
   readonly streamsMax: number;
-  /** Calls and streams on one connection, at a time. */
+  /** Maximum number of concurrent calls and streams per connection. */
   readonly connectionStreamsMax: number;
-  /** Processes that hold the connections; 0: this one does. */
+  /** Number of worker processes for client connections. With 0, the replica handles connections itself. */
   readonly workers: number;
   readonly keepaliveMs: number;
   readonly keepaliveTimeoutMs: number;
-  /** Null: plain text. */
+  /** Null for plaintext. */
   readonly tls: Tls | null;
-  /** Only clients whose certificate the CA signed come in. */
+  /** Whether clients must present a certificate signed by the client CA. */
   readonly tlsRequire: boolean;
-  /** Whose pages may call from a browser. */
+  /** Origins that may call the replica from a browser. */
   readonly browserOrigins: ReadonlySet<string>;
 }
 
 export interface ZooKeeperSettings {
-  /** Whether ZooKeeper's clients are served. */
+  /** Whether the ZooKeeper protocol is enabled. */
   readonly isOn: boolean;
   readonly port: number;
-  /** Connections of one address; 0 for no bound. */
+  /** Maximum number of connections per client address, or 0 for no limit. */
   readonly addressConnectionsMax: number;
   readonly words: ReadonlySet<string>;
-  /** Whether they may change the members (reconfig), where they are the superuser. */
+  /** Whether the superuser may change membership with `reconfig`. */
   readonly isReconfigOn: boolean;
-  /** Whether hard quotas refuse their writes; else these are warned. */
+  /** Whether writes from ZooKeeper clients that exceed a hard quota are rejected. If false, they only cause a warning. */
   readonly enforcesQuota: boolean;
-  /** Longest response, in bytes. */
+  /** Maximum response size, in bytes. */
   readonly bufferBytesMax: number;
   /** True if `bufferBytesMax` was set, false if it follows from the client backlog. */
   readonly knowsClientBuffer: boolean;
 }
 
-/** What came of reading flags and environment. */
+/** The result of parsing flags and environment variables. */
 export type ConfigurationResult =
   | { readonly type: 'configuration'; readonly configuration: Configuration }
-  /** `--help` or `--version` was asked for. */
+  /** The output of `--help` or `--version`. */
   | { readonly type: 'text'; readonly text: string }
-  /** One line for the operator; the process ends with code 2. */
+  /** A one-line error message. The process exits with code 2. */
   | { readonly type: 'mistake'; readonly message: string };
 
-/** What Java clients take by default. */
+/** The default `jute.maxbuffer` of Java clients. */
 const JUTE_BUFFER_BYTES = 1024 * 1024 - 1;
 const BUFFER_BYTES_MIN = 64 * 1024;
-/** A client may have so much unread when its longest answer comes. */
+/** Headroom for unread responses that a client may have queued when its largest response arrives. */
 const UNREAD_BESIDE_BYTES = 2 * 1024 * 1024;
 
-/** The settings without a default. */
+/** Values of the settings that have no default. */
 const unset = {
   replica: '',
   members: '',
@@ -122,7 +122,7 @@ const unset = {
   'peer-tls-ca': '',
 } as const;
 
-/** What somebody typed may be in it, line ends included. */
+/** Removes line breaks, which user input quoted in a message may contain. */
 function inOneLine(message: string): string {
   return message.replaceAll(/\s*[\r\n]+\s*/g, ' ');
 }
@@ -131,14 +131,14 @@ function endpointOf(text: string): string | null {
   if (text === '') return null;
   const { protocol = '', username = '', password = '' } = URL.canParse(text) ? new URL(text) : {};
   if (/^https?:$/.test(protocol) && username === '' && password === '') return text;
-  // Never said back: there may be a password in it.
+  // Do not echo the value, because it may contain a password.
   throw new ConfigurationMistake('--otlp-endpoint must be an address of the form http://HOST:4318, without a user.');
 }
 
 /**
- * Reads the settings from flags and `GROVE_*` variables (a flag wins) and checks them, alone and together.
- *
- * `args`: without node and script. `hostname`: of this machine, for `--replica hostname`. `memoryBytes`: what this process may take.
+ * Reads and validates the settings from flags and `GROVE_*` environment variables. Flags take precedence.
+ * `args` excludes the Node.js executable and the script. `hostname` is used for `--replica hostname`. `memoryBytes` is the memory available
+ * to this process.
  */
 export function readConfiguration(
   args: readonly string[],
@@ -181,9 +181,9 @@ function declareCommand(version: string, print: (text: string) => void): Command
   for (const [title, settings] of Object.entries(settingGroups)) {
     for (const [flag, setting] of Object.entries<Setting>(settings)) {
       const option = new Option(`--${flag}${placeholderOf(setting)}`, setting.help).helpGroup(title);
-      // Commander keys the values by camel case; the name as it is written reads better in messages and tables.
+      // Key the values by flag name instead of Commander's camel case, so that error messages can use the keys.
       option.attributeName = () => flag;
-      // What has no default, or one that depends on others, says so in its help.
+      // If a setting has no default or a computed one, its help text explains that.
       if (setting.initial !== '' && setting.initial !== false) option.default(setting.initial);
       if (setting.kind !== 'switch') option.argParser((value) => parseValue(setting, value));
       command.addOption(option);
@@ -198,11 +198,11 @@ function placeholderOf(setting: Setting): string {
   return ` <${setting.kind === 'number' ? 'number' : setting.placeholder}>`;
 }
 
-/** Fills in from the environment what no flag has set. */
+/** Applies environment variables to the settings that no flag has set. */
 function addEnvironment(command: Command, environment: Readonly<Record<string, string | undefined>>): void {
   for (const [flag, setting] of Object.values(settingGroups).flatMap((group) => Object.entries<Setting>(group))) {
     const given = environment[environmentName(flag)];
-    // An empty variable counts as unset: a manifest cannot leave one out conditionally.
+    // Treat an empty variable as unset, because a manifest cannot omit a variable conditionally.
     if (given === undefined || given === '' || command.getOptionValueSource(flag) === 'cli') continue;
     command.setOptionValueWithSource(flag, parseFromEnvironment(flag, setting, given), 'env');
   }
@@ -235,7 +235,7 @@ function parseValue(setting: Setting, value: string): string | number | boolean 
   return parsed;
 }
 
-/** Checks what concerns several settings and gives them their shape. */
+/** Validates the constraints between settings and builds the configuration. */
 function check(
   values: SettingValues,
   environment: Readonly<Record<string, string | undefined>>,
@@ -283,7 +283,7 @@ function check(
   if (values['data-max-bytes'] + 65_536 > values['frame-max-bytes']) {
     throw new ConfigurationMistake('--frame-max-bytes must be at least 65536 above --data-max-bytes, to hold a whole request.');
   }
-  // Never said back: it may be a password, put here by mistake.
+  // Do not echo the value, because it may be a plaintext password entered by mistake.
   if (values['superuser-digest'] !== '' && !/^[^:]+:[A-Za-z0-9+/]{27}=$/.test(values['superuser-digest'])) {
     throw new ConfigurationMistake('--superuser-digest must be USER:HASH, where HASH is base64 of SHA-1 of USER:PASSWORD (28 characters).');
   }
@@ -303,7 +303,8 @@ function check(
     engine: {
       replica,
       initialMembers,
-      // The first pod alone forms a cluster, of as many as there are to be then: two that had read different numbers would form two.
+      // In a StatefulSet, only the first pod bootstraps the cluster. Pods that read different replica counts could otherwise bootstrap two
+      // clusters.
       joinsOnly: values.join || statefulSet !== null,
       mayFormAlone: values.form,
       featureLevel: defaultEngineOptions.featureLevel,
@@ -455,7 +456,7 @@ function parseReplica(value: string, hostname: string): number {
   return number;
 }
 
-/** `1=host:7420/host:7410,2=…` */
+/** Parses a member list such as `1=host:7420/host:7410,2=…`. */
 function parseMembers(list: string): EngineOptions['initialMembers'] {
   if (list === '') throw new ConfigurationMistake('--members (GROVE_MEMBERS) is missing: N=HOST:PEERPORT[/HOST:CLIENTPORT],…');
   const members = list.split(',').map((item) => {
@@ -477,7 +478,7 @@ function parseMembers(list: string): EngineOptions['initialMembers'] {
   return members;
 }
 
-/** HOST:PORT, where an IPv6 host stands in brackets. */
+/** Parses HOST:PORT. An IPv6 host must be in brackets. Returns null if the address is invalid. */
 function parseAddress(text: string | undefined): { readonly host: string; readonly port: number } | null {
   const match = /^(\[[0-9a-fA-F:.]+\]|[A-Za-z0-9._-]+):([0-9]{1,5})$/.exec(text ?? '');
   const host = match?.[1];

@@ -5,20 +5,21 @@ import type { SettingValues } from './settings';
 
 const MIB = 1024 * 1024;
 
-/** Other programs have the rest of a machine, and maybe other replicas. */
+/** Fraction of the machine's memory to use if there is no container limit. The rest is left for other programs and replicas. */
 const SHARE_OF_MACHINE = 1 / 2;
 
-/**
- * What a replica takes beside its data, however much there is of that: Node and its code 110 MiB, the history and the newest log 50, RocksDB 40.
- */
+/** Fixed memory overhead of a replica: 110 MiB for Node.js and code, 50 MiB for the history and log cache, and 40 MiB for RocksDB. */
 const BESIDE_DATA_BYTES = 200 * MIB;
-/** Of what is left. The rest is for what grows with the memory: buffers, the log that a start reads, and what a snapshot copies aside. */
+/**
+ * Fraction of the remaining memory that data may use. The rest is for buffers, the log replayed at startup, and copies made during a
+ * snapshot.
+ */
 const DATA_SHARE = 0.65;
 const DATA_BYTES_MIN = 16 * MIB;
 
 /**
- * Buffers have bounds of their own, whose defaults together would not fit into a small container: at most so large a part of its memory. A start holds the log
- * since the last snapshot.
+ * Caps on default buffer limits, as fractions of available memory. Uncapped, the defaults would not fit in a small container. The snapshot
+ * threshold is included because startup loads the log since the last snapshot into memory.
  */
 const PARTS = {
   'pending-max-bytes': { initial: defaultEngineOptions.maxPendingBytes, share: 1 / 16 },
@@ -27,19 +28,22 @@ const PARTS = {
   'snapshot-every-bytes': { initial: defaultEngineOptions.snapshotEveryBytes, share: 1 / 16 },
 } as const;
 
-/** What this process may take: the limit of its container (of either version of cgroups), else half of the machine; never more than a parent cgroup allows. */
+/**
+ * Returns the memory available to this process: its cgroup limit (v1 or v2), or otherwise half of the machine's memory. The result never
+ * exceeds a parent cgroup's limit.
+ */
 export function processMemoryBytes(): number {
   const { own, inherited } = cgroupLimits() ?? { own: process.constrainedMemory(), inherited: Infinity };
   const total = totalmem();
   return Math.min(inherited, own > 0 && own < total ? own : total * SHARE_OF_MACHINE);
 }
 
-/** How much the data may take of a process with so much memory. Measured: packages/engine/DESIGN.md, "Full memory, full disks". */
+/** Returns the default memory limit for data, given the memory available to the process. */
 export function dataBytesMax(processBytes: number): number {
   return Math.max(DATA_BYTES_MIN, Math.floor((processBytes - BESIDE_DATA_BYTES) * DATA_SHARE));
 }
 
-/** A bound of a buffer: as it was set, but its default only as far as the memory goes. */
+/** Returns a buffer's limit. A default value is capped to a fraction of available memory; any other value is used as is. */
 export function boundOfBuffer(name: keyof typeof PARTS, values: SettingValues, processBytes: number): number {
   const { initial, share } = PARTS[name];
   return values[name] === initial ? Math.min(initial, Math.floor(processBytes * share)) : values[name];

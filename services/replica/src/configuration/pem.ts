@@ -4,8 +4,8 @@ const block = /^-----BEGIN ([A-Z0-9 ]+)-----([A-Za-z0-9+/=\s]*)-----END \1-----\
 const lineLetters = /.{1,64}/g;
 
 /**
- * PEM as OpenSSL reads it, from a file as people save it: with a byte-order mark, in UTF-16, with spaces around the lines or other line ends. OpenSSL skips such
- * a block without a word, so that of two authorities one would count.
+ * Normalizes a PEM file that has a byte-order mark, UTF-16 encoding, extra whitespace or other line endings. OpenSSL silently skips such
+ * blocks, which could drop a CA from a bundle.
  */
 export function pemOf(file: Buffer): Buffer {
   const lines = textOf(file)
@@ -18,26 +18,26 @@ export function pemOf(file: Buffer): Buffer {
   return Buffer.from(written, 'latin1');
 }
 
-/** Every character that counts in PEM is ASCII: others may come out as anything. */
+/** Decodes the file. Only ASCII matters in PEM, so other characters may be garbled. */
 function textOf(file: Buffer): string {
   if (file[0] === 0xef && file[1] === 0xbb && file[2] === 0xbf) return file.toString('latin1', 3);
   const firstDash = file.indexOf('-');
   const isWide = (file[0] === 0xff && file[1] === 0xfe) || (file[0] === 0xfe && file[1] === 0xff) || file.includes('-\0-\0-');
   if (!isWide) return file.toString('latin1');
-  // The half of each unit that holds ASCII: the first one where the low byte comes first.
+  // Keep the byte of each UTF-16 code unit that holds the ASCII value. Its position depends on the byte order.
   const ascii = file.filter((_, index) => index % 2 === firstDash % 2);
   return Buffer.from(ascii)
     .toString('latin1')
     .replace(/^[\xfe\xff]/, '');
 }
 
-/** Every certificate in it. Throws where one is broken. */
+/** Parses all certificates in a PEM file. Throws if any is invalid. */
 export function certificatesIn(pem: Buffer): X509Certificate[] {
   const blocks = pem.toString('latin1').match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
   return blocks.map((each) => new X509Certificate(each));
 }
 
-/** Whether it stops within a block: a file that is being written, or whose disk was full. */
+/** Returns true if the file ends inside a PEM block, for example because it is still being written. */
 export function isCutOff(pem: Buffer): boolean {
   const text = pem.toString('latin1');
   return (text.match(/-----BEGIN /g) ?? []).length !== (text.match(/-----END [A-Z0-9 ]+-----/g) ?? []).length;
