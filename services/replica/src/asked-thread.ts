@@ -55,7 +55,7 @@ export class AskedThread<Question extends object, Answer extends { readonly id: 
   close(): void {
     const { worker } = this;
     if (worker === null) return;
-    for (const { reject } of this.forget()) reject(new Error('it was closed'));
+    for (const { reject } of this.forget()) reject(new Error('the worker thread was stopped'));
     void worker.terminate();
   }
 
@@ -84,7 +84,7 @@ export class AskedThread<Question extends object, Answer extends { readonly id: 
       const isOutOfMemory = (error as { code?: unknown } | null)?.code === 'ERR_WORKER_OUT_OF_MEMORY';
       this.gone(worker, error instanceof Error ? error : new Error(String(error)), isOutOfMemory);
     });
-    worker.on('exit', (code) => this.gone(worker, new Error(`its thread ended with ${code}`), false));
+    worker.on('exit', (code) => this.gone(worker, new Error(`the worker thread exited with code ${code}`), false));
     // This must come last, because adding a message listener references the worker again.
     worker.unref();
     return worker;

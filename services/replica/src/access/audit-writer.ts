@@ -40,14 +40,14 @@ export class AuditWriter implements AuditLog {
     if (file === null) return new AuditWriter(outputOf(logger), Infinity, logger, countLost);
     const sink = new AuditFile(file, bytesMax);
     const recordedZxid = await sink.begin().catch((error: unknown) => {
-      throw new Error(`--audit-log cannot be written: ${(error as Error).message}`);
+      throw new Error(`cannot write to --audit-log: ${(error as Error).message}`);
     });
     return new AuditWriter(sink, recordedZxid, logger, countLost);
   }
 
   record(operation: Readonly<AuditedOperation>): void {
     const { code, principal } = operation;
-    if (this.lines.length >= WAITING_BYTES_MAX) this.lose(1, 'it is written too slowly');
+    if (this.lines.length >= WAITING_BYTES_MAX) this.lose(1, 'the audit log destination is too slow');
     else if (code === ErrorCode.NOAUTH || code === ErrorCode.AUTHFAILED || !principal.isAdmitted) this.addRefusal(operation);
     else this.lines.add(operation);
     if (this.lines.length >= FLUSH_BYTES) void this.flush();
@@ -101,7 +101,7 @@ export class AuditWriter implements AuditLog {
   }
 
   private lose(count: number, reason: string): void {
-    if (this.lost === 0) this.logger.log('error', 'lines of the audit log are lost', { reason });
+    if (this.lost === 0) this.logger.log('error', 'dropping audit log records', { reason });
     this.lost += count;
     this.countLost(count);
   }
@@ -111,7 +111,7 @@ export class AuditWriter implements AuditLog {
 function outputOf(logger: Logger): AuditSink {
   return {
     write: (lines) =>
-      logger.writeLines(Buffer.from(lines).toString()) ? Promise.resolve() : Promise.reject(new Error('standard output is not read')),
+      logger.writeLines(Buffer.from(lines).toString()) ? Promise.resolve() : Promise.reject(new Error('standard output is not being read')),
     close: () => Promise.resolve(),
   };
 }

@@ -56,12 +56,12 @@ export class IssuerKeys {
     try {
       const keySet = await this.issuer.load();
       if (await this.use(keySet))
-        this.logger.log('info', 'the keys of a token issuer were loaded', { issuer: keySet.name, keys: keySet.keys.length });
+        this.logger.log('info', 'loaded token issuer keys', { issuer: keySet.name, keys: keySet.keys.length });
       this.problem = null;
       await this.save(keySet);
     } catch (error) {
       const { message: reason } = error as Error;
-      if (reason !== this.problem) this.logger.log('warn', 'the keys of a token issuer cannot be loaded', { issuer: this.name, reason });
+      if (reason !== this.problem) this.logger.log('warn', 'failed to load token issuer keys', { issuer: this.name, reason });
       this.problem = reason;
     }
   }
@@ -86,7 +86,7 @@ export class IssuerKeys {
       await saved.write(keySet);
       this.written = this.loaded;
     } catch (error) {
-      this.logger.log('warn', 'the keys of a token issuer cannot be saved', { file: saved.file, reason: (error as Error).message });
+      this.logger.log('warn', 'failed to save token issuer keys', { file: saved.file, reason: (error as Error).message });
     }
   }
 
@@ -98,9 +98,9 @@ export class IssuerKeys {
       const keySet = await saved.read();
       if (keySet === null) return;
       await this.use(keySet);
-      this.logger.log('warn', 'using the saved keys of a token issuer until it is reachable', { issuer: keySet.name, file: saved.file });
+      this.logger.log('warn', 'using saved token issuer keys until the issuer is reachable', { issuer: keySet.name, file: saved.file });
     } catch (error) {
-      this.logger.log('warn', 'the saved keys of a token issuer cannot be read', { file: saved.file, reason: (error as Error).message });
+      this.logger.log('warn', 'failed to read saved token issuer keys', { file: saved.file, reason: (error as Error).message });
     }
   }
 }

@@ -52,20 +52,20 @@ function oidcIssuer(
     async load() {
       if (keysFile !== null) return { name, keys: keysIn(await readFile(keysFile)) };
       const { issuer, jwks_uri: url } = await discover(name.replace(/\/$/, ''), getPublic);
-      if (issuer !== name) throw new Error(`it calls itself ${issuer}: --token-issuer must be exactly that`);
-      if (typeof url !== 'string' || !isSafeSource(url)) throw new Error('its jwks_uri does not begin with https://');
+      if (issuer !== name) throw new Error(`the issuer identifies itself as ${issuer}; set --token-issuer to exactly this value`);
+      if (typeof url !== 'string' || !isSafeSource(url)) throw new Error("the issuer's jwks_uri must start with https://");
       return { name, keys: keysIn(await getPublic(url)) };
     },
     identitiesOf(claims) {
       const own = claimAt(claims, nameClaim);
       const groups = [claimAt(claims, groupsClaim) ?? []].flat();
-      if (!isName(own)) return `the token has no name in its claim ${nameClaim}`;
-      if (nameClaim === 'email' && !isEmailVerified(claims)) return 'the e-mail address in the token is not verified';
+      if (!isName(own)) return `the token's ${nameClaim} claim is missing or is not a valid name`;
+      if (nameClaim === 'email' && !isEmailVerified(claims)) return 'the email address in the token is not verified';
       // Reject incomplete group lists, because a missing group could bypass a deny rule.
       if (isClaimOmitted(claims, groupsClaim))
         return `the issuer omitted the claim ${groupsClaim} (_claim_names or hasgroups), usually because of too many groups; configure it to send only the groups assigned to this application`;
       if (!groups.every(isName) || hasMalformedParent(claims, groupsClaim))
-        return `the claim ${groupsClaim} of the token is no list of names`;
+        return `the token's ${groupsClaim} claim is not a list of names`;
       return [`oidc:${own}`, ...groups.map((group) => `group:${group}`)];
     },
   };
@@ -85,7 +85,7 @@ function kubernetesIssuer({ url, accountDir }: NonNullable<TokenSettings['kubern
     },
     identitiesOf({ sub }) {
       const [, namespace, account] = (isName(sub) && /^system:serviceaccount:([a-z0-9-]+):([a-z0-9.-]+)$/.exec(sub)) || [];
-      return account === undefined ? 'the token is of no service account' : [`k8s:${namespace}/${account}`, `k8s:${namespace}/*`];
+      return account === undefined ? "the token's subject is not a service account" : [`k8s:${namespace}/${account}`, `k8s:${namespace}/*`];
     },
   };
 }
@@ -96,7 +96,7 @@ function isName(value: unknown): value is string {
 
 async function discover(base: string, getDocument: Get): Promise<{ readonly issuer: string; readonly jwks_uri: unknown }> {
   const { issuer, jwks_uri } = JSON.parse((await getDocument(base + DISCOVERY_PATH)).toString()) as Record<string, unknown>;
-  if (typeof issuer !== 'string') throw new Error(`${base}${DISCOVERY_PATH} names no issuer`);
+  if (typeof issuer !== 'string') throw new Error(`${base}${DISCOVERY_PATH} has no "issuer" field`);
   return { issuer, jwks_uri };
 }
 
@@ -114,6 +114,6 @@ async function getThroughProxy(url: string, environment: Environment): Promise<B
 
 async function get(url: string, options?: RequestOptions): Promise<Buffer> {
   const { code, body } = await httpGet({ ...urlToHttpOptions(new URL(url)), ...options }, TIMEOUT_MS, BODY_BYTES_MAX);
-  if (code !== 200) throw new Error(`${url} answers ${code}`);
+  if (code !== 200) throw new Error(`${url} returned HTTP status ${code}`);
   return body;
 }

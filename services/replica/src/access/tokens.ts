@@ -15,8 +15,8 @@ const CLOCK_TOLERANCE_S = 60;
 const ALGORITHMS = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256', 'ES384', 'ES512', 'EdDSA', 'Ed25519'];
 
 /** The only rejection that refreshing the issuer's keys can change. */
-const NOT_SIGNED = { type: 'refused', reason: 'the token is not signed by a key of its issuer' } as const;
-const NO_KEYS = { type: 'unavailable', reason: "the keys of the token's issuer cannot be loaded; the replica's log says why" } as const;
+const NOT_SIGNED = { type: 'refused', reason: "the token's signature does not match any of the issuer's keys" } as const;
+const NO_KEYS = { type: 'unavailable', reason: "cannot load the token issuer's keys; see the replica's log for the cause" } as const;
 
 /** Authenticates JSON Web Tokens, using `jose`. */
 export class Tokens {
@@ -37,7 +37,7 @@ export class Tokens {
   }
 
   check(token: Uint8Array, address: string, done: (verdict: Verdict<TokenClaims>) => void): void {
-    if (token.length > TOKEN_BYTES_MAX) done({ type: 'refused', reason: `a token has at most ${TOKEN_BYTES_MAX} bytes` });
+    if (token.length > TOKEN_BYTES_MAX) done({ type: 'refused', reason: `the token exceeds the maximum size of ${TOKEN_BYTES_MAX} bytes` });
     else this.verdicts.ask(token, '', address, () => this.judge(Buffer.from(token).toString().trim(), address).catch(refusalOf), done);
   }
 
@@ -48,7 +48,7 @@ export class Tokens {
   private async judge(token: string, address: string): Promise<Verdict<TokenClaims>> {
     const { iss } = (await import('jose')).decodeJwt(token);
     const from = this.issuers.find(({ name }) => name === iss) ?? this.issuers.find(({ name }) => name === null);
-    if (from === undefined) return { type: 'refused', reason: 'the token is of another issuer (iss)' };
+    if (from === undefined) return { type: 'refused', reason: "the token's issuer (iss) is not trusted" };
     await from.initialized;
     const verify = () => this.queue.run(address, () => this.verify(token, from).catch(refusalOf)) ?? BUSY;
     const first = await verify();
@@ -94,16 +94,16 @@ function refusalOf(error: unknown): Verdict<never> {
     case 'ERR_JWS_SIGNATURE_VERIFICATION_FAILED':
       return NOT_SIGNED;
     case 'ERR_JWT_EXPIRED':
-      return { type: 'refused', reason: 'the token has expired: send a new one' };
+      return { type: 'refused', reason: 'the token has expired; send a new token' };
     case 'ERR_JWT_CLAIM_VALIDATION_FAILED':
       return {
         type: 'refused',
         reason:
           claim === 'aud'
-            ? 'the token is for another audience (aud; see --token-audience)'
-            : `the token's claim ${claim} is missing or not valid`,
+            ? "the token's audience (aud) does not match --token-audience"
+            : `the token's ${claim} claim is missing or invalid`,
       };
     default:
-      return { type: 'refused', reason: 'the token is no JSON Web Token signed with a public-key algorithm' };
+      return { type: 'refused', reason: 'the token is not a JSON Web Token signed with a public-key algorithm' };
   }
 }

@@ -5,7 +5,7 @@ const KEPT_MAX = 10_000;
 /** Limit on calls per address that wait for a credential check. Each holds its request in memory. */
 const WAITING_MAX = 10_000;
 
-export const BUSY = { type: 'unavailable', reason: 'too many credentials wait to be checked at this replica' } as const;
+export const BUSY = { type: 'unavailable', reason: 'too many credential checks are queued on this replica' } as const;
 
 /**
  * Caches successful credential checks, because unary clients send credentials with every call. It stores keyed hashes, never the

@@ -30,7 +30,7 @@ export function tokenSettings(values: SettingValues, environment: Readonly<Recor
   const keysFile = values['token-keys'] === '' ? null : values['token-keys'];
   if (audience === '') throw new ConfigurationMistake('--token-audience must not be empty.');
   if (keysFile !== null) {
-    if (issuer === '') throw new ConfigurationMistake('--token-keys needs --token-issuer: the `iss` of the tokens.');
+    if (issuer === '') throw new ConfigurationMistake('--token-keys requires --token-issuer, set to the `iss` claim of the tokens.');
     try {
       keysIn(readFileSync(keysFile));
     } catch (error) {
@@ -38,7 +38,7 @@ export function tokenSettings(values: SettingValues, environment: Readonly<Recor
     }
   } else if (issuer !== '' && !isSafeSource(issuer)) {
     throw new ConfigurationMistake(
-      '--token-issuer must begin with https:// (http:// on loopback only), or its keys must be in --token-keys.',
+      '--token-issuer must start with https:// (http:// is allowed only on loopback), unless --token-keys provides its keys.',
     );
   }
   const { host, port } = apiOf(environment);
@@ -70,11 +70,11 @@ export function keysIn(bytes: Buffer): object[] {
   try {
     ({ keys } = JSON.parse(new TextDecoder(encoding).decode(bytes)) as { keys?: unknown });
   } catch {
-    throw new Error('it is no JSON; a JSON Web Key Set is wanted: {"keys": [...]}');
+    throw new Error('invalid JSON; expected a JSON Web Key Set: {"keys": [...]}');
   }
   if (!Array.isArray(keys) || !keys.every((key): key is object => typeof key === 'object' && key !== null && 'kty' in key)) {
-    throw new Error('it is no JSON Web Key Set: {"keys": [{"kty": ...}]}');
+    throw new Error('not a JSON Web Key Set; expected {"keys": [{"kty": ...}]}');
   }
-  if (keys.some((key) => 'd' in key || 'k' in key)) throw new Error('it holds a private or shared key; only public keys belong here');
+  if (keys.some((key) => 'd' in key || 'k' in key)) throw new Error('the key set contains a private or symmetric key; only public keys are allowed');
   return keys;
 }

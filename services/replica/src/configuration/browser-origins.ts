@@ -9,7 +9,7 @@ export function parseOrigins(list: string): ReadonlySet<string> {
   for (const text of origins) {
     const url = URL.canParse(text) ? new URL(text) : null;
     if (url === null || !/^https?:$/.test(url.protocol) || url.origin !== text)
-      throw new ConfigurationMistake(`--browser-origins: '${text}' is no origin of pages, like https://HOST or http://HOST:PORT.`);
+      throw new ConfigurationMistake(`--browser-origins: '${text}' is not a valid origin; expected https://HOST or http://HOST:PORT.`);
   }
   return new Set(origins);
 }

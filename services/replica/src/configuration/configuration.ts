@@ -132,7 +132,7 @@ function endpointOf(text: string): string | null {
   const { protocol = '', username = '', password = '' } = URL.canParse(text) ? new URL(text) : {};
   if (/^https?:$/.test(protocol) && username === '' && password === '') return text;
   // Do not echo the value, because it may contain a password.
-  throw new ConfigurationMistake('--otlp-endpoint must be an address of the form http://HOST:4318, without a user.');
+  throw new ConfigurationMistake('--otlp-endpoint must be a URL such as http://HOST:4318, without credentials.');
 }
 
 /**
@@ -169,11 +169,11 @@ export function readConfiguration(
 function declareCommand(version: string, print: (text: string) => void): Command {
   const command = new Command('grove-replica')
     .description(
-      'One replica of a Grove cluster.\n\nEvery flag can also be given as an environment variable: --client-port as GROVE_CLIENT_PORT. A flag wins.',
+      'Runs one replica of a Grove cluster.\n\nEvery flag can also be set as an environment variable, such as GROVE_CLIENT_PORT for --client-port. Flags take precedence.',
     )
     .usage('--replica N --members LIST --data-dir DIR [options]')
     .version(version, '--version', 'Print the version.')
-    .helpOption('--help', 'Print this.')
+    .helpOption('--help', 'Print this help.')
     .configureOutput({ writeOut: print, writeErr: () => undefined })
     .configureHelp({ helpWidth: 110 })
     .allowExcessArguments(false)
@@ -189,7 +189,7 @@ function declareCommand(version: string, print: (text: string) => void): Command
       command.addOption(option);
     }
   }
-  command.addHelpText('after', '\nExit codes: 0 ended on a signal, 1 failed (the log says why), 2 a mistake in the configuration.\n');
+  command.addHelpText('after', '\nExit codes: 0 graceful shutdown, 1 failure (see the log), 2 invalid configuration.\n');
   return command;
 }
 
@@ -219,18 +219,18 @@ function parseFromEnvironment(flag: string, setting: Setting, value: string): st
 
 function parseValue(setting: Setting, value: string): string | number | boolean {
   if (setting.kind === 'switch') {
-    if (value !== 'true' && value !== 'false') throw new InvalidArgumentError('true or false is wanted.');
+    if (value !== 'true' && value !== 'false') throw new InvalidArgumentError('Expected true or false.');
     return value === 'true';
   }
   if (setting.kind === 'text') {
     if (setting.choices !== undefined && !setting.choices.includes(value)) {
-      throw new InvalidArgumentError(`One of ${setting.choices.join(', ')} is wanted.`);
+      throw new InvalidArgumentError(`Expected one of: ${setting.choices.join(', ')}.`);
     }
     return value;
   }
   const parsed = /^[0-9]{1,16}$/.test(value) ? Number(value) : NaN;
   if (!(parsed >= setting.min && parsed <= setting.max)) {
-    throw new InvalidArgumentError(`A whole number from ${setting.min} to ${setting.max} is wanted.`);
+    throw new InvalidArgumentError(`Expected an integer from ${setting.min} to ${setting.max}.`);
   }
   return parsed;
 }
@@ -246,16 +246,16 @@ function check(
   const replica = statefulSet === null ? parseReplica(values.replica, hostname) : Math.min(statefulSet.ordinal + 1, PODS_MAX);
   const initialMembers = statefulSet === null ? parseMembers(values.members) : firstPods(statefulSet, replica);
   const self = initialMembers.find((member) => member.id === replica);
-  if (self === undefined) throw new ConfigurationMistake(`--members does not name replica ${replica} itself.`);
+  if (self === undefined) throw new ConfigurationMistake(`--members must include this replica (${replica}).`);
   if (values.join && initialMembers.length === 1) {
     throw new ConfigurationMistake(
-      '--join: --members must name a member of the cluster that there is, beside this replica; without one there is nobody to ask to be taken in.',
+      '--join requires --members to list at least one member of the existing cluster in addition to this replica.',
     );
   }
   if (values.join && values.form)
-    throw new ConfigurationMistake('--join and --form exclude each other: there is a cluster already, or there is none.');
+    throw new ConfigurationMistake('--join and --form are mutually exclusive: --join joins an existing cluster, and --form bootstraps a new one.');
   if (values['data-dir'] === '')
-    throw new ConfigurationMistake("--data-dir (GROVE_DATA_DIR) is missing: the folder for this replica's data.");
+    throw new ConfigurationMistake("--data-dir (GROVE_DATA_DIR) is required: set it to this replica's data directory.");
   if (!/^[A-Za-z0-9._-]{1,64}$/.test(values.cluster))
     throw new ConfigurationMistake('--cluster must be 1 to 64 letters, digits, dots, dashes or underscores.');
   const ports = [values['client-port'], values['peer-port'], values['http-port']].filter((port) => port !== 0);
@@ -266,26 +266,26 @@ function check(
   if (bufferBytesMax !== 0 && bufferBytesMax < BUFFER_BYTES_MIN)
     throw new ConfigurationMistake(`--zookeeper-buffer-max-bytes must be 0 or at least ${BUFFER_BYTES_MIN}.`);
   if (bufferBytesMax > JUTE_BUFFER_BYTES && bufferBytesMax + UNREAD_BESIDE_BYTES > values['client-backlog-max-bytes'])
-    throw new ConfigurationMistake('--zookeeper-buffer-max-bytes must be 2 MiB below --client-backlog-max-bytes.');
+    throw new ConfigurationMistake('--zookeeper-buffer-max-bytes must be at least 2 MiB below --client-backlog-max-bytes.');
   const words = parseWords(values['four-letter-words']);
   mustNotExceed(values, 'election-timeout-min-ms', 'election-timeout-max-ms');
   mustNotExceed(values, 'session-timeout-min-ms', 'session-timeout-default-ms');
   mustNotExceed(values, 'session-timeout-default-ms', 'session-timeout-max-ms');
   if (values['shutdown-pause-ms'] * 2 > values['shutdown-timeout-ms'])
     throw new ConfigurationMistake(
-      '--shutdown-pause-ms must be at most half of --shutdown-timeout-ms: the rest is needed to end in order.',
+      '--shutdown-pause-ms must be at most half of --shutdown-timeout-ms, to leave time for a graceful shutdown.',
     );
   if (values['heartbeat-interval-ms'] * 3 > values['election-timeout-min-ms']) {
     throw new ConfigurationMistake(
-      '--heartbeat-interval-ms must be at most a third of --election-timeout-min-ms, or one lost heartbeat makes an election.',
+      '--heartbeat-interval-ms must be at most a third of --election-timeout-min-ms, so that one lost heartbeat does not trigger an election.',
     );
   }
   if (values['data-max-bytes'] + 65_536 > values['frame-max-bytes']) {
-    throw new ConfigurationMistake('--frame-max-bytes must be at least 65536 above --data-max-bytes, to hold a whole request.');
+    throw new ConfigurationMistake('--frame-max-bytes must exceed --data-max-bytes by at least 65536, so that the largest request fits in a frame.');
   }
   // Do not echo the value, because it may be a plaintext password entered by mistake.
   if (values['superuser-digest'] !== '' && !/^[^:]+:[A-Za-z0-9+/]{27}=$/.test(values['superuser-digest'])) {
-    throw new ConfigurationMistake('--superuser-digest must be USER:HASH, where HASH is base64 of SHA-1 of USER:PASSWORD (28 characters).');
+    throw new ConfigurationMistake('--superuser-digest must be USER:HASH, where HASH is the base64-encoded SHA-1 of USER:PASSWORD (28 characters).');
   }
   const clientTls = readTls('client-tls', {
     cert: values['client-tls-cert'],
@@ -293,11 +293,11 @@ function check(
     ca: values['client-tls-ca'],
   });
   const clientCa = values['client-tls-ca'] !== '';
-  if (values['client-tls-require'] && !clientCa) throw new ConfigurationMistake('--client-tls-require needs --client-tls-ca.');
-  if (values['superuser-x509'] !== '' && !clientCa) throw new ConfigurationMistake('--superuser-x509 needs --client-tls-ca.');
+  if (values['client-tls-require'] && !clientCa) throw new ConfigurationMistake('--client-tls-require requires --client-tls-ca.');
+  if (values['superuser-x509'] !== '' && !clientCa) throw new ConfigurationMistake('--superuser-x509 requires --client-tls-ca.');
   const peerTls = readTls('peer-tls', { cert: values['peer-tls-cert'], key: values['peer-tls-key'], ca: values['peer-tls-ca'] });
   if (peerTls !== null && peerTls.ca === null) {
-    throw new ConfigurationMistake('--peer-tls-cert needs --peer-tls-ca: replicas verify each other.');
+    throw new ConfigurationMistake('--peer-tls-cert requires --peer-tls-ca, because replicas authenticate each other.');
   }
   return {
     engine: {
@@ -397,7 +397,7 @@ function parseWords(list: string): ReadonlySet<string> {
     .filter((word) => word !== '');
   if (words.includes('*')) return new Set(fourLetterWords);
   if (words.some((word) => !fourLetterWords.includes(word)))
-    throw new ConfigurationMistake(`--four-letter-words must name some of ${fourLetterWords.join(', ')}; or * for all.`);
+    throw new ConfigurationMistake(`--four-letter-words must be * or a comma-separated subset of: ${fourLetterWords.join(', ')}.`);
   return new Set(words);
 }
 
@@ -414,22 +414,22 @@ function parseStatefulSet(
   if (service === '') return null;
   if (!/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(service))
     throw new ConfigurationMistake(
-      `--kubernetes-service '${service}' is no name of a Service; that of the StatefulSet's serviceName is wanted.`,
+      `--kubernetes-service '${service}' is not a valid Service name; set it to the StatefulSet's serviceName.`,
     );
   if (values.members !== '')
     throw new ConfigurationMistake(
-      '--kubernetes-service and --members exclude each other: the members are the pods of the StatefulSet. Take GROVE_MEMBERS out of the manifest.',
+      '--kubernetes-service and --members are mutually exclusive, because the members are the pods of the StatefulSet. Remove GROVE_MEMBERS from the manifest.',
     );
   if (values.replica !== '' && values.replica !== 'hostname')
-    throw new ConfigurationMistake("--kubernetes-service: the replica's number follows from the pod's name; leave --replica out.");
-  if (values.form) throw new ConfigurationMistake('--kubernetes-service and --form exclude each other.');
+    throw new ConfigurationMistake("--kubernetes-service derives the replica ID from the pod's name; remove --replica.");
+  if (values.form) throw new ConfigurationMistake('--kubernetes-service and --form are mutually exclusive.');
   const pod = podName(hostname);
   if (pod === null)
     throw new ConfigurationMistake(
-      `--kubernetes-service: the host's name '${hostname}' is not that of a StatefulSet's pod, a name with a dash and a number.`,
+      `--kubernetes-service: the hostname '${hostname}' is not a StatefulSet pod name (NAME-ORDINAL).`,
     );
   if (values['client-port'] === 0 || values['peer-port'] === 0)
-    throw new ConfigurationMistake('--kubernetes-service needs ports that are the same in all pods, not 0.');
+    throw new ConfigurationMistake('--kubernetes-service requires the same client and peer ports in all pods, so they must not be 0.');
   return {
     ...pod,
     service,
@@ -443,36 +443,36 @@ function parseStatefulSet(
 }
 
 function parseReplica(value: string, hostname: string): number {
-  if (value === '') throw new ConfigurationMistake('--replica (GROVE_REPLICA) is missing: the number of this replica, 1 to 9.');
+  if (value === '') throw new ConfigurationMistake('--replica (GROVE_REPLICA) is required: set it to the ID of this replica, from 1 to 9.');
   let number = /^[0-9]$/.test(value) ? Number(value) : 0;
   if (value === 'hostname') {
     const ordinal = /-([0-9]{1,2})$/.exec(hostname)?.[1];
     if (ordinal === undefined)
-      throw new ConfigurationMistake(`--replica hostname: the host's name '${hostname}' does not end in a dash and a number.`);
+      throw new ConfigurationMistake(`--replica hostname: the hostname '${hostname}' does not end in a dash and a number.`);
     number = Number(ordinal) + 1;
   }
   if (number < 1 || number > 9)
-    throw new ConfigurationMistake(`--replica '${value}' is invalid: a number from 1 to 9, or "hostname", is wanted.`);
+    throw new ConfigurationMistake(`--replica '${value}' is invalid: expected a number from 1 to 9, or "hostname".`);
   return number;
 }
 
 /** Parses a member list such as `1=host:7420/host:7410,2=…`. */
 function parseMembers(list: string): EngineOptions['initialMembers'] {
-  if (list === '') throw new ConfigurationMistake('--members (GROVE_MEMBERS) is missing: N=HOST:PEERPORT[/HOST:CLIENTPORT],…');
+  if (list === '') throw new ConfigurationMistake('--members (GROVE_MEMBERS) is required: N=HOST:PEERPORT[/HOST:CLIENTPORT],…');
   const members = list.split(',').map((item) => {
     const match = /^([1-9])=([^/,]+)(?:\/([^/,]+))?$/.exec(item.trim());
     const peer = parseAddress(match?.[2]);
     const client = match?.[3] === undefined ? peer && { host: peer.host, port: peer.port - 10 } : parseAddress(match[3]);
     if (match === null || !peer || !client || client.port < 1) {
-      throw new ConfigurationMistake(`--members: '${item}' is not N=HOST:PEERPORT[/HOST:CLIENTPORT] with N from 1 to 9.`);
+      throw new ConfigurationMistake(`--members: '${item}' is invalid; expected N=HOST:PEERPORT[/HOST:CLIENTPORT] with N from 1 to 9.`);
     }
     return { id: Number(match[1]), peerAddress: `${peer.host}:${peer.port}`, clientAddress: `${client.host}:${client.port}` };
   });
   for (const [index, member] of members.entries()) {
     if (members.findIndex((other) => other.id === member.id) !== index)
-      throw new ConfigurationMistake(`--members names replica ${member.id} twice.`);
+      throw new ConfigurationMistake(`--members lists replica ${member.id} twice.`);
     if (members.findIndex((other) => other.peerAddress === member.peerAddress) !== index) {
-      throw new ConfigurationMistake(`--members gives ${member.peerAddress} to two replicas.`);
+      throw new ConfigurationMistake(`--members assigns ${member.peerAddress} to two replicas.`);
     }
   }
   return members;
