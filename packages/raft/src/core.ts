@@ -22,59 +22,59 @@ import type {
   SnapshotMeta,
 } from './types';
 
-/** An election in progress: asking (`pre`, Raft §9.6) or standing (`real`). */
+/** An election in progress: the pre-vote (`pre`, Raft §9.6) or the actual election (`real`). */
 export interface Candidacy {
   readonly phase: 'pre' | 'real';
-  /** The term that is asked for. */
+  /** The term for which votes are requested. */
   readonly term: number;
   readonly granted: Set<ReplicaId>;
   readonly refused: Set<ReplicaId>;
-  /** The own vote counts once this token is on disk. */
+  /** The candidate's own vote counts once the persist with this token is durable. */
   readonly ownVoteToken: number;
 }
 
-/** What only a leader has. */
+/** State that exists only on the leader. */
 export interface Leadership {
-  /** The no-op of this term (Raft §6.4): reads and configuration changes wait for its commit. */
+  /** Index of this term's no-op (Raft §6.4). Reads and configuration changes wait until it is committed. */
   readonly noopIndex: number;
   readonly peers: Map<ReplicaId, Progress>;
   readonly reads: LeaderReads;
-  /** Counts heartbeat rounds. */
+  /** Number of the latest heartbeat round. */
   round: number;
   heartbeatDueMs: number;
-  /** Check-quorum says nothing before this time: after an own pause a fresh round comes first. */
+  /** Check-quorum is suspended until this time, so that a new heartbeat round can complete after a local pause. */
   quorumJudgeFromMs: number;
   transfer: { readonly to: ReplicaId; readonly deadlineMs: number; sent: boolean } | null;
 }
 
-/** What a replica knows of the leader it follows; starts anew with each leader and term. */
+/** A follower's view of its leader. Reset whenever the leader or the term changes. */
 export interface Following {
-  /** The last index known to be equal to the leader's log; what is committed always is. */
+  /** Highest index known to match the leader's log. Committed entries always match. */
   matched: number;
-  /** The highest commit index heard from this leader. */
+  /** Highest commit index received from this leader. */
   leaderCommit: number;
-  /** The leader's own commit index, from its last append; 0 before the first. */
+  /** The leader's full commit index, from its latest append, or 0 before the first append. */
   learntCommit: number;
-  /** An append came since the last heartbeat. */
+  /** True if an append has arrived since the last heartbeat. */
   appendHeard: boolean;
 }
 
-/** A snapshot on its way in. */
+/** A snapshot being received from the leader. */
 export interface IncomingSnapshot {
   readonly from: ReplicaId;
   readonly meta: SnapshotMeta;
   readonly chunks: number;
-  /** Chunks handed to the caller, and those it has on disk. */
+  /** Number of chunks passed to the caller (`received`) and confirmed as written to disk (`stored`). */
   received: number;
   stored: number;
-  /** Chunks whose store was confirmed before that of an earlier one. */
+  /** Chunks whose write was confirmed out of order. */
   readonly storedAhead: Set<number>;
   installing: boolean;
 }
 
 /**
- * The state that all rules share, and the few ways to change it that must not be gone around: what is sent, what is
- * persisted, which term and role this replica is in. Each rule of the protocol has a file of its own above this one.
+ * State shared by all protocol rules, plus the primitives through which they must send messages, persist data and change term or role. The
+ * rules themselves are in separate files.
  */
 export class Core {
   readonly log: BlockLog;
@@ -97,23 +97,26 @@ export class Core {
   following: Following;
   incoming: IncomingSnapshot | null = null;
 
-  /** Known to be committed. What is told to the caller stops at what is on the own disk. */
+  /** Highest index known to be committed. The commit index reported to the caller is capped at the local durable index. */
   commitIndex: number;
   toldCommit: number;
   private configToldCommitted: number;
 
-  /** The last word of the current leader; −Infinity where its lease is gone. */
+  /** Time of the last message from the current leader, or -Infinity if its lease was dropped. */
   leaderHeardMs = -Infinity;
   electionDeadlineMs: number;
   private electionTimeoutMs: number;
-  /** The leader's connection was reset, or there was none yet: short election delays until a leader is heard. */
+  /** Use short election delays until a leader is heard from. Set after the leader's connection is reset, and in a new cluster. */
   quick = false;
   redialled = false;
-  /** Another candidate was let go first, in this term: at most once, so that one which cannot win holds nobody up. */
+  /**
+   * True if this replica has already yielded to another candidate in this term. It yields at most once, so a candidate that cannot win does
+   * not block the election.
+   */
   gaveWay = false;
-  /** Replicas whose connection was reset and that were not heard since. */
+  /** Peers that have sent nothing since their connection was reset. */
   readonly unreachable = new Set<ReplicaId>();
-  /** No timeout is judged before this time: after a late tick the messages that wait come first. */
+  /** Timeouts are not evaluated before this time, so that queued messages are processed first after a late tick. */
   judgeFromMs = -Infinity;
   damaged: boolean;
   snapshot: { readonly meta: SnapshotMeta; readonly chunks: number } | null;
@@ -160,7 +163,7 @@ export class Core {
     this.countVoters();
     this.role = this.selfVotes ? 'follower' : 'learner';
     this.told = { role: this.role, term: this.term, leader: null, ready: false };
-    // Nobody else could lead: there is nothing to wait for.
+    // A sole voter can elect itself immediately.
     if (this.isSoleVoter && this.canVote) this.electionDeadlineMs = nowMs;
     else if (start.isNewCluster === true && this.canVote) {
       this.quick = true;
@@ -174,12 +177,12 @@ export class Core {
     return this.configs.current;
   }
 
-  /** Numbers of the voters of the configuration in force; while it is joint, of those before and afterwards. */
+  /** IDs of the current voters. In a joint configuration, this includes both the old and the new voters. */
   get voters(): readonly ReplicaId[] {
     return this.voterIds;
   }
 
-  /** This volume (number and incarnation) is a voter. */
+  /** True if this replica, identified by ID and incarnation, is a voter. */
   get isVoter(): boolean {
     return this.selfVotes;
   }
@@ -188,36 +191,35 @@ export class Core {
     return this.selfVotes && this.voterIds.length === 1;
   }
 
-  /** A damaged log might lack what it once acknowledged: its owner's vote could elect a leader without it. */
+  /** A replica with a damaged log must not vote. It may have lost acknowledged entries and could elect a leader that lacks them. */
   get canVote(): boolean {
     return this.selfVotes && !this.damaged;
   }
 
   /**
-   * Also where an entry takes its vote that is not known to be committed (§4.2.2): the voters that lack it may need this vote, and cannot have it
-   * as their logs are shorter. Its own vote does not count then, as its configuration says.
+   * True if this replica may campaign. That includes a replica whose removal as a voter is not yet known to be committed (§4.2.2): the
+   * other voters may need its vote, which it would refuse them because their logs are shorter. Its own vote does not count in that case.
    */
   get mayStand(): boolean {
     const { id } = this.options;
     return !this.damaged && (this.selfVotes || (!this.voterIds.includes(id) && this.configs.mayReturnTo((config) => this.votesIn(config))));
   }
 
-  /** Whether those that `has` names are a quorum of the configuration in force. */
+  /** Returns true if the voters that satisfy `has` form a quorum of the current configuration. */
   isQuorum(has: (voter: ReplicaId) => boolean): boolean {
     return isQuorum(this.electorate, has);
   }
 
-  /** The highest value that a quorum of it has reached. */
+  /** Returns the highest value that a quorum of the current configuration has reached. */
   reachedByQuorum(valueOf: (voter: ReplicaId) => number): number {
     return reachedByQuorum(this.electorate, valueOf);
   }
 
-  /** Another voter than this replica itself. */
   isOtherVoter(id: ReplicaId): boolean {
     return id !== this.options.id && this.voterIds.includes(id);
   }
 
-  /** The configuration in force has changed. */
+  /** Updates the voter set and the role after the current configuration has changed. */
   configChanged(): void {
     this.countVoters();
     const index = this.configs.currentIndex;
@@ -254,19 +256,19 @@ export class Core {
     return min + this.random() * (max - min);
   }
 
-  /** Waits a whole election timeout, drawn anew (Raft §3.4). */
+  /** Restarts the election timer with a new random timeout (Raft §3.4). */
   restartElectionTimer(): void {
     this.electionTimeoutMs = this.drawElectionTimeout();
     this.electionDeadlineMs = this.nowMs + this.electionTimeoutMs;
   }
 
-  /** The next attempt: soon where the leader's process is likely dead, else after a whole timeout. */
+  /** Schedules the next election: after a short delay if the leader has probably crashed, otherwise after a full timeout. */
   scheduleElection(): void {
     if (this.quick) this.electionDeadlineMs = this.nowMs + this.random() * this.options.quickElectionDelayMsMax;
     else this.restartElectionTimer();
   }
 
-  /** Another candidate goes first: the own attempt waits until that one had the time to win. */
+  /** Postpones this replica's campaign long enough for another candidate to win. */
   giveWay(): void {
     this.gaveWay = true;
     if (!this.quick) return;
@@ -274,7 +276,7 @@ export class Core {
     this.electionDeadlineMs = Math.max(this.electionDeadlineMs, this.nowMs + waitMs);
   }
 
-  /** The current leader was heard. */
+  /** Renews the leader's lease and resets the election timer. */
   heardLeader(): void {
     this.leaderHeardMs = this.nowMs;
     this.electionDeadlineMs = this.nowMs + this.electionTimeoutMs;
@@ -283,12 +285,12 @@ export class Core {
     this.gaveWay = false;
   }
 
-  /** For how long the disk has confirmed nothing of what waits for it; 0 where nothing waits. */
+  /** Time for which pending writes have made no progress, or 0 if no write is pending. */
   get diskWaitingMs(): number {
     return this.persists.count > 0 ? this.nowMs - this.persists.progressMs : 0;
   }
 
-  /** The oldest unconfirmed write has waited longer than a leader may make others wait. */
+  /** True if pending writes have made no progress for `persistStallMs`. */
   get diskStalled(): boolean {
     return this.persists.count > 0 && this.nowMs - this.persists.progressMs >= this.options.persistStallMs;
   }
@@ -300,8 +302,8 @@ export class Core {
   }
 
   /**
-   * Sends; not before the persist `after`, and never before the own term is on disk, because a word of a term is a
-   * promise to have left the terms before it. Pre-votes promise nothing.
+   * Sends a message once the persist `after` and the current term are durable. A message that carries a term guarantees that the sender
+   * will never return to an earlier term. Pre-votes guarantee nothing, so they do not wait for the term.
    */
   send(to: ReplicaId, message: Message, after = 0): void {
     const promises = !((message.type === 'vote' || message.type === 'voteReply') && message.preVote);
@@ -313,7 +315,7 @@ export class Core {
     this.effects.push({ type: 'send', to, message, after: token });
   }
 
-  /** Writes blocks, and the hard state where it has changed, as one batch. Returns its token. */
+  /** Persists blocks and any changed hard state as one batch. Returns the persist token. */
   persist(blocks: readonly Block[], truncateFrom: number | null): number {
     const hardState: HardState | null = this.hardStateDirty ? { term: this.term, votedFor: this.votedFor } : null;
     this.hardStateDirty = false;
@@ -323,7 +325,7 @@ export class Core {
     return token;
   }
 
-  /** A changed term or vote that no blocks went along with. */
+  /** Persists a changed term or vote that was not written together with blocks. */
   flushHardState(): void {
     if (this.hardStateDirty) this.persist([], null);
   }
@@ -333,7 +335,7 @@ export class Core {
     this.hardStateDirty = true;
   }
 
-  /** Seals a body behind the log's end and writes it (leader only). */
+  /** Seals `body` as the next block, appends it to the log and persists it. Leader only. */
   appendOwn(type: BlockType, count: number, body: Uint8Array, config?: ClusterConfig): Block {
     const prev = this.log.last;
     const sealed = this.sealer.seal(prev, this.term, type, count, body);
@@ -355,14 +357,17 @@ export class Core {
     this.effects.push({ type: 'roleChanged', ...this.told });
   }
 
-  /** Leads, and its own term's no-op is committed: its commit index covers all that any leader acknowledged (Raft §6.4). */
+  /**
+   * True if this replica is the leader and its term's no-op is committed. Its commit index then covers every write that any leader
+   * acknowledged (Raft §6.4).
+   */
   get ready(): boolean {
     return this.leading !== null && this.commitIndex >= this.leading.noopIndex;
   }
 
   // --- role changes ---
 
-  /** Enters `term` (never a lower one) as follower of `leader`, or of nobody yet. */
+  /** Becomes a follower in `term`, which must not be lower than the current term. `leader` is null if unknown. */
   becomeFollower(term: number, leader: ReplicaId | null): void {
     if (term === this.term && leader !== null && leader === this.leader && this.leading === null) return;
     this.leaveRole(term, leader);
@@ -370,14 +375,14 @@ export class Core {
     this.tellRole();
   }
 
-  /** Asks for pre-votes (in the same term) or stands for election (in the next one). */
+  /** Becomes a candidate, in the current term for a pre-vote or in the next term for an election. */
   becomeCandidate(term: number): void {
     this.leaveRole(term, null);
     this.role = 'candidate';
     this.tellRole();
   }
 
-  /** Ends whatever this replica was, and fails what was asked of it or by it in that role. */
+  /** Clears the state of the current role and fails its pending reads. */
   private leaveRole(term: number, leader: ReplicaId | null): void {
     if (term < this.term) fail(`term would fall from ${this.term} to ${term}`);
     if (term > this.term) {
@@ -399,18 +404,18 @@ export class Core {
     this.failFollowerReads();
   }
 
-  /** Gives up leading, in the same term. */
+  /** Gives up leadership without changing the term. */
   stepDown(why: string): void {
     this.note(`stepped down: ${why}`);
     this.becomeFollower(this.term, null);
   }
 
-  /** Asked-for indexes that the leader of before will not answer any more. */
+  /** Fails the read index requests that the previous leader will no longer answer. */
   failFollowerReads(): void {
     for (const token of this.followerReads.takeAll()) this.effects.push({ type: 'readReady', token, index: null });
   }
 
-  /** `origin` 0 is this replica itself. */
+  /** Completes a read index request. An `origin` of 0 means a local request. */
   answerRead(origin: ReplicaId, token: number, index: number | null): void {
     if (origin === 0) this.effects.push({ type: 'readReady', token, index });
     else this.send(origin, { type: 'readIndexReply', term: this.term, token, index: index ?? 0 });
@@ -418,7 +423,7 @@ export class Core {
 
   // --- commit ---
 
-  /** Tells the caller what is committed and on its disk. */
+  /** Reports to the caller the highest index that is both committed and locally durable. */
   tellCommit(): void {
     const index = Math.min(this.commitIndex, this.persists.durableIndex);
     if (index > this.toldCommit) {
@@ -437,7 +442,7 @@ export class Core {
     }
   }
 
-  /** State and log now begin at a snapshot. */
+  /** Resets the log and the commit state to an installed snapshot. */
   restartAtSnapshot(meta: SnapshotMeta, chunks: number): void {
     if (meta.index < this.commitIndex) fail(`snapshot at ${meta.index} was installed below the commit index ${this.commitIndex}`);
     if (meta.index <= this.following.matched) {

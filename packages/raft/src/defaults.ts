@@ -1,8 +1,8 @@
 import type { RaftOptions } from './types';
 
 /**
- * Safe for production on machines whose event loop may stall 200 ms: a stall together with the wait for the next
- * heartbeat stays below the shortest election timeout, and a hung leader is replaced within half a second.
+ * Production defaults that tolerate an event loop stall of 200 ms: the stall plus one heartbeat interval is below the minimum election
+ * timeout. A hung leader is replaced within half a second.
  */
 export const raftDefaults: Omit<RaftOptions, 'id' | 'incarnation'> = {
   heartbeatIntervalMs: 50,
@@ -15,7 +15,7 @@ export const raftDefaults: Omit<RaftOptions, 'id' | 'incarnation'> = {
   logCacheBytes: 64 * 1024 * 1024,
 };
 
-/** Throws a RangeError that names the first option out of bounds. */
+/** Throws a RangeError for the first option that is out of range. */
 export function checkOptions(options: RaftOptions): void {
   const positive: readonly (keyof RaftOptions)[] = [
     'heartbeatIntervalMs',

@@ -3,9 +3,9 @@ import { onFollowerReset } from './replication';
 import type { ReplicaId } from './types';
 
 /**
- * A connection broke. If it was the leader's, its process is likely dead: its lease is forgotten, the connection is
- * tried once more, and a pre-vote follows within milliseconds. Nothing is lost where the leader lives: others that
- * hear it grant nothing, and its next word restores the lease.
+ * Handles a connection reset. If the peer is the leader, it has probably crashed, so this replica drops the lease, redials once and starts
+ * a pre-vote within milliseconds. This is harmless if the leader is alive: replicas that still hear from it reject the pre-vote, and its
+ * next message restores the lease.
  */
 export function onPeerReset(core: Core, peer: ReplicaId): void {
   core.unreachable.add(peer);
@@ -26,17 +26,17 @@ export function onPeerReset(core: Core, peer: ReplicaId): void {
 }
 
 /**
- * An own pause must not be taken for the silence of others: what they sent meanwhile waits to be read. After a tick
- * that comes late no timeout is judged for a heartbeat interval. A leader that was away for longer than an election
- * timeout may have been replaced: it asks for a round at once, and judges its quorum only after that round's time.
+ * Prevents a local pause from being mistaken for a peer failure, since the peers' messages may still be queued. After a late tick, timeouts
+ * are suspended for one heartbeat interval. A leader that was paused for longer than an election timeout may have been replaced, so it
+ * starts a heartbeat round immediately and checks its quorum after that round.
  */
 export function noticeOwnPause(core: Core, dueMs: number, lastStepMs: number): void {
   const { heartbeatIntervalMs, electionTimeoutMsMin, electionTimeoutMsMax } = core.options;
   const late = core.nowMs - dueMs > heartbeatIntervalMs;
-  // At most one such grace per election timeout: a replica that is always late must still come to a judgement.
+  // Allow at most one grace period per election timeout, so that a replica that is always late still detects failures.
   if (late && core.nowMs - core.judgeFromMs > electionTimeoutMsMax) {
     core.judgeFromMs = core.nowMs + heartbeatIntervalMs;
-    // A reset connection is no silence.
+    // A connection reset is direct evidence of failure, so a fast election is not delayed.
     if (!core.quick) core.electionDeadlineMs = Math.max(core.electionDeadlineMs, core.judgeFromMs);
   }
   if (core.leading !== null && core.nowMs - lastStepMs > electionTimeoutMsMax) {

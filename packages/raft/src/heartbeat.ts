@@ -6,8 +6,8 @@ type Heartbeat = Extract<Message, { type: 'heartbeat' }>;
 type HeartbeatReply = Extract<Message, { type: 'heartbeatReply' }>;
 
 /**
- * A round of heartbeats to all members (Raft §3.4). Its number comes back in the replies: a majority of them proves
- * that this leader was not deposed before the round began (§6.4). Reads that wait join it.
+ * Sends a round of heartbeats to all members (Raft §3.4). Replies echo the round number, and a quorum of them confirms that this replica
+ * was still the leader when the round began (§6.4). Waiting reads are attached to the round.
  */
 export function beginRound(core: Core, leading: Leadership): void {
   leading.round += 1;
@@ -20,7 +20,10 @@ export function beginRound(core: Core, leading: Leadership): void {
   }
 }
 
-/** Followers hear of a commit at once, not with the next block: their clients wait for it. Round 0 asks for no reply. */
+/**
+ * Sends the new commit index to followers immediately instead of with the next block, because their clients are waiting for it. Round 0
+ * requests no reply.
+ */
 export function tellFollowersCommit(core: Core, leading: Leadership): void {
   for (const [id, progress] of leading.peers) {
     const commitIndex = Math.min(progress.match, core.commitIndex);
@@ -34,13 +37,13 @@ export function onHeartbeat(core: Core, from: ReplicaId, heartbeat: Heartbeat): 
   const { following } = core;
   following.leaderCommit = Math.max(following.leaderCommit, heartbeat.commitIndex);
   if (heartbeat.round === 0) return;
-  // A voter's reply helps to confirm reads. A replica that is no voter, as far as it knows, confirms nothing: the leader
-  // may still take it for the volume that stood under its number before, and that one's promises are lost.
+  // Only a voter's reply may confirm reads, so a non-voter replies with round 0. The leader may mistake it for an earlier incarnation with
+  // the same ID, whose term and vote were lost.
   core.send(from, { type: 'heartbeatReply', term: core.term, round: core.isVoter ? heartbeat.round : 0 });
   if (core.incoming !== null) return;
-  // After a restart the leader takes this log for matched, but nothing here proves it: ask for an append.
+  // After a restart, the leader considers this log matched but the follower has not verified that. Request an append.
   const forgotten = heartbeat.commitIndex > following.matched;
-  // A damaged log needs to learn a commit index, which only appends name in full.
+  // A replica with a damaged log needs the leader's full commit index, which only appends carry.
   const unproven = core.damaged && !following.appendHeard;
   following.appendHeard = false;
   if (forgotten) askForAppend(core, from, heartbeat.commitIndex);
@@ -54,7 +57,7 @@ export function onHeartbeatReply(core: Core, from: ReplicaId, reply: HeartbeatRe
   progress.ackedRound = Math.max(progress.ackedRound, reply.round);
 }
 
-/** The newest round that a quorum has answered, the leader itself included. */
+/** Returns the latest heartbeat round acknowledged by a quorum, including the leader. */
 export function confirmedRound(core: Core, leading: Leadership): number {
   return core.reachedByQuorum((voter) => {
     if (voter === core.options.id) return core.isVoter ? leading.round : 0;

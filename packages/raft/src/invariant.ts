@@ -1,4 +1,7 @@
-/** A rule of the protocol does not hold. The caller ends the process: a replica that contradicts itself must not go on promising. */
+/**
+ * A protocol invariant was violated. The caller must exit the process, because a replica with inconsistent state cannot safely vote or
+ * acknowledge writes.
+ */
 export class InvariantError extends Error {
   constructor(message: string) {
     super(message);
@@ -6,7 +9,7 @@ export class InvariantError extends Error {
   }
 }
 
-/** Throws; the message names the numbers that contradict each other. */
+/** Throws an InvariantError. The message should include the conflicting values. */
 export function fail(message: string): never {
   throw new InvariantError(message);
 }

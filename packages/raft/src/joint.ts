@@ -1,9 +1,9 @@
 import type { ClusterConfig, Member } from './types';
 
 /**
- * The next configuration on the way to `wanted`: `wanted` itself where at most one voter changes, as any two majorities then share a member
- * (§4.1); else a joint one (§4.3), which the leader completes by itself. A number that changes its volume and its vote is two changes: there is no
- * such step, and `wanted` is refused when it is proposed.
+ * Returns the next configuration to propose in order to reach `wanted`. If at most one voter changes, that is `wanted` itself, because any
+ * two majorities overlap (§4.1). Otherwise it is a joint configuration (§4.3), which the leader completes automatically. Replacing a voter
+ * with a new incarnation under the same ID takes two changes, so in that case `wanted` is returned and its proposal is rejected.
  */
 export function stepTowards(before: ClusterConfig, wanted: ClusterConfig): ClusterConfig {
   const { added, removed } = votesChanged(before, wanted);
@@ -17,13 +17,13 @@ export function stepTowards(before: ClusterConfig, wanted: ClusterConfig): Clust
   return isJointWith(before, joint) ? joint : wanted;
 }
 
-/** What a joint configuration becomes; one that is not joint is so already. */
+/** Returns the configuration that a joint configuration leads to. Any other configuration is returned unchanged. */
 export function completed(config: ClusterConfig): ClusterConfig {
   const { joint, members } = config;
   return joint === undefined ? config : { members: members.filter(({ id }) => !joint.leaving.includes(id)) };
 }
 
-/** Its first majority is that of `before`: the same voters, each with the same volume. */
+/** Returns true if the old voters of a joint configuration are exactly the voters of `before`, with the same incarnations. */
 export function isJointWith(before: ClusterConfig, { joint, members }: ClusterConfig): boolean {
   const voters = before.members.filter(({ voter }) => voter);
   return (
@@ -32,7 +32,7 @@ export function isJointWith(before: ClusterConfig, { joint, members }: ClusterCo
   );
 }
 
-/** Who gets a vote, and who loses it. */
+/** Returns the voters added and removed between two configurations. */
 export function votesChanged(before: ClusterConfig, after: ClusterConfig): { readonly added: Member[]; readonly removed: Member[] } {
   const voted = new Set(before.members.filter(({ voter }) => voter).map(keyOf));
   const votes = new Set(after.members.filter(({ voter }) => voter).map(keyOf));
@@ -42,7 +42,7 @@ export function votesChanged(before: ClusterConfig, after: ClusterConfig): { rea
   };
 }
 
-/** The number and the volume together are a member: a wiped volume is another one. */
+/** A member is identified by its ID and incarnation. A replica whose data directory was wiped is a different member. */
 function keyOf(member: Member): string {
   return `${member.id} ${member.incarnation}`;
 }

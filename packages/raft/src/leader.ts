@@ -4,8 +4,8 @@ import { Progress } from './progress';
 import { LeaderReads } from './read-queue';
 
 /**
- * Won the election. The log gets a no-op of the new term at once: only an entry of its own term can be committed by
- * counting, and with it everything before (Raft §3.6.2, §6.4).
+ * Becomes the leader after winning an election, and appends a no-op. Only an entry of the current term can be committed by counting
+ * replicas, and doing so commits all earlier entries (Raft §3.6.2, §6.4).
  */
 export function becomeLeader(core: Core): void {
   const noop = core.log.lastIndex + 1;
@@ -28,11 +28,11 @@ export function becomeLeader(core: Core): void {
   matchPeers(core, core.leading);
   core.appendOwn('noop', 1, new Uint8Array(0));
   core.tellRole();
-  // The first word goes out at once, on the connection that no block can delay: it ends other elections.
+  // Send heartbeats immediately to stop competing elections. They use a connection that blocks cannot delay.
   beginRound(core, core.leading);
 }
 
-/** Follows the configuration in force: a member under a new incarnation is a new follower, of whom nothing is known. */
+/** Updates the per-follower progress to match the current configuration. A member with a new incarnation starts with fresh progress. */
 export function matchPeers(core: Core, leading: Leadership): void {
   const { peers } = leading;
   const members = new Map(core.config.members.filter((member) => member.id !== core.options.id).map((member) => [member.id, member]));

@@ -2,11 +2,11 @@ import type { Core } from './core';
 import type { ReplicaId } from './types';
 
 /**
- * Whether this replica has reason to believe in the present leader: a follower that heard it within the shortest
- * election timeout, a leader that a quorum answered within it. Who holds such a lease gives no vote against it
- * (Raft §4.2.3), so that a replica which only lost its own connection cannot unseat a leader that works.
+ * Returns true if the current leader is presumed alive: within the minimum election timeout, a follower has heard from the leader, or the
+ * leader has heard from a quorum. A replica that holds the lease rejects vote requests (Raft §4.2.3), so a disconnected replica cannot
+ * depose a healthy leader.
  *
- * A lease is about peace, never about truth: reads are confirmed by a round of messages, not by a clock.
+ * The lease only prevents needless elections. Safety never depends on it: reads are confirmed by a heartbeat round, not by a clock.
  */
 export function holdsLease(core: Core): boolean {
   const since = core.nowMs - core.options.electionTimeoutMsMin;
@@ -14,15 +14,15 @@ export function holdsLease(core: Core): boolean {
   return core.leader !== null && core.leaderHeardMs > since;
 }
 
-/** Leader: whether this voter was heard after `sinceMs`; it hears itself where it is one. */
+/** Returns true if the leader has heard from `voter` after `sinceMs`. The leader itself counts if it is a voter. */
 export function isHeard(core: Core, voter: ReplicaId, sinceMs: number): boolean {
   if (voter === core.options.id) return core.isVoter;
   return (core.leading?.peers.get(voter)?.heardMs ?? -Infinity) > sinceMs;
 }
 
 /**
- * Check-quorum (Raft §6.2): a leader that no quorum has answered for an election timeout leads nobody, and its
- * clients should look for another.
+ * Check-quorum (Raft §6.2): the leader steps down if it has not heard from a quorum for an election timeout, so that its clients look for a
+ * new leader.
  */
 export function checkQuorum(core: Core): void {
   const { leading } = core;

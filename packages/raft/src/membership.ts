@@ -5,19 +5,24 @@ import { isHeard } from './lease';
 import { electorateOf, isQuorum, votersOf } from './quorum';
 import type { ClusterConfig, ReplicaId } from './types';
 
-/** Why a configuration is not taken now. */
+/** The reason why a configuration change is rejected. */
 export interface ConfigObjection {
   /**
-   * `notLeading`: this replica does not lead, or does not know yet what was committed before; `inProgress`: the one before is not committed or not complete;
-   * `handingOver`: another replica will lead; `noQuorum`: no majority of it is heard; `settling`: whether one is heard is not known for a moment; `notAllowed`: it breaks a rule, and would tomorrow.
+   * - `notLeading`: this replica is not the leader, or has not yet committed an entry in its term.
+   * - `inProgress`: the previous change is uncommitted or incomplete.
+   * - `handingOver`: a leadership transfer is in progress.
+   * - `noQuorum`: no quorum of the new configuration is reachable.
+   * - `settling`: reachability is briefly unknown after an address change.
+   * - `notAllowed`: the change violates a membership rule.
    */
   readonly kind: 'notLeading' | 'inProgress' | 'handingOver' | 'noQuorum' | 'settling' | 'notAllowed';
   readonly text: string;
 }
 
 /**
- * Proposes a configuration. It is in force as soon as it is in the log. Refused, with a note that says why, unless any quorum of it shares a
- * member with any of the old one: they differ in at most one voter (Raft §4.1), or the new one is joint with the old one (§4.3).
+ * Proposes a configuration, which takes effect as soon as it is in the log. Every new quorum must overlap every old quorum: either at most
+ * one voter changes (Raft §4.1), or the configuration is joint with the current one (§4.3). Otherwise the proposal is rejected and the
+ * reason is logged.
  */
 export function proposeConfig(core: Core, config: ClusterConfig): void {
   const { leading } = core;
@@ -28,8 +33,8 @@ export function proposeConfig(core: Core, config: ClusterConfig): void {
 }
 
 /**
- * The second half of a joint change (§4.3): once the joint configuration is committed, the leader goes on to the one that was asked for. So does
- * any later leader that finds it in its log, behind the first commit of its own term.
+ * Second phase of a joint change (§4.3): once the joint configuration is committed, the leader appends the final one. A later leader does
+ * the same after the first commit of its own term.
  */
 export function completeJoint(core: Core, leading: Leadership): void {
   if (core.config.joint === undefined || !core.ready || leading.transfer !== null) return;
@@ -43,11 +48,12 @@ function enter(core: Core, leading: Leadership, config: ClusterConfig): void {
   matchPeers(core, leading);
 }
 
-/** Why `proposeConfig` would refuse this configuration; null: it would take it. */
+/** Returns the reason why `proposeConfig` would reject this configuration, or null if it would be accepted. */
 export function objectionTo(core: Core, config: ClusterConfig): ConfigObjection | null {
   const { leading } = core;
   if (leading === null) return { kind: 'notLeading', text: 'this replica does not lead' };
-  // A change of an earlier leader may be committed without this replica knowing it: two changes from one configuration need not share a member.
+  // An earlier leader may have committed a change without this replica knowing. Two changes from the same configuration need not have
+  // overlapping quorums.
   if (!core.ready) return { kind: 'notLeading', text: 'the no-op of this term is not committed yet' };
   if (core.configs.currentIndex > core.commitIndex) {
     return { kind: 'inProgress', text: `the one at ${core.configs.currentIndex} is not committed yet` };
@@ -58,7 +64,7 @@ export function objectionTo(core: Core, config: ClusterConfig): ConfigObjection 
   return text === null ? quorumObjection(core, config) : { kind: 'notAllowed', text };
 }
 
-/** The rule that it breaks. */
+/** Describes the membership rule that `config` violates, or returns null. */
 function breachOf(core: Core, leading: Leadership, config: ClusterConfig): string | null {
   const ids = new Set(config.members.map((member) => member.id));
   if (ids.size !== config.members.length) return 'a member is named twice';
@@ -72,17 +78,20 @@ function breachOf(core: Core, leading: Leadership, config: ClusterConfig): strin
   for (const member of added) {
     const progress = leading.peers.get(member.id);
     const caughtUp = progress?.incarnation === member.incarnation && progress.state === 'replicate' && progress.next > core.commitIndex;
-    // Without an incarnation it is a number that nobody has come for.
+    // An empty incarnation means that no replica has joined under this ID yet.
     if (!caughtUp || member.incarnation === '') return `replica ${member.id} is no learner that has caught up`;
   }
   return null;
 }
 
 /**
- * A quorum of the new configuration must be reached now, as far as was heard: else the change would be the last one. Who has not
- * said a word to this leader yet was not heard: it may be why there was an election. The
- * leader itself counts only where it stays a voter; one that gets another address was not heard there, and counts as missing. So does one that has
- * just got another one, this leader too: until all speak to it there alone, nobody knows whether it is there. Nobody needs to reach a sole voter.
+ * Requires a quorum of the new configuration to be reachable now, since the cluster could otherwise make no further progress. These voters
+ * count as unreachable:
+ * - a voter that has never responded to this leader (its failure may have caused the election);
+ * - a voter whose address this change modifies;
+ * - a voter, including the leader, whose address changed so recently that peers may still be using the old one.
+ *
+ * The leader counts only if it remains a voter. A sole voter does not need to be reachable.
  */
 function quorumObjection(core: Core, config: ClusterConfig): ConfigObjection | null {
   const since = core.nowMs - core.options.electionTimeoutMsMax;

@@ -1,15 +1,18 @@
 import type { ClusterConfig, ReplicaId } from './types';
 
-/** Behind the commit of a new address a member is spoken to for so much longer where it was. */
+/** How long a member's old address stays in use after its new address is committed. */
 export const MOVED_GRACE_MS = 1_000;
 
-/** When members got another address. For a while nothing shows whether they are there: they are heard by way of the earlier one. */
+/**
+ * Tracks when members changed address. During the grace period, messages may still use the old address, so they do not show that the new
+ * one works.
+ */
 export class MovedMembers {
   private readonly addresses = new Map<ReplicaId, string>();
-  /** Infinity: that is not committed yet. */
+  /** Time at which each address change was committed, or Infinity if it is not committed yet. */
   private readonly movedMs = new Map<ReplicaId, number>();
 
-  /** This configuration is in force now. */
+  /** Records the address changes in the configuration that has just taken effect. */
   follow({ members }: ClusterConfig, isCommitted: boolean, nowMs: number): void {
     for (const { id, peerAddress } of members) {
       const before = this.addresses.get(id) ?? peerAddress;
@@ -19,10 +22,13 @@ export class MovedMembers {
     }
   }
 
-  /** Whether who hears this member has heard it at its address; `hearingMs`: how long a word of it counts. */
+  /**
+   * Returns true if recent contact with the member must have used its current address. `hearingMs` is how long a message counts as recent
+   * contact.
+   */
   isSettled(id: ReplicaId, hearingMs: number, nowMs: number): boolean {
     const movedMs = this.movedMs.get(id);
-    // Others may hear of the commit somewhat later.
+    // Allow for other replicas learning of the commit slightly later.
     return movedMs === undefined || nowMs - movedMs >= MOVED_GRACE_MS + 2 * hearingMs;
   }
 }

@@ -2,19 +2,18 @@ import { fail } from './invariant';
 
 interface PendingPersist {
   readonly token: number;
-  /** The last index that this persist proves, lowered when a later truncation takes some of it back. */
+  /** Last index that this persist makes durable. A later truncation lowers it. */
   endIndex: number;
   readonly hasHardState: boolean;
 }
 
 /**
- * Which writes are on their way to the disk, and what is proven there. Tokens grow by one; the disk confirms in
- * their order. `durableIndex` speaks of the log as it now stands in memory: an index that a later, unconfirmed
- * truncation has replaced is not durable any more.
+ * Tracks pending disk writes and the durable index. Tokens increase by one and are confirmed in order. `durableIndex` refers to the current
+ * in-memory log: an index replaced by a later, unconfirmed truncation no longer counts as durable.
  */
 export class PersistQueue {
   durableIndex: number;
-  /** When the disk last took or finished a write: a queue that moves is slow, not stalled. */
+  /** Time at which the disk last made progress. Distinguishes a slow disk from a stalled one. */
   progressMs = 0;
   private readonly pending: PendingPersist[] = [];
   private lastToken = 0;
@@ -28,12 +27,12 @@ export class PersistQueue {
     return this.pending.length;
   }
 
-  /** The token that a message must wait for which promises everything issued so far; 0 where all is on disk. */
+  /** Token of the latest pending write, or 0 if all writes are durable. */
   get newestToken(): number {
     return this.pending.length === 0 ? 0 : this.lastToken;
   }
 
-  /** The token of the newest unconfirmed hard state; 0 where it is on disk. */
+  /** Token of the latest pending hard state write, or 0 if the hard state is durable. */
   get hardStateToken(): number {
     for (let at = this.pending.length - 1; at >= 0; at--) {
       const persist = this.pending[at];
@@ -42,7 +41,7 @@ export class PersistQueue {
     return 0;
   }
 
-  /** The token after which everything up to `index` is on disk; 0 where it is. */
+  /** Returns the token of the write that makes the log durable up to `index`, or 0 if it already is. */
   tokenFor(index: number): number {
     if (index <= this.durableIndex) return 0;
     for (const persist of this.pending) if (persist.endIndex >= index) return persist.token;
@@ -53,7 +52,7 @@ export class PersistQueue {
     return token <= this.confirmedToken;
   }
 
-  /** `endIndex` is the last index written, or 0 for a write without blocks. */
+  /** Registers a write and returns its token. `endIndex` is the last index written, or 0 for a write without blocks. */
   issue(nowMs: number, endIndex: number, hasHardState: boolean): number {
     if (this.pending.length === 0) this.progressMs = nowMs;
     this.lastToken += 1;
@@ -73,13 +72,13 @@ export class PersistQueue {
     this.progressMs = nowMs;
   }
 
-  /** The log in memory now ends before `fromIndex`; must be called before the persist that truncates is issued. */
+  /** Records that the in-memory log was truncated at `fromIndex`. Must be called before the truncating persist is issued. */
   truncateFrom(fromIndex: number): void {
     this.durableIndex = Math.min(this.durableIndex, fromIndex - 1);
     for (const persist of this.pending) persist.endIndex = Math.min(persist.endIndex, fromIndex - 1);
   }
 
-  /** A snapshot took the place of the whole log. */
+  /** Records that a snapshot has replaced the entire log. */
   restartAt(index: number): void {
     this.durableIndex = index;
     for (const persist of this.pending) persist.endIndex = 0;

@@ -1,19 +1,19 @@
 import type { SnapshotMeta } from './types';
 
-/** A snapshot on its way to one follower. */
+/** State of a snapshot transfer to one follower. */
 export interface SnapshotSend {
   readonly meta: SnapshotMeta;
   readonly chunks: number;
-  /** The chunk that the follower wants next. */
+  /** The next chunk that the follower expects. */
   wanted: number;
-  /** The next chunk to load; at most two are under way. */
+  /** The next chunk to load from disk. At most two chunks are in flight. */
   nextLoad: number;
-  /** The next chunk to send, and those loaded before their turn: the disk may answer in any order. */
+  /** The next chunk to send. Loads may complete out of order, so later chunks wait in `loaded`. */
   nextSend: number;
   readonly loaded: Map<number, Uint8Array>;
 }
 
-/** Goes on with `chunk`; what was loaded or sent behind it is given up. */
+/** Resumes the transfer at `chunk`, discarding later chunks that were already loaded or sent. */
 export function resumeAt(snapshot: SnapshotSend, chunk: number): void {
   snapshot.wanted = chunk;
   snapshot.nextLoad = chunk;
@@ -22,41 +22,44 @@ export function resumeAt(snapshot: SnapshotSend, chunk: number): void {
 }
 
 /**
- * What a leader knows of one follower.
+ * The leader's replication state for one follower.
  *
- * - `probe`: where the logs part is unknown; one append at a time, then wait for its answer.
- * - `replicate`: the follower takes what is sent; blocks are pipelined within a byte window.
- * - `snapshot`: the follower needs blocks that are gone; chunks are sent.
+ * - `probe`: the point where the logs diverge is unknown. One append is sent at a time.
+ * - `replicate`: the follower accepts appends. Blocks are pipelined within a byte window.
+ * - `snapshot`: the follower needs compacted blocks, so snapshot chunks are sent.
  */
 export class Progress {
   state: 'probe' | 'replicate' | 'snapshot' = 'probe';
-  /** Everything up to here is on the follower's disk. */
+  /** Highest index known to be durable on the follower. */
   match = 0;
   /** First index of the next block to send. */
   next: number;
-  /** When the unanswered probe left; −Infinity where one may be sent. */
+  /** Time at which the outstanding probe was sent, or -Infinity if a probe may be sent now. */
   probeSentMs = -Infinity;
-  /** The next probe only asks: its blocks were sent before. */
+  /** True if the next probe carries no blocks because they were already sent. */
   emptyProbe = false;
-  /** Any word of this follower in this term: for check-quorum, which begins as if it had just said one, so that nobody is judged before they could. */
+  /**
+   * Time of the follower's last message in this term, for check-quorum. Starts at the creation time so that the follower has a chance to
+   * respond.
+   */
   heardMs: number;
-  /** It did say one. */
+  /** True once the follower has responded in this term. */
   hasAnswered = false;
-  /** The newest heartbeat round that it has answered. */
+  /** The latest heartbeat round that the follower has acknowledged. */
   ackedRound = 0;
-  /** The commit index that it was told. */
+  /** The latest commit index sent to the follower. */
   toldCommit = 0;
-  /** A `loadBlocks` for it is unanswered. */
+  /** True while a `loadBlocks` request for this follower is pending. */
   loading = false;
   snapshot: SnapshotSend | null = null;
-  /** When it last made progress, and how long its silence is borne before what is in flight counts as lost. */
+  /** Time of the last progress. In-flight data is considered lost after `retransmitTimeoutMs` without progress. */
   progressMs: number;
   patienceMs: number;
   private readonly inFlight: { lastIndex: number; bytes: number }[] = [];
   private bytesInFlight = 0;
 
   constructor(
-    /** The member's incarnation: another one under the same number is another follower. */
+    /** The member's incarnation. A different incarnation with the same ID is a different follower. */
     readonly incarnation: string,
     next: number,
     nowMs: number,
@@ -68,7 +71,7 @@ export class Progress {
     this.patienceMs = patienceMsMin;
   }
 
-  /** It said a word. */
+  /** Records a message from the follower. */
   heard(nowMs: number): void {
     this.heardMs = nowMs;
     this.hasAnswered = true;
@@ -85,7 +88,7 @@ export class Progress {
     this.next = lastIndex + 1;
   }
 
-  /** The follower has everything up to `index`. */
+  /** Records that the follower's log is durable up to `index`. */
   acknowledged(index: number, nowMs: number): void {
     for (;;) {
       const first = this.inFlight[0];
@@ -108,7 +111,7 @@ export class Progress {
     this.patienceMs = this.patienceMsMin;
   }
 
-  /** What is in flight may be lost: ask again from `next`. */
+  /** Discards the in-flight state and resumes probing at `next`. */
   probeFrom(next: number): void {
     this.state = 'probe';
     this.next = next;
@@ -120,7 +123,7 @@ export class Progress {
     this.bytesInFlight = 0;
   }
 
-  /** Silent for longer than is borne although something is in flight. Doubles the patience: a follower with a hung disk is not flooded. */
+  /** Returns true if the retransmission timeout has expired. Doubles the timeout so that a follower with a hung disk is not flooded. */
   lostPatience(nowMs: number): boolean {
     if (nowMs - this.progressMs < this.patienceMs) return false;
     this.progressMs = nowMs;

@@ -1,6 +1,6 @@
 import type { ClusterConfig, ReplicaId } from './types';
 
-/** The voters of whom a majority is needed; while the configuration is joint (§4.3) those before the change, and those after it. */
+/** The voter sets that each need a majority: normally one, or the old and the new set in a joint configuration (§4.3). */
 export type Electorate = readonly (readonly ReplicaId[])[];
 
 export function electorateOf(config: ClusterConfig): Electorate {
@@ -8,20 +8,20 @@ export function electorateOf(config: ClusterConfig): Electorate {
   return config.joint === undefined ? [voters] : [config.joint.votersBefore, voters];
 }
 
-/** Whoever has a vote, by number, in the order of the members. */
+/** Returns the IDs of all voters, old and new, in member order. */
 export function votersOf(config: ClusterConfig): readonly ReplicaId[] {
   return config.members.filter(({ id, voter }) => voter || config.joint?.votersBefore.includes(id) === true).map(({ id }) => id);
 }
 
 /**
- * The highest value that a quorum has reached. What a quorum is, is said here alone: commits, votes, confirmed reads, leases and the leader's
- * own standing all ask this.
+ * Returns the highest value that a quorum has reached. This is the only definition of a quorum: commits, elections, reads, leases and
+ * check-quorum all use it.
  */
 export function reachedByQuorum(electorate: Electorate, valueOf: (voter: ReplicaId) => number): number {
   let reached = Infinity;
   for (const voters of electorate) {
     const values: number[] = [];
-    // Sorted by insertion, highest first: `sort` takes longer to begin than this takes for nine values.
+    // Insertion sort, descending. For at most nine values it is faster than `Array.prototype.sort`.
     for (const voter of voters) {
       const value = valueOf(voter);
       let at = values.length;

@@ -29,17 +29,17 @@ import type {
 import { campaign, onOwnVotePersisted, onVote, onVoteReply } from './vote';
 
 /**
- * One replica's part in the consensus (Ongaro, "Consensus: Bridging Theory and Practice", 2014; § in this package
- * means its sections). Deterministic: what comes out depends on nothing but the start, the inputs and the times.
+ * The Raft state machine of one replica. Section numbers (§) in this package refer to Ongaro, "Consensus: Bridging Theory and Practice",
+ * 2014. The output is a deterministic function of the initial state, the inputs and their times.
  *
- * This file hands each input to its rule, and afterwards settles what follows from any input: commits, reads,
- * sends. The rules are in the files of their names.
+ * This class dispatches each input to its handler and then does the work that any input may trigger: committing, serving reads and
+ * replicating.
  */
 export class Raft {
   private readonly core: Core;
   private lastStepMs: number;
 
-  /** Throws a RangeError for options out of bounds, an InvariantError for a start that contradicts itself. */
+  /** Throws a RangeError if an option is out of range, or an InvariantError if the initial state is inconsistent. */
   constructor(options: RaftOptions, sealer: BlockSealer, start: RaftStart, nowMs: number) {
     checkOptions(options);
     this.core = new Core(options, sealer, start, nowMs);
@@ -47,8 +47,8 @@ export class Raft {
   }
 
   /**
-   * Takes one input and returns what must be done, in order. Throws an InvariantError where a rule of the protocol
-   * is broken: the caller ends the process, and carries out nothing of this step.
+   * Processes one input and returns the effects to execute, in order. Throws an InvariantError if a protocol invariant is violated. The
+   * caller must then exit the process without executing any effect of this step.
    */
   step(nowMs: number, input: Input): readonly Effect[] {
     const { core } = this;
@@ -62,7 +62,7 @@ export class Raft {
     return core.effects;
   }
 
-  /** When the caller must `tick`, on the clock of `step`; Infinity where nothing is due. */
+  /** Time at which the caller must next send a `tick`, on the same clock as `step`. Infinity if no timer is pending. */
   get nextDeadlineMs(): number {
     const { core } = this;
     const { leading } = core;
@@ -91,19 +91,22 @@ export class Raft {
     return this.core.leader;
   }
 
-  /** Known to be committed; may lie above what this replica's own disk has. */
+  /** Highest index known to be committed. May exceed the local durable index. */
   get commitIndex(): number {
     return this.core.commitIndex;
   }
 
-  /** How far the leader has committed, as far as this replica has heard from it in this term (a heartbeat names no more than was acknowledged here); 0 where it has not heard. */
+  /**
+   * The leader's commit index as last received in this term, or 0 if unknown. Heartbeats cap it at the index that this replica has
+   * acknowledged.
+   */
   get leaderCommit(): number {
     const { core } = this;
     if (core.leading !== null) return core.ready ? core.commitIndex : 0;
     return core.following.leaderCommit;
   }
 
-  /** For how long this replica's disk has confirmed nothing of what waits for it; 0 where nothing waits. */
+  /** Time for which pending writes have made no progress, or 0 if no write is pending. */
   get diskWaitingMs(): number {
     return this.core.diskWaitingMs;
   }
@@ -112,57 +115,57 @@ export class Raft {
     return this.core.log.lastIndex;
   }
 
-  /** The log up to here is on this replica's own disk. */
+  /** Highest index that is durable on the local disk. */
   get durableIndex(): number {
     return this.core.persists.durableIndex;
   }
 
-  /** Leads, and the no-op of its term is committed. */
+  /** True if this replica is the leader and its term's no-op is committed. */
   get ready(): boolean {
     return this.core.ready;
   }
 
-  /** Leads and is not handing over: `propose` would be taken. */
+  /** True if `propose` would be accepted: this replica is the leader and is not transferring leadership. */
   get canPropose(): boolean {
     return this.core.leading !== null && this.core.leading.transfer === null;
   }
 
-  /** The configuration in force. */
+  /** The current configuration, which may be uncommitted. */
   get config(): ClusterConfig {
     return this.core.config;
   }
 
-  /** Where it stands in the log; the snapshot's index or 0 where it came before. */
+  /** Log index of the current configuration. If it precedes the log, this is the snapshot index or 0. */
   get configIndex(): number {
     return this.core.configs.currentIndex;
   }
 
-  /** Why `proposeConfig` would refuse this configuration; null: it would take it. */
+  /** Returns the reason why `proposeConfig` would reject this configuration, or null if it would be accepted. */
   objectionTo(config: ClusterConfig): ConfigObjection | null {
     return objectionTo(this.core, config);
   }
 
-  /** Writes issued and not yet confirmed. */
+  /** Number of writes issued but not yet confirmed. */
   get undurableBlocks(): number {
     return this.core.persists.count;
   }
 
-  /** A voter of the configuration in force, with a log that is proven whole. */
+  /** True if this replica is a voter and its log is not damaged. */
   get canVote(): boolean {
     return this.core.canVote;
   }
 
-  /** This replica is the only voter of the current configuration. */
+  /** True if this replica is the only voter in the current configuration. */
   get isSoleVoter(): boolean {
     return this.core.isSoleVoter;
   }
 
-  /** The log was damaged at start and is not yet proven whole again. */
+  /** True if the log was damaged at startup and has not been repaired yet. */
   get damaged(): boolean {
     return this.core.damaged;
   }
 
-  /** The position before the first held block. */
+  /** The position just before the first retained block. */
   get logStart(): LogPosition {
     return this.core.log.start;
   }
@@ -171,18 +174,18 @@ export class Raft {
     return this.core.log.last;
   }
 
-  /** Leader: what `peer` has acknowledged as durable; 0 where nothing is known. */
+  /** Returns the highest index that `peer` has acknowledged as durable, or 0 if unknown. Leader only. */
   matchIndexOf(peer: ReplicaId): number {
     if (peer === this.core.options.id) return this.core.persists.durableIndex;
     return this.core.leading?.peers.get(peer)?.match ?? 0;
   }
 
-  /** Whether these and this replica are a quorum of the configuration in force. */
+  /** Returns true if `peers` and this replica form a quorum of the current configuration. */
   isQuorumWith(peers: readonly ReplicaId[]): boolean {
     return this.core.reachedByQuorum((voter) => (voter === this.core.options.id || peers.includes(voter) ? 1 : 0)) === 1;
   }
 
-  /** Leader: whether `peer` was heard within an election timeout. */
+  /** Returns true if `peer` has responded within an election timeout. Leader only. */
   hasHeard(peer: ReplicaId): boolean {
     const { leading, nowMs, options } = this.core;
     return (leading?.peers.get(peer)?.heardMs ?? -Infinity) > nowMs - options.electionTimeoutMsMax;
@@ -255,7 +258,7 @@ export class Raft {
         if (this.followsLeader(from, message)) onSnapshotChunk(core, from, message);
         return;
       case 'timeoutNow':
-        // §3.10: the leader wants this replica to stand at once. The lease is the leader's to waive.
+        // Leadership transfer (§3.10): campaign immediately. The leader has waived its lease.
         if (this.followsLeader(from, message)) campaign(core, true);
         return;
       case 'appendReply':
@@ -279,7 +282,7 @@ export class Raft {
     }
   }
 
-  /** A word of a leader: true where its sender is the leader of the current term. A deposed one learns the newer term (§3.3). */
+  /** Returns true if the sender is the leader of the current term, and follows it. A deposed leader is sent the newer term (§3.3). */
   private followsLeader(
     from: ReplicaId,
     message: Extract<Message, { type: 'append' | 'heartbeat' | 'snapshotChunk' | 'timeoutNow' }>,
@@ -292,7 +295,7 @@ export class Raft {
     if (message.term === core.term) {
       const other = core.leading !== null ? core.options.id : core.leader;
       if (other !== null && other !== from) {
-        // Two members that were elected in one term break the protocol; whom this replica's configuration does not know was not elected.
+        // Two members leading the same term violates the protocol. A sender outside the configuration is only ignored.
         if (core.config.members.some(({ id }) => id === from)) fail(`replicas ${from} and ${other} both lead term ${core.term}`);
         core.note(`replica ${from}, which is no member here, says that it leads term ${core.term}; replica ${other} does`);
         return false;
@@ -303,7 +306,7 @@ export class Raft {
     return true;
   }
 
-  /** A newer term ends the own role (§3.3). */
+  /** Returns true if the message is from the current term. A newer term first turns this replica into a follower (§3.3). */
   private isOfThisTerm(message: { readonly term: number }): boolean {
     if (message.term > this.core.term) this.core.becomeFollower(message.term, null);
     return message.term === this.core.term;
@@ -326,16 +329,16 @@ export class Raft {
     const { core } = this;
     if (meta.index > core.toldCommit) fail(`snapshot at ${meta.index} above what was committed to the caller, ${core.toldCommit}`);
     if (compactTo.index > meta.index) fail(`compaction to ${compactTo.index} above the snapshot at ${meta.index}`);
-    // A snapshot that was installed meanwhile may be newer.
+    // A newer snapshot may have been installed in the meantime.
     if (core.snapshot === null || meta.index >= core.snapshot.meta.index) core.snapshot = { meta, chunks };
     core.log.compactTo(compactTo);
   }
 
-  /** What may follow from any input. */
+  /** Does the work that any input may trigger: commits, reads and replication. */
   private settle(): void {
     const { core } = this;
     if (core.leading === null) {
-      // While a snapshot is being installed the caller's state is between two: it is told of no commit.
+      // Report no commits while the caller is replacing its state with a snapshot.
       if (core.incoming?.installing !== true) {
         followCommit(core);
         core.tellCommit();
@@ -347,7 +350,7 @@ export class Raft {
       core.tellCommit();
       core.tellRole();
       if (core.leading !== null) completeJoint(core, core.leading);
-      // §4.2.2: a leader that is no member any more leads until that is committed.
+      // §4.2.2: a leader that is no longer a voter keeps leading until that change is committed.
       if (!core.isVoter && core.configs.currentIndex <= core.commitIndex) handOver(core, 'no voter any more');
     }
     const { leading } = core;

@@ -5,14 +5,14 @@ import type { Message, ReplicaId } from './types';
 type ReadIndex = Extract<Message, { type: 'readIndex' }>;
 type ReadIndexReply = Extract<Message, { type: 'readIndexReply' }>;
 
-/** A reader on this replica wants an index that covers every acknowledged write (Raft §6.4). */
+/** Requests a read index for a local reader: an index that covers every acknowledged write (Raft §6.4). */
 export function askReadIndex(core: Core, token: number): void {
   if (core.leading !== null) core.leading.reads.add(0, token);
   else if (core.leader === null) core.effects.push({ type: 'readReady', token, index: null });
   else core.followerReads.add(token);
 }
 
-/** A follower asks. */
+/** Handles a read index request from a follower. */
 export function onReadIndex(core: Core, from: ReplicaId, message: ReadIndex): void {
   if (core.leading === null || message.term !== core.term) core.answerRead(from, message.token, null);
   else core.leading.reads.add(from, message.token);
@@ -26,8 +26,8 @@ export function onReadIndexReply(core: Core, from: ReplicaId, reply: ReadIndexRe
 }
 
 /**
- * Leader: answers what is confirmed and begins the next round where reads wait and none is under way. Until the
- * no-op of its term is committed its commit index may lag behind what was acknowledged, so reads are held.
+ * Completes confirmed reads on the leader, and starts a heartbeat round if reads are waiting and no round is in progress. Reads are held
+ * until the term's no-op is committed, because the commit index may lag behind acknowledged writes until then.
  */
 export function serveReads(core: Core, leading: Leadership): void {
   for (;;) {
@@ -39,7 +39,7 @@ export function serveReads(core: Core, leading: Leadership): void {
   }
 }
 
-/** Follower: one question is open at a time; it is repeated where the answer stays away. */
+/** Sends a follower's waiting reads to the leader. Only one request is outstanding at a time, and it is retried after a timeout. */
 export function askLeader(core: Core): void {
   const { followerReads, leader } = core;
   if (leader === null || core.leading !== null) return;

@@ -1,6 +1,6 @@
 import type { ReplicaId } from './types';
 
-/** Who asked: a replica, or 0 for this one. */
+/** A read index request. `origin` is the requesting replica, or 0 for a local request. */
 export interface PendingRead {
   readonly origin: ReplicaId;
   readonly token: number;
@@ -17,7 +17,7 @@ export interface ConfirmedRead extends PendingRead {
   readonly index: number;
 }
 
-/** Read indexes asked of a leader: those that wait for the next round, and those whose round is under way. */
+/** The leader's read index requests, either waiting for the next heartbeat round or attached to a round in progress. */
 export class LeaderReads {
   private waiting: PendingRead[] = [];
   private batches: ReadBatch[] = [];
@@ -30,7 +30,7 @@ export class LeaderReads {
     return this.batches.length > 0;
   }
 
-  /** A repeated question of a follower (its first may be lost or under way) is one question. */
+  /** Queues a request. A follower's retry of a pending request is ignored. */
   add(origin: ReplicaId, token: number): void {
     if (origin !== 0) {
       const same = (read: PendingRead): boolean => read.origin === origin && read.token === token;
@@ -39,14 +39,14 @@ export class LeaderReads {
     this.waiting.push({ origin, token });
   }
 
-  /** The waiting reads join a round that begins now. */
+  /** Attaches the waiting reads to a round that starts now. */
   join(round: number, commitIndex: number): void {
     if (this.waiting.length === 0) return;
     this.batches.push({ round, index: commitIndex, reads: this.waiting });
     this.waiting = [];
   }
 
-  /** A majority has answered `round`: it has confirmed all rounds up to it. */
+  /** Returns the reads confirmed by a quorum acknowledging `round`, which also confirms all earlier rounds. */
   confirm(round: number): ConfirmedRead[] {
     const confirmed: ConfirmedRead[] = [];
     for (;;) {
@@ -66,8 +66,8 @@ export class LeaderReads {
 }
 
 /**
- * Read indexes that a follower asks of its leader: one question at a time carries all tokens that gathered since
- * the last. Its number starts at a random place, so that an answer to this replica's earlier life fits nothing.
+ * A follower's read index requests. One request to the leader is outstanding at a time, and it covers all reads queued since the previous
+ * one. Request IDs start at a random value so that a reply sent before a restart does not match.
  */
 export class FollowerReads {
   private waiting: number[] = [];
@@ -84,7 +84,7 @@ export class FollowerReads {
     return this.asked !== null;
   }
 
-  /** When the open question was last sent. */
+  /** Time at which the outstanding request was last sent. */
   get sentMs(): number {
     return this.askedMs;
   }
@@ -93,7 +93,7 @@ export class FollowerReads {
     this.waiting.push(token);
   }
 
-  /** All that wait become the open question; returns its number. */
+  /** Batches all waiting reads into a new request and returns its ID. */
   ask(nowMs: number): number {
     this.lastQuestion += 1;
     this.asked = { question: this.lastQuestion, tokens: this.waiting };
@@ -102,13 +102,13 @@ export class FollowerReads {
     return this.lastQuestion;
   }
 
-  /** The open question is sent again, under its number. */
+  /** Records a retry of the outstanding request and returns its ID. */
   askAgain(nowMs: number): number {
     this.askedMs = nowMs;
     return this.lastQuestion;
   }
 
-  /** The tokens of a question that was answered; null where it is not the open one. */
+  /** Completes the outstanding request and returns its read tokens. Returns null if the ID does not match. */
   answered(question: number): readonly number[] | null {
     if (this.asked === null || this.asked.question !== question) return null;
     const { tokens } = this.asked;

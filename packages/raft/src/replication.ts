@@ -8,7 +8,9 @@ import type { Block, LogPosition, Message, ReplicaId } from './types';
 type AppendReply = Extract<Message, { type: 'appendReply' }>;
 type Append = Extract<Message, { type: 'append' }>;
 
-/** Sends every follower what it lacks, as far as its window allows (Raft §10.2.1: the leader's own fsync runs meanwhile). */
+/**
+ * Sends each follower its missing blocks, up to its flow control window. This runs in parallel with the leader's own fsync (Raft §10.2.1).
+ */
 export function replicate(core: Core, leading: Leadership): void {
   for (const [id, progress] of leading.peers) replicateTo(core, id, progress);
 }
@@ -19,7 +21,7 @@ function replicateTo(core: Core, id: ReplicaId, progress: Progress): void {
     return;
   }
   if (progress.state === 'probe') {
-    // One question at a time; a repeated one carries no blocks.
+    // Only one probe is outstanding at a time. A repeated probe carries no blocks.
     if (progress.probeSentMs === -Infinity && !progress.loading) sendAppend(core, id, progress);
     return;
   }
@@ -33,7 +35,10 @@ function replicateTo(core: Core, id: ReplicaId, progress: Progress): void {
   }
 }
 
-/** One append from `progress.next` on; a snapshot where those blocks are gone, a load where they left memory. */
+/**
+ * Sends one append starting at `progress.next`. Starts a snapshot transfer if those blocks are compacted, or loads them from disk if they
+ * are not cached.
+ */
 function sendAppend(core: Core, id: ReplicaId, progress: Progress): void {
   const prevIndex = progress.next - 1;
   if (prevIndex < core.log.start.index) {
@@ -67,7 +72,9 @@ function sendBlocks(core: Core, id: ReplicaId, progress: Progress, prev: LogPosi
   if (last !== undefined) progress.sent(last.lastIndex, bytes, core.nowMs);
 }
 
-/** Older blocks came from the disk. What does not fit what was asked for is dropped: the leader may have changed meanwhile. */
+/**
+ * Sends blocks loaded from disk. Blocks that no longer match the request are dropped, since leadership may have changed during the load.
+ */
 export function onBlocksLoaded(core: Core, id: ReplicaId, blocks: readonly Block[]): void {
   const progress = core.leading?.peers.get(id);
   if (progress === undefined || !progress.loading) return;
@@ -99,12 +106,12 @@ export function onAppendReply(core: Core, from: ReplicaId, reply: AppendReply): 
   }
   const at = core.log.positionAt(reply.index);
   const equal = at !== null && at.term === reply.hintTerm && at.chain === reply.hintChain;
-  // What lies before the held log is committed, and so is equal.
+  // Entries before the retained log are committed and therefore match.
   if (!equal && reply.index >= core.log.start.index) {
     core.note(`replica ${from} acknowledged index ${reply.index}, term ${reply.hintTerm}, chain ${reply.hintChain}: not this log`);
     return;
   }
-  // During a snapshot only an acknowledgement that makes it needless counts.
+  // During a snapshot transfer, an acknowledgement counts only if it makes the snapshot unnecessary.
   if (progress.state === 'snapshot') {
     if (reply.index < core.log.start.index) return;
     progress.probeFrom(reply.index + 1);
@@ -113,12 +120,12 @@ export function onAppendReply(core: Core, from: ReplicaId, reply: AppendReply): 
 }
 
 /**
- * The follower does not hold what was sent before the blocks. Its hint names a block end of its own; the leader goes
- * on at the last block end that can be equal: not behind the hint, and of no later term (Raft §3.5).
+ * Handles a rejected append. The follower's hint is a block end in its own log. The leader resumes at the last block end that can match,
+ * which is no later than the hint in both index and term (Raft §3.5).
  */
 function backtrack(core: Core, from: ReplicaId, progress: Progress, reply: AppendReply): void {
   if (progress.state === 'snapshot') return;
-  // Only the open question can be refused, or what was acknowledged before: the rest answers questions long given up.
+  // Ignore stale rejections. Only an outstanding append or a previously acknowledged index can be rejected.
   const open = progress.state === 'probe' ? reply.refusedIndex === progress.next - 1 : reply.refusedIndex < progress.next;
   if (!open && reply.refusedIndex > progress.match) return;
   const limit = Math.min(reply.index, reply.refusedIndex);
@@ -132,18 +139,18 @@ function backtrack(core: Core, from: ReplicaId, progress: Progress, reply: Appen
   const next = at === null ? Math.min(limit + 1, core.log.start.index) : at.index + 1;
   if (next <= progress.match) {
     core.note(`replica ${from} lost acknowledged blocks: it had ${progress.match}, now at most ${next - 1}`);
-    // Its old word must not count towards a majority any more.
+    // The earlier acknowledgement must no longer count towards a quorum.
     progress.match = next - 1;
   }
   const stuck = progress.state === 'probe' && next >= progress.next;
   const { probeSentMs } = progress;
   progress.probeFrom(next);
-  // No ground gained: the next question waits for the next heartbeat, so that two confused replicas do not spin. Counted from the last question: a follower
-  // that has just started says this in each round, and reads can make rounds follow one another so quickly that it would never be asked.
+  // Without progress, delay the next probe by a heartbeat interval to avoid a busy loop. Measure the delay from the last probe: a restarted
+  // follower rejects in every round, and reads can make rounds so frequent that it would otherwise never be probed.
   if (stuck) progress.probeSentMs = probeSentMs === -Infinity ? core.nowMs : probeSentMs;
 }
 
-/** Its connection broke: what was in flight may be lost. */
+/** Handles the reset of a follower's connection. In-flight messages may have been lost. */
 export function onFollowerReset(core: Core, peer: ReplicaId): void {
   const progress = core.leading?.peers.get(peer);
   if (progress === undefined) return;
@@ -152,12 +159,12 @@ export function onFollowerReset(core: Core, peer: ReplicaId): void {
   } else {
     progress.probeFrom(progress.match + 1);
   }
-  // Into the broken connection nothing is sent; the answer to a heartbeat shows that there is a new one.
+  // Pause sending until a heartbeat reply shows that the follower has reconnected.
   progress.probeSentMs = core.nowMs;
   progress.progressMs = core.nowMs;
 }
 
-/** A follower answered a heartbeat: it is there. Ask again what went unanswered. */
+/** Retransmits overdue messages after a heartbeat reply has shown that the follower is reachable. */
 export function nudge(core: Core, id: ReplicaId): void {
   const progress = core.leading?.peers.get(id);
   if (progress === undefined) return;
@@ -173,10 +180,10 @@ export function nudge(core: Core, id: ReplicaId): void {
   }
 }
 
-/** Enough for a follower that reconnects, or a new leader, under light load. */
+/** Bytes of fully replicated blocks kept in the cache. Enough for a reconnecting follower or a new leader under light load. */
 const UNNEEDED_BYTES_KEPT = 256 * 1024;
 
-/** Blocks that no follower waits for leave memory at once: a buffer that dies young needs no major garbage collection. */
+/** Evicts blocks that no follower needs. Releasing buffers early avoids major garbage collections. */
 export function releaseBlocks(core: Core): void {
   if (core.log.bytesInMemory <= UNNEEDED_BYTES_KEPT) return;
   let index = core.toldCommit;
