@@ -149,12 +149,12 @@ export class Core {
       this.configs.push(block.lastIndex, configOf(block));
       this.moved.follow(this.config, block.lastIndex <= (start.committed ?? 0), nowMs);
     }
-    if (this.log.last.term > this.term) fail(`the log ends in term ${this.log.last.term}, the hard state in ${this.term}`);
+    if (this.log.last.term > this.term) fail(`the log ends in term ${this.log.last.term}, but the hard state has term ${this.term}`);
     if (this.log.lastIndex < snapshotIndex) fail(`the log ends at ${this.log.lastIndex}, before its snapshot at ${snapshotIndex}`);
     this.toldCommit = Math.max(snapshotIndex, start.logStart.index);
     this.configToldCommitted = this.toldCommit;
     this.commitIndex = Math.max(this.toldCommit, start.committed ?? 0);
-    if (this.commitIndex > this.log.lastIndex) fail(`committed up to ${this.commitIndex}, but the log ends at ${this.log.lastIndex}`);
+    if (this.commitIndex > this.log.lastIndex) fail(`the commit index is ${this.commitIndex}, but the log ends at ${this.log.lastIndex}`);
     this.persists = new PersistQueue(this.log.lastIndex);
     this.followerReads = new FollowerReads(Math.floor(start.random() * 2 ** 40));
     this.following = { matched: this.commitIndex, leaderCommit: 0, learntCommit: 0, appendHeard: false };
@@ -340,9 +340,9 @@ export class Core {
     const prev = this.log.last;
     const sealed = this.sealer.seal(prev, this.term, type, count, body);
     if (sealed.firstIndex !== prev.index + 1 || sealed.lastIndex !== prev.index + count || sealed.term !== this.term) {
-      fail(`sealed block ${sealed.firstIndex}..${sealed.lastIndex} of term ${sealed.term} after ${prev.index} in term ${this.term}`);
+      fail(`sealed block ${sealed.firstIndex}..${sealed.lastIndex} of term ${sealed.term} does not match the proposal after index ${prev.index} in term ${this.term}`);
     }
-    if (!Number.isSafeInteger(sealed.lastIndex)) fail(`index ${sealed.lastIndex} is no safe integer`);
+    if (!Number.isSafeInteger(sealed.lastIndex)) fail(`index ${sealed.lastIndex} is not a safe integer`);
     const block: Block = config === undefined ? sealed : { ...sealed, config };
     this.log.append(block, this.persists.durableIndex);
     this.persist([block], null);
@@ -384,7 +384,7 @@ export class Core {
 
   /** Clears the state of the current role and fails its pending reads. */
   private leaveRole(term: number, leader: ReplicaId | null): void {
-    if (term < this.term) fail(`term would fall from ${this.term} to ${term}`);
+    if (term < this.term) fail(`the term would decrease from ${this.term} to ${term}`);
     if (term > this.term) {
       this.term = term;
       this.votedFor = null;
@@ -463,5 +463,5 @@ export class Core {
 }
 
 export function configOf(block: Block): ClusterConfig {
-  return block.config ?? fail(`config block ${block.firstIndex} without its configuration`);
+  return block.config ?? fail(`config block ${block.firstIndex} has no configuration`);
 }

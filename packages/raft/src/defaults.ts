@@ -29,16 +29,16 @@ export function checkOptions(options: RaftOptions): void {
   ];
   for (const name of positive) {
     const value = options[name];
-    if (typeof value !== 'number' || !(value > 0)) throw new RangeError(`${name} must be above 0, not ${value}`);
+    if (typeof value !== 'number' || !(value > 0)) throw new RangeError(`${name} must be greater than 0, got ${value}`);
   }
   if (options.electionTimeoutMsMax <= options.electionTimeoutMsMin) {
     throw new RangeError(
-      `electionTimeoutMsMax (${options.electionTimeoutMsMax}) must be above electionTimeoutMsMin (${options.electionTimeoutMsMin})`,
+      `electionTimeoutMsMax (${options.electionTimeoutMsMax}) must be greater than electionTimeoutMsMin (${options.electionTimeoutMsMin})`,
     );
   }
   if (options.heartbeatIntervalMs >= options.electionTimeoutMsMin) {
     throw new RangeError(
-      `heartbeatIntervalMs (${options.heartbeatIntervalMs}) must be below electionTimeoutMsMin (${options.electionTimeoutMsMin})`,
+      `heartbeatIntervalMs (${options.heartbeatIntervalMs}) must be less than electionTimeoutMsMin (${options.electionTimeoutMsMin})`,
     );
   }
 }

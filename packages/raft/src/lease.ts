@@ -30,5 +30,5 @@ export function checkQuorum(core: Core): void {
   const since = core.nowMs - core.options.electionTimeoutMsMax;
   if (core.isQuorum((voter) => isHeard(core, voter, since))) return;
   const heard = core.voters.filter((voter) => isHeard(core, voter, since)).length;
-  core.stepDown(`heard ${heard} of ${core.voters.length} voters within ${core.options.electionTimeoutMsMax} ms`);
+  core.stepDown(`only ${heard} of ${core.voters.length} voters responded within ${core.options.electionTimeoutMsMax} ms`);
 }

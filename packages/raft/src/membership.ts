@@ -29,7 +29,7 @@ export function proposeConfig(core: Core, config: ClusterConfig): void {
   if (leading === null) return;
   const objection = objectionTo(core, config);
   if (objection === null) enter(core, leading, config);
-  else core.note(`configuration refused: ${objection.text}`);
+  else core.note(`configuration change rejected: ${objection.text}`);
 }
 
 /**
@@ -51,15 +51,15 @@ function enter(core: Core, leading: Leadership, config: ClusterConfig): void {
 /** Returns the reason why `proposeConfig` would reject this configuration, or null if it would be accepted. */
 export function objectionTo(core: Core, config: ClusterConfig): ConfigObjection | null {
   const { leading } = core;
-  if (leading === null) return { kind: 'notLeading', text: 'this replica does not lead' };
+  if (leading === null) return { kind: 'notLeading', text: 'this replica is not the leader' };
   // An earlier leader may have committed a change without this replica knowing. Two changes from the same configuration need not have
   // overlapping quorums.
-  if (!core.ready) return { kind: 'notLeading', text: 'the no-op of this term is not committed yet' };
+  if (!core.ready) return { kind: 'notLeading', text: 'the leader has not yet committed an entry in its term' };
   if (core.configs.currentIndex > core.commitIndex) {
-    return { kind: 'inProgress', text: `the one at ${core.configs.currentIndex} is not committed yet` };
+    return { kind: 'inProgress', text: `the configuration change at index ${core.configs.currentIndex} is not committed yet` };
   }
-  if (core.config.joint !== undefined) return { kind: 'inProgress', text: `the one at ${core.configs.currentIndex} is not complete yet` };
-  if (leading.transfer !== null) return { kind: 'handingOver', text: 'leadership is being handed over' };
+  if (core.config.joint !== undefined) return { kind: 'inProgress', text: `the configuration change at index ${core.configs.currentIndex} is not complete yet` };
+  if (leading.transfer !== null) return { kind: 'handingOver', text: 'a leadership transfer is in progress' };
   const text = breachOf(core, leading, config);
   return text === null ? quorumObjection(core, config) : { kind: 'notAllowed', text };
 }
@@ -67,19 +67,19 @@ export function objectionTo(core: Core, config: ClusterConfig): ConfigObjection 
 /** Describes the membership rule that `config` violates, or returns null. */
 function breachOf(core: Core, leading: Leadership, config: ClusterConfig): string | null {
   const ids = new Set(config.members.map((member) => member.id));
-  if (ids.size !== config.members.length) return 'a member is named twice';
-  if (!config.members.some(({ voter }) => voter)) return 'it has no voter';
+  if (ids.size !== config.members.length) return 'a member is listed twice';
+  if (!config.members.some(({ voter }) => voter)) return 'the configuration has no voters';
   const { added, removed } = votesChanged(core.config, config);
   if (config.joint !== undefined) {
-    if (!isJointWith(core.config, config)) return 'it is joint with another configuration than the one in force';
+    if (!isJointWith(core.config, config)) return 'the old voters of the joint configuration differ from the current voters';
   } else if (added.length + removed.length > 1) {
-    return `it adds ${added.length} voters and removes ${removed.length}; one change at a time`;
+    return `the change adds ${added.length} voters and removes ${removed.length}; change one voter at a time`;
   }
   for (const member of added) {
     const progress = leading.peers.get(member.id);
     const caughtUp = progress?.incarnation === member.incarnation && progress.state === 'replicate' && progress.next > core.commitIndex;
     // An empty incarnation means that no replica has joined under this ID yet.
-    if (!caughtUp || member.incarnation === '') return `replica ${member.id} is no learner that has caught up`;
+    if (!caughtUp || member.incarnation === '') return `replica ${member.id} is not a caught-up learner`;
   }
   return null;
 }
@@ -102,11 +102,11 @@ function quorumObjection(core: Core, config: ClusterConfig): ConfigObjection | n
   if (isQuorum(electorateOf(config), isReached)) {
     const isSettled = (id: ReplicaId): boolean => isSole || core.moved.isSettled(id, core.options.electionTimeoutMsMax, core.nowMs);
     if (isQuorum(electorateOf(config), (id) => isReached(id) && isSettled(id))) return null;
-    return { kind: 'settling', text: 'a member has just got another address, and is to be heard there first' };
+    return { kind: 'settling', text: 'the address of a member changed recently and has not been confirmed yet; retry shortly' };
   }
   const later = config.members.filter(({ voter }) => voter);
   const heard = later.filter(({ id }) => isReached(id)).length;
-  return { kind: 'noQuorum', text: `of its ${later.length} voters only ${heard} are heard, where they will be: no majority could go on` };
+  return { kind: 'noQuorum', text: `the new configuration would have no quorum: of its ${later.length} voters, only ${heard} are known to be reachable at their configured addresses` };
 }
 
 function isMoved(before: ClusterConfig, after: ClusterConfig, id: ReplicaId): boolean {

@@ -45,7 +45,7 @@ export class PersistQueue {
   tokenFor(index: number): number {
     if (index <= this.durableIndex) return 0;
     for (const persist of this.pending) if (persist.endIndex >= index) return persist.token;
-    return fail(`index ${index} is neither durable (${this.durableIndex}) nor on its way to the disk`);
+    return fail(`index ${index} is neither durable (durable index ${this.durableIndex}) nor part of a pending write`);
   }
 
   isDurable(token: number): boolean {

@@ -239,7 +239,7 @@ export class Raft {
 
   private takeMessage(from: ReplicaId, message: Message): void {
     const { core } = this;
-    if (from === core.options.id) fail(`a ${message.type} came from this replica's own number ${from}`);
+    if (from === core.options.id) fail(`received a ${message.type} message from this replica's own ID ${from}`);
     core.unreachable.delete(from);
     switch (message.type) {
       case 'vote':
@@ -296,8 +296,8 @@ export class Raft {
       const other = core.leading !== null ? core.options.id : core.leader;
       if (other !== null && other !== from) {
         // Two members leading the same term violates the protocol. A sender outside the configuration is only ignored.
-        if (core.config.members.some(({ id }) => id === from)) fail(`replicas ${from} and ${other} both lead term ${core.term}`);
-        core.note(`replica ${from}, which is no member here, says that it leads term ${core.term}; replica ${other} does`);
+        if (core.config.members.some(({ id }) => id === from)) fail(`replicas ${from} and ${other} are both leaders of term ${core.term}`);
+        core.note(`ignoring replica ${from}, which is not a member but claims to be the leader of term ${core.term}; the leader is replica ${other}`);
         return false;
       }
     }
@@ -327,8 +327,8 @@ export class Raft {
 
   private snapshotTaken(meta: SnapshotMeta, chunks: number, compactTo: LogPosition): void {
     const { core } = this;
-    if (meta.index > core.toldCommit) fail(`snapshot at ${meta.index} above what was committed to the caller, ${core.toldCommit}`);
-    if (compactTo.index > meta.index) fail(`compaction to ${compactTo.index} above the snapshot at ${meta.index}`);
+    if (meta.index > core.toldCommit) fail(`the snapshot at ${meta.index} is beyond the reported commit index ${core.toldCommit}`);
+    if (compactTo.index > meta.index) fail(`cannot compact to ${compactTo.index}, which is beyond the snapshot at ${meta.index}`);
     // A newer snapshot may have been installed in the meantime.
     if (core.snapshot === null || meta.index >= core.snapshot.meta.index) core.snapshot = { meta, chunks };
     core.log.compactTo(compactTo);
@@ -351,7 +351,7 @@ export class Raft {
       core.tellRole();
       if (core.leading !== null) completeJoint(core, core.leading);
       // §4.2.2: a leader that is no longer a voter keeps leading until that change is committed.
-      if (!core.isVoter && core.configs.currentIndex <= core.commitIndex) handOver(core, 'no voter any more');
+      if (!core.isVoter && core.configs.currentIndex <= core.commitIndex) handOver(core, 'this replica is no longer a voter');
     }
     const { leading } = core;
     if (leading !== null) {

@@ -51,14 +51,14 @@ function sendAppend(core: Core, id: ReplicaId, progress: Progress): void {
     core.effects.push({ type: 'loadBlocks', peer: id, fromIndex: progress.next, maxBytes: core.options.appendMessageBytesMax });
     return;
   }
-  const prev = core.log.positionAt(prevIndex) ?? fail(`append to replica ${id} after index ${prevIndex}, which ends no block`);
+  const prev = core.log.positionAt(prevIndex) ?? fail(`cannot append to replica ${id} after index ${prevIndex}: no block ends there`);
   sendBlocks(core, id, progress, prev, blocks);
 }
 
 function sendBlocks(core: Core, id: ReplicaId, progress: Progress, prev: LogPosition, blocks: readonly Block[]): void {
   const append: Append = { type: 'append', term: core.term, prev, commitIndex: core.commitIndex, blocks };
   const flaw = gapIn(append);
-  if (flaw !== null) fail(`append to replica ${id}: ${flaw}`);
+  if (flaw !== null) fail(`invalid append to replica ${id}: ${flaw}`);
   core.send(id, append);
   progress.toldCommit = core.commitIndex;
   if (progress.state === 'probe') {
@@ -86,7 +86,7 @@ export function onBlocksLoaded(core: Core, id: ReplicaId, blocks: readonly Block
     sendBlocks(core, id, progress, prev, blocks);
     return;
   }
-  if (blocks.length === 0) core.note(`blocks from ${progress.next} for replica ${id} could not be loaded`);
+  if (blocks.length === 0) core.note(`failed to load blocks from index ${progress.next} for replica ${id}`);
   progress.probeFrom(progress.next);
   progress.probeSentMs = core.nowMs;
 }
@@ -108,7 +108,7 @@ export function onAppendReply(core: Core, from: ReplicaId, reply: AppendReply): 
   const equal = at !== null && at.term === reply.hintTerm && at.chain === reply.hintChain;
   // Entries before the retained log are committed and therefore match.
   if (!equal && reply.index >= core.log.start.index) {
-    core.note(`replica ${from} acknowledged index ${reply.index}, term ${reply.hintTerm}, chain ${reply.hintChain}: not this log`);
+    core.note(`replica ${from} acknowledged index ${reply.index}, term ${reply.hintTerm}, chain checksum ${reply.hintChain}, which does not match the leader's log`);
     return;
   }
   // During a snapshot transfer, an acknowledgement counts only if it makes the snapshot unnecessary.
@@ -132,13 +132,13 @@ function backtrack(core: Core, from: ReplicaId, progress: Progress, reply: Appen
   let at = core.log.endAtOrBefore(limit, reply.hintTerm);
   if (at !== null && at.index === reply.index && at.term === reply.hintTerm && at.chain !== reply.hintChain) {
     core.note(
-      `log of replica ${from} or of this one corrupt: at index ${at.index}, term ${at.term} chains ${reply.hintChain} and ${at.chain}`,
+      `the log of replica ${from} or the local log is corrupt: at index ${at.index}, term ${at.term}, the chain checksums are ${reply.hintChain} and ${at.chain}`,
     );
     at = core.log.endAtOrBefore(at.index - 1, at.term);
   }
   const next = at === null ? Math.min(limit + 1, core.log.start.index) : at.index + 1;
   if (next <= progress.match) {
-    core.note(`replica ${from} lost acknowledged blocks: it had ${progress.match}, now at most ${next - 1}`);
+    core.note(`replica ${from} lost acknowledged blocks: its log reached index ${progress.match} and now reaches at most ${next - 1}`);
     // The earlier acknowledgement must no longer count towards a quorum.
     progress.match = next - 1;
   }
