@@ -26,13 +26,13 @@ export interface EvictionDeps {
  * loses its locks; a client that is disconnected early attaches elsewhere and keeps them.
  */
 export class ClientEviction {
-  /** Why new streams are refused for now; null if they are accepted. */
+  /** The reason why new streams are rejected, or null if they are accepted. */
   streamRefusal: string | null = null;
   private lastChunkMs = -Infinity;
 
   constructor(private readonly deps: EvictionDeps) {}
 
-  /** The replica will apply no further entry, so pending calls would never complete. */
+  /** A removed replica applies no more entries, so pending calls would never complete. */
   onRemoved(): void {
     const { clients } = this.deps;
     clients.endAll(REMOVED);
@@ -64,7 +64,7 @@ export class ClientEviction {
   private findRefusal(nowMs: number): string | null {
     if (this.deps.isInstallingSnapshot() || nowMs - this.lastChunkMs < CHUNK_GAP_MS) return RESTORING;
     const raft = this.deps.raft();
-    // Only if a quorum commits without this disk: otherwise no other replica could attach the sessions.
+    // Disconnect clients only if a quorum commits without this disk. Otherwise no other replica could attach their sessions.
     const othersCommit = Math.max(raft.commitIndex, raft.leaderCommit) > this.deps.appliedIndex();
     return othersCommit && raft.diskWaitingMs >= DISK_HANGS_MS ? DISK_HANGS : null;
   }

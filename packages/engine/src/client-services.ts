@@ -35,16 +35,16 @@ import { WatchStreams } from './watches/watch-streams';
 
 const SECRET_BYTES = 16;
 
-/** The rest of the replica, which is made after this: asked when a client needs it. */
+/** Lazy access to the parts of the replica that are constructed after `ClientServices`. */
 export interface ServingReplica {
   raft(): Raft;
   step(input: Input): void;
   apply(): ApplyLoop;
-  /** The state is known to be wrong. */
+  /** Returns true if the local state is known to have diverged. */
   isDiverged(): boolean;
 }
 
-/** All that clients are offered here, with a session or without: who they are, what is let in, reads, watches, and the frames that go back to them. */
+/** Wires together the client-facing components of a replica: authentication, admission, sessions, reads, watches and outgoing frames. */
 export class ClientServices implements SessionServices, UnaryServices {
   readonly replica: ReplicaId;
   readonly limits: EngineOptions;
@@ -67,7 +67,7 @@ export class ClientServices implements SessionServices, UnaryServices {
   readonly frames = new OutgoingFrames();
   readonly traffic = new TrafficCounts();
   readonly shares: TrafficShares;
-  /** What was committed when this replica became ready to lead. */
+  /** The commit index when this replica became ready to lead. */
   readyIndex = 0;
   private readonly commitInterest: CommitInterest;
   private readonly startingTimer: TimerHandle;
@@ -102,7 +102,7 @@ export class ClientServices implements SessionServices, UnaryServices {
       maxBytes: options.memoryMaxBytes,
       memory: () => this.treeNow.memory(),
       shrinkCaches: (limits) => {
-        // Event delivery and setWatches keep a position in the history across turns.
+        // Event delivery and setWatches hold a position in the history across ticks.
         const isInUse = this.events.isPending || this.watchBudget.hasReservations;
         this.treeNow.shrinkCaches(isInUse ? { ...limits, historyBytes: Infinity, historyAclBytes: Infinity } : limits);
       },
@@ -211,11 +211,11 @@ export class ClientServices implements SessionServices, UnaryServices {
     return this.treeNow;
   }
 
-  /** By a snapshot of the leader. */
+  /** Replaces the tree after a snapshot from the leader is installed. */
   replaceTree(tree: TreeApi): void {
     this.treeNow = tree;
     tree.audit.auditor = this.ports.audit ?? null;
-    // Writes that were on their way from here may be in the snapshot, and so in no line.
+    // Audit the gap: in-flight writes that the snapshot covers produce no audit records.
     this.logins.record('snapshotInstalled', { sessionId: 0, identities: [] }, ErrorCode.OK);
     this.values.onReplaced();
   }
@@ -226,7 +226,7 @@ export class ClientServices implements SessionServices, UnaryServices {
 
   readonly nowMsOfClock = (): number => this.ports.clock.nowMs();
 
-  // --- who they are ---
+  // Session setup.
 
   negotiateTimeoutMs(wantedMs: number): number {
     const { sessionTimeoutMsMin, sessionTimeoutMsMax, sessionTimeoutMsDefault } = this.limits;
@@ -246,14 +246,17 @@ export class ClientServices implements SessionServices, UnaryServices {
     return this.callers.superuser;
   }
 
-  // --- what they read ---
+  // Reads.
 
-  /** Its state may be read by those who name no zxid: it has caught up since its start, and is in touch with its leader. */
+  /**
+   * Returns true if reads without a minimum zxid may be served: the replica has caught up since it started and is in contact with the
+   * leader.
+   */
   isFresh(): boolean {
     return this.freshness.isFresh(this.ports.clock.nowMs());
   }
 
-  /** It was in step with the cluster since its start, and has been without a leader for so long that read-only streams are served too. */
+  /** Returns true if the replica was caught up earlier but has now been leaderless long enough to serve read-only streams. */
   isCutOff(): boolean {
     return this.freshness.wasFresh && this.leader.leaderlessMs(this.nowMs()) >= this.limits.electionTimeoutMsMax;
   }
@@ -262,7 +265,7 @@ export class ClientServices implements SessionServices, UnaryServices {
     return this.events.watches;
   }
 
-  /** Memory that clients occupy at this replica beside the replicated state: watches, Watch streams and waiting requests. */
+  /** Memory used by this replica's clients outside the replicated state: watches, Watch streams and queued requests. */
   get clientBytes(): number {
     return this.watches.bytes + this.watchStreams.bytes + this.watchStreams.unreadBytes + this.requestMemory.bytes;
   }
@@ -272,7 +275,7 @@ export class ClientServices implements SessionServices, UnaryServices {
   }
 
   releaseApply(holder: object): void {
-    // Not from within the connection's own work: applying comes back to it.
+    // Deferred because applying entries re-enters the connection.
     this.turn.defer(() => {
       this.rest.apply().release(holder);
     });
@@ -290,7 +293,7 @@ export class ClientServices implements SessionServices, UnaryServices {
     this.traffic.answered += 1;
   }
 
-  // --- their connections ---
+  // Connections.
 
   startsOrReadsOnly(connection: SessionConnection): void {
     this.sessions.startsOrReadsOnly(connection);
@@ -302,7 +305,7 @@ export class ClientServices implements SessionServices, UnaryServices {
 
   hosts(connection: SessionConnection): void {
     this.sessions.hosts(connection);
-    // One that was on its way when the state was found to be wrong: nobody is served from it.
+    // The session was still starting when the divergence was detected. A diverged replica must serve no clients.
     if (this.rest.isDiverged()) connection.end(ErrorCode.CONNECTIONLOSS, 'this replica rebuilds its state: attach elsewhere');
   }
 
@@ -311,13 +314,13 @@ export class ClientServices implements SessionServices, UnaryServices {
   }
 
   markDirty(connection: SessionConnection): void {
-    // Asked for each answer. Until its frame leaves the end of the turn is awaited anyhow.
+    // Hot path: called for every response. A dirty connection already has a flush scheduled.
     if (connection.dirty) return;
     this.frames.mark(connection);
     this.turn.wantFlush();
   }
 
-  /** Ends every client's stream, so that they go to another replica. */
+  /** Ends all client streams so that the clients reconnect to another replica. */
   endAll(message: string): void {
     this.sessions.endAll(message);
     this.watchStreams.endAll(ErrorCode.CONNECTIONLOSS, message);
@@ -328,7 +331,7 @@ export class ClientServices implements SessionServices, UnaryServices {
     this.unary.failAll();
   }
 
-  // --- what the other replicas hear of them ---
+  // Reports to other replicas.
 
   private sendReport(report: { readonly round: number; readonly sessionIds: readonly number[] }): void {
     const { leader, limits } = this;
@@ -354,7 +357,7 @@ export class ClientServices implements SessionServices, UnaryServices {
       this.sessions.report(this.leader.id);
       return;
     }
-    // A reply of round 0 answers no report and confirms no session.
+    // A reply with round 0 matches no report, so it confirms no sessions.
     const { term, config } = this.rest.raft();
     const bytes = encodeControl({
       type: 'sessionReportReply',

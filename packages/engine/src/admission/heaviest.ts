@@ -1,6 +1,6 @@
 import type { TrafficShare } from '@grove/wire';
 
-/** Names that are counted at a time; beyond it the smaller half is forgotten. */
+/** Maximum number of tracked names. When it is reached, the half with the lowest counts is evicted. */
 const NAMES_MAX = 1_000;
 const SESSIONS_MAX = 10;
 
@@ -8,15 +8,15 @@ interface Count {
   reads: number;
   writes: number;
   bytes: number;
-  /** What it may have had before it was counted. */
+  /** Upper bound on the requests for this name before it was tracked. */
   readonly missed: number;
   readonly sessions: number[];
 }
 
-/** Counts by name in bounded memory: those with most are always among them, and each says by how much it may be too low. */
+/** Counts requests by name in bounded memory. The most frequent names are always retained, each with an upper bound on its undercount. */
 export class Heaviest {
   readonly counts = new Map<string, Count>();
-  /** The most that one had which was forgotten. */
+  /** The highest count of any evicted name. */
   forgotten = 0;
 
   add(name: string, isWrite: boolean, times: number, bytes: number, sessionId: number): void {
@@ -32,7 +32,7 @@ export class Heaviest {
     if (sessionId !== 0 && count.sessions.length < SESSIONS_MAX && !count.sessions.includes(sessionId)) count.sessions.push(sessionId);
   }
 
-  /** Those that have most in all of the parts together. */
+  /** Returns the names with the highest combined counts across `parts`. */
   static top(parts: readonly Heaviest[], limit: number): TrafficShare[] {
     const names = new Set(parts.flatMap(({ counts }) => [...counts.keys()]));
     return [...names]

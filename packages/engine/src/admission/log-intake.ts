@@ -2,52 +2,52 @@ import type { Host } from '../ports';
 import type { DiskReserve } from './disk-reserve';
 
 /**
- * Parts of the reserve. What is below the first one is for the log's own tables and for a snapshot. Where a majority needs this replica's disk it goes further: the
- * cluster takes deletions alone then, or will in a moment.
+ * Fractions of the disk reserve below which appends are rejected. The rest is kept for compaction and a snapshot. The lower threshold
+ * applies if the quorum needs this replica; the cluster then accepts only deletions.
  */
 const LEFT_SHARE_MIN = 1 / 2;
 const LEFT_SHARE_MIN_IN_NEED = 1 / 8;
-/** With nothing committed for so long while there is something to commit, a majority waits for this replica. */
+/** If the commit index stalls this long while entries are pending, the quorum is assumed to need this replica. */
 const STANDSTILL_MS = 1_000;
-/** So long it is believed; then the leader has told what is short. */
+/** How long that assumption holds. By then the leader has announced the disk pressure. */
 const NEED_MS = 10_000;
-/** Log is taken again with so much more. */
+/** Hysteresis: appends resume at this multiple of the threshold. */
 const RETURN_FACTOR = 1.25;
 
 export interface IntakeEvents {
-  /** Its state grows old from now on. */
+  /** Called when the replica stops accepting appends and its state starts to become stale. */
   onStopped(): void;
-  /** Log is taken again. Calls back when this replica has caught up. */
+  /** Called when appends resume. Calls `done` after the replica has caught up. */
   catchUp(done: () => void): void;
 }
 
 export interface IntakeParts extends IntakeEvents {
   readonly disk: Pick<DiskReserve, 'leftBytes' | 'reserveBytes' | 'spend'>;
-  /** No write is taken anywhere for want of disk but those that delete. */
+  /** Returns true if the cluster accepts only deletions because of disk pressure. */
   isClusterShort(): boolean;
   nowMs(): number;
   readonly log: Host['log'];
 }
 
 /**
- * Stops a follower's log before its disk is full: a write that fails would end the process. It goes on voting and is heard, its clients go elsewhere, and when
- * there is space it catches up by itself. The leader sends again, less and less often, what was not taken.
+ * Stops a follower from appending before its disk is full, because a failed write would stop the process. The follower disconnects its
+ * clients, keeps voting, and catches up when space is available. The leader retries rejected appends with backoff.
  */
 export class LogIntake {
   private stopped = false;
-  /** Of what was not taken: the last index, what was committed, and since when that has not moved. */
+  /** Stall detection: the last rejected index, the leader's commit index, and when that last advanced. */
   private refusedIndex = 0;
   private commitIndex = 0;
   private commitAtMs = 0;
   private neededUntilMs = 0;
-  /** It has not caught up since it was stopped: nobody is to be served from this state. */
+  /** True until the replica has caught up after a stop. It must not serve clients meanwhile. */
   isBehind = false;
 
   constructor(private readonly parts: IntakeParts) {}
 
   /**
-   * Whether so many bytes may be written to this replica's disk, which are then counted. Asked once for each message, not for each write. `inAll`: what else comes
-   * with them. `lastIndex` of them, and up to where the leader has committed.
+   * Returns true if `bytes` may be written, and accounts for them. Called once per message. `inAll` is the space needed for the whole
+   * transfer, `lastIndex` the message's last log index, and `commitIndex` the leader's commit index.
    */
   takes(bytes: number, inAll: number, lastIndex: number, commitIndex: number): boolean {
     const { disk, log } = this.parts;
@@ -86,7 +86,7 @@ export class LogIntake {
     return disk.reserveBytes * (isNeeded ? LEFT_SHARE_MIN_IN_NEED : LEFT_SHARE_MIN * (this.stopped ? RETURN_FACTOR : 1));
   }
 
-  /** This replica leads: it is behind nobody, and its log is its own. */
+  /** A leader cannot be behind, so it resumes appending. */
   beginLeading(): void {
     if (this.stopped) this.goOn();
   }

@@ -8,7 +8,7 @@ import { refused, type CallerIdentities, type CallerResult } from './caller';
 export const ANONYMOUS = 'this cluster serves no anonymous callers: send a password, a token or a client certificate';
 const EXPIRED = 'the token has expired: send a new one';
 const WRONG_PASSWORD = 'no such user, or not its password';
-/** A refusal is final for a client, so a state that may be old gives none. */
+/** Clients do not retry AUTHFAILED, so a replica with possibly stale state returns this instead. */
 const BEHIND: CallerResult = { ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'this replica is behind, and cannot confirm the login' };
 const PASSWORD_BYTES_MAX = 1024;
 const COLON = 0x3a;
@@ -19,13 +19,13 @@ type Done = (result: CallerResult) => void;
 
 export interface LoginState {
   tree(): TreeApi;
-  /** The state is in step with the leader's. */
+  /** Returns true if the local state is caught up with the leader. */
   isFresh(): boolean;
-  /** Brings the state up to the leader's, where there is one. */
+  /** Catches up with the leader, if there is one, and then calls `then`. */
   catchUp(then: () => void): void;
 }
 
-/** Turns passwords and tokens into logins, and says when these have lapsed. All of it happens before anything is logged. */
+/** Authenticates passwords and tokens, and detects expired or revoked logins. All checks run before anything is logged. */
 export class Logins {
   constructor(
     private readonly callers: CallerIdentities,
@@ -33,14 +33,14 @@ export class Logins {
     private readonly state: LoginState,
   ) {}
 
-  /** What the connection itself proves. */
+  /** Returns the identities that the transport has authenticated. */
   ofConnection(caller: Caller | undefined): readonly string[] {
     const proven = this.callers.ofConnection(caller);
     const spiffe = caller?.identities.find((identity) => identity.startsWith('spiffe:'));
     return spiffe !== undefined && this.isSupported ? [...proven, spiffe] : proven;
   }
 
-  /** What connection, header and credentials prove together. Answers from within the call where nothing has to be waited for. */
+  /** Authenticates a call from its connection, authorization header and credentials. May call `done` synchronously. */
   ofCall(caller: Caller | undefined, credentials: readonly Credential[] | undefined, done: Done): void {
     if (caller?.authenticated !== undefined) done({ ok: true, identities: caller.authenticated });
     else if (credentials !== undefined && credentials.length > fixedLimits.maxIdentities) {
@@ -49,7 +49,7 @@ export class Logins {
     else this.prove(caller, credentials, done);
   }
 
-  /** The caller shows something that this state ignores, and a newer one may not. */
+  /** Returns true if the caller presents a credential that the local state ignores but a newer state might accept. */
   private dependsOnNewerState(caller: Caller | undefined): boolean {
     if (caller?.authorization?.scheme === 'password' && this.users === undefined) return true;
     return !this.isSupported && caller?.identities.some((identity) => identity.startsWith('spiffe:')) === true;
@@ -72,12 +72,12 @@ export class Logins {
     goOn(0, this.ofConnection(caller));
   }
 
-  /** AUTHFAILED where it is refused, CONNECTIONLOSS where it cannot be checked now. */
+  /** Authenticates one credential. Fails with AUTHFAILED if it is invalid, or CONNECTIONLOSS if it cannot be verified now. */
   ofCredential(credential: Credential, caller: Caller | undefined, manner: StreamManner, done: Done): void {
     const { scheme, credential: proof } = credential;
     const address = caller?.identities[0] ?? '';
     const settle = (result: CallerResult, user = ''): void => {
-      // Only names that exist: another one may be a password in the wrong place.
+      // Audit only existing user names: an unknown name may be a password typed into the wrong field.
       const name = this.users?.has(user) === true ? user : '';
       if (!result.ok)
         this.record(name === '' ? 'login' : `login ${name}`, { sessionId: 0, identities: this.ofConnection(caller) }, result.code);
@@ -89,18 +89,18 @@ export class Logins {
     else settle(this.callers.ofCredential(credential, manner.takesAnyDigest));
   }
 
-  /** Why a login of this caller no longer counts; null: all do. */
+  /** Returns the reason why one of the principal's logins has expired or was revoked, or null if all are valid. */
   lapseOf({ isRevoked, isOpenerRemoved, expiresAtMs }: Principal): string | null {
     if (isRevoked || isOpenerRemoved) return 'the user was removed';
     return expiresAtMs !== Infinity && expiresAtMs <= this.ports.clock.wallMs() ? EXPIRED : null;
   }
 
-  /** Returns why the session must not be renewed, or null if it may be. `identities` are those of the connection that wants to attach it. */
+  /** Returns the reason why the session must not be renewed, or null. `identities` belong to the attaching connection. */
   renewalRefusalOf(sessionId: number, identities: readonly string[] = NO_IDENTITIES): string | null {
     return this.lapseOf(this.state.tree().callers.principalOf({ sessionId, identities }));
   }
 
-  /** Why the caller is not served at all (AUTHFAILED), which is recorded; null: it is. */
+  /** Returns and audits the reason why the caller must be rejected with AUTHFAILED, or returns null if it is allowed. */
   refusalOf(caller: ReadCaller): string | null {
     const { callers } = this.state.tree();
     if (callers.policy === null && caller.sessionId === 0 && !caller.identities.some(isLogin)) return null;
@@ -110,7 +110,7 @@ export class Logins {
     return refusal;
   }
 
-  /** Puts into the audit log what the tree does not decide. */
+  /** Writes an audit record for an event that the tree does not audit itself. */
   record(operation: string, caller: ReadCaller, code: number, path = ''): void {
     const { audit } = this.ports;
     if (audit === undefined) return;
@@ -142,7 +142,7 @@ export class Logins {
     return this.state.tree().callers.policy?.users;
   }
 
-  /** A header for which nothing is set up here is meant for a proxy on the way. */
+  /** Returns false if the header's scheme is not configured. Such a header is ignored because it may be intended for a proxy. */
   private isMeant({ scheme }: Credential): boolean {
     return scheme === 'bearer' ? this.ports.verifier?.takesTokens === true : this.users !== undefined;
   }
@@ -208,7 +208,7 @@ export class Logins {
   }
 }
 
-/** Each identity once, and one token. */
+/** Merges two identity lists without duplicates. A newer token replaces an older one. */
 export function joined(identities: readonly string[], newer: readonly string[]): readonly string[] {
   return [...new Set([...withoutReplaced(identities, newer), ...newer])];
 }

@@ -2,20 +2,20 @@ import type { CacheLimits, TreeMemory } from '@grove/tree';
 import type { Host } from '../ports';
 import { cacheLimits } from './cache-budget';
 
-/** Growth is taken again below this share of the limit, so that the two do not alternate. */
+/** Hysteresis: writes are accepted again below this fraction of the limit. */
 const RETURN_SHARE = 0.95;
 /**
- * What deletions leave free among what stays counts too, from here on: another length of data does not fill it. As a share of the limit; the process
- * has room for it (services/replica).
+ * Limit for held memory, as a multiple of the memory limit. Held memory includes fragmentation: space freed by deletions can be reused only
+ * by values of similar size. services/replica leaves headroom for it.
  */
 const HELD_SHARE_MAX = 1.15;
-/** And however small the limit is: each length of data has a MiB that is being filled. */
+/** Fixed allowance on top of that limit, because each size class has a partly filled 1 MiB slab. */
 const HELD_BESIDE_BYTES = 64 * 1024 * 1024;
-/** Data above 128 KiB is numbered, however much memory there is: so many numbers are left for what is on its way. */
+/** Values above 128 KiB need one of a fixed number of handles. This many are reserved for in-flight writes. */
 const LARGE_VALUES_LEFT_MIN = 2_000;
 
 export interface MemoryLimitOptions {
-  /** 0: nothing is watched. */
+  /** 0 disables the limit. */
   readonly maxBytes: number;
   memory(): TreeMemory;
   shrinkCaches(limits: CacheLimits): void;
@@ -23,11 +23,11 @@ export interface MemoryLimitOptions {
 }
 
 /**
- * Watches what the replicated state takes of this process's memory. It is counted, because resident memory does not shrink when data is deleted: by it a
- * replica that was full once would be full for good.
+ * Enforces the memory limit for the replicated state. It uses accounted bytes instead of resident memory, which does not shrink when data
+ * is deleted.
  */
 export class MemoryLimit {
-  /** What grows the state is to be refused. */
+  /** True if writes that grow the state must be rejected. */
   isReached = false;
   liveBytes = 0;
 
@@ -37,7 +37,7 @@ export class MemoryLimit {
     return this.host.maxBytes;
   }
 
-  /** Called some times a second: what comes in between has its room in the process (services/replica). */
+  /** Must be called several times per second. services/replica leaves headroom for the writes between calls. */
   look(): void {
     const { maxBytes, log } = this.host;
     const memory = this.memoryAfterShrinking();

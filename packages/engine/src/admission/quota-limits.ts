@@ -3,12 +3,12 @@ import { decodeOperation, encodeOperation } from '@grove/wire';
 const NONE = -1;
 
 /**
- * A setQuota as it is logged. A limit that the caller left out is 0 in its bytes, which in the log and in ZooKeeper's znodes means a subtree
- * that may hold nothing: over gRPC it means that there is none.
+ * Rewrites a setQuota operation for the log. Over gRPC, a limit of 0 means "unset". In the log and in ZooKeeper's quota znodes, 0 allows
+ * nothing and -1 means unlimited.
  */
 export function withoutUnsetLimits(operation: Uint8Array): Uint8Array {
   const decoded = decodeOperation(operation);
-  // What cannot be read is refused where it is applied.
+  // A malformed operation fails when it is applied.
   if (decoded?.type !== 'setQuota') return operation;
   const { countHard, countSoft, bytesHard, bytesSoft } = decoded.quota;
   const quota = {

@@ -1,4 +1,4 @@
-/** A session may keep this much however little room is left, so that one client cannot lock out the others. */
+/** Each session may always buffer this much, so that one client cannot starve the others. */
 const GUARANTEED_BYTES = 64 * 1024;
 
 /** Counts the bytes of requests that wait at this replica before they are executed or forwarded, across all clients. */
@@ -7,7 +7,7 @@ export class RequestMemory {
 
   constructor(private readonly maxBytes: number) {}
 
-  /** Returns whether a client that already keeps `ownBytes` may keep `moreBytes` in addition. */
+  /** Returns true if a client that already buffers `ownBytes` may buffer another `moreBytes`. */
   admits(ownBytes: number, moreBytes: number): boolean {
     return this.bytes + moreBytes <= this.maxBytes || ownBytes + moreBytes <= GUARANTEED_BYTES;
   }

@@ -5,11 +5,11 @@ import { isWrite } from './admission';
 import { Heaviest } from './heaviest';
 import { shortened } from '../log/shortened';
 
-/** About so many requests a second are looked at, however many there are. */
+/** Target sampling rate, independent of the request rate. */
 const LOOKS_PER_SECOND = 250;
-/** The pace follows the traffic this often. */
+/** How often the sampling interval is adjusted to the request rate. */
 const PACE_MS = 100;
-/** What is told reaches back one to two of these. */
+/** Length of a period. A report covers the current and the previous period. */
 const PERIOD_MS = 30_000;
 export const TOLD_MAX = 100;
 
@@ -24,14 +24,14 @@ class Period {
 }
 
 /**
- * Who asks for most at this replica, and for what. Of many requests one is looked at and stands for those since the one before, at random distances: so
- * a request costs the others a subtraction, and the counts are right on average.
+ * Estimates the busiest clients and paths on this replica. Requests are sampled at random intervals, and each sample is weighted by its
+ * interval. The estimates are unbiased, and an unsampled request costs one subtraction.
  */
 export class TrafficShares {
-  /** Requests up to the next one that is looked at, and how many that one stands for. */
+  /** Requests until the next sample, and the weight of that sample. */
   private left = 1;
   private standsFor = 1;
-  /** The mean of `standsFor`. */
+  /** Mean sampling interval, in requests. */
   private distance = 1;
   private seed = 0x2545f491;
   private pacedMs: number;
@@ -44,13 +44,13 @@ export class TrafficShares {
     this.now = new Period(this.pacedMs);
   }
 
-  /** A request came: `buffer`[start, end) is the operation, its tag included. */
+  /** Counts a request. The operation is buffer[start, end), including its tag. */
   count(field: number, buffer: Uint8Array, start: number, end: number, sessionId: number, caller: Caller | undefined): void {
     this.left -= 1;
     if (this.left <= 0) this.look(field, buffer, start, end, sessionId, caller);
   }
 
-  /** `limit`: of clients, and of paths; 0: 20. */
+  /** Returns the top `limit` clients and paths. A limit of 0 means 20. */
   tell(limit: number): Traffic {
     this.turnPeriod();
     const { now, before } = this;
@@ -105,7 +105,7 @@ export class TrafficShares {
     this.now = new Period(nowMs);
   }
 
-  /** Not the engine's: what is looked at must change nothing of what it does. */
+  /** Uses its own generator so that sampling does not affect the engine's random sequence. */
   private random(): number {
     this.seed ^= this.seed << 13;
     this.seed ^= this.seed >>> 17;

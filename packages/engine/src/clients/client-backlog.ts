@@ -2,11 +2,11 @@ import { clientDrainedBytes } from '../ports';
 import type { ClientSink } from '../ports';
 
 /**
- * Reads are done while less than this is on its way to the client; the others wait until it has read. So a client may ask for
- * more in one go than may be unread, and one that never reads costs no more than this.
+ * Reads pause while this many bytes are unread by the client. This lets a client pipeline reads whose responses exceed the backlog limit,
+ * and bounds the memory used by a client that never reads.
  */
 const READ_AHEAD_BYTES = 2 * clientDrainedBytes;
-/** So much may be unread however little room there is for all: who reads has it on the way. */
+/** Each client may always have this many unread bytes, even if the shared backlog limit is reached. */
 const BACKLOG_BORNE_BYTES = 256 * 1024;
 
 export interface BacklogLimits {
@@ -14,9 +14,9 @@ export interface BacklogLimits {
   readonly maxBacklogBytes: number;
 }
 
-/** What is on its way to one client and not read: how long its reads wait for that, and when it is too much. */
+/** Tracks the bytes that one client has not read yet, and applies backpressure to its reads. */
 export class ClientBacklog {
-  /** Since when reads wait for the client to read; null: none does. */
+  /** When reads were paused for this client, or null if they are not paused. */
   private fullSinceMs: number | null = null;
 
   constructor(
@@ -25,7 +25,7 @@ export class ClientBacklog {
     private readonly clock: { nowMs(): number },
   ) {}
 
-  /** So much is on its way that no more is read for it; `gatheredBytes`: what is to be sent at the end of this turn. */
+  /** Returns true if reads must pause. `gatheredBytes` is the output buffered for the end of this tick. */
   isFull(gatheredBytes: number): boolean {
     if (gatheredBytes + this.sink.backlogBytes() < READ_AHEAD_BYTES) return false;
     this.fullSinceMs ??= this.clock.nowMs();
@@ -36,12 +36,12 @@ export class ClientBacklog {
     this.fullSinceMs = null;
   }
 
-  /** Its reads have waited for longer than this. */
+  /** Returns true if reads have been paused for longer than `timeoutMs`. */
   isUnreadFor(timeoutMs: number, nowMs: number): boolean {
     return this.fullSinceMs !== null && nowMs - this.fullSinceMs > timeoutMs;
   }
 
-  /** A thousand slow readers may not have together what one may have: the bound falls as the room for all gets less. */
+  /** True if the client must be disconnected. The per-client limit shrinks as the shared backlog fills up. */
   get isTooMuch(): boolean {
     const { maxClientBacklogBytes, maxBacklogBytes } = this.limits;
     const roomBytes = maxBacklogBytes - (this.sink.backlogOfAllBytes?.() ?? 0);

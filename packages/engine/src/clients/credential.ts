@@ -1,7 +1,9 @@
 import { ByteReader } from '@grove/wire';
 import type { Credential } from '../ports';
 
-/** The credential of an AddAuthRequest in buffer[start, end), the tag of the operation included; null where malformed. */
+/**
+ * Decodes the credential of the AddAuthRequest in buffer[start, end), which includes the operation's tag. Returns null if it is malformed.
+ */
 export function decodeCredential(buffer: Uint8Array, start: number, end: number): Credential | null {
   const reader = new ByteReader(buffer, start, end);
   let scheme = '';

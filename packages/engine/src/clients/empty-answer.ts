@@ -2,7 +2,7 @@ import { ByteReader, ByteWriter } from '@grove/wire';
 
 const writer = new ByteWriter(32);
 
-/** Fields of an Answer whose result has no content. */
+/** Encodes the fields of an `Answer` with an empty result. */
 export function emptyAnswer(zxid: number, field: number): Uint8Array {
   writer.integerField(2, zxid);
   writer.tag(field, 2);
@@ -10,7 +10,7 @@ export function emptyAnswer(zxid: number, field: number): Uint8Array {
   return writer.take();
 }
 
-/** The zxid of an encoded Answer; 0 where it has none. */
+/** Returns the zxid of an encoded `Answer`, or 0 if it has none. */
 export function zxidOf(answer: Uint8Array): number {
   const reader = new ByteReader(answer);
   while (reader.next()) {

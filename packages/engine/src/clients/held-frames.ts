@@ -1,7 +1,7 @@
-/** Most clients never have a frame that waits. Nothing is put in here. */
+/** Shared empty array, because most clients never queue a frame. It must not be modified. */
 const NONE: Uint8Array[] = [];
 
-/** Frames of one client that are not taken apart yet, the oldest first. */
+/** A FIFO queue of one client's frames that have not been decoded yet. */
 export class HeldFrames {
   private frames = NONE;
   bytes = 0;
@@ -20,12 +20,12 @@ export class HeldFrames {
     this.total.bytes += frame.length;
   }
 
-  /** Whether this is the one that came last. */
+  /** Returns true if `frame` is the newest queued frame. */
   endsWith(frame: Uint8Array): boolean {
     return this.frames[this.frames.length - 1] === frame;
   }
 
-  /** Hands on the oldest as long as `may`. What is taken is gone, whatever becomes of it; `take` may throw all the others away. */
+  /** Removes frames and passes them to `take`, oldest first, while `may` returns true. `take` may clear the queue. */
   takeWhile(may: () => boolean, take: (frame: Uint8Array) => void): void {
     let taken = 0;
     const { frames } = this;

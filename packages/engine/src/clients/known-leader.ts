@@ -1,25 +1,25 @@
 import type { ReplicaId } from '@grove/raft';
 import type { SessionLife } from './session-life';
 
-/** A leader that was not heard for so many of the longest election timeouts counts as none for clients. */
+/** Clients treat the leader as lost after it has been silent for this many maximum election timeouts. */
 export const SILENT_ELECTION_TIMEOUTS = 2;
 
 /**
- * Who leads, and whether that is one for clients: a replica that may not vote has no election timeout and goes on believing in a leader that
- * fell silent.
+ * Tracks the current leader and whether clients can rely on it. Raft's view is not enough: a learner has no election timeout, so it keeps
+ * following a leader that has gone silent.
  */
 export class KnownLeader {
   id: ReplicaId | null = null;
-  /** This replica leads, and knows what was committed before. */
+  /** True if this replica is the leader and knows the commit index of earlier terms. */
   leadsReadily = false;
-  /** Since its start this replica has known a leader: one that follows is a change, the first is none. */
+  /** True once a leader has been known since startup. The first leader does not count as a leader change. */
   hasKnownOne = false;
   /**
-   * When it last led this replica, by a message of consensus: monotonic milliseconds. Not by anything else it says: it also confirms the reports of a
-   * replica that it has taken out of the cluster, and that hears of nothing any more.
+   * Monotonic time of the last Raft message from the leader. Other messages do not count, because a leader also replies to the session
+   * reports of a removed replica.
    */
   heardMs = 0;
-  /** Since when nobody leads, as far as is known here; null while somebody does. */
+  /** When this replica lost its leader, or null while it has one. */
   private leaderlessSinceMs: number | null;
 
   constructor(
@@ -30,17 +30,17 @@ export class KnownLeader {
     this.leaderlessSinceMs = nowMs;
   }
 
-  /** Clients have a leader, as of the last judgement. */
+  /** True if clients have a leader, as of the last `evaluate` call. */
   get isServing(): boolean {
     return this.id !== null && this.leaderlessSinceMs === null && (this.id !== this.replica || this.leadsReadily);
   }
 
-  /** For how long clients have had no leader, as of the last judgement; 0 while they have one. */
+  /** Returns how long clients have had no leader as of the last `evaluate` call, or 0 if they have one. */
   leaderlessMs(nowMs: number): number {
     return this.leaderlessSinceMs === null ? 0 : nowMs - this.leaderlessSinceMs;
   }
 
-  /** What follows from it for those who are connected here. */
+  /** Re-evaluates whether there is a leader, and starts or ends read-only service accordingly. */
   judge(nowMs: number, sessions: SessionLife): void {
     const { id, heardMs, electionTimeoutMsMax } = this;
     if (id === this.replica ? this.leadsReadily : id !== null && nowMs - heardMs <= SILENT_ELECTION_TIMEOUTS * electionTimeoutMsMax) {

@@ -11,17 +11,17 @@ import type { SessionServices } from './session-services';
 import { OVER_BUDGET, changeWatches, hasRoomFor, isWatchOperation, setWatches } from './watch-operations';
 import type { Watching } from './watch-operations';
 
-/** A frame is sent once it is this long, so that a turn with large answers makes several frames. */
+/** A frame is sent once it reaches this size, so large responses in one tick are split across frames. */
 export const FRAME_BYTES_MAX = 512 * 1024;
 
 const EMPTY = new Uint8Array(0);
 
-/** Filled by each read and used up before the next one, of whichever session. */
+/** Scratch result shared by all sessions. It is valid only until the next read. */
 const outcome: ReadOutcome = { code: 0, answer: EMPTY, rows: 0, watch: null };
 
-/** What one session's reads answer, and which watches they set; when each has its turn is decided elsewhere. */
+/** Executes one session's reads and registers their watches. `SessionReads` decides when each read runs. */
 export class ReadAnswers {
-  /** The setWatches at the head of the queue, where it takes several turns. */
+  /** The setWatches request at the head of the queue, if it spans several ticks. */
   private setting: Generator<undefined, number> | null = null;
   private holdsApply = false;
 
@@ -31,7 +31,7 @@ export class ReadAnswers {
     private readonly builder: SessionResponseBuilder,
   ) {}
 
-  /** Does a read at the state as it is; what it cost, in units of a turn's work. */
+  /** Executes a read against the current state. Returns its cost in read budget units. */
   read(id: number, field: number, frame: Uint8Array, start: number, end: number): number {
     const { host, watcher } = this;
     let work = 1;
@@ -47,7 +47,7 @@ export class ReadAnswers {
         this.refuseWatch(id);
       } else {
         this.builder.answer(id, outcome.answer);
-        // ZooKeeper files an exists watch on a znode that is there as a data watch: they fire alike.
+        // ZooKeeper registers an exists watch on an existing znode as a data watch. Both fire on the same events.
         host.watches.add(watch.kind, watch.path, watcher);
       }
     }
@@ -61,14 +61,15 @@ export class ReadAnswers {
   }
 
   /**
-   * Sets watches again and tells what was missed, as much as the turn has room for; false where more is to come, in another turn. Until it is done nothing
-   * is applied here, so that it is of one state, and what is told live comes behind it.
+   * Restores watches and replays missed events within this tick's budget. Returns false if it must continue in a later tick. Applying is
+   * paused until it finishes, so it sees a single state and live events follow the replayed ones.
    */
   setWatches(id: number, operation: Uint8Array): boolean {
     const { host, watcher } = this;
     const setting = this.setting ?? this.begin(operation);
     const step = setting.next();
-    // Clients do not report one-shot watches that could not be set again. They reconnect instead, and another replica may have room.
+    // Clients do not surface a failure to restore one-shot watches. End the stream so that they reconnect to a replica that may have
+    // capacity.
     if (step.value === OVER_BUDGET) watcher.end(ErrorCode.THROTTLEDOP, host.watchBudget.refusal);
     if (step.value === ErrorCode.THROTTLEDOP) watcher.end(ErrorCode.THROTTLEDOP, this.countRefusal());
     if (step.done === true || watcher.isEnded) host.watchBudget.release(watcher);
@@ -88,12 +89,12 @@ export class ReadAnswers {
     return true;
   }
 
-  /** It will be done in a later turn, and of the state as it is now. */
+  /** Defers a setWatches request to a later tick and pauses applying, so that it sees the current state. */
   setWatchesLater(operation: Uint8Array): void {
     this.hold(this.begin(operation));
   }
 
-  /** The connection is over. */
+  /** Releases the watch reservation and the apply hold when the connection ends. */
   giveUp(): void {
     this.host.watchBudget.release(this.watcher);
     if (this.setting !== null) this.release(this.setting);
@@ -127,7 +128,7 @@ export class ReadAnswers {
     return { tree: this.host.tree(), watches, watcher, reader: watcher.reader, logins, budget, maxWatches: limits.maxWatchesPerSession };
   }
 
-  /** Its frames are not held to the bound of the backlog: a client with much to hear would never come through. */
+  /** Replayed events are exempt from the backlog limit. Otherwise a client that missed many events could never resume. */
   private replay(): Emit {
     return new Replay(this.host.limits.maxClientBacklogBytes, (type, path, zxid, details) => {
       if (this.watcher.isEnded) return;

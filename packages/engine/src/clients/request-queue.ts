@@ -1,14 +1,14 @@
-/** What waits at a place of the queue. */
+/** The kind of request in a queue slot. */
 export const QueuedKind = { write: 0, read: 1, linearizable: 2, failure: 3 } as const;
 export type QueuedKindNumber = (typeof QueuedKind)[keyof typeof QueuedKind];
 
 /**
- * A power of two; most of ten thousand sessions never have more under way. With so few, V8 keeps the numbers among its objects instead of in
- * memory of their own, which takes three times as much.
+ * Initial capacity; must be a power of two. Most sessions never need more. V8 stores typed arrays this small on the heap, which takes a
+ * third of the memory of a separate allocation.
  */
 const FIRST_SLOTS = 4;
 
-/** Of a slot's words: what it is (kind, field and readiness), where the operation starts and where it ends. */
+/** 32-bit words per slot: flags (kind, field, readiness), and the start and end offsets of the operation. */
 const WORDS = 3;
 const KIND_MASK = 0xff;
 const FIELD_SHIFT = 8;
@@ -16,7 +16,7 @@ const FIELD_MASK = 0xff;
 const READY = 1 << 16;
 /** Set on the last of consecutive requests that share a frame: the frame is counted until that request is popped. */
 const OWNS_FRAME = 1 << 17;
-/** Of a slot's numbers: the request's id and the detail. */
+/** 64-bit numbers per slot: the request ID and the detail. */
 const NUMBERS = 2;
 
 const NO_WORDS = new Uint32Array(0);
@@ -24,9 +24,9 @@ const NO_NUMBERS = new Float64Array(0);
 const NO_FRAMES: (Uint8Array | null)[] = [];
 
 /**
- * A session's requests that were not answered yet, in the order sent: rings, so that a request costs no object. They are made with the first
- * request that has to wait; most sessions only read and watch, and never have one.
- * `detail` is the least zxid of a read, or the code of a failure; a write has its length where a read has its end.
+ * A session's unanswered requests in the order they were sent. Ring buffers avoid allocating an object per request, and are created only
+ * when the first request has to wait.
+ * `detail` is a read's minimum zxid or a failure's error code. For a write, `end` holds its length.
  */
 export class RequestQueue {
   private words: Uint32Array = NO_WORDS;
@@ -52,7 +52,7 @@ export class RequestQueue {
     return this.tail - this.head;
   }
 
-  /** Adds a request and returns its ticket, by which `markReady` finds it. `field`: below 256. */
+  /** Adds a request and returns a ticket for `markReady`. `field` must be below 256. */
   push(kind: QueuedKindNumber, id: number, detail: number, frame: Uint8Array | null, field: number, start: number, end: number): number {
     if (this.length === this.slots) this.grow();
     const slot = this.tail & (this.slots - 1);
@@ -69,7 +69,7 @@ export class RequestQueue {
     return this.tail - 1;
   }
 
-  /** The oldest request's fields; only where length > 0. */
+  /** The `head*` accessors return fields of the oldest request. The queue must not be empty. */
   headKind(): QueuedKindNumber {
     return (this.headWord(0) & KIND_MASK) as QueuedKindNumber;
   }
@@ -95,7 +95,7 @@ export class RequestQueue {
     return (this.headWord(0) & READY) !== 0;
   }
 
-  /** What this request waited for has come. Tickets of requests that are gone are ignored. */
+  /** Marks a request as ready to run. Tickets of removed requests are ignored. */
   markReady(ticket: number): void {
     if (ticket < this.head || ticket >= this.tail) return;
     const word = (ticket & (this.slots - 1)) * WORDS;

@@ -23,10 +23,10 @@ import { SessionStart } from './session-start';
 import type { StartedSession } from './session-start';
 import { SessionWrites } from './session-writes';
 
-/** No request of a client has a negative id. */
+/** Sentinel request ID. Client request IDs are never negative. */
 const NO_REQUEST = -3;
 
-/** Of an event without its path and values, its cursor included. */
+/** Maximum encoded size of an event, including its cursor but not its path and values. */
 const EVENT_BYTES_MAX = 128;
 
 const NOT_READ = 'the client does not read what it is sent';
@@ -34,12 +34,12 @@ const NOBODY: readonly string[] = [];
 const OWN_MANNER: StreamManner = {};
 
 /**
- * One client's stream and its queue: requests take effect and are answered in the order sent (P2), with watch events
- * before any answer that shows what they tell of (P6). Both follow from one list: everything for the client is
- * appended to one builder at the moment it becomes true on this replica.
+ * One client's session stream. Requests take effect and are answered in the order sent (P2), and a watch event precedes any response that
+ * shows the change (P6). Both guarantees hold because all output is appended to a single builder, in the order it is produced on this
+ * replica.
  *
- * Writes leave for the leader at once. A read waits until all writes before it in the queue were applied here; it is
- * then done at that very state, before a later write of the session is applied.
+ * Writes are forwarded to the leader immediately. A read waits until the session's earlier writes are applied here, and runs before its
+ * next write is applied.
  */
 export class SessionConnection implements SessionStream, EntryOwner, SessionRequestVisitor {
   sessionId = 0;
@@ -50,30 +50,35 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private readonly builder = new SessionResponseBuilder();
   readonly queue: RequestQueue;
   private readonly writes: SessionWrites;
-  /** The last close that is on its way: the session's end is told by its answer. */
+  /** ID of the latest in-flight close request. Its response ends the stream. */
   private closeRequestId = NO_REQUEST;
   private readonly start: SessionStart;
-  /** The request whose answer ends the stream (a refused credential), or 0 for none. */
+  /** ID of the request whose response ends the stream (a rejected credential), or NO_REQUEST. */
   private lastRequestId = NO_REQUEST;
   private lastWords = '';
   private readonly login: SessionLogin;
-  /** Frames that came before the session was started. */
+  /** Frames received before the session started. */
   private early: HeldFrames | null = null;
-  /** Frames that wait until less of this session's writes is under way, or until what they were handed in amidst is done. */
+  /** Frames that wait for space in the write window, or for the current send to finish. */
   private readonly held: HeldFrames;
   private readonly backlog: ClientBacklog;
   readonly reads: SessionReads;
-  /** The change that was told last. */
+  /** Position of the last event sent. */
   private eventZxid = 0;
   private eventOrdinal = 0;
-  /** The sink is spoken to, maybe in the middle of a frame: what it hands in meanwhile would overtake the rest of that frame. */
+  /**
+   * True during `sink.send`, which may run in the middle of a request frame. Frames received re-entrantly are held so that they do not
+   * overtake the rest of that frame.
+   */
   private isSending = false;
-  /** The sink told of room meanwhile. */
+  /** True if the sink drained during `sink.send`. */
   private wasDrained = false;
   private requestsInTurn = 0;
   private requestsInLastTurn = 0;
 
-  /** Who reads. The identities of a session are replicated with it; a read-only connection has but its own. */
+  /**
+   * The caller that reads are authorized as. A session's identities are replicated; a read-only connection has only its local identities.
+   */
   reader: ReadCaller;
 
   constructor(
@@ -101,7 +106,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     return this.phase === 'starting';
   }
 
-  /** When the entry that starts the session was handed on. */
+  /** When the entry that starts the session was forwarded. */
   get askedAtMs(): number {
     return this.start.askedAtMs;
   }
@@ -110,7 +115,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     return this.phase === 'live';
   }
 
-  /** Takes requests: whole, or reads alone. */
+  /** True if the connection accepts requests, possibly only reads. */
   get isServed(): boolean {
     return this.phase === 'live' || this.phase === 'readOnly';
   }
@@ -119,7 +124,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     return this.phase === 'ended';
   }
 
-  // From the client.
+  // Input from the client.
 
   receive(frame: Uint8Array): void {
     if (this.phase === 'ended') return;
@@ -145,12 +150,12 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       this.host.markDirty(this);
     } else if (this.held.length > 0 || this.writes.isWindowFull) {
       this.held.push(frame);
-      // A client that sends on and on: the oldest are let in after all, and refused one by one at the door where there is too much.
+      // If too much is held, process the oldest frames anyway. Admission control then rejects excess requests individually.
       this.takeHeld(() => this.held.bytes > this.host.limits.maxClientBacklogBytes || !this.host.requestMemory.admits(this.held.bytes, 0));
     } else this.take(frame);
   }
 
-  /** Lets in frames that wait, the oldest first, as long as `may`. */
+  /** Processes held frames, oldest first, while `may` returns true. */
   private takeHeld(may: () => boolean): void {
     this.held.takeWhile(
       () => !this.isEnded && may(),
@@ -163,7 +168,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private take(frame: Uint8Array): void {
     if (!this.visit(frame, this)) return;
     this.startOrRefuse();
-    // Behind the frame's own acknowledgement: it may be what makes room.
+    // Checked after the frame is processed, because the frame may acknowledge responses.
     if (this.isLive) this.stopWithoutAcknowledgements();
   }
 
@@ -174,13 +179,13 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     return isWhole;
   }
 
-  /** One that never acknowledges is stopped, no answer is dropped. */
+  /** Disconnects a client that never acknowledges responses. Stored responses are never dropped. */
   private stopWithoutAcknowledgements(): void {
     if (this.writes.keepsTooManyAnswers)
       this.end(ErrorCode.THROTTLEDOP, 'too many answers are kept for this session: send `acknowledged_sequence`');
   }
 
-  /** `receive` may have changed the phase by way of the visitor. */
+  /** A separate method because the visitor may have changed `phase`, which type narrowing does not see. */
   private startOrRefuse(): void {
     if (this.phase === 'new') this.end(ErrorCode.BADARGUMENTS, 'the first frame must carry `open` or `attach`');
   }
@@ -196,7 +201,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     else this.reads.drain();
   }
 
-  /** Called now and then: a client that has not read for its whole timeout what makes its reads wait is cut off, as is one whose login has lapsed. */
+  /** Called periodically. Disconnects the client if its reads have been paused for a full session timeout, or if its login has expired. */
   judgeReader(nowMs: number): void {
     if (this.backlog.isUnreadFor(this.timeoutMs, nowMs)) this.end(ErrorCode.THROTTLEDOP, NOT_READ);
     else this.login.judge();
@@ -238,7 +243,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     });
   }
 
-  /** There is no leader: it is served local reads where its start allows it. False: it does not. */
+  /** Starts read-only service while there is no leader. Returns false if the start request does not allow it. */
   startReadOnly(): boolean {
     const started = this.isStarting ? this.start.readOnly() : null;
     if (started !== null) this.begin(started, this.reader.identities);
@@ -281,7 +286,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   onRequest(frame: Uint8Array, request: RequestView): void {
     if (this.phase === 'starting') {
-      // Requests beside `open` or `attach`: they wait for the session as an early frame of their own.
+      // Requests in the same frame as `open` or `attach` wait until the session has started.
       this.early ??= new HeldFrames(this.host.requestMemory);
       if (!this.early.endsWith(frame)) this.early.push(frame);
       return;
@@ -303,7 +308,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     else this.reads.take(frame, request);
   }
 
-  /** Without a leader: what this replica can answer alone. A write takes no number. */
+  /** Handles a request on a read-only connection. A rejected write consumes no sequence number. */
   private takeReadOnly(frame: Uint8Array, request: RequestView): void {
     const { operationField: field, consistency, minZxid, sequence } = request;
     if (field === OperationField.addAuth && sequence === 0) this.takeCredential(frame, request);
@@ -315,7 +320,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   private takeCredential(frame: Uint8Array, view: RequestView): void {
-    // The stream is about to end: no more guesses are checked.
+    // The stream is about to end, so do not let the client try more credentials.
     if (this.lastRequestId !== NO_REQUEST) return;
     const request = { ...view };
     const onChecked = (result: CallerResult): void => {
@@ -332,8 +337,9 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   /**
-   * addAuth without a leader, and without a number: the identity holds for this connection, as in ZooKeeper, whose clients repeat it with the
-   * next one. Where it has a number it is a write like any other: nothing could say later that it was used.
+   * Handles addAuth without a sequence number on a read-only connection. As in ZooKeeper, the identity applies only to this connection, and
+   * clients resend it after reconnecting. An addAuth with a sequence number is rejected like any write, because its number could not be
+   * recorded as used.
    */
   private believe(request: RequestView, result: CallerResult): void {
     const identities = joined(this.reader.identities, result.ok ? result.identities : NOBODY);
@@ -343,7 +349,10 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     this.reads.fail(request.id, !result.ok ? result.code : fits ? ErrorCode.OK : ErrorCode.BADARGUMENTS, '');
   }
 
-  /** addAuth: what is logged is the identity that was proven, never the proof. A refused one takes its number all the same. */
+  /**
+   * Forwards addAuth. Only the authenticated identity is logged, never the credential. A rejected request still consumes its sequence
+   * number.
+   */
   private forwardIdentities(request: RequestView, result: CallerResult): void {
     const payload = encodeSessionAuthenticated({ identities: result.ok ? result.identities : [] });
     const refusal = result.ok
@@ -372,14 +381,14 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     else this.writes.forward(kind, refusal, request, buffer, start, end);
   }
 
-  /** The answer to this request may have been the stream's last. */
+  /** Ends the stream if `id` is the request with the rejected credential. */
   endAfter(id: number): void {
     if (id === this.lastRequestId) this.end(ErrorCode.AUTHFAILED, this.lastWords);
   }
 
-  // From the replica.
+  // Input from the replica.
 
-  /** A write is about to be applied: the reads before it first. False: they take more than this turn. */
+  /** Runs the reads queued before a write that is about to be applied. Returns false if they need another tick. */
   beforeApplied(requestId: number): boolean {
     if (requestId < 0 || this.phase !== 'live' || this.queue.length === 0 || this.queue.headKind() === QueuedKind.write) return true;
     return this.reads.finishBeforeWrite();
@@ -400,12 +409,12 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     const wasRefused = this.queue.headEnd() === 0;
     this.writes.popApplied();
     this.host.countAnswer();
-    // A repeat whose answer the client had acknowledged has none: a client that asks again has lost count.
+    // The stored response is gone if the client retries a write that it has already acknowledged.
     if (outcome.answer.length === 0)
       this.builder.failure(requestId, zxid, ErrorCode.OUTCOMEUNKNOWN, 'this answer had been acknowledged', 0);
     else if (outcome.code === ErrorCode.THROTTLEDOP) {
       const { admission } = this.host;
-      // Of a repeat: where the first was refused.
+      // A retry reports the zxid of the original rejection.
       const refusedAt = outcome.repeated ? zxidOf(outcome.answer) : zxid;
       this.builder.failure(requestId, refusedAt, outcome.code, admission.reason(outcome.code), admission.retryAfterMs());
     } else if (outcome.code === ErrorCode.AUTHFAILED)
@@ -419,18 +428,18 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       return;
     }
     if (this.closeRequestId !== NO_REQUEST && this.host.tree().session(this.sessionId) === undefined) {
-      // Another call may have been faster.
+      // Another call may have closed the session first.
       if (outcome.code === 0) this.end(0, '');
       else this.end(ErrorCode.SESSIONEXPIRED, 'the session was closed');
       return;
     }
-    // A close that failed (GAP, THROTTLEDOP) has closed nothing.
+    // The close failed (GAP or THROTTLEDOP), so the session stays open.
     if (requestId === this.closeRequestId) this.closeRequestId = NO_REQUEST;
     this.reads.drain();
   }
 
   onOutcomeUnknown(): void {
-    // The client attaches again and repeats; the stored answers tell what happened.
+    // The client reattaches and retries; the stored responses give it the outcomes.
     this.end(ErrorCode.CONNECTIONLOSS, 'the replica was brought up by a snapshot');
   }
 
@@ -444,11 +453,11 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   /**
-   * A watch fired. Where the events of one zxid do not fit one frame, or are told in several turns (`inParts`), the last one of a frame
-   * carries a cursor: without it a client resumes after the last zxid that it saw.
+   * Sends a watch event. If the events of one zxid span several frames or ticks (`inParts`), the last event of each frame carries a cursor.
+   * Without a cursor, a client resumes after the last zxid that it saw.
    */
   event(type: number, path: string, zxid: number, ordinal: number, details: EncodedEventDetails | undefined, inParts: boolean): void {
-    // One change can tell of the znode and of its parent's children: these have one cursor, so they stay in one frame.
+    // One change can produce an event for the znode and one for its parent. They share a cursor, so they must stay in one frame.
     if (this.builder.byteLength >= FRAME_BYTES_MAX && (zxid !== this.eventZxid || ordinal !== this.eventOrdinal)) this.flush();
     if (!this.isServed) return;
     const isLast = this.builder.byteLength + detailsBytes(details) + 3 * path.length + EVENT_BYTES_MAX >= FRAME_BYTES_MAX;
@@ -458,21 +467,21 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     this.host.markDirty(this);
   }
 
-  /** All events up to this zxid were told. */
+  /** Notifies the client that all events up to `zxid` have been sent. */
   bookmark(zxid: number, cursor: Uint8Array, accessChanged: boolean): void {
     if (!this.isServed) return;
     this.builder.bookmark(zxid, cursor, accessChanged);
     this.host.markDirty(this);
   }
 
-  /** The session ended (closed or expired) by an entry that was applied. */
+  /** Called when an applied entry has closed or expired the session. */
   onSessionEnded(expired: boolean): void {
-    // Its own close: the answer is still to come, and ends the stream.
+    // If this connection requested the close, the response to that request ends the stream.
     if (this.closeRequestId !== NO_REQUEST && !expired) return;
     this.end(ErrorCode.SESSIONEXPIRED, expired ? 'the session was not heard in time' : 'the session was closed');
   }
 
-  /** Called by the replica at the end of a turn in which something became of this connection. */
+  /** Called at the end of a tick in which this connection was marked dirty. */
   endOfTurn(): void {
     this.requestsInLastTurn = this.requestsInTurn;
     this.requestsInTurn = 0;
@@ -485,14 +494,14 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     if (this.requestsInTurn === 1 && this.requestsInLastTurn === 1 && this.queue.length === 0 && !this.isSending) this.flush();
   }
 
-  /** Sends what gathered, however much is on its way already. */
+  /** Sends the buffered output without checking the backlog limit. */
   sendGathered(): void {
     this.isSending = true;
     this.sink.send(this.builder.take());
     this.isSending = false;
   }
 
-  /** Sends what gathered. */
+  /** Sends the buffered output, and disconnects the client if its backlog exceeds the limit. */
   flush(): void {
     if (this.builder.byteLength === 0) return;
     this.sendGathered();
@@ -501,12 +510,12 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     }
   }
 
-  /** Drops what gathered: it tells of a state that turned out to be wrong. */
+  /** Discards the buffered output because it came from a diverged state. */
   withhold(): void {
     if (this.builder.byteLength > 0) this.builder.take();
   }
 
-  /** Ends the stream with a reason; the session lives on unless it ended. */
+  /** Ends the stream with a reason. This does not close the session. */
   end(code: number, message: string): void {
     if (this.phase === 'ended') return;
     this.phase = 'ended';
@@ -528,14 +537,14 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 }
 
-/** Shows a frame that came before the session was live to the connection again, without its start. */
+/** Replays a frame that arrived before the session started, skipping its `open` or `attach`. */
 class RequestsOnly implements SessionRequestVisitor {
   constructor(private readonly connection: SessionConnection) {}
   onOpen(): void {
-    // Done.
+    // Already handled.
   }
   onAttach(): void {
-    // Done.
+    // Already handled.
   }
   onAcknowledged(sequence: number): void {
     this.connection.onAcknowledged(sequence);

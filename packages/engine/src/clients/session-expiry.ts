@@ -2,21 +2,21 @@ import type { ReplicaId } from '@grove/raft';
 
 interface Lease {
   timeoutMs: number;
-  /** When the session's time is up, on this leader's monotonic clock. */
+  /** Expiry time on the leader's monotonic clock. */
   deadlineMs: number;
-  /** The replica that last heard it. */
+  /** The replica that last reported the session. */
   host: ReplicaId;
   bucket: number;
 }
 
-/** Width of a bucket: how late an expiry can be. */
+/** Bucket width, which bounds how late a session can expire. */
 const BUCKET_MS = 100;
 
 /**
- * The leader's knowledge of who is alive: sessions in time buckets, as in ZooKeeper's expiry queue. A touch only
- * moves a number; a session changes its bucket when the bucket comes due.
+ * Tracks session deadlines on the leader in time buckets, like ZooKeeper's expiry queue. `touch` only updates the deadline; a session moves
+ * to a new bucket when its old one comes due.
  *
- * After an election every session gets its full time: the new leader cannot know what the old one had heard.
+ * After an election every session gets a full timeout, because the new leader does not know the previous deadlines.
  */
 export class SessionExpiry {
   private readonly leases = new Map<number, Lease>();
@@ -24,7 +24,7 @@ export class SessionExpiry {
   private readonly lastReportMs = new Map<ReplicaId, number>();
   private nextBucket = 0;
 
-  /** Takes office: every session with its full time from now. */
+  /** Called when this replica becomes leader. Gives every session a full timeout. */
   begin(nowMs: number, sessions: (visit: (id: number, timeoutMs: number) => void) => void): void {
     this.end();
     this.nextBucket = Math.floor(nowMs / BUCKET_MS);
@@ -53,7 +53,7 @@ export class SessionExpiry {
     this.buckets.get(lease.bucket)?.delete(id);
   }
 
-  /** The session was heard by this replica. False: it has ended, or its end is decided already. */
+  /** Extends a session's deadline. Returns false if the session has ended or is already being expired. */
   touch(id: number, host: ReplicaId, nowMs: number): boolean {
     const lease = this.leases.get(id);
     if (lease === undefined) return false;
@@ -62,12 +62,12 @@ export class SessionExpiry {
     return true;
   }
 
-  /** A replica reported; its silence before is what it may be credited. */
+  /** Records a report from a replica, for `credit`. */
   onReport(host: ReplicaId, nowMs: number): void {
     this.lastReportMs.set(host, nowMs);
   }
 
-  /** The sessions whose time is up, each named once; from then on it counts as ended, until it is added again. */
+  /** Returns the sessions that have timed out. Each is returned once and counts as ended until it is added again. */
   due(nowMs: number): number[] {
     const ended: number[] = [];
     const current = Math.floor(nowMs / BUCKET_MS);
@@ -92,8 +92,8 @@ export class SessionExpiry {
   }
 
   /**
-   * While the hosting replica is silent (paused, cut off) its sessions are not to blame: they get the length of the
-   * silence on top, up to one timeout.
+   * Returns the extra time for a session whose replica has stopped reporting (paused or partitioned): the length of the silence, up to one
+   * session timeout.
    */
   private credit(lease: Lease, nowMs: number): number {
     const lastReportMs = this.lastReportMs.get(lease.host);
