@@ -128,7 +128,7 @@ export class ClientServices implements SessionServices, UnaryServices {
       nowMs: () => clock.nowMs(),
       log,
       onStopped: () => {
-        this.endAll('the disk of this replica is full: attach elsewhere');
+        this.endAll('the disk of this replica is full: connect to another replica');
         this.unary.failAll();
       },
       catchUp: (done) => {
@@ -186,7 +186,7 @@ export class ClientServices implements SessionServices, UnaryServices {
       ...ofWatches,
       nowMs: () => clock.nowMs(),
       historyGone: () => {
-        this.sessions.endAll('the history of changes is gone: attach again, set the watches again');
+        this.sessions.endAll('the change history was compacted: reattach the session and set its watches again');
       },
     });
     this.unary = new UnaryCalls(this);
@@ -306,7 +306,7 @@ export class ClientServices implements SessionServices, UnaryServices {
   hosts(connection: SessionConnection): void {
     this.sessions.hosts(connection);
     // The session was still starting when the divergence was detected. A diverged replica must serve no clients.
-    if (this.rest.isDiverged()) connection.end(ErrorCode.CONNECTIONLOSS, 'this replica rebuilds its state: attach elsewhere');
+    if (this.rest.isDiverged()) connection.end(ErrorCode.CONNECTIONLOSS, 'this replica is rebuilding its state: connect to another replica');
   }
 
   dropped(connection: SessionConnection): void {

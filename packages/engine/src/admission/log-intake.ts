@@ -57,7 +57,7 @@ export class LogIntake {
       if (!this.stopped) {
         this.stopped = true;
         this.isBehind = true;
-        log('error', 'the disk is full: this replica takes no more of the log until there is space, and serves nobody', {
+        log('error', 'disk is full; this replica stops accepting log entries and serving clients until space is freed', {
           leftBytes: disk.leftBytes,
         });
         this.parts.onStopped();
@@ -94,7 +94,7 @@ export class LogIntake {
   private goOn(): void {
     this.stopped = false;
     this.refusedIndex = 0;
-    this.parts.log('info', 'there is space again: this replica takes the log, and catches up');
+    this.parts.log('info', 'disk space is available again; resuming replication');
     this.parts.catchUp(() => {
       if (!this.stopped) this.isBehind = false;
     });

@@ -5,11 +5,11 @@ import { fixedLimits } from '../defaults';
 import type { Caller, Credential, EnginePorts, StreamManner } from '../ports';
 import { refused, type CallerIdentities, type CallerResult } from './caller';
 
-export const ANONYMOUS = 'this cluster serves no anonymous callers: send a password, a token or a client certificate';
-const EXPIRED = 'the token has expired: send a new one';
-const WRONG_PASSWORD = 'no such user, or not its password';
+export const ANONYMOUS = 'anonymous access is disabled; provide a password, a token or a client certificate';
+const EXPIRED = 'the token has expired; authenticate with a new token';
+const WRONG_PASSWORD = 'invalid user name or password';
 /** Clients do not retry AUTHFAILED, so a replica with possibly stale state returns this instead. */
-const BEHIND: CallerResult = { ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'this replica is behind, and cannot confirm the login' };
+const BEHIND: CallerResult = { ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'this replica is behind the leader and cannot verify the credential; retry' };
 const PASSWORD_BYTES_MAX = 1024;
 const COLON = 0x3a;
 const NO_IDENTITIES: readonly string[] = [];
@@ -44,7 +44,7 @@ export class Logins {
   ofCall(caller: Caller | undefined, credentials: readonly Credential[] | undefined, done: Done): void {
     if (caller?.authenticated !== undefined) done({ ok: true, identities: caller.authenticated });
     else if (credentials !== undefined && credentials.length > fixedLimits.maxIdentities) {
-      done({ ok: false, code: ErrorCode.BADARGUMENTS, message: `at most ${fixedLimits.maxIdentities} credentials` });
+      done({ ok: false, code: ErrorCode.BADARGUMENTS, message: `a call can carry at most ${fixedLimits.maxIdentities} credentials` });
     } else if (this.dependsOnNewerState(caller) && !this.state.isFresh()) this.state.catchUp(() => this.prove(caller, credentials, done));
     else this.prove(caller, credentials, done);
   }
@@ -149,8 +149,8 @@ export class Logins {
 
   private ofToken(token: Uint8Array, address: string, done: Done): void {
     const { verifier, clock } = this.ports;
-    if (verifier?.takesTokens !== true) done(refused('this replica takes no tokens: it needs --token-issuer or --token-kubernetes'));
-    else if (!this.isSupported) done(this.refusedByState(`tokens need feature level ${Feature.accessPolicy}: see grove member raise`));
+    if (verifier?.takesTokens !== true) done(refused('token authentication is not configured on this replica; set --token-issuer or --token-kubernetes'));
+    else if (!this.isSupported) done(this.refusedByState(`token authentication requires feature level ${Feature.accessPolicy}; run grove member raise`));
     else {
       verifier.token(token, address, (verdict) => {
         if (verdict.type !== 'valid') {
@@ -175,7 +175,7 @@ export class Logins {
     const colon = proof.indexOf(COLON);
     const name = colon > 0 && proof.length <= PASSWORD_BYTES_MAX ? decodeUtf8(proof, 0, colon) : null;
     if (name === null || verifier === undefined) {
-      done(refused(`the credential is not \`user:password\` in UTF-8, of at most ${PASSWORD_BYTES_MAX} bytes`));
+      done(refused(`a password credential must be \`user:password\` in UTF-8, at most ${PASSWORD_BYTES_MAX} bytes long`));
       return;
     }
     const user = this.users?.get(name);

@@ -56,8 +56,8 @@ export class MemoryLimit {
     if (isFull === this.isReached) return;
     this.isReached = isFull;
     const fields = { liveBytes, heldBytes, maxBytes };
-    if (isFull) log('error', 'the data has reached the limit of memory: writes that grow it are refused until some is deleted', fields);
-    else log('info', 'the data is below the limit of memory again', fields);
+    if (isFull) log('error', 'data has reached the memory limit; writes that add data are rejected until data is deleted', fields);
+    else log('info', 'data is below the memory limit again', fields);
   }
 
   private memoryAfterShrinking(): TreeMemory {

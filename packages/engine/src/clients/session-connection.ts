@@ -29,7 +29,7 @@ const NO_REQUEST = -3;
 /** Maximum encoded size of an event, including its cursor but not its path and values. */
 const EVENT_BYTES_MAX = 128;
 
-const NOT_READ = 'the client does not read what it is sent';
+const NOT_READ = 'the client is not reading its responses';
 const NOBODY: readonly string[] = [];
 const OWN_MANNER: StreamManner = {};
 
@@ -129,7 +129,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   receive(frame: Uint8Array): void {
     if (this.phase === 'ended') return;
     if (frame.length > this.host.limits.maxFrameBytes) {
-      this.end(ErrorCode.BADARGUMENTS, `a frame of ${frame.length} bytes; the limit is ${this.host.limits.maxFrameBytes}`);
+      this.end(ErrorCode.BADARGUMENTS, `the frame has ${frame.length} bytes, which exceeds the limit of ${this.host.limits.maxFrameBytes}`);
       return;
     }
     if (this.phase === 'starting') {
@@ -182,7 +182,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   /** Disconnects a client that never acknowledges responses. Stored responses are never dropped. */
   private stopWithoutAcknowledgements(): void {
     if (this.writes.keepsTooManyAnswers)
-      this.end(ErrorCode.THROTTLEDOP, 'too many answers are kept for this session: send `acknowledged_sequence`');
+      this.end(ErrorCode.THROTTLEDOP, 'too many unacknowledged responses in this session: send `acknowledged_sequence`');
   }
 
   /** A separate method because the visitor may have changed `phase`, which type narrowing does not see. */
@@ -209,7 +209,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   onOpen(timeoutMs: number, allowReadOnly: boolean): void {
     if (this.phase !== 'new') {
-      this.end(ErrorCode.BADARGUMENTS, '`open` belongs in the first frame');
+      this.end(ErrorCode.BADARGUMENTS, '`open` is allowed only in the first frame');
       return;
     }
     const refusal = this.host.admission.startRefusal(this.host.tree().sessionCount);
@@ -223,7 +223,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   onAttach(sessionId: number, secret: Uint8Array, lastZxidSeen: number, allowReadOnly: boolean): void {
     if (this.phase !== 'new') {
-      this.end(ErrorCode.BADARGUMENTS, '`attach` belongs in the first frame');
+      this.end(ErrorCode.BADARGUMENTS, '`attach` is allowed only in the first frame');
       return;
     }
     const refusal = this.host.admission.startRefusal(null);
@@ -294,7 +294,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     if (!this.isServed) return;
     this.requestsInTurn += 1;
     if (this.queue.length >= 2 * this.host.limits.maxOutstandingRequests) {
-      this.end(ErrorCode.THROTTLEDOP, `more than ${2 * this.host.limits.maxOutstandingRequests} requests without waiting for an answer`);
+      this.end(ErrorCode.THROTTLEDOP, `too many outstanding requests: the limit is ${2 * this.host.limits.maxOutstandingRequests}`);
       return;
     }
     if (this.login.isChecking) {
@@ -402,7 +402,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       return;
     }
     if (this.queue.length === 0 || this.queue.headKind() !== QueuedKind.write) {
-      throw new Error(`session ${this.sessionId}: the answer to request ${requestId} found no write at the head of its queue`);
+      throw new Error(`session ${this.sessionId}: no write at the head of the queue for the response to request ${requestId}`);
     }
     if (this.queue.headField() === OperationField.addAuth) this.login.onIdentities();
     // A write that admission refused carries no bytes.
@@ -411,7 +411,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     this.host.countAnswer();
     // The stored response is gone if the client retries a write that it has already acknowledged.
     if (outcome.answer.length === 0)
-      this.builder.failure(requestId, zxid, ErrorCode.OUTCOMEUNKNOWN, 'this answer had been acknowledged', 0);
+      this.builder.failure(requestId, zxid, ErrorCode.OUTCOMEUNKNOWN, 'the response was already acknowledged and is no longer stored', 0);
     else if (outcome.code === ErrorCode.THROTTLEDOP) {
       const { admission } = this.host;
       // A retry reports the zxid of the original rejection.
@@ -440,7 +440,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   onOutcomeUnknown(): void {
     // The client reattaches and retries; the stored responses give it the outcomes.
-    this.end(ErrorCode.CONNECTIONLOSS, 'the replica was brought up by a snapshot');
+    this.end(ErrorCode.CONNECTIONLOSS, 'the replica installed a snapshot: reattach the session');
   }
 
   private takeEarly(): void {
@@ -478,7 +478,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   onSessionEnded(expired: boolean): void {
     // If this connection requested the close, the response to that request ends the stream.
     if (this.closeRequestId !== NO_REQUEST && !expired) return;
-    this.end(ErrorCode.SESSIONEXPIRED, expired ? 'the session was not heard in time' : 'the session was closed');
+    this.end(ErrorCode.SESSIONEXPIRED, expired ? 'the session expired: no heartbeat was received within its timeout' : 'the session was closed');
   }
 
   /** Called at the end of a tick in which this connection was marked dirty. */
