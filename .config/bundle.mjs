@@ -1,7 +1,7 @@
 /**
- * Puts the replica's program with all that it uses into one file, `services/replica/dist/replica.js`, which is what runs. Why: services/replica/DESIGN.md, "One file".
+ * Bundles the replica and its dependencies into `services/replica/dist/replica.js`, the file that runs. See services/replica/DESIGN.md.
  *
- * By hand: `node .config/bundle.mjs`, behind the build. It builds the page of the console as well (page.mjs).
+ * Run `node .config/bundle.mjs` after compiling. It also builds the console's page (page.mjs).
  */
 import { existsSync, readFileSync, readdirSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ import { repositoryRoot } from './setup.mjs';
 const replica = join(repositoryRoot, 'services', 'replica');
 const bundle = join(replica, 'dist', 'replica.js');
 
-/** Bundles where something is newer. */
+/** Rebuilds the bundle if an input is newer. */
 export async function ensureBundled() {
   if (existsSync(bundle) && statSync(bundle).mtimeMs > newestInput()) return;
   const { build } = await import('esbuild');
@@ -20,9 +20,9 @@ export async function ensureBundled() {
   await restoreConstants(bundle);
 }
 
-/** esbuild makes a `var` of every constant at the top of a module, which V8 then loads at each use instead of compiling it in. */
+/** Turns top-level `var` declarations back into `const`. esbuild emits `var`, which V8 loads at each use instead of inlining the value. */
 export async function restoreConstants(file) {
-  /** Of the source at hand; null for a library, which stays as it is. */
+  /** The `let` variables of the current source file; null for a library, which is left unchanged. */
   let variables = null;
   const lines = readFileSync(file, 'utf8')
     .split('\n')
@@ -35,7 +35,7 @@ export async function restoreConstants(file) {
       return isConstant ? line.replace('var', 'const') : line;
     });
   const text = lines.join('\n');
-  // A constant that is assigned to fails the build.
+  // Fails the build if a restored constant is assigned to.
   await (await import('esbuild')).transform(text, { logOverride: { 'assign-to-constant': 'error' } });
   writeFileSync(file, text);
 }
@@ -44,20 +44,20 @@ function variablesOf(source) {
   return readFileSync(join(repositoryRoot, source), 'utf8').match(/(?<=^(?:export )?let )\w+/gm) ?? [];
 }
 
-/** How esbuild puts a program of ours into one file. */
+/** Returns the esbuild options shared by all bundles. */
 export function bundleOptions() {
   return {
     bundle: true,
     platform: 'node',
     target: 'node20',
     absWorkingDir: repositoryRoot,
-    // From their sources, so that one module's function calls another's without an object between them.
+    // Bundle packages from source, so that calls between modules are direct and do not go through an exports object.
     alias: Object.fromEntries(packages().map((name) => [`@grove/${name}`, join(repositoryRoot, 'packages', name, 'src', 'index.ts')])),
     logLevel: 'warning',
   };
 }
 
-/** What the compiler has written stands for the sources: they are compiled first. */
+/** Returns the newest modification time of the inputs. Compiler output represents the sources, because they are compiled first. */
 function newestInput() {
   const folders = [...packages().map((name) => join(repositoryRoot, 'packages', name)), replica].map((folder) => join(folder, 'dist'));
   const files = [join(repositoryRoot, 'package-lock.json'), fileURLToPath(import.meta.url)];

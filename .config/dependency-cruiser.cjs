@@ -1,12 +1,12 @@
 /**
- * Imports run one way: services → packages, and among packages downwards. Nothing pure imports Node, a socket, a disk
- * or a timer, because the simulator runs exactly the pure parts.
+ * Import rules. Services import packages, and packages import lower-level packages. Pure code, which the simulator runs, imports no Node
+ * module.
  */
 const { join } = require('node:path');
 const { purePackages, allowedImports, pureLibraries } = require('./pure-code.cjs');
 const { layouts } = require('./folder-order.cjs');
 
-/** Tests may use what they like; what they test may not. */
+/** Most rules do not apply to test files. */
 const notTests = '[.]test[.]ts$';
 const sourceOf = (names) => `^packages/(${names.join('|')})/src/`;
 const escape = (text) => text.replace(/[/.]/g, '[$&]');

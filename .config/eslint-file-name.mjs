@@ -1,10 +1,10 @@
-/** A file has one idea and its name says it: kebab-case, and none of the words that say nothing. */
+/** ESLint rule: file names are kebab-case and contain no generic word such as "utils". */
 import { basename } from 'node:path';
 
 const kebabCase = /^[a-z0-9]+(-[a-z0-9]+)*(\.[a-z0-9]+(-[a-z0-9]+)*)*$/;
 const emptyWords = new Set(['util', 'utils', 'helper', 'helpers', 'manager', 'common', 'misc', 'shared']);
 
-/** What is wrong with the name of a file; null where nothing is. */
+/** Returns the problem with a file name, or null if it is valid. */
 export function faultOfFileName(path) {
   const name = basename(path);
   if (!kebabCase.test(name)) return `"${name}" is not kebab-case.`;

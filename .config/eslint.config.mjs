@@ -1,7 +1,4 @@
-/**
- * What must not be in the code: doubtful types, unhandled promises, and in pure packages anything but computation.
- * Layout is prettier's.
- */
+/** Lint rules: strict types, no unhandled promises, and no I/O, clock or randomness in pure packages. Prettier handles formatting. */
 import { createRequire } from 'node:module';
 import js from '@eslint/js';
 import tseslint from 'typescript-eslint';
@@ -27,17 +24,17 @@ export default tseslint.config(
       '@typescript-eslint/no-explicit-any': 'error',
       '@typescript-eslint/switch-exhaustiveness-check': ['error', { considerDefaultExhaustiveForUnions: true }],
       '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
-      // A number in a message is what a message is for.
+      // Messages often interpolate numbers.
       '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true, allowBoolean: true, allowNullish: true }],
-      // `() => counter.inc()` reads well, and its value goes nowhere.
+      // Allows short callbacks such as `() => counter.inc()`.
       '@typescript-eslint/no-confusing-void-expression': 'off',
-      // Bytes and indexes that were checked are asserted again on purpose; the types cannot know what a file or a peer sends.
+      // Input from files and peers is validated at run time, even if its type says that the check is redundant.
       '@typescript-eslint/no-unnecessary-condition': 'off',
-      // Contracts are written as types of functions that implementations fill with fewer parameters.
+      // Empty functions are used as no-op implementations of interfaces.
       '@typescript-eslint/no-empty-function': 'off',
-      // Ports carry closures as methods.
+      // Methods of ports are closures and do not use `this`.
       '@typescript-eslint/unbound-method': 'off',
-      // `TimerHandle | null` says something, though TimerHandle is `unknown` to all but its clock.
+      // `TimerHandle | null` documents intent, although TimerHandle is `unknown`.
       '@typescript-eslint/no-redundant-type-constituents': 'off',
       // Paths are checked for control characters.
       'no-control-regex': 'off',
@@ -70,7 +67,7 @@ export default tseslint.config(
   {
     files: ['**/*.test.ts', 'test/**/*.ts'],
     rules: {
-      // Test doubles answer with promises where the real thing does.
+      // Test doubles are async to match the interfaces that they replace.
       '@typescript-eslint/require-await': 'off',
     },
   },

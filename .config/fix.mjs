@@ -1,8 +1,8 @@
 /**
- * `npm run fix`: whatever a machine can put right: generated code, lint, layout. It writes; look at the diff.
+ * `npm run fix`: regenerates code and reference pages, applies lint fixes and formats files in place.
  *
- * `npm run fix -- --accept-proto` makes today's `proto/` the one that `buf breaking` compares with. Do that with a
- * release, or for a break that is meant, and say why in the commit.
+ * `npm run fix -- --accept-proto` makes the current `proto/` the baseline for `buf breaking`. Use it for a release or an intended break,
+ * and give the reason in the commit.
  */
 import { spawnSync } from 'node:child_process';
 import { ensureInstalled, ensureNodeVersion, repositoryRoot } from './setup.mjs';

@@ -1,6 +1,6 @@
 /**
- * The folders within a package, in the order of their imports: each may import those before it, and of the files beside
- * the folders only the shared ones. The other files there put the folders together and may import all.
+ * The import order of the directories within a package. A directory may import the directories listed before it and the top-level files
+ * listed as `shared`. Other top-level files may import anything.
  */
 exports.layouts = [
   {
@@ -30,7 +30,7 @@ exports.layouts = [
       'zookeeper',
       'kubernetes',
     ],
-    // What finds files by its own place lies beside the folders, as the bundle does in dist.
+    // These modules locate files relative to their own path, so they must be at the same depth as the bundle.
     shared: ['version', 'native-binding', 'reflection-thread', 'json-thread'],
   },
 ];

@@ -1,7 +1,6 @@
 /**
- * The tests in four projects: `unit` (with the tests of this repository itself) may share the machine, `simulation` takes all of it for processes
- * of its own, `cluster` starts real replicas, three files at a time since most of it is waiting for processes, and `load` judges replicas under
- * load by time, and wants the machine for itself. `long` is what `npm run test:long` runs. Sources are compiled on the fly, packages resolve to their sources.
+ * Jest projects. `unit` needs no replica process. `simulation` runs seeds in worker processes on all cores. `cluster` starts real replicas.
+ * `load` asserts on timing, so it runs alone. `long` is run by `npm run test:long`. Imports of packages resolve to their sources.
  */
 const { join } = require('node:path');
 
@@ -9,7 +8,7 @@ const rootDir = join(__dirname, '..');
 const shared = {
   rootDir,
   testEnvironment: 'node',
-  // Every access to a global of jest's sandbox goes through an interceptor. As module variables, these are several times faster.
+  // Every access to a global in jest's sandbox goes through a slow interceptor. These globals become module variables instead.
   sandboxInjectedGlobals: [
     'Math',
     'Number',
@@ -33,7 +32,7 @@ const shared = {
     '^@grove/(replica|cli)$': '<rootDir>/services/$1/src',
     '^@grove/([^/]+)$': '<rootDir>/packages/$1/src',
   },
-  // jose comes as ES modules alone.
+  // jose is published only as ES modules.
   transformIgnorePatterns: ['/node_modules/(?!jose/)'],
   transform: {
     '\\.ts$|/node_modules/jose/.+\\.js$': [
@@ -47,17 +46,17 @@ const shared = {
   },
 };
 
-/** Folders of test/ that need no replica process. */
+/** Directories of test/ that need no replica process. */
 const withoutCluster = ['simulation', 'repository', 'conformance', 'chaos/checker', 'bench', 'fuzz', 'compat/state-machine'].map(
   (folder) => `<rootDir>/test/${folder}`,
 );
 const seeds = '<rootDir>/test/simulation/simulation.test.ts';
-/** Failover and longest turns in milliseconds, and loads that take every core. */
+/** Tests that assert on latency or use every core. */
 const underLoad = ['integration/leader-failure', 'integration/ephemerals-100000', 'chaos/chaos'].map(
   (file) => `<rootDir>/test/${file}.test.ts`,
 );
 
-/** What fetches and builds other programs, repeats one event for its statistics, or acts out at length what a shorter test covers: test/README.md. */
+/** Tests that build other programs, repeat an event for statistics, or extend a shorter test. See docs/contributing.md. */
 const long = [
   'clients/grpc/grpc',
   'clients/python',
@@ -76,7 +75,7 @@ const long = [
   'integration/zookeeper-counters',
 ].map((file) => `<rootDir>/test/${file}.test.ts`);
 
-/** These run in `cluster` too, without their `longTest`s. */
+/** These files also run in `cluster`, where their `longTest` cases are skipped. */
 const partlyLong = ['<rootDir>/test/browser/tree.test.ts'];
 
 module.exports = {
@@ -97,7 +96,7 @@ module.exports = {
     {
       ...shared,
       displayName: 'cluster',
-      // V8's optimizing compiler would take two fifths of these replicas' short lives. Those of `load`, `long` and chaos have it.
+      // These replicas run for seconds, too briefly for V8's optimizing compiler to pay off. `load`, `long` and chaos runs keep it.
       globals: { replicaNodeArgs: ['--no-opt'] },
       testMatch: ['<rootDir>/test/**/*.test.ts'],
       testPathIgnorePatterns: ['/node_modules/', ...withoutCluster, ...underLoad, ...long],

@@ -1,9 +1,9 @@
 /**
- * Keeps npm from running install scripts of dependencies: none needs one, and that of `rocksdb` compiles for minutes on Node 22 and newer.
- * package-lock.json says so: no package is marked as having such scripts, and those with a binding.gyp, which npm would compile without being
- * asked, have `gypfile: false`. (`ignore-scripts` in .npmrc would also keep `npm pack` from building what it packs.)
+ * Edits package-lock.json so that npm runs no install script of a dependency. None is needed, and that of `rocksdb` compiles for minutes on
+ * Node 22 and newer. It removes `hasInstallScript`, and sets `gypfile: false` for packages with a binding.gyp. `ignore-scripts` in .npmrc
+ * is no alternative, because it also stops `npm pack` from building the package.
  *
- * npm writes its own marks again when a dependency changes: `npm run fix` corrects them, `npm run verify` checks them.
+ * npm restores these fields when a dependency changes. `npm run fix` corrects them, and `npm run verify` checks them.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

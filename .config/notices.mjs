@@ -1,4 +1,4 @@
-/** The licences of the libraries that a bundle holds: they ask to be told with every copy. */
+/** Collects the licences of bundled libraries, which must accompany every copy. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from './setup.mjs';

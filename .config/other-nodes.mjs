@@ -1,9 +1,9 @@
 /**
- * `node .config/other-nodes.mjs`: the unit tests and one file of those with whole clusters on the oldest Node that package.json's `engines` allows
- * and on the newest that Grove is tried on, but for the one that runs this. Their programs come from npm and stay in node_modules/.cache.
+ * Runs the unit tests and one cluster test on the oldest and newest supported Node versions, except the current one. The binaries are
+ * installed from npm into node_modules/.cache.
  *
  * `--no-skips` counts a version that cannot be installed as a failure, and is passed to test.mjs.
- * `--summary FILE` writes `{ passed, failed, failures }` there, for .ci/run.
+ * `--summary FILE` writes `{ passed, failed, failures }` to FILE, for .ci/run.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { ensureInstalled, oldestNode, repositoryRoot } from './setup.mjs';
 
 const newestNode = '26.10.0';
 
-/** The program of that version; null where npm has none for this machine. */
+/** Returns the path of that Node version, or null if npm has no binary for this platform. */
 function fetchNode(version) {
   const platform = `${process.platform === 'win32' ? 'win' : process.platform}-${process.arch}`;
   const folder = join(repositoryRoot, 'node_modules', '.cache', 'grove', `node-${version}`);
