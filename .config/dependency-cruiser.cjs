@@ -32,28 +32,28 @@ module.exports = {
   forbidden: [
     {
       name: 'no-cycles',
-      comment: 'Two files that import each other are one idea in two places.',
+      comment: 'Import cycles are not allowed.',
       severity: 'error',
       from: {},
       to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
     },
     {
       name: 'no-unresolved',
-      comment: 'An import that resolves to nothing.',
+      comment: 'The import cannot be resolved.',
       severity: 'error',
       from: {},
       to: { couldNotResolve: true },
     },
     {
       name: 'no-undeclared-library',
-      comment: "A library must stand in the package's own package.json.",
+      comment: "A library must be declared in the package's own package.json.",
       severity: 'error',
       from: { path: '^(packages|services)/', pathNot: notTests },
       to: { dependencyTypes: ['npm-no-pkg', 'npm-unknown'] },
     },
     {
       name: 'no-test-in-product',
-      comment: 'Nothing imports a test.',
+      comment: 'Product code must not import a test file.',
       severity: 'error',
       from: { path: '^(packages|services)/', pathNot: notTests },
       to: { path: notTests },
@@ -74,7 +74,7 @@ module.exports = {
     },
     {
       name: 'client-session-is-pure',
-      comment: "The client's session logic runs in the simulator.",
+      comment: "The client's session logic must be pure, because it runs in the simulator.",
       severity: 'error',
       from: { path: '^packages/client/src/session/', pathNot: notTests },
       to: { path: 'node_modules/', pathNot: `node_modules/(${pureLibraries.map(escape).join('|')})/` },
@@ -89,7 +89,7 @@ module.exports = {
     ...layouts.flatMap(({ source, order, shared }) =>
       order.map((folder, place) => ({
         name: `order-of-${source}/${folder}`,
-        comment: `Folders import one way (folder-order.cjs). ${folder} may import: ${[...order.slice(0, place), ...shared].join(', ')}.`,
+        comment: `Directories import in one direction (folder-order.cjs). ${folder} may import: ${[...order.slice(0, place), ...shared].join(', ')}.`,
         severity: 'error',
         from: { path: `^${source}/src/${folder}/`, pathNot: [notTests, '[.]testkit[.]ts$'] },
         to: {
@@ -100,28 +100,28 @@ module.exports = {
     ),
     {
       name: 'client-imports',
-      comment: 'Clients see the protocol, not the insides of a replica.',
+      comment: "Clients may import the protocol, but not a replica's internals.",
       severity: 'error',
       from: { path: '^(packages/client|services/cli)/src/', pathNot: notTests },
       to: { path: `${sourceOf(['raft', 'tree', 'storage', 'engine'])}|^services/replica/` },
     },
     {
       name: 'zookeeper-in-the-command',
-      comment: "Of the command, what copies from and to a ZooKeeper speaks ZooKeeper's protocol; the client of Grove does not.",
+      comment: "Only the CLI's import, export and mirror code may use ZooKeeper's protocol.",
       severity: 'error',
       from: { path: '^(packages/client|services/cli)/src/', pathNot: [notTests, '^services/cli/src/(zookeeper/|mirror/zookeeper-side)'] },
       to: { path: sourceOf(['zookeeper-wire']) },
     },
     {
       name: 'telemetry-imports',
-      comment: 'Telemetry knows no part of Grove; the parts are measured by the shell.',
+      comment: 'The telemetry package must not depend on other packages.',
       severity: 'error',
       from: { path: sourceOf(['telemetry']), pathNot: notTests },
       to: { path: sourceOf(everyPackage.filter((name) => name !== 'telemetry')) },
     },
     {
       name: 'http2-imports',
-      comment: 'HTTP/2 carries bytes, and knows nothing of what they say.',
+      comment: 'The HTTP/2 package must not depend on other packages or on libraries.',
       severity: 'error',
       from: { path: sourceOf(['http2']), pathNot: notTests },
       to: { path: [sourceOf(everyPackage.filter((name) => name !== 'http2')), 'node_modules/'] },
@@ -129,14 +129,14 @@ module.exports = {
     {
       name: 'local-imports',
       comment:
-        'The supervisor starts the program of a replica, and imports nothing of it; people install it without libraries. The console has none either.',
+        'The local cluster runs replicas as child processes. It may import only the console, and no library.',
       severity: 'error',
       from: { path: sourceOf(['local']), pathNot: notTests },
       to: { path: [sourceOf(everyPackage.filter((name) => !['local', 'console'].includes(name))), 'node_modules/'] },
     },
     {
       name: 'console-imports',
-      comment: 'The server of the console passes calls on and reads none: of other packages it knows types alone.',
+      comment: "The console's server is a proxy. It may import only types from other packages.",
       severity: 'error',
       from: { path: sourceOf(['console']), pathNot: notTests },
       to: {
@@ -146,7 +146,7 @@ module.exports = {
     },
     {
       name: 'page-imports',
-      comment: 'What runs in the browser is small, and made of what lies beside it.',
+      comment: "The console's page may import only its own files, the pure packages that it shares with the CLI, and Preact.",
       severity: 'error',
       from: { path: '^packages/console/page/', pathNot: notTests },
       to: {
@@ -157,21 +157,21 @@ module.exports = {
     },
     {
       name: 'recipes-imports',
-      comment: 'Recipes stand on what every user of the client has.',
+      comment: "Recipes may use only the client's public API and the lock rules.",
       severity: 'error',
       from: { path: sourceOf(['recipes']), pathNot: notTests },
       to: { path: [sourceOf(everyPackage.filter((name) => !['recipes', 'client', 'lock-rules'].includes(name))), 'node_modules/'] },
     },
     {
       name: 'backup-imports',
-      comment: 'A backup is read and written without a cluster: of Grove it knows the state and its bytes.',
+      comment: 'Backups are read and written without a cluster, so this package may import only tree and wire.',
       severity: 'error',
       from: { path: sourceOf(['backup']), pathNot: notTests },
       to: { path: [sourceOf(everyPackage.filter((name) => !['backup', 'tree', 'wire'].includes(name))), 'node_modules/'] },
     },
     {
       name: 'packages-import-no-service',
-      comment: 'Imports run from services to packages.',
+      comment: 'Packages must not import services or tests.',
       severity: 'error',
       from: { path: '^packages/' },
       to: { path: '^(services|test)/' },
@@ -184,7 +184,7 @@ module.exports = {
     },
     {
       name: 'generated-code-stays-in-wire',
-      comment: 'Generated protobuf types stop at packages/wire; a change of generator must stop there too.',
+      comment: 'Only packages/wire may import generated protobuf code, so that the generator can be replaced.',
       severity: 'error',
       from: { pathNot: '^packages/wire/' },
       to: { path: '^packages/wire/src/generated/' },

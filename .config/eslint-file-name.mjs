@@ -9,7 +9,7 @@ export function faultOfFileName(path) {
   const name = basename(path);
   if (!kebabCase.test(name)) return `"${name}" is not kebab-case.`;
   const word = name.split(/[.-]/).find((part) => emptyWords.has(part));
-  return word === undefined ? null : `"${name}" says "${word}": name the idea that the file holds.`;
+  return word === undefined ? null : `"${name}" contains the generic word "${word}": name the file after its purpose.`;
 }
 
 export default {

@@ -56,11 +56,11 @@ export default tseslint.config(
       'no-restricted-properties': [
         'error',
         { object: 'Math', property: 'random', message: 'Use the random port.' },
-        { object: 'globalThis', message: 'Pure code is handed what it needs.' },
+        { object: 'globalThis', message: 'Pure code must receive its dependencies as parameters.' },
       ],
       'no-restricted-syntax': [
         'error',
-        { selector: 'AwaitExpression', message: 'Pure code is synchronous: the simulator decides what happens when.' },
+        { selector: 'AwaitExpression', message: 'Pure code must be synchronous, so that the simulator controls the order of events.' },
       ],
     },
   },

@@ -19,7 +19,7 @@ for (const [path, entry] of Object.entries(lock.packages)) {
 const after = `${JSON.stringify(lock, null, 2)}\n`;
 if (after !== before) {
   if (process.argv.includes('--check')) {
-    console.error('With this package-lock.json npm runs install scripts of dependencies: run `npm run fix`.');
+    console.error('package-lock.json would let npm run install scripts of dependencies: run `npm run fix`.');
     process.exitCode = 1;
   } else {
     writeFileSync(file, after);

@@ -14,5 +14,5 @@ export function writeNotices(file, inputs) {
     const text = licenceFile === undefined ? '' : `\n${readFileSync(join(repositoryRoot, folder, licenceFile), 'utf8').trim()}\n`;
     return `${name} ${version} (${license})\n${text}`;
   });
-  writeFileSync(file, `Grove holds parts of these libraries.\n\n${texts.join(`\n${'-'.repeat(80)}\n\n`)}`);
+  writeFileSync(file, `Grove includes code from these libraries.\n\n${texts.join(`\n${'-'.repeat(80)}\n\n`)}`);
 }

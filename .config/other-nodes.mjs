@@ -36,7 +36,7 @@ for (const version of [oldestNode(), newestNode]) {
   console.log(`── Node ${version}`);
   const program = fetchNode(version);
   if (program === null) {
-    console.log(`Skipped: npm has no Node ${version} for this machine, or could not be reached.`);
+    console.log(`Skipped: Node ${version} could not be installed from npm for this platform.`);
     if (noSkips.length > 0) {
       sum.failed += 1;
       sum.failures.push(`Node ${version} could not be installed from npm`);
