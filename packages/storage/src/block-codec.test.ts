@@ -32,7 +32,7 @@ test('indexes and terms up to 2^53 - 1 survive, larger ones are refused', () => 
 test('a count that the body cannot hold is neither sealed nor opened: it would be gone through, entry by entry', () => {
   expect(() => blockCodec.seal(LOG_ORIGIN, 1, 'entries', 51, body)).toThrow('51 entries in 100 bytes');
   expect(() => blockCodec.seal(LOG_ORIGIN, 1, 'noop', 2, body)).toThrow('2 entries');
-  // Behind a right checksum, by a writer of another mind.
+  // Forge an invalid count with a valid checksum.
   const { bytes } = blockCodec.seal(LOG_ORIGIN, 1, 'entries', 2, body);
   const view = new DataView(bytes.buffer);
   view.setUint32(24, 0xffffffff, true);

@@ -29,7 +29,7 @@ test('what was read of a broken journal does not come back after a clear', () =>
   for (let n = 1; n <= 6; n += 1) write(store, n);
   disk.crash('none');
   journal.crash();
-  // The second record: the first can be read, those behind it prove that one is missing.
+  // Corrupt the second record. The first stays readable, and the later ones reveal the gap.
   journal.content[2 * JOURNAL_PAGE_BYTES + 20] = 0xff;
   const again = open();
   expect(again.lost).toBe('a record of the journal is damaged');

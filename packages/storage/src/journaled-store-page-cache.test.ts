@@ -4,8 +4,8 @@ import { MemoryKeyValueStore } from './testing/memory-key-value-store';
 import { CallbackQueue } from './testing/scheduling';
 
 /**
- * A file whose failed write stays in the page cache, as the kernel leaves it there: a process that is started again reads what is not on the
- * disk, no sync brings it there, and a loss of power takes it away.
+ * Models a failed write that remains in the kernel's page cache: a restarted process can read the data, but no sync persists it and a power
+ * loss discards it.
  */
 class CachedJournal implements JournalFile {
   readonly byteLength = 8 * JOURNAL_PAGE_BYTES;
@@ -69,7 +69,7 @@ test('S54 a header that a failed write left in the page cache alone is not what 
       journal.failsNext = n === failing;
       put(first, `first-${n}`);
     }
-    // The disk is well again, and so is the process.
+    // The disk recovers and the process restarts.
     journal.failsNext = false;
     const second = open();
     for (let n = 0; n < 6; n++) put(second, `second-${n}`);

@@ -11,7 +11,7 @@ const key = (n: number): Uint8Array => Uint8Array.of(n);
 const put = (n: number, value = n, bytes = 1): KeyValueOp => ({ type: 'put', key: key(n), value: new Uint8Array(bytes).fill(value) });
 const remove = (n: number): KeyValueOp => ({ type: 'delete', key: key(n) });
 
-/** Reads overtake writes, as they may in a store with threads. */
+/** A scheduler in which reads overtake writes, as they can in a multithreaded store. */
 class Turns {
   private readonly reads = new CallbackQueue();
   private readonly writes = new CallbackQueue();
@@ -39,7 +39,7 @@ interface Disk {
 interface Opened extends Disk {
   readonly kv: JournaledStore;
   readonly lost: string | null;
-  /** What was asked to be done in a little while. */
+  /** Callbacks passed to `later`. */
   readonly due: (() => void)[];
   readonly failures: string[];
 }
@@ -80,7 +80,7 @@ function write({ kv, queue }: Opened, ops: readonly KeyValueOp[], sync = true): 
   if (answer !== null) throw answer;
 }
 
-/** Opened, with the journal in use: the second synced batch takes it into use. */
+/** Opens a store and activates its journal, which takes two synced batches. */
 function inUse(disk = newDisk()): Opened {
   const opened = open(disk);
   write(opened, []);
@@ -88,7 +88,7 @@ function inUse(disk = newDisk()): Opened {
   return opened;
 }
 
-/** Key to first byte, without the record of the journal. */
+/** Maps each key to the first byte of its value, excluding the journal mark. */
 function shown({ kv, queue }: Opened): Record<string, number> {
   const found: Record<string, number> = {};
   kv.scan({ gte: ALL_START, lt: ALL_END, limit: 100 }, (error, rows) => {
@@ -125,7 +125,7 @@ test('what is read has what lies in the journal, and what is on its way to the s
   write(opened, [put(1)]);
   expect(shown(opened)).toEqual({ 1: 1 });
   write(opened, [put(2)]);
-  // The move is under way when the read is asked for.
+  // Start the read while the flush is in flight.
   opened.due.shift()?.();
   expect(shown(opened)).toEqual({ 1: 1, 2: 2 });
   write(opened, [put(3)]);
@@ -157,7 +157,7 @@ test('where the journal ends the store is synced, and the journal begins again',
   const opened = inUse();
   const { store, journal } = opened;
   const before = { syncs: store.syncs, journal: journal.writes };
-  // Every page but the header's, one batch that finds none, and it goes on.
+  // Fill every page after the header, overflow by one batch, then write two more.
   for (let n = 1; n <= PAGES - 1 + 1 + 2; n++) write(opened, [put(n)]);
   expect({ syncs: store.syncs, journal: journal.writes }).toEqual({ syncs: before.syncs + 1, journal: before.journal + PAGES - 1 + 2 });
   for (const keep of ['all', 'none'] as const) {
@@ -173,7 +173,7 @@ test.each([
 ] as const)('a crash during a write to the journal leaves %s of it, and what was acknowledged before', (_, journalKeep, isThere) => {
   const opened = inUse();
   write(opened, [put(1)]);
-  // Of two pages.
+  // This record spans two pages.
   opened.kv.batch([put(2, 2, JOURNAL_PAGE_BYTES)], true, () => {
     throw new Error('was acknowledged');
   });
@@ -201,7 +201,7 @@ test('the first error is final: of the journal for its caller, of a move for who
   other.queue.runAll();
   expect(other.failures).toEqual(['ENOSPC']);
   expect(() => write(other, [put(2)])).toThrow('ENOSPC');
-  // What was acknowledged is in the journal all the same.
+  // The acknowledged batch is still in the journal.
   crash(other, 'none');
   expect(shown(open(other))).toEqual({ 1: 1 });
 });
@@ -250,7 +250,7 @@ test('nothing that lay in the journal comes back into a store that was cleared, 
     crash(opened, turn % 2 === 0 ? 'none' : 'all');
     const again = open(opened);
     expect({ turn, lost: again.lost }).toEqual({ turn, lost: null });
-    // A clear is not synced by itself.
+    // A clear alone is not synced.
     if (!cleared) continue;
     expect([{}, { 1: 1 }]).toContainEqual(shown(again));
     if (turn % 2 === 1) {
@@ -285,7 +285,7 @@ test('a store of a version without a journal is taken as it is', () => {
   expect(shown(opened)).toEqual({ 1: 1 });
 });
 
-/** A store that was synced with 1, and a journal with 2, 3 and 4 behind it. */
+/** Returns a disk with key 1 synced in the store and keys 2, 3 and 4 in the journal. */
 function volume(): Opened {
   const opened = inUse();
   write(opened, [put(1, 1, 20_000)]);
@@ -296,7 +296,7 @@ function volume(): Opened {
 
 test('S23 every byte of the journal gone bad: what it held is there, or the loss is told; the newest record alone counts as never acknowledged', () => {
   const verdicts = new Map<string, number>();
-  // What the header and the three records take of their pages, and some of what lies behind them.
+  // Cover the used bytes of the header and the three records, plus some padding.
   for (const at of [0, 1, 2, 3].flatMap((page) => Array.from({ length: 64 }, (_, n) => page * JOURNAL_PAGE_BYTES + n))) {
     const disk = volume();
     const { content } = disk.journal;
@@ -370,7 +370,7 @@ test('a record of the boots goes to the store, and what is written after it is o
 test('S23 a store that is older than what the journal begins with is told, and nothing is put on top of the gap', () => {
   const opened = inUse();
   for (const n of [1, 2, 3, 4]) write(opened, [put(n)]);
-  // The journal is full: synced, and it begins again.
+  // The journal is full, so the store is synced and the journal wraps around.
   write(opened, [put(5)]);
   write(opened, [put(6)]);
   opened.store.loseTail(1);
@@ -387,13 +387,13 @@ test('a record that was replayed beside a damaged one is not put on top of what 
   content[second] = (content[second] ?? 0) ^ 1;
   const opened = open(disk);
   expect(opened.lost).toMatch(/a record of the journal is damaged/);
-  // Taken over with the newer value; the header that forgets the journal does not reach the disk.
+  // The newer value reaches the store, but the header that empties the journal is lost.
   opened.kv.batch([put(2, 77)], true, () => undefined);
   opened.queue.runOne();
   crash(disk, 'none', 'none');
   const again = open(disk);
   expect(shown(again)).toEqual({ 1: 1, 2: 77 });
-  // Once it is forgotten, what lay behind the damage raises no alarm any more.
+  // Once the journal has been reset, records after the corruption no longer cause a loss report.
   for (const n of [5, 6]) write(again, [put(n)]);
   crash(disk, 'none');
   const healed = open(disk);
@@ -401,7 +401,7 @@ test('a record that was replayed beside a damaged one is not put on top of what 
   expect(shown(healed)).toEqual({ 1: 1, 2: 77, 5: 5, 6: 6 });
 });
 
-/** The journal is full of records that the store has. */
+/** Returns a disk whose journal is full of records that the store already has. */
 function takenIn(): Opened {
   const opened = inUse();
   for (const n of [1, 2, 3, 4, 5]) write(opened, [put(n)]);

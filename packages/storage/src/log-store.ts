@@ -21,71 +21,69 @@ import { WitnessWriter } from './witness-writer';
 import { WriteQueue } from './write-queue';
 
 export interface LogStoreOptions {
-  /** A volume of another cluster is refused. */
+  /** A data directory that belongs to a different cluster is refused. */
   readonly clusterName: string;
-  /** A write failed that no call waits for (the witness goes along without fsync): the process must end all the same. */
+  /** Called if a background write fails, such as an unsynced tail marker update. The process must exit. */
   readonly onFailure?: (error: Error) => void;
-  /** Runs it in a little while: the end of the log is witnessed then, for all blocks until then. At once where absent. */
+  /** Runs a callback after a short delay. Used to batch tail marker updates. By default, they are written immediately. */
   readonly later?: (run: () => void) => void;
-  /** Why the store may lack what was acknowledged, where it says so itself; the log counts as damaged then. */
+  /** Data loss reported by the underlying store. If set, the log is treated as corrupted. */
   readonly lost?: string | null;
-  /** The highest feature level that this version supports; 1 where absent. A volume of a higher one is refused. */
+  /** Highest feature level that this version supports (default 1). A data directory at a higher level is refused. */
   readonly levelMax?: number;
 }
 
-/** What a volume held when it was opened. */
+/** The state of a data directory when it was opened. */
 export type OpenedLog =
   /** Never formatted. */
   | { readonly kind: 'empty'; readonly store: LogStore }
   /**
-   * It was in use, but its identity, term or vote is lost: it may go on only as a new member (`format` with a new
-   * incarnation), and the formatted volume says `replaced`. The exception is a volume that has `resume`.
+   * The data directory was in use, but its identity, term or vote is lost. Unless `resume` is set, the replica can continue only as a new
+   * member: call `format` with a new incarnation, which also sets `replaced`.
    */
   | {
       readonly kind: 'termLost';
       readonly reason: string;
       readonly store: LogStore;
       /**
-       * Present if only the store is gone. Continues as the same member, with the term and vote from the tail marker and
-       * an empty log that counts as damaged. Nothing is written until it is called.
+       * Present if only the store is gone. Continues as the same member, with the term and vote from the tail marker and an empty log that
+       * is marked as corrupted. Nothing is written until it is called.
        */
       readonly resume?: (done: (error: Error | null, opened: OpenedLog | null) => void) => void;
     }
-  /** Not ours to touch: another format version, another cluster. */
+  /** The data directory has an unsupported format or belongs to another cluster, and must not be modified. */
   | { readonly kind: 'refused'; readonly reason: string }
   | {
       readonly kind: 'formed';
       readonly store: LogStore;
       readonly incarnation: string;
       readonly clusterName: string;
-      /** It took the place of a volume whose term was lost: it never forms a first cluster. */
+      /** True if the data directory was reformatted after losing its term. Such a replica never bootstraps a cluster. */
       readonly replaced: boolean;
       readonly hardState: HardState;
-      /** The place before the first block. */
+      /** The log position before the first block. */
       readonly logStart: LogPosition;
       readonly blocks: readonly Block[];
-      /** No vote until the log is repaired; stays over restarts until `markRepaired`. */
+      /** True if the log is corrupted. The replica must not vote until `markRepaired` is called, even after a restart. */
       readonly damaged: boolean;
       readonly damage: string | null;
       readonly initialConfig: ClusterConfig | null;
-      /** The configuration given with the last `resetTo`. */
+      /** The configuration passed to the last `resetTo` call. */
       readonly startConfig: ClusterConfig | null;
-      /** Up to here the log was known to be committed, a moment before its last use ended; 0 where that is not known. */
+      /** The commit index last recorded by the previous process, or 0 if unknown. */
       readonly committed: number;
-      /** How often the formed volume was opened, this time included; never the same twice. */
+      /** Number of times the log has been opened, including this time. Never repeats. */
       readonly boots: number;
     };
 
-/** Blocks deleted in one unsynced batch of a compaction: an fsync never waits behind more. */
+/** Blocks deleted per unsynced compaction batch. Limits how long a synced write can wait behind a compaction. */
 const COMPACTION_SLICE = 512;
 
 /**
- * The log of one replica, above a key-value store and the witness file. Every change is one synced batch; the
- * witness file carries term, vote and the log's end beside it (DESIGN.md).
- *
- * Callbacks come in the order of the calls. After the first error of a port each call that waits gets it, later
- * ones get no answer, and nothing is written any more: the process must end. A call that breaks the log's
- * contiguity throws: it is a defect of the caller.
+ * The durable Raft log of one replica, built on a key-value store and the tail marker file. Every change is one synced batch. The tail
+ * marker keeps a second copy of the term, the vote and the end of the log (see DESIGN.md).
+ * Callbacks run in call order. After the first I/O error, pending calls fail with it, later calls never complete, and nothing more is
+ * written; the process must exit. A call that would make the log non-contiguous is a caller bug and throws.
  */
 export class LogStore {
   private readonly queue: WriteQueue;
@@ -100,7 +98,7 @@ export class LogStore {
   private soleVoterNow: boolean | undefined;
   private lineageNow = FORMED_LINEAGE;
   private committedNoted = 0;
-  /** To be written with the next blocks. */
+  /** Commit position to write with the next blocks. */
   private committed: LogPosition | null = null;
   private committedBefore: LogPosition | null = null;
 
@@ -112,7 +110,7 @@ export class LogStore {
     this.queue = new WriteQueue(kv, (error) => options.onFailure?.(error));
   }
 
-  /** Proves the volume and, where it is formed, counts this boot and removes what could not be proven, in one synced batch. */
+  /** Verifies the log. If it is formatted, also increments the boot counter and deletes unverifiable blocks, in one synced batch. */
   static open(
     kv: KeyValueStore,
     witness: WitnessFile,
@@ -131,7 +129,7 @@ export class LogStore {
     return this.index.start;
   }
 
-  /** The end of the log with all that was given to `persist`. */
+  /** The end of the log, including blocks passed to `persist` that are not durable yet. */
   get logEnd(): LogPosition {
     return this.index.end;
   }
@@ -140,7 +138,7 @@ export class LogStore {
     return this.hardStateNow;
   }
 
-  /** Bytes of all blocks held. */
+  /** Total size of the retained blocks, in bytes. */
   get byteLength(): number {
     return this.index.byteLength;
   }
@@ -153,12 +151,12 @@ export class LogStore {
     return this.bootsNow;
   }
 
-  /** Of the cluster that the volume belongs to. */
+  /** Lineage of the cluster that this data directory belongs to. */
   get lineage(): Lineage {
     return this.lineageNow;
   }
 
-  /** What is missing or broken; null: nothing. */
+  /** Describes the log's corruption, or null if the log is intact. */
   get damage(): string | null {
     return this.damageNow;
   }
@@ -179,14 +177,14 @@ export class LogStore {
     this.updateWitness({ soleVoter }, () => undefined);
   }
 
-  /** The last block end at or before `index`, or the log's start: a place for `compactTo`. */
+  /** Returns the last block boundary at or before `index`, or the log's start. The result is a valid argument for `compactTo`. */
   blockEndAtOrBefore(index: number): LogPosition {
     return this.index.endAtOrBefore(index);
   }
 
   /**
-   * Makes an empty log of a new volume; whatever was there is deleted. The witness is written first and marked as
-   * formed last, so that a crash in between is seen for what it is.
+   * Deletes the store's contents and creates an empty log. The tail marker is written first and marked `formed` last, so that an
+   * interrupted format is not mistaken for data loss.
    */
   format(incarnation: string, clusterName: string, done: (error: Error | null) => void): void {
     const replaced = this.replacing || this.identity !== null;
@@ -220,7 +218,7 @@ export class LogStore {
     });
   }
 
-  /** The members that form the first cluster, before any of them acts on it. */
+  /** Persists the initial members of the cluster. Must complete before the replica uses them to bootstrap. */
   saveInitialConfig(config: ClusterConfig, lineage: Lineage, done: (error: Error | null) => void): void {
     this.lineageNow = lineage;
     const ops = [put(LogKey.initialConfig, encodeConfigRecord(config))];
@@ -229,8 +227,8 @@ export class LogStore {
   }
 
   /**
-   * The persist effect of the consensus core, as one synced batch: drops the blocks with firstIndex ≥
-   * truncateFrom, appends the blocks, sets the hard state. `done` comes after log and witness are on disk.
+   * Implements the Raft core's persist effect as one synced batch: removes the blocks with firstIndex ≥ truncateFrom, appends `blocks` and
+   * saves the hard state. `done` runs once the batch and any required tail marker update are durable.
    */
   persist(hardState: HardState | null, truncateFrom: number | null, blocks: readonly Block[], done: (error: Error | null) => void): void {
     this.checkHardState(hardState);
@@ -249,7 +247,8 @@ export class LogStore {
     for (const block of blocks) {
       appended.push(this.append(block));
       ops.push({ type: 'put', key: blockKey(block.firstIndex), value: block.bytes });
-      // In one batch with the block: a version that cannot read it never sees a log that seems to end there.
+      // Raise the level in the same batch as the block, so that an older version refuses the log instead of treating the block as
+      // corruption.
       if (block.level !== undefined) this.raiseLevel(block.level, ops);
     }
     const end = this.index.end;
@@ -261,7 +260,7 @@ export class LogStore {
       true,
       () => {
         for (const block of appended) block.synced = true;
-        // A cut makes the witnessed end wrong, so the new one is synced before anyone may rely on what follows it.
+        // Truncation invalidates the recorded tail, so sync the new tail marker before acknowledging.
         if (cut) {
           this.queue.wait(job);
           this.updateWitness({ lastIndex: end.index, lastChain: end.chain, cuts }, () => this.queue.complete(job));
@@ -276,8 +275,8 @@ export class LogStore {
   }
 
   /**
-   * Whole blocks from the one that begins at `fromIndex`, about `maxBytes`, at least one; proven again. Empty where none begins
-   * there, or it is not on disk yet, or is gone meanwhile.
+   * Reads and verifies blocks, starting with the one that begins at `fromIndex`, up to `maxBytes` but at least one block. The result is
+   * empty if no block begins there, or the block is not durable yet or has since been removed.
    */
   loadBlocks(fromIndex: number, maxBytes: number, done: (error: Error | null, blocks: readonly Block[]) => void): void {
     const first = this.index.countBefore(fromIndex);
@@ -292,13 +291,13 @@ export class LogStore {
       wanted.push(block);
     }
     const last = wanted[wanted.length - 1];
-    // Even nothing takes a turn through the store: a callback never comes from within the call.
+    // Scan even if there is nothing to read, so that the callback is never synchronous.
     const lt = blockKey(last === undefined ? fromIndex : last.firstIndex + 1);
     this.kv.scan({ gte: blockKey(fromIndex), lt, limit: Math.max(1, wanted.length) }, (error, rows) => {
       if (error !== null) return done(error, []);
       const blocks: Block[] = [];
       for (const [n, expected] of wanted.entries()) {
-        // Cut or compacted since the call: what is left of the answer is still right.
+        // The block was truncated or compacted during the scan. The blocks read so far are still valid.
         const held = this.index.at(this.index.countBefore(expected.firstIndex));
         if (held === undefined || held.firstIndex !== expected.firstIndex || held.chain !== expected.chain) break;
         const row = rows[n];
@@ -315,15 +314,18 @@ export class LogStore {
   }
 
   /**
-   * Now and then: the log is committed up to here. It is written along with the next blocks: a batch of its own would keep the next write from the journal. What it saves is
-   * that a replica without a majority shows nothing of what lies behind its snapshot.
+   * Records the commit index, so that a replica that restarts without a quorum can apply entries beyond its snapshot. Called periodically.
+   * The index is written with the next blocks, because a separate unsynced batch would force the next write to bypass the journal.
    */
   noteCommitted(index: number): void {
     const end = this.index.endAtOrBefore(index);
     if (end.index > (this.committed?.index ?? this.committedNoted) && this.damageNow === null) this.committed = end;
   }
 
-  /** More seldom: no blocks have come since the last time, so it is written alone, and not synced. */
+  /**
+   * Writes the pending commit index on its own, unsynced, if no blocks were written since the previous call. Called less often than
+   * `noteCommitted`.
+   */
   writeCommittedWhereIdle(): void {
     if (this.committed !== null && this.committed === this.committedBefore) this.writeCommitted();
     this.committedBefore = this.committed;
@@ -343,7 +345,7 @@ export class LogStore {
     ops.push(put(LogKey.committed, encodeLogBase({ start: committed, cuts: this.cuts })));
   }
 
-  /** Drops the blocks up to `position`, a block's end. The new start is durable before the first block is deleted. */
+  /** Removes the blocks up to `position`, which must be the end of a block. The new start is durable before any block is deleted. */
   compactTo(position: LogPosition, done: (error: Error | null) => void): void {
     const at = this.index.endAtOrBefore(position.index);
     if (at.index !== position.index || at.chain !== position.chain) {
@@ -358,14 +360,14 @@ export class LogStore {
     });
   }
 
-  /** The state has this feature level, which it may have got by a snapshot and not by a block of this log. */
+  /** Records the state's feature level, which may have come from a snapshot instead of a block in this log. */
   noteLevel(level: number): void {
     const ops: KeyValueOp[] = [];
     this.raiseLevel(level, ops);
     if (ops.length > 0) this.queue.write(ops, true, null, null);
   }
 
-  /** After the installation of a snapshot: the log is empty and starts at `position`, in one synced batch. */
+  /** Empties the log and restarts it at `position`, in one synced batch. Called after installing a snapshot. */
   resetTo(position: LogPosition, config: ClusterConfig, done: (error: Error | null) => void): void {
     const removed = this.index.reset(position);
     this.cuts += 1;
@@ -383,7 +385,10 @@ export class LogStore {
     );
   }
 
-  /** The log is of no use without something else that was lost (the snapshot it continues): no vote, over restarts too, until `markRepaired`. */
+  /**
+   * Marks the log as corrupted because something it depends on, such as its snapshot, was lost. The replica must not vote until
+   * `markRepaired` is called, even after a restart.
+   */
   markDamaged(reason: string, done: (error: Error | null) => void): void {
     this.damageNow = reason;
     const job = this.queue.write(
@@ -397,7 +402,9 @@ export class LogStore {
     );
   }
 
-  /** The log has caught up with a commit index that was learnt from a leader after the damage was found. */
+  /**
+   * Clears the corruption flag. Call it once the log has reached a commit index received from a leader after the corruption was detected.
+   */
   markRepaired(done: (error: Error | null) => void): void {
     const job = this.queue.write(
       [{ type: 'delete', key: LogKey.damage }],
@@ -413,13 +420,13 @@ export class LogStore {
     );
   }
 
-  /** Before an orderly end: what is witnessed later is witnessed now, and on disk. */
+  /** Syncs pending tail marker updates. Called during graceful shutdown. */
   settle(done: () => void): void {
     if (this.writer === null) done();
     else this.writer.update({}, done);
   }
 
-  /** After the writes given before it; those that come later get no answer. */
+  /** Closes the store after earlier writes finish. Later writes never complete. */
   close(done: (error: Error | null) => void): void {
     this.queue.end(() => {
       this.kv.close(done);
@@ -446,7 +453,7 @@ export class LogStore {
     this.lineageNow = proven.lineage;
     const index = new BlockIndex(base.start, blocks);
     const boots = proven.boots + 1;
-    // What is deleted now was witnessed under the old number of cuts.
+    // Deleting corrupted blocks counts as a truncation, which invalidates the previously recorded tail.
     const cuts = base.cuts + (proven.damagedNow ? 1 : 0);
     this.becomeFormed(
       identity,
@@ -559,7 +566,7 @@ export class LogStore {
     const ops: KeyValueOp[] = removed
       .slice(from, from + COMPACTION_SLICE)
       .map((block) => ({ type: 'delete', key: blockKey(block.firstIndex) }));
-    // Each slice queues behind the writes that came meanwhile.
+    // Each slice queues behind any writes that arrived in the meantime.
     this.queue.write(ops, false, null, (error) => {
       if (error !== null) done(error);
       else this.deleteSlice(removed, from + COMPACTION_SLICE, done);

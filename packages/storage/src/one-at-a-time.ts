@@ -1,4 +1,4 @@
-/** Runs jobs in the order of the calls, each when the one before has called `end`. */
+/** Runs jobs in call order. Each job starts after the previous one has called `end`. */
 export class OneAtATime {
   private readonly waiting: ((end: () => void) => void)[] = [];
   private isBusy = false;

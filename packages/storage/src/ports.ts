@@ -1,9 +1,8 @@
 /**
- * What the storage layer stands on. The replica's real side is RocksDB and a file; the simulator's is memory
- * that loses what was not synced, fails, hangs and flips bytes on purpose.
- *
- * Callbacks are called at most once, never from within the call that was given them, in the order of the calls
- * for writes. Buffers given to a port must not be changed before its callback.
+ * The I/O interfaces of the storage layer. A replica implements them with RocksDB and files. The simulator uses in-memory implementations
+ * that lose unsynced data and inject errors, hangs and bit flips.
+ * A callback runs at most once and never synchronously. Write callbacks run in call order. The caller must not modify a buffer until its
+ * callback has run.
  */
 
 export type KeyValueOp =
@@ -15,62 +14,62 @@ export interface KeyValueRow {
 }
 
 export interface ScanRange {
-  /** First key, inclusive. */
+  /** Lower bound, inclusive. */
   readonly gte: Uint8Array;
-  /** Past the last key, exclusive. */
+  /** Upper bound, exclusive. */
   readonly lt: Uint8Array;
-  /** At most so many rows. */
+  /** Maximum number of rows. */
   readonly limit: number;
   readonly reverse?: boolean;
 }
 
-/** Keys are ordered by their bytes. Every error is final: the process ends on it (a disk that failed once is not trusted). */
+/** A store ordered by key bytes. Every error is fatal: the process exits, because a disk that failed once cannot be trusted. */
 export interface KeyValueStore {
-  /** All or nothing. With `sync` the callback comes after it is on disk, and so is every batch before it. */
+  /** Applies the operations atomically. With `sync`, the callback runs after this batch and all earlier ones are durable. */
   batch(ops: readonly KeyValueOp[], sync: boolean, done: (error: Error | null) => void): void;
   get(key: Uint8Array, done: (error: Error | null, value: Uint8Array | null) => void): void;
-  /** Rows in key order, at most `limit`. */
+  /** Returns up to `limit` rows in key order. */
   scan(range: ScanRange, done: (error: Error | null, rows: readonly KeyValueRow[]) => void): void;
-  /** Deletes every key in [gte, lt); not synced by itself. */
+  /** Deletes every key in [gte, lt), without syncing. */
   clear(gte: Uint8Array, lt: Uint8Array, done: (error: Error | null) => void): void;
-  /** Gives back the space of what was deleted sooner than the store would by itself. */
+  /** Asks the store to reclaim the space of deleted keys early. */
   reclaim?(): void;
   close(done: (error: Error | null) => void): void;
 }
 
 /**
- * The small second file: term, vote and the end of the log, apart from the log itself, so that a log whose tail
- * vanished is noticed. A write replaces the whole content atomically (two slots, the newer valid one counts).
+ * A small file, separate from the log, that records the term, the vote and the end of the log, so that a lost log tail can be detected. A
+ * write replaces the content atomically: the file has two slots, and the newer valid one wins.
  */
 export interface WitnessFile {
   read(done: (error: Error | null, content: Uint8Array | null) => void): void;
-  /** With `sync` the callback comes after it is on disk. */
+  /** With `sync`, the callback runs after the content is durable. */
   write(content: Uint8Array, sync: boolean, done: (error: Error | null) => void): void;
   close(done: (error: Error | null) => void): void;
 }
 
-/** A page of the journal: what a record is aligned to, so that a torn write harms no record before it. */
+/** Journal page size. Records are page-aligned, so a torn write cannot damage an earlier record. */
 export const JOURNAL_PAGE_BYTES = 4096;
 
-/** A file of a fixed number of pages that is overwritten in place. Made of zeros where there was none. */
+/** A fixed-size file that is overwritten in place. A new file is filled with zeros. */
 export interface JournalFile {
-  /** A multiple of the page. */
+  /** A multiple of `JOURNAL_PAGE_BYTES`. */
   readonly byteLength: number;
-  /** The whole content. */
+  /** Reads the entire file. */
   read(done: (error: Error | null, content: Uint8Array) => void): void;
-  /** Overwrites whole pages; the callback comes after they are on disk. One write at a time. */
+  /** Overwrites full pages and calls back once they are durable. Only one write may be in flight. */
   write(pages: Uint8Array, offset: number, done: (error: Error | null) => void): void;
   close(done: (error: Error | null) => void): void;
 }
 
-/** Where the stretches of a log lie: key-value stores with numbers from 1 on. */
+/** The directory of log segments. Each segment is a key-value store, numbered from 1. */
 export interface StretchFolder {
-  /** Those that were there at the start. */
+  /** Segments that existed at startup. */
   readonly numbers: readonly number[];
-  /** Opens one for writing, or makes it, durably. Null: there is no room for a new one. */
+  /** Opens a segment for writing, creating it durably if needed. Yields null if there is no space for a new segment. */
   open(number: number, done: (error: Error | null, store: KeyValueStore | null) => void): void;
-  /** Opens a closed one for reading. Null: it is gone or broken. */
+  /** Opens a closed segment for reading. Yields null if it is missing or corrupted. */
   read(number: number, done: (error: Error | null, store: KeyValueStore | null) => void): void;
-  /** Need not be atomic or durable. */
+  /** Deletes a segment. The deletion need not be atomic or durable. */
   remove(number: number, done: (error: Error | null) => void): void;
 }

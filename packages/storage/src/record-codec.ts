@@ -6,8 +6,8 @@ import { decodeConfig, encodeConfig } from './config-codec';
 import { crc32c } from './crc32c';
 
 /**
- * The small records beside the blocks. Each ends with the CRC32C of the bytes before it: RocksDB checks its own
- * blocks, but nothing checks a value between its memory and ours. Decoders answer null for what is no record.
+ * Encoding of the log's metadata records. Each ends with a CRC32C, because RocksDB's own checksums do not cover a value in transit to or
+ * from the application. Decoders return null for an invalid record.
  */
 export const CHECKSUM_BYTES = 4;
 
@@ -18,7 +18,7 @@ export function sealRecord(payload: Uint8Array): Uint8Array {
   return bytes;
 }
 
-/** The payload (a view), or null where the checksum is wrong. */
+/** Returns a view of the payload, or null if the checksum does not match. */
 export function openRecord(bytes: Uint8Array): Uint8Array | null {
   const length = bytes.length - CHECKSUM_BYTES;
   if (length < 0 || crc32c(bytes, 0, length) !== viewOf(bytes).getUint32(length, true)) return null;
@@ -36,19 +36,19 @@ function openFixed(bytes: Uint8Array, length: number): DataView | null {
   return payload !== null && payload.length === length ? viewOf(payload) : null;
 }
 
-/** Who a volume is. */
+/** The identity of a data directory. */
 export interface VolumeIdentity {
   readonly incarnation: string;
   readonly clusterName: string;
-  /** It took the place of a volume whose term was lost: it may join a cluster, never form the first one. */
+  /** True if the data directory was reformatted after losing its term. The replica may join a cluster but never bootstrap one. */
   readonly replaced: boolean;
-  /** The highest feature level that the log has raised the cluster to; 1 where it never did. */
+  /** The highest feature level recorded in the log, initially 1. */
   readonly level: number;
 }
 
 /**
- * The format version is the feature level: a version of Grove that does not support the level that a log was raised to refuses the
- * volume before it looks at a block.
+ * The format version equals the feature level, so a release that does not support the level refuses the data directory before reading any
+ * block.
  */
 const FORMAT_VERSION_MIN = 1;
 
@@ -66,7 +66,7 @@ export function encodeIdentity(identity: VolumeIdentity): Uint8Array {
   return sealRecord(bytes);
 }
 
-/** A foreign version is told apart from damage: it is not ours to replace. */
+/** Distinguishes an unsupported version from corruption (null), because a data directory of another version must not be reformatted. */
 export function decodeIdentity(bytes: Uint8Array, levelMax: number): VolumeIdentity | { readonly foreignVersion: number } | null {
   const payload = openRecord(bytes);
   if (payload === null || payload.length < 6) return null;
@@ -92,7 +92,7 @@ export function decodeHardState(bytes: Uint8Array): HardState | null {
   return { term: readUint64(view, 0), votedFor: votedFor === 0 ? null : votedFor };
 }
 
-/** Where the log starts, and how often its end was cut off: what is witnessed holds for one number of cuts. */
+/** The log's start position and its truncation count (`cuts`). A tail marker applies only to a log with the same count. */
 export interface LogBase {
   readonly start: LogPosition;
   readonly cuts: number;
@@ -131,7 +131,7 @@ export function decodeConfigRecord(bytes: Uint8Array): ClusterConfig | null {
   return payload === null ? null : decodeConfig(payload);
 }
 
-/** Ids have neither commas nor line ends. */
+/** Cluster IDs never contain commas or newlines. */
 export function encodeLineage({ clusterId, earlierClusterIds }: Lineage): Uint8Array {
   return encodeText(`${clusterId}\n${earlierClusterIds.join(',')}`);
 }

@@ -8,17 +8,17 @@ import { CHECKSUM_BYTES, openRecord, sealRecord } from './record-codec';
 /** A snapshot that is complete on disk. */
 export interface SnapshotInfo {
   readonly meta: SnapshotMeta;
-  /** Over the state at `meta.index`; proven when the snapshot is loaded. */
+  /** Digest of the state at `meta.index`, verified when the snapshot is loaded. */
   readonly digest: string;
   readonly chunks: number;
-  /** Stored bytes of all chunks. */
+  /** Total stored size of the chunks, in bytes. */
   readonly bytes: number;
 }
 
 /**
- * A chunk as it is stored and sent: last index (8), number of the chunk (4), length of the digest (1), digest, payload,
- * CRC32C over all of it (4). It names its snapshot, so that no chunk is ever taken for one of another; the digest
- * travels with each because nothing else of the transfer carries it.
+ * Encodes a chunk for storage and transfer: last index (8), chunk number (4), digest length (1), digest, payload, CRC32C of all preceding
+ * bytes (4). The header prevents mixing chunks of different snapshots. Every chunk includes the digest because no other part of a transfer
+ * carries it.
  */
 export function sealChunk(lastIndex: number, chunk: number, digest: string, payload: Uint8Array): Uint8Array {
   const sealer = new ChunkSealer(lastIndex, digest, payload.length);
@@ -29,7 +29,7 @@ export function sealChunk(lastIndex: number, chunk: number, digest: string, payl
 
 const CHUNK_HEAD_BYTES = 13;
 
-/** Makes the chunks of one snapshot, one after the other in the same memory: their bytes come in pieces, and so does the work of the checksum. */
+/** Encodes the chunks of one snapshot in a reused buffer, computing each checksum incrementally as data is appended. */
 export class ChunkSealer {
   private readonly digest: Uint8Array;
   private bytes: Uint8Array;
@@ -46,12 +46,12 @@ export class ChunkSealer {
     this.bytes = new Uint8Array(CHUNK_HEAD_BYTES + this.digest.length + payloadBytes + CHECKSUM_BYTES);
   }
 
-  /** Bytes of the payload so far. */
+  /** Payload bytes appended to the current chunk. */
   get payloadBytes(): number {
     return Math.max(0, this.length - CHUNK_HEAD_BYTES - this.digest.length);
   }
 
-  /** What `seal` answered before is over. */
+  /** Starts a new chunk. Invalidates the previous result of `seal`. */
   begin(chunk: number): void {
     const view = viewOf(this.bytes);
     writeUint64(view, 0, this.lastIndex);
@@ -74,7 +74,7 @@ export class ChunkSealer {
     this.length = end;
   }
 
-  /** A view, until `begin`. */
+  /** Returns a view of the finished chunk, valid until the next `begin`. */
   seal(): Uint8Array {
     viewOf(this.bytes).setUint32(this.length, this.checksum, true);
     return this.bytes.subarray(0, this.length + CHECKSUM_BYTES);
@@ -82,10 +82,10 @@ export class ChunkSealer {
 }
 
 export type OpenedChunk =
-  | { readonly ok: true; /** A view. */ readonly payload: Uint8Array; readonly digest: string }
+  | { readonly ok: true; /** A view into the stored bytes. */ readonly payload: Uint8Array; readonly digest: string }
   | { readonly ok: false; readonly reason: string };
 
-/** Proves that these bytes are this chunk of this snapshot. */
+/** Verifies the checksum and checks that the bytes are the given chunk of the given snapshot. */
 export function openChunk(stored: Uint8Array, lastIndex: number, chunk: number): OpenedChunk {
   const record = openRecord(stored);
   if (record === null || record.length < CHUNK_HEAD_BYTES) return { ok: false, reason: `chunk ${chunk} fails its checksum` };
@@ -99,7 +99,7 @@ export function openChunk(stored: Uint8Array, lastIndex: number, chunk: number):
   return digest === null ? { ok: false, reason: `chunk ${chunk} has no digest` } : { ok: true, payload: record.subarray(end), digest };
 }
 
-/** index (8), term (8), chain (4), chunks (4), bytes (8), length of the digest (1), digest, configuration; checksum. */
+/** Layout: index (8), term (8), chain (4), chunks (4), bytes (8), digest length (1), digest, configuration, checksum (4). */
 export function encodeSnapshotInfo(info: SnapshotInfo): Uint8Array {
   const digest = encodeUtf8(info.digest);
   const config = encodeConfig(info.meta.config);

@@ -1,10 +1,10 @@
 /**
- * Keys of the snapshots' store. A snapshot is named by its last index and by where it came from: one that is
- * received must not mix with an own one of the same index, whose chunks are cut differently.
- *
- * `m` + name: its metadata, written last: without it there is no snapshot. `c` + name + chunk number: a chunk.
- * `g` + name: its chunks are to be deleted; set before the first chunk and again before the metadata goes.
- * `r` + name: the receipt under way.
+ * Keys in the snapshot store. A snapshot's name is its last index plus its source, because a received snapshot and a local one at the same
+ * index have different chunk boundaries.
+ * - `m` + name: metadata. Written last; the snapshot exists only if this key does.
+ * - `c` + name + chunk number: a chunk.
+ * - `g` + name: garbage marker. Set before the first chunk is written, and again before the metadata is deleted.
+ * - `r` + name: an incoming transfer in progress.
  */
 export type SnapshotSource = 'own' | 'received';
 
@@ -47,14 +47,14 @@ export function chunkKey(name: SnapshotName, chunk: number): Uint8Array {
   return bytes;
 }
 
-/** Past the last chunk. */
+/** Returns the exclusive upper bound of a snapshot's chunk keys. */
 export function chunksEnd(name: SnapshotName): Uint8Array {
   const bytes = key(CHUNK, name, 5);
   bytes.fill(0xff, 1 + NAME_BYTES);
   return bytes;
 }
 
-/** The name in a key that is a prefix and a name, or null. */
+/** Decodes the name from a key that consists of a prefix and a name. Returns null for any other key. */
 export function nameOf(bytes: Uint8Array): SnapshotName | null {
   if (bytes.length !== 1 + NAME_BYTES) return null;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);

@@ -19,13 +19,13 @@ import {
 import { SnapshotWriter } from './snapshot-writer';
 
 export interface SnapshotStoreOptions {
-  /** Valid snapshots to keep; at least 1. */
+  /** Number of valid snapshots to retain; at least 1. */
   readonly kept: number;
-  /** An error of the port while older snapshots were removed, when nobody waits for it: the process must end. */
+  /** Called on an I/O error during background pruning. The process must exit. */
   readonly onError: (error: Error) => void;
 }
 
-/** A receipt that has not ended. */
+/** An incomplete incoming snapshot transfer. */
 export interface PartialSnapshot {
   readonly meta: SnapshotMeta;
   readonly chunks: number;
@@ -36,9 +36,9 @@ export interface PartialSnapshot {
 interface HeldSnapshot {
   readonly name: SnapshotName;
   readonly info: SnapshotInfo;
-  /** Every chunk was proven in this life. */
+  /** True if this process has verified every chunk. */
   verified: boolean;
-  /** Those who read it: while there are any it is kept beyond its time. */
+  /** Number of active readers. A snapshot with readers is not pruned. */
   readers: number;
 }
 
@@ -53,15 +53,13 @@ interface Receipt {
 
 type Done = (error: Error | null) => void;
 
-/** Names read at a time; there are only ever a few. */
+/** Scan limit for snapshot names. In practice there are only a few. */
 const NAMES_MAX = 1000;
 
 /**
- * Snapshots in a store of their own, so that their bulk never delays an fsync of the log (DESIGN.md).
- *
- * A snapshot exists when its metadata does. Whatever else lies there is known to be garbage by a mark that was
- * written before it, and is deleted at the next open; only a receipt survives, to be resumed. One call of each
- * kind at a time; the first error of the port is final.
+ * Stores snapshots separately from the log, so that large snapshot writes never delay a log fsync (see DESIGN.md).
+ * A snapshot exists only if its metadata does. Other chunks are covered by a garbage marker and deleted at the next open, except those of
+ * an incoming transfer, which can be resumed. Only one call of each kind may be in flight. The first I/O error is fatal.
  */
 export class SnapshotStore {
   private held: HeldSnapshot[] = [];
@@ -86,7 +84,7 @@ export class SnapshotStore {
     });
   }
 
-  /** Complete snapshots, newest first. Their chunks are proven when they are read: one that fails is for `discard`. */
+  /** Returns the complete snapshots, newest first. Chunks are verified when read; `discard` a snapshot that fails verification. */
   list(): readonly SnapshotInfo[] {
     return this.held.map((snapshot) => snapshot.info);
   }
@@ -95,12 +93,12 @@ export class SnapshotStore {
     return this.held[0]?.info ?? null;
   }
 
-  /** The receipt that can be resumed, or null. */
+  /** The incoming transfer that can be resumed, or null. */
   get partial(): PartialSnapshot | null {
     return this.receipt === null ? null : { meta: this.receipt.meta, chunks: this.receipt.chunks, nextChunk: this.receipt.nextChunk };
   }
 
-  /** Starts an own snapshot of the state at `meta`. Null where there is one of this index already. */
+  /** Starts a local snapshot of the state at `meta`. Returns null if a snapshot at that index already exists. */
   begin(meta: SnapshotMeta, digest: string): SnapshotWriter | null {
     const name: SnapshotName = { lastIndex: meta.index, source: 'own' };
     if (this.held.some((snapshot) => snapshot.info.meta.index === meta.index)) return null;
@@ -114,18 +112,18 @@ export class SnapshotStore {
     );
   }
 
-  /** A chunk as it is stored, checksum included: `openChunk` proves it. Null where there is none. */
+  /** Reads a stored chunk, including its checksum, or null if it does not exist. Verify it with `openChunk`. */
   readChunk(lastIndex: number, chunk: number, done: (error: Error | null, stored: Uint8Array | null) => void): void {
     const snapshot = this.held.find((candidate) => candidate.info.meta.index === lastIndex);
-    // Even nothing takes a turn through the store: a callback never comes from within the call.
+    // Read even if the snapshot is unknown, so that the callback is never synchronous.
     this.kv.get(chunkKey(snapshot?.name ?? { lastIndex, source: 'own' }, chunk), (error, stored) =>
       done(error, snapshot === undefined ? null : stored),
     );
   }
 
   /**
-   * Takes in a chunk from a leader. ok: it is stored (or was). Not ok: it is not the next one, or not what it says it
-   * is; after a failed check what was received is dropped and the transfer begins anew with chunk 0.
+   * Stores a chunk received from the leader. `ok` is true if the chunk is now stored, and false if it is out of order or invalid. An
+   * invalid chunk discards the transfer, which must restart at chunk 0.
    */
   storeChunk(meta: SnapshotMeta, chunk: number, chunks: number, data: Uint8Array, done: (error: Error | null, ok: boolean) => void): void {
     const answer = (ok: boolean): void => this.takeTurn((error) => done(error, ok));
@@ -157,7 +155,7 @@ export class SnapshotStore {
     });
   }
 
-  /** All chunks are here: it becomes a snapshot, durably. Null where chunks are missing. */
+  /** Durably completes an incoming transfer. Yields null if chunks are missing. */
   finishReceive(lastIndex: number, done: (error: Error | null, info: SnapshotInfo | null) => void): void {
     const complete = this.held.find((snapshot) => snapshot.info.meta.index === lastIndex);
     const receipt = this.receipt;
@@ -176,23 +174,20 @@ export class SnapshotStore {
     });
   }
 
-  /** A snapshot that failed its checks: it never counts again. */
+  /** Deletes a snapshot that failed verification. */
   discard(lastIndex: number, done: Done): void {
     const snapshot = this.held.find((candidate) => candidate.info.meta.index === lastIndex);
     if (snapshot === undefined) return this.takeTurn(done);
     this.removeSnapshot(snapshot, done);
   }
 
-  /** So many are kept from now on, at least one. */
+  /** Sets the number of snapshots to retain, which must be at least 1. */
   keep(count: number): void {
     this.kept = count;
     this.prune();
   }
 
-  /**
-   * Keeps a complete snapshot until the answer is called, also where newer ones take its place. What fails its checks, or must not be any more, is
-   * discarded all the same.
-   */
+  /** Protects a snapshot from pruning and returns a function that releases it. `discard` still deletes a pinned snapshot. */
   pin(lastIndex: number): () => void {
     const snapshot = this.held.find((candidate) => candidate.info.meta.index === lastIndex);
     if (snapshot === undefined) return () => undefined;
@@ -206,7 +201,7 @@ export class SnapshotStore {
     };
   }
 
-  /** Every chunk of the snapshot is there and right. One chunk in memory at a time. */
+  /** Checks that every chunk is present and intact, reading one chunk at a time. */
   verify(lastIndex: number, done: (error: Error | null, valid: boolean) => void): void {
     const snapshot = this.held.find((candidate) => candidate.info.meta.index === lastIndex);
     if (snapshot === undefined) return this.takeTurn((error) => done(error, false));
@@ -241,7 +236,7 @@ export class SnapshotStore {
     });
   }
 
-  /** The metadata goes durably before the chunks, under a mark that says which chunks are left over. */
+  /** Durably replaces the metadata with a garbage marker, then deletes the chunks. */
   private removeChunks(name: SnapshotName, done: Done, alsoFirst: readonly KeyValueOp[] = []): void {
     const ops: KeyValueOp[] = [
       ...alsoFirst,
@@ -276,7 +271,7 @@ export class SnapshotStore {
     });
   }
 
-  /** A crash may have taken the last chunks: goes on behind the last one that is whole. */
+  /** Finds the chunk at which to resume a transfer. A crash may have lost the most recent chunks. */
   private countReceived(receipt: Receipt, done: Done): void {
     if (receipt.nextChunk >= receipt.chunks) return done(null);
     this.kv.get(chunkKey(receipt.name, receipt.nextChunk), (error, stored) => {
@@ -295,7 +290,7 @@ export class SnapshotStore {
     this.removeChunks(receipt.name, done, [{ type: 'delete', key: receiptKey(receipt.name) }]);
   }
 
-  /** Answers through the store: a callback never comes from within the call. */
+  /** Calls back after a dummy read, so that the callback is never synchronous. */
   private takeTurn(done: Done): void {
     this.kv.get(METAS_START, (error) => done(error));
   }
@@ -318,7 +313,9 @@ export class SnapshotStore {
     this.prune();
   }
 
-  /** Keeps the newest valid ones. One is counted only when every chunk of it was proven: those that are broken never push out a good one. */
+  /**
+   * Deletes all but the newest valid snapshots. Only fully verified snapshots count, so a corrupted snapshot never displaces a valid one.
+   */
   private prune(): void {
     this.pruneAgain = this.pruning;
     if (this.pruning) return;
@@ -339,7 +336,7 @@ export class SnapshotStore {
     if (snapshot.verified) return this.pruneFrom(position + 1, valid + 1, done);
     this.verifyFrom(snapshot, 0, (error, right) => {
       if (error !== null) return done(error);
-      // The list may have changed meanwhile: begin again, what was proven stays so.
+      // The list may have changed during verification, so start over. Verification results are cached.
       if (right || !this.held.includes(snapshot)) return this.pruneFrom(0, 0, done);
       this.removeSnapshot(snapshot, (removeError) => (removeError === null ? this.pruneFrom(0, 0, done) : done(removeError)));
     });

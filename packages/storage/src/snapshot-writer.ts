@@ -3,19 +3,19 @@ import type { KeyValueStore } from './ports';
 import { ChunkSealer, encodeSnapshotInfo, type SnapshotInfo } from './snapshot-codec';
 import { chunkKey, garbageKey, metaKey, type SnapshotName } from './snapshot-keys';
 
-/** A chunk has about so many bytes, so that they are few; and as many more as the last piece of it may have. */
+/** Target chunk size. The last piece added to a chunk may exceed it by up to `LAST_PIECE_BYTES` without growing the buffer. */
 const CHUNK_BYTES = 256 * 1024;
 const LAST_PIECE_BYTES = 128 * 1024;
 
 /**
- * Writes an own snapshot chunk by chunk. Chunks are not synced: the metadata is, last, and the store's
- * write-ahead log makes everything before it durable with it.
+ * Writes a local snapshot chunk by chunk. Only the final metadata write is synced; the store's write-ahead log then makes all earlier
+ * chunks durable too.
  */
 export class SnapshotWriter {
   private chunks = 0;
   private bytes = 0;
   private state: 'writing' | 'ended' = 'writing';
-  /** One for all chunks: memory that is asked for and given back for each costs more than what is done with it. */
+  /** Reused for all chunks, because allocating a buffer per chunk costs more than filling it. */
   private readonly sealer: ChunkSealer;
   private isBegun = false;
 
@@ -30,17 +30,20 @@ export class SnapshotWriter {
     this.sealer = new ChunkSealer(name.lastIndex, digest, CHUNK_BYTES + LAST_PIECE_BYTES);
   }
 
-  /** Bytes were added that are in no chunk yet. */
+  /** True if data has been added since the last `write`. */
   get isChunkBegun(): boolean {
     return this.isBegun;
   }
 
-  /** The chunk is as long as chunks are to be. */
+  /** True if the current chunk has reached the target size. */
   get isChunkFull(): boolean {
     return this.isBegun && this.sealer.payloadBytes >= CHUNK_BYTES;
   }
 
-  /** Whole records, for the next chunk: cheap, so that a chunk can be made in many turns. Not before what `write` was told has been called. */
+  /**
+   * Appends complete records to the current chunk, which can be built over many event loop iterations. Must not be called while a `write`
+   * is in flight.
+   */
   add(piece: Uint8Array): void {
     if (this.state === 'ended') throw new Error('the snapshot has ended');
     if (!this.isBegun) this.sealer.begin(this.chunks);
@@ -48,21 +51,21 @@ export class SnapshotWriter {
     this.sealer.append(piece);
   }
 
-  /** Writes what was added as a chunk. */
+  /** Writes the data added so far as one chunk. */
   write(done: (error: Error | null) => void): void {
     if (this.state === 'ended') throw new Error('the snapshot has ended');
     if (!this.isBegun) throw new Error('a chunk without bytes');
     this.isBegun = false;
     const stored = this.sealer.seal();
     const put = { type: 'put', key: chunkKey(this.name, this.chunks), value: stored } as const;
-    // Until the metadata is there, what is written counts as garbage.
+    // The chunks count as garbage until the metadata is written.
     const first = { type: 'put', key: garbageKey(this.name), value: new Uint8Array(0) } as const;
     this.kv.batch(this.chunks === 0 ? [first, put] : [put], false, done);
     this.chunks += 1;
     this.bytes += stored.length;
   }
 
-  /** Makes it a snapshot. `done` comes when it is on disk; older ones are removed afterwards. */
+  /** Commits the snapshot. `done` runs once it is durable; older snapshots are pruned afterwards. */
   finish(done: (error: Error | null, info: SnapshotInfo | null) => void): void {
     if (this.state === 'ended') throw new Error('the snapshot has ended');
     if (this.chunks === 0) throw new Error('a snapshot without a chunk');
@@ -78,7 +81,7 @@ export class SnapshotWriter {
     });
   }
 
-  /** Gives up; what was written is deleted. Nothing after `finish`. */
+  /** Abandons the snapshot and deletes its chunks. Must not be called after `finish`. */
   abort(done: (error: Error | null) => void): void {
     if (this.state === 'ended') throw new Error('the snapshot has ended');
     this.state = 'ended';

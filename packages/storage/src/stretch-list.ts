@@ -3,21 +3,21 @@ import { firstIndexOf, LogKey, sameKey } from './log-keys';
 import type { KeyValueOp } from './ports';
 import { decodeLogBase, openRecord, sealRecord } from './record-codec';
 
-/** A stretch that is written no more. Of its blocks only those count whose first index lies in [from, to). */
+/** A log segment that is no longer written. Only its blocks with a first index in [from, to) are live. */
 export interface ClosedStretch {
   readonly number: number;
   readonly from: number;
   readonly to: number;
 }
 
-/** In the order of the log; none is empty. */
+/** Closed segments in log order. Each has a non-empty range. */
 export type StretchList = readonly ClosedStretch[];
 
 const ENTRY_BYTES = 24;
 
 /**
- * What still counts after a batch; the same object where nothing changes. A log loses blocks only at its ends: at the front by a new start,
- * and from any block on that is deleted or replaced.
+ * Returns the live ranges after a batch, or the same object if nothing changes. A log loses blocks only at its ends: a new start removes a
+ * prefix, and deleting or replacing a block removes a suffix.
  */
 export function listAfter(before: StretchList, ops: readonly KeyValueOp[]): StretchList {
   let list = before;
@@ -32,7 +32,7 @@ export function listAfter(before: StretchList, ops: readonly KeyValueOp[]): Stre
   return list;
 }
 
-/** The first index of a log with this record of its start. */
+/** Returns the log's first index, given its encoded base record. */
 export function firstIndexBehind(base: Uint8Array | undefined): number {
   return ((base === undefined ? null : decodeLogBase(base))?.start.index ?? 0) + 1;
 }
@@ -43,7 +43,7 @@ export function within(list: StretchList, from: number, to: number): StretchList
     .filter((stretch) => stretch.from < stretch.to);
 }
 
-/** Number, from and to of each: 8 bytes each, little-endian. */
+/** Returns the operation that stores the list. Each entry is number, from and to, as 8-byte little-endian integers. */
 export function putList(list: StretchList): KeyValueOp {
   const bytes = new Uint8Array(list.length * ENTRY_BYTES);
   const view = viewOf(bytes);
@@ -51,7 +51,7 @@ export function putList(list: StretchList): KeyValueOp {
   return { type: 'put', key: LogKey.stretches, value: sealRecord(bytes) };
 }
 
-/** Empty where the record is lost: the proof of the log then finds the hole. */
+/** Returns an empty list if the record is missing or corrupted. Log verification then detects the gap. */
 export function decodeList(record: Uint8Array | null): StretchList {
   const bytes = record === null ? null : openRecord(record);
   if (bytes === null) return [];

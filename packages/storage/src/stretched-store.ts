@@ -9,31 +9,32 @@ type Done = (error: Error | null) => void;
 type Rows = (error: Error | null, rows: readonly KeyValueRow[]) => void;
 
 export interface StretchOptions {
-  /** A stretch ends soon after so many bytes were written to it. */
+  /** A segment is closed soon after this many bytes have been written to it. */
   readonly stretchBytes: number;
-  /** Below this feature level a volume has its first stretch alone. */
+  /** Feature level that enables segments. Below it, the log uses only the first segment. */
   readonly level: number;
-  /** Something failed that no call waits for: the process must end all the same. */
+  /** Called if a background operation fails. The process must exit. */
   readonly onFailure: (error: Error) => void;
 }
 
-/** What a store needs for a row beside its value. */
+/** Estimated storage overhead per row, in bytes. */
 const ROW_BYTES = 32;
 const RECORDS_MAX = 100;
 
 /**
- * The log's store as a row of stores, which are deleted whole: no block is ever flushed or compacted (DESIGN.md, "Stretches").
- *
- * Every batch goes to the newest stretch alone, so it stays atomic. That stretch also has all records, and the list of what counts in the others.
- * Only for what a log does: `get` is for records, scans go forward, and `clear` is of everything.
+ * Stores the log as a sequence of log segments, each a separate store that is deleted as a unit, so that RocksDB never flushes or compacts
+ * a block (see "Log segments" in DESIGN.md).
+ * Every batch goes only to the newest segment and is therefore atomic. That segment also holds all metadata records and the live ranges of
+ * the older segments. Only the log's access patterns are supported: `get` reads metadata records, scans run forward, and `clear` deletes
+ * everything.
  */
 export class StretchedStore implements KeyValueStore {
   private readonly writes = new OneAtATime();
   private readonly openings = new OneAtATime();
   private readonly closed: ClosedStretches;
-  /** The newest list that is known to be on disk. */
+  /** The newest list that is known to be durable. */
   private syncedList: StretchList | null = null;
-  /** Empty, and opened while writes go on. */
+  /** The next segment, still empty. It is opened in the background while writes continue. */
   private next: KeyValueStore | null = null;
   private writtenBytes = 0;
   private failure: Error | null = null;
@@ -50,7 +51,10 @@ export class StretchedStore implements KeyValueStore {
     this.closed = new ClosedStretches(first, folder, older, options.onFailure);
   }
 
-  /** The newest stretch is the last one that got the records. If damage has taken them, an older one counts, and the witness shows the missing tail. */
+  /**
+   * Opens the last segment that has the metadata records. If corruption destroyed them, an older segment is used and the tail marker
+   * reveals the missing tail.
+   */
   static open(
     first: KeyValueStore,
     folder: StretchFolder,
@@ -79,12 +83,12 @@ export class StretchedStore implements KeyValueStore {
     this.inTurn(done, (end) => {
       const list = listAfter(this.list, ops);
       const whole = list === this.list ? ops : [...ops, putList(list)];
-      // A full disk waits for the space of a dropped stretch, and no further batch may come.
+      // Sync now to free the dropped segment's space: if the disk is full, there may be no later batch.
       const dropsStretch = list.length < this.list.length;
       this.list = list;
-      // A store need not sync an empty batch.
+      // A store may skip the sync for an empty batch.
       if (ops.length === 0) return this.newest.batch(ops, sync, end);
-      // The last batch of a stretch is synced: the next stretch vouches for all of it.
+      // Sync the last batch of a segment, because the next segment records all of its blocks as live.
       const { next } = this;
       const isSynced = sync || dropsStretch || next !== null;
       this.newest.batch(whole, isSynced, (error) => {
@@ -144,7 +148,10 @@ export class StretchedStore implements KeyValueStore {
     );
   }
 
-  /** Where no further stretch can be had, this one goes on as any store does, and it is tried again after as many bytes. */
+  /**
+   * Counts written bytes and opens the next segment at the size limit. If that is not possible, the current segment keeps growing and the
+   * attempt is repeated after the same number of bytes.
+   */
   private count(ops: readonly KeyValueOp[]): void {
     for (const op of ops) this.writtenBytes += ROW_BYTES + (op.type === 'put' ? op.value.length : 0);
     if (this.writtenBytes < this.options.stretchBytes) return;
@@ -164,12 +171,12 @@ export class StretchedStore implements KeyValueStore {
       const identity = record === null ? null : decodeIdentity(record, Infinity);
       if (identity === null || !('level' in identity) || identity.level < this.options.level) return done(error, null);
       const number = this.number + 1;
-      // One that has lost its records may have this number.
+      // A leftover segment without metadata records may already have this number.
       this.folder.remove(number, (removeError) => (removeError === null ? this.folder.open(number, done) : done(removeError, null)));
     });
   }
 
-  /** One synced batch makes `next` the newest stretch. A crash before it leaves that one empty. */
+  /** Makes `next` the newest segment with one synced batch. A crash before that batch leaves `next` empty. */
   private turnTo(next: KeyValueStore, done: Done): void {
     const { newest, number } = this;
     newest.scan({ gte: RECORDS_START, lt: RECORDS_END, limit: RECORDS_MAX }, (recordsError, records) => {
@@ -194,7 +201,7 @@ export class StretchedStore implements KeyValueStore {
     });
   }
 
-  /** The first error is final. */
+  /** Serializes writes. After the first error, every write fails. */
   private inTurn(done: Done, write: (end: Done) => void): void {
     this.writes.run((next) => {
       const end: Done = (error) => {

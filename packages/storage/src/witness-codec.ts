@@ -3,27 +3,27 @@ import type { HardState } from '@grove/raft';
 import { readUint64, viewOf, writeUint64 } from './bytes';
 import { openRecord, sealRecord } from './record-codec';
 
-/** What the second file says about the log beside it. */
+/** The tail marker: a second record of the log's term, vote and end, kept in a separate file to detect data loss. */
 export interface Witness {
   readonly incarnation: string;
   readonly hardState: HardState;
-  /** A block's end that was synced while the log had been cut `cuts` times. */
+  /** End of a block that was synced when the log's truncation count was `cuts`. */
   readonly lastIndex: number;
   readonly lastChain: number;
   readonly cuts: number;
   readonly boots: number;
-  /** The log's own records were written: without them something was lost. False only while a volume is being formatted. */
+  /** True once the log's metadata records have been written, so their absence means data loss. False only during formatting. */
   readonly formed: boolean;
   readonly replaced: boolean;
-  /** The log was found damaged and has not been repaired since. */
+  /** True if the log was found to be corrupted and has not been repaired yet. */
   readonly damaged: boolean;
   /** Whether this replica was its cluster's only voter. Absent if unknown: older releases neither read nor write it. */
   readonly soleVoter?: boolean;
 }
 
 /**
- * magic "GRVW" (4), format version (2), flags (2), term (8), vote (4), last chain (4), last index (8), cuts (8), boots (8), incarnation;
- * checksum (4).
+ * Layout: magic "GRVW" (4), format version (2), flags (2), term (8), vote (4), last chain (4), last index (8), cuts (8), boots (8),
+ * incarnation, checksum (4).
  */
 const MAGIC = 0x57565247;
 export const WITNESS_FORMAT_VERSION = 1;
@@ -77,7 +77,9 @@ export function decodeWitness(bytes: Uint8Array): Witness | { readonly foreignVe
   };
 }
 
-/** A term has one vote and votes are not taken back, so of two records the one with the higher term, then the one with a vote, is the newer. */
+/**
+ * Returns the newer hard state: the one with the higher term or, in the same term, the one with a vote. A vote never changes within a term.
+ */
 export function newerHardState(a: HardState, b: HardState): HardState {
   if (a.term !== b.term) return a.term > b.term ? a : b;
   return a.votedFor !== null ? a : b;

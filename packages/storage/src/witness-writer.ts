@@ -2,8 +2,8 @@ import type { WitnessFile } from './ports';
 import { encodeWitness, type Witness } from './witness-codec';
 
 /**
- * Writes the newest witness, one write at a time: what changes while one is under way goes with the next. What nobody waits for is
- * written a little later, with all that changes until then: handed to a thread for each block it cost a twentieth of a lone write.
+ * Writes the tail marker, one write at a time. Changes made during a write go into the next one. Unsynced updates are delayed and
+ * coalesced, because a thread pool write for every block would add about 5% to the CPU cost of an unbatched client write.
  */
 export class WitnessWriter {
   private readonly current: Witness;
@@ -11,14 +11,14 @@ export class WitnessWriter {
   private underWay = false;
   private isScheduled = false;
   private hasFailed = false;
-  /** Wait for the next write, which will be synced. */
+  /** Callbacks waiting for the next write, which will be synced. */
   private waiting: (() => void)[] = [];
 
   constructor(
     private readonly file: WitnessFile,
     first: Witness,
     private readonly onError: (error: Error) => void,
-    /** Runs it in a little while. */
+    /** Runs a callback after a short delay. */
     private readonly later: (run: () => void) => void,
   ) {
     this.current = { ...first };
@@ -28,7 +28,7 @@ export class WitnessWriter {
     return { ...this.current };
   }
 
-  /** Changes fields, to be written soon. With `synced` it is called after they are on disk. */
+  /** Updates fields and schedules a write. If `synced` is given, the write is synced and `synced` runs once it is durable. */
   update(change: Partial<Witness>, synced: (() => void) | null): void {
     Object.assign(this.current, change);
     this.dirty = true;
@@ -55,7 +55,7 @@ export class WitnessWriter {
     this.underWay = true;
     this.file.write(encodeWitness(this.current), served.length > 0, (error) => {
       this.underWay = false;
-      // The disk is not trusted again: nothing more is written, nobody is told.
+      // The disk can no longer be trusted: stop writing and never call the waiting callbacks.
       if (error !== null) {
         this.hasFailed = true;
         return this.onError(error);

@@ -1,39 +1,38 @@
 import type { KeyValueOp, KeyValueStore } from './ports';
 
-/** One call's share of the queue. */
+/** A queued write request. */
 export interface WriteJob {
   readonly ops: readonly KeyValueOp[];
   readonly sync: boolean;
   readonly written: (() => void) | null;
   readonly done: ((error: Error | null) => void) | null;
-  /** Things that must end before `done`: the batch itself, and what was added by `wait`. */
+  /** Number of steps that must finish before `done` runs: the batch itself, plus one per `wait` call. */
   outstanding: number;
 }
 
-/** Bytes of values that one batch may gather. */
+/** Maximum total size of the values combined into one batch, in bytes. */
 const BATCH_BYTES_MAX = 8 * 1024 * 1024;
 
 /**
- * Batches to a key-value store, one under way at a time; what is asked for meanwhile goes together into the next
- * one, so that a slow fsync is followed by a fuller batch and not by a queue of fsyncs. `done` is called in the
- * order of the calls, whatever each of them waited for.
+ * Group commit for a key-value store. One batch is in flight at a time, and writes that arrive meanwhile are combined into the next, so a
+ * slow fsync leads to a larger batch instead of a queue of fsyncs. `done` callbacks run in call order.
  */
 export class WriteQueue {
   private pending: WriteJob[] = [];
   private underWay: readonly WriteJob[] = [];
-  /** Not yet answered, in the order of the calls. */
+  /** Jobs whose `done` has not run yet, in call order. */
   private unanswered: WriteJob[] = [];
   private failed = false;
-  /** Waits for an orderly end; from then on no further write is taken. */
+  /** Set once graceful shutdown has begun. Later writes are ignored. */
   private ending: { readonly done: () => void; isOver: boolean } | null = null;
 
   constructor(
     private readonly kv: KeyValueStore,
-    /** Told of a failure that no call waits for. */
+    /** Called on a failure if no caller is waiting to receive the error. */
     private readonly onUnheardFailure: (error: Error) => void,
   ) {}
 
-  /** `written` comes when the batch has been carried out, then, with nothing outstanding, `done`. */
+  /** Queues a write. `written` runs when the batch has been written, and `done` when the job has no outstanding steps. */
   write(ops: readonly KeyValueOp[], sync: boolean, written: (() => void) | null, done: ((error: Error | null) => void) | null): WriteJob {
     const job: WriteJob = { ops, sync, written, done, outstanding: 1 };
     if (this.ending !== null) return job;
@@ -44,8 +43,8 @@ export class WriteQueue {
   }
 
   /**
-   * An orderly end: calls back when all that was asked for is written, or has failed. What is asked for later gets no answer: a store that is closed under
-   * it would look like a disk that fails.
+   * Graceful shutdown: calls back once all queued writes have finished or failed. Later writes are ignored and never complete, because an
+   * error from the closed store would look like a disk failure.
    */
   end(done: () => void): void {
     this.ending ??= { done, isOver: false };
@@ -59,14 +58,14 @@ export class WriteQueue {
     ending.done();
   }
 
-  /** A place in the order of answers, for work that does not begin with a batch; `complete` ends it. */
+  /** Reserves a position in the callback order for work that does not start with a batch. Finish it with `complete`. */
   reserve(done: (error: Error | null) => void): WriteJob {
     const job: WriteJob = { ops: [], sync: true, written: null, done, outstanding: 1 };
     this.unanswered.push(job);
     return job;
   }
 
-  /** The job has one more thing to wait for. */
+  /** Adds a step that the job must wait for. Finish the step with `complete`. */
   wait(job: WriteJob): void {
     job.outstanding += 1;
   }
@@ -81,14 +80,14 @@ export class WriteQueue {
     }
   }
 
-  /** The first error is final: all who wait get it, nothing is written any more. */
+  /** Fails all waiting jobs and stops writing. Only the first error is reported. */
   fail(error: Error): void {
     if (this.failed) return;
     this.failed = true;
     const waiting = this.unanswered;
     this.unanswered = [];
     this.pending = [];
-    // Without this a write that was done in passing could fail in silence, and the process would live on, mute.
+    // Otherwise a failed background write would go unreported and leave the process running but unresponsive.
     if (!waiting.some((job) => job.done !== null)) this.onUnheardFailure(error);
     for (const job of waiting) job.done?.(error);
     this.lookAtEnd();
@@ -114,7 +113,7 @@ export class WriteQueue {
       if (error !== null) return this.fail(error);
       if (this.failed) return;
       for (const job of jobs) job.written?.();
-      // The next batch first: the disk should not wait for what the answers cause.
+      // Start the next batch first, so that the disk does not wait for the callbacks.
       if (this.underWay.length === 0) this.writeNext();
       for (const job of jobs) this.complete(job);
       this.lookAtEnd();

@@ -1,12 +1,12 @@
 import { JOURNAL_PAGE_BYTES, type JournalFile } from '../ports';
 import type { MemoryDiskOptions } from './memory-key-value-store';
 
-/** A journal in memory: a crash leaves of the write under way nothing, some of its pages, or all of them. */
+/** An in-memory journal file. A crash keeps none, some or all pages of the write in flight. */
 export class MemoryJournalFile implements JournalFile {
   readonly byteLength: number;
   private bytes: Uint8Array;
   private underWay: { readonly pages: Uint8Array; readonly offset: number } | null = null;
-  /** Grows with each crash: what an earlier life asked for does nothing any more. */
+  /** Incremented on each crash, which cancels the callbacks scheduled before it. */
   life = 0;
   private failure: { countdown: number; readonly error: Error } | null = null;
   writes = 0;
@@ -45,9 +45,12 @@ export class MemoryJournalFile implements JournalFile {
     this.schedule('close', false, 0, () => done(null));
   }
 
-  // --- what a test does to the disk ---
+  // Fault injection
 
-  /** Power is lost: callbacks are lost, and of the write under way a prefix of `keep` pages is there; random where absent. The file is open again. */
+  /**
+   * Simulates a power loss and reopens the file. Pending callbacks are dropped. The first `keep` pages of the write in flight survive; the
+   * default is random.
+   */
   crash(keep?: number | 'all' | 'none'): void {
     this.life += 1;
     const { underWay } = this;
@@ -59,17 +62,17 @@ export class MemoryJournalFile implements JournalFile {
     this.bytes.set(underWay.pages.subarray(0, kept * JOURNAL_PAGE_BYTES), underWay.offset);
   }
 
-  /** The write that is carried out as the `nth` from now (1: the next) fails. */
+  /** Makes the `nth` write from now fail (1 is the next write). */
   failWrite(nth: number, error: Error): void {
     this.failure = { countdown: nth, error };
   }
 
-  /** What lies in it now; a change to it is damage. */
+  /** The file's backing buffer. Modify it to simulate corruption. */
   get content(): Uint8Array {
     return this.bytes;
   }
 
-  /** The file is gone, and made anew at the next start. */
+  /** Simulates losing the file, which is recreated empty at the next startup. */
   lose(): void {
     this.bytes = new Uint8Array(this.byteLength);
   }

@@ -2,14 +2,14 @@ import type { KeyValueOp, KeyValueRow, KeyValueStore, ScanRange } from '../ports
 import { keyText, OrderedBytesMap } from './ordered-bytes-map';
 import type { DiskOperation, DiskScheduler } from './scheduling';
 
-/** What was changed by one batch, newest last, so that it can be undone, and done again. */
+/** The changes made by one batch, in order, for undo and redo. */
 interface AppliedBatch {
   readonly changes: readonly { readonly key: string; readonly before: Uint8Array | null; readonly after: Uint8Array | null }[];
 }
 
 interface QueuedWrite {
   readonly operation: DiskOperation;
-  /** Makes the changes when the write is carried out. */
+  /** Computes the changes when the write executes. */
   readonly changes: () => readonly { readonly key: string; readonly after: Uint8Array | null }[];
   readonly done: (error: Error | null) => void;
 }
@@ -18,22 +18,22 @@ export interface MemoryDiskOptions {
   readonly schedule: DiskScheduler;
   /** Uniform in [0, 1). */
   readonly random: () => number;
-  /** Durable batches that `dropBatches` and `loseTail` can still reach; default 64. */
+  /** Number of durable batches that `dropBatches` and `loseTail` can undo. Defaults to 64. */
   readonly journalLength?: number;
 }
 
 /**
- * A key-value store in memory that behaves like a log-structured one on a disk: batches take effect one after
- * the other, each whole; a synced one makes all before it durable; a crash keeps what is durable and a prefix of
- * the rest, the write under way included. After a crash the same object is the same disk, opened anew.
+ * An in-memory model of a log-structured store on disk. Batches apply atomically and in order, and a synced batch makes all earlier ones
+ * durable. A crash keeps the durable batches and a prefix of the rest, including the write in flight. After a crash, the same object
+ * represents the reopened store.
  */
 export class MemoryKeyValueStore implements KeyValueStore {
   private readonly rows = new OrderedBytesMap();
   private journal: AppliedBatch[] = [];
-  /** Batches at the front of the journal that are durable. */
+  /** Number of leading batches in `journal` that are durable. */
   private durable = 0;
   private queue: QueuedWrite[] = [];
-  /** The operation whose turn it is was handed to the scheduler. */
+  /** True if the write at the head of the queue has been scheduled. */
   private writing = false;
   private life = 0;
   private closed = false;
@@ -41,11 +41,11 @@ export class MemoryKeyValueStore implements KeyValueStore {
   private held: (() => void)[] = [];
   private failures: { countdown: number; readonly error: Error; readonly applied: boolean }[] = [];
 
-  /** Planted fault: synced batches are acknowledged without being made durable. */
+  /** Injected fault: acknowledge synced batches without making them durable. */
   skipSync = false;
-  /** Batches and clears carried out since the store was made. */
+  /** Number of batches and clears executed. */
   writes = 0;
-  /** Synced ones among them. */
+  /** Number of synced batches executed. */
   syncs = 0;
 
   constructor(private readonly options: MemoryDiskOptions) {}
@@ -79,7 +79,7 @@ export class MemoryKeyValueStore implements KeyValueStore {
     this.read('scan', () => this.rows.scan(range), done, []);
   }
 
-  /** Comes after all writes given before. A clean close makes everything durable, as the operating system would in time. */
+  /** Runs after all earlier writes. A clean close makes everything durable, as the operating system eventually would. */
   close(done: (error: Error | null) => void): void {
     this.enqueue({
       operation: { kind: 'close', sync: false, bytes: 0 },
@@ -91,12 +91,11 @@ export class MemoryKeyValueStore implements KeyValueStore {
     });
   }
 
-  // --- what a test or a simulator does to the disk ---
+  // Fault injection
 
   /**
-   * The machine loses power: every callback still due is lost, and all that was not synced but for a prefix of
-   * `keep` batches; without `keep` its length is random, from nothing to everything. The write under way counts
-   * as the last of them. The store is open again.
+   * Simulates a power loss and reopens the store. Pending callbacks are dropped. The first `keep` unsynced batches survive, counting the
+   * write in flight as the last; the default is random.
    */
   crash(keep?: number | 'all' | 'none'): void {
     const head = this.writing ? this.queue[0] : undefined;
@@ -109,7 +108,7 @@ export class MemoryKeyValueStore implements KeyValueStore {
     this.restart();
   }
 
-  /** The process ends, the machine goes on: callbacks are lost, what was written stays (kill -9). The write under way may or may not happen. */
+  /** Simulates `kill -9`: pending callbacks are dropped and completed writes survive. The write in flight may or may not take effect. */
   kill(): void {
     const head = this.writing ? this.queue[0] : undefined;
     if (head !== undefined && this.options.random() < 0.5) this.apply(head.changes());
@@ -121,12 +120,12 @@ export class MemoryKeyValueStore implements KeyValueStore {
     this.restart();
   }
 
-  /** The write that is carried out as the `nth` from now (1: the next) fails; `applied`: it took effect all the same, unsynced. */
+  /** Makes the `nth` write from now fail (1 is the next write). If `applied` is true, the write still takes effect, unsynced. */
   failWrite(nth: number, error: Error, applied = false): void {
     this.failures.push({ countdown: nth, error, applied });
   }
 
-  /** Nothing is carried out until `resume`. */
+  /** Suspends all operations until `resume` is called. */
   hang(): void {
     this.hanging = true;
   }
@@ -138,7 +137,7 @@ export class MemoryKeyValueStore implements KeyValueStore {
     for (const run of held) run();
   }
 
-  /** Inverts bits of a stored value; false where there is no such byte. */
+  /** Flips bits in a stored value. Returns false if the byte does not exist. */
   flipByte(key: Uint8Array, offset: number, mask = 0x01): boolean {
     const text = keyText(key);
     const value = this.rows.get(text);
@@ -149,14 +148,17 @@ export class MemoryKeyValueStore implements KeyValueStore {
     return true;
   }
 
-  /** Rows vanish without an error. Answers how many. */
+  /** Silently deletes the rows in a range and returns their number. */
   dropRange(gte: Uint8Array, lt: Uint8Array): number {
     const keys = this.rows.keysIn(keyText(gte), keyText(lt));
     for (const key of keys) this.rows.set(key, null);
     return keys.length;
   }
 
-  /** Batches out of the middle never happened, as when a damaged write-ahead log is read back: all but the last `after` and the `count` before them stay. Answers how many were dropped. */
+  /**
+   * Undoes the `count` batches that precede the last `after` batches, as recovery from a corrupted write-ahead log can. Returns the number
+   * undone.
+   */
   dropBatches(after: number, count: number): number {
     const end = Math.max(0, this.journal.length - after);
     const from = Math.max(0, end - count);
@@ -167,12 +169,12 @@ export class MemoryKeyValueStore implements KeyValueStore {
     return end - from;
   }
 
-  /** The last `count` batches never happened, though they were synced. */
+  /** Undoes the last `count` batches, even if they were synced. */
   loseTail(count: number): number {
     return this.dropBatches(0, count);
   }
 
-  /** All rows as they are now, without delay. */
+  /** Returns all current rows synchronously. */
   dump(): readonly KeyValueRow[] {
     return this.rows.scan({ gte: new Uint8Array(0), lt: new Uint8Array(64).fill(0xff), limit: Number.MAX_SAFE_INTEGER });
   }
@@ -229,7 +231,7 @@ export class MemoryKeyValueStore implements KeyValueStore {
     }
     if (write.operation.kind === 'close') this.durable = this.journal.length;
     const excess = Math.min(this.durable, this.journal.length - (this.options.journalLength ?? 64));
-    // In larger steps, so that trimming costs little per write.
+    // Trim in bulk to keep the cost per write low.
     if (excess >= 32) {
       this.journal.splice(0, excess);
       this.durable -= excess;

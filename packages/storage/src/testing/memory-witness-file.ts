@@ -7,12 +7,12 @@ interface QueuedWrite {
   readonly done: (error: Error | null) => void;
 }
 
-/** A witness file in memory: a crash keeps the last synced content or any later one. */
+/** An in-memory tail marker file. A crash keeps the last synced content or any later one. */
 export class MemoryWitnessFile implements WitnessFile {
-  /** What a reader sees. */
+  /** The content that `read` returns. */
   private current: Uint8Array | null = null;
   private durable: Uint8Array | null = null;
-  /** Written after `durable`, not synced, oldest first; a crash may keep any one of them. */
+  /** Unsynced versions written after `durable`, oldest first. A crash may keep any one of them. */
   private unsynced: Uint8Array[] = [];
   private queue: QueuedWrite[] = [];
   private writing = false;
@@ -21,7 +21,7 @@ export class MemoryWitnessFile implements WitnessFile {
   private held: (() => void)[] = [];
   private failure: { countdown: number; readonly error: Error } | null = null;
 
-  /** Planted fault: synced writes are acknowledged without being made durable. */
+  /** Injected fault: acknowledge synced writes without making them durable. */
   skipSync = false;
   writes = 0;
   syncs = 0;
@@ -44,9 +44,9 @@ export class MemoryWitnessFile implements WitnessFile {
     });
   }
 
-  // --- what a test or a simulator does to the disk ---
+  // Fault injection
 
-  /** Power loss. `keep`: the newest content that may have reached the disk, or the durable one; else random. */
+  /** Simulates a power loss. 'all' keeps the newest content and 'none' the last synced content; the default is random. */
   crash(keep?: 'all' | 'none'): void {
     const head = this.writing ? this.queue[0] : undefined;
     const candidates: (Uint8Array | null)[] = [this.durable, ...this.unsynced];
@@ -57,7 +57,7 @@ export class MemoryWitnessFile implements WitnessFile {
     this.restart();
   }
 
-  /** The process ends, the machine goes on. */
+  /** Simulates a process crash without a power loss. */
   kill(): void {
     const head = this.writing ? this.queue[0] : undefined;
     if (head !== undefined && this.options.random() < 0.5) this.accept(head.content);
@@ -83,13 +83,13 @@ export class MemoryWitnessFile implements WitnessFile {
     for (const run of held) run();
   }
 
-  /** Neither slot can be read any more. */
+  /** Makes both slots unreadable. */
   lose(): void {
     this.current = null;
     this.makeDurable();
   }
 
-  /** Goes back to (or sets) a content, as an old copy of the file would. */
+  /** Overwrites the content, for example to simulate restoring an old copy of the file. */
   replace(content: Uint8Array | null): void {
     this.current = content;
     this.makeDurable();
@@ -102,7 +102,7 @@ export class MemoryWitnessFile implements WitnessFile {
   private accept(content: Uint8Array): void {
     this.current = content;
     this.unsynced.push(content);
-    // Only which content survives matters, not how many could have.
+    // A crash keeps only one version, so a bounded set of candidates is enough.
     if (this.unsynced.length > 16) this.unsynced.shift();
   }
 

@@ -1,6 +1,6 @@
 import type { KeyValueRow, ScanRange } from '../ports';
 
-/** Bytes as a string of char codes 0 to 255: compares as the bytes do. */
+/** Converts bytes to a string of char codes 0 to 255, which sorts in the same order. */
 export function keyText(key: Uint8Array): string {
   let text = '';
   for (const byte of key) text += String.fromCharCode(byte);
@@ -13,7 +13,7 @@ function keyBytes(text: string): Uint8Array {
   return bytes;
 }
 
-/** A map from byte strings to bytes that is scanned in the order of its keys. */
+/** A map from byte strings to bytes that supports scans in key order. */
 export class OrderedBytesMap {
   private readonly values = new Map<string, Uint8Array>();
   private readonly order: string[] = [];
@@ -26,7 +26,7 @@ export class OrderedBytesMap {
     return this.values.get(key) ?? null;
   }
 
-  /** null deletes. Answers what was there before. */
+  /** Sets a value, or deletes the key if `value` is null. Returns the previous value. */
   set(key: string, value: Uint8Array | null): Uint8Array | null {
     const before = this.values.get(key) ?? null;
     if (value !== null) {
@@ -56,7 +56,7 @@ export class OrderedBytesMap {
     return rows;
   }
 
-  /** Position of the first key that is not below `key`. */
+  /** Returns the position of the first key that is greater than or equal to `key`. */
   private lowerBound(key: string): number {
     let low = 0;
     let high = this.order.length;

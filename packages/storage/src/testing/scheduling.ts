@@ -1,4 +1,4 @@
-/** What a memory disk is about to do: what a simulator's clock needs to choose a latency. */
+/** Describes a pending operation on an in-memory disk, so that the simulator can choose its latency. */
 export interface DiskOperation {
   readonly kind: 'batch' | 'clear' | 'get' | 'scan' | 'close' | 'witnessRead' | 'witnessWrite' | 'journalRead' | 'journalWrite';
   readonly sync: boolean;
@@ -6,10 +6,10 @@ export interface DiskOperation {
   readonly bytes: number;
 }
 
-/** Runs `run` later, never within the call. */
+/** Schedules `run`. Must never call it synchronously. */
 export type DiskScheduler = (operation: DiskOperation, run: () => void) => void;
 
-/** A scheduler for tests: what is due waits in a queue until the test runs it. */
+/** A scheduler that queues callbacks until the test runs them. */
 export class CallbackQueue {
   private readonly due: { readonly operation: DiskOperation; readonly run: () => void }[] = [];
 
@@ -21,14 +21,14 @@ export class CallbackQueue {
     return this.due.length;
   }
 
-  /** Runs the oldest; false where there is none. */
+  /** Runs the oldest callback. Returns false if the queue is empty. */
   runOne(): boolean {
     const next = this.due.shift();
     next?.run();
     return next !== undefined;
   }
 
-  /** Runs until nothing is due, at most `limit` times. */
+  /** Runs callbacks until the queue is empty. Throws after `limit` callbacks. */
   runAll(limit = 1_000_000): void {
     for (let n = 0; this.runOne(); n++) if (n >= limit) throw new Error('the queue never empties');
   }
