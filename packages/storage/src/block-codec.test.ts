@@ -11,7 +11,7 @@ const config: ClusterConfig = {
   ],
 };
 
-test('a sealed block opens to itself', () => {
+test('a block survives an encode/decode round trip', () => {
   const first = blockCodec.seal(LOG_ORIGIN, 1, 'noop', 1, new Uint8Array(0));
   const second = blockCodec.seal(endOf(first), 3, 'entries', 10, body);
   expect(second).toMatchObject({ type: 'entries', term: 3, firstIndex: 2, lastIndex: 11 });
@@ -21,7 +21,7 @@ test('a sealed block opens to itself', () => {
   expect(bodyOf(second)).toEqual(body);
 });
 
-test('indexes and terms up to 2^53 - 1 survive, larger ones are refused', () => {
+test('accepts indexes and terms up to 2^53 - 1 and rejects larger ones', () => {
   const prev = { index: Number.MAX_SAFE_INTEGER - 5, term: 2 ** 40 + 1, chain: 0xffffffff };
   const block = blockCodec.seal(prev, 2 ** 52 + 3, 'entries', 5, body);
   expect(openBlock(block.bytes, prev)).toEqual({ ok: true, block });
@@ -29,7 +29,7 @@ test('indexes and terms up to 2^53 - 1 survive, larger ones are refused', () => 
   expect(() => blockCodec.seal(prev, 2 ** 52, 'entries', 6, body)).toThrow('2^53');
 });
 
-test('a count that the body cannot hold is neither sealed nor opened: it would be gone through, entry by entry', () => {
+test('rejects an entry count that the body cannot hold, when encoding and when decoding', () => {
   expect(() => blockCodec.seal(LOG_ORIGIN, 1, 'entries', 51, body)).toThrow('51 entries in 100 bytes');
   expect(() => blockCodec.seal(LOG_ORIGIN, 1, 'noop', 2, body)).toThrow('2 entries');
   // Forge an invalid count with a valid checksum.
@@ -46,7 +46,7 @@ test('a config block carries its configuration', () => {
   expect(openBlock(block.bytes, LOG_ORIGIN)).toEqual({ ok: true, block });
 });
 
-test('no change of a bit and no cut of a byte goes unseen', () => {
+test('detects every bit flip and every truncation', () => {
   const prev = endOf(blockCodec.seal(LOG_ORIGIN, 1, 'noop', 1, new Uint8Array(0)));
   const { bytes } = blockCodec.seal(prev, 1, 'entries', 2, body);
   for (let i = 0; i < bytes.length; i++) {
@@ -64,14 +64,14 @@ test.each([
   ['a gap', { index: 3, term: 1, chain: 0 }, 'after index 3'],
   ['another history', { index: 1, term: 1, chain: 77 }, 'chain broken'],
   ['a term that goes back', { index: 1, term: 9, chain: -1 }, 'after term 9'],
-])('%s before the block is refused', (_, prev, reason) => {
+])('rejects a block that follows %s', (_, prev, reason) => {
   const first = blockCodec.seal(LOG_ORIGIN, 1, 'noop', 1, new Uint8Array(0));
   const second = blockCodec.seal(endOf(first), 1, 'entries', 1, body);
   const opened = openBlock(second.bytes, { ...prev, chain: prev.chain === -1 ? first.chain : prev.chain });
   expect(opened).toEqual({ ok: false, reason: expect.stringContaining(reason) as string });
 });
 
-test('observers and a joint configuration survive, in a form that versions which know neither refuse', () => {
+test('encodes observers and joint configurations in a format that older versions reject', () => {
   const [first, second] = config.members;
   if (first === undefined || second === undefined) throw new Error('two members');
   expect(encodeConfig(config)[0]).toBe(1);
@@ -92,7 +92,7 @@ test('observers and a joint configuration survive, in a form that versions which
   }
 });
 
-test('every cut of a configuration is refused', () => {
+test('rejects every truncation of an encoded configuration', () => {
   const encoded = encodeConfig(config);
   expect(decodeConfig(encoded)).toEqual(config);
   for (let length = 0; length < encoded.length; length++) expect(decodeConfig(encoded.subarray(0, length))).toBeNull();

@@ -7,7 +7,7 @@ import { CallbackQueue } from './testing/scheduling';
 const key = (n: number): Uint8Array => Uint8Array.of(n);
 const put = (n: number): KeyValueOp => ({ type: 'put', key: key(n), value: key(n) });
 
-test('what was read of a broken journal does not come back after a clear', () => {
+test('records recovered from a corrupted journal do not reappear after a clear', () => {
   const queue = new CallbackQueue();
   const options = { schedule: queue.schedule, random: () => 0.5 };
   const disk = new MemoryKeyValueStore(options);

@@ -42,7 +42,7 @@ class CachedJournal implements JournalFile {
 
 const key = (text: string): Uint8Array => Uint8Array.from(text, (character) => character.charCodeAt(0));
 
-test('S54 a header that a failed write left in the page cache alone is not what later records count upon', () => {
+test('S54 later records do not depend on a header that a failed write left only in the page cache', () => {
   for (let failing = 0; failing < 6; failing++) {
     const queue = new CallbackQueue();
     const kv = new MemoryKeyValueStore({ schedule: queue.schedule, random: () => 0 });

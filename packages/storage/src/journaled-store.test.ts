@@ -104,7 +104,7 @@ function crash(disk: Disk, keep: 'all' | 'none', journalKeep: number | 'all' | '
   disk.journal.crash(journalKeep);
 }
 
-test('small synced batches are written to the journal alone, and go to the store together and unsynced', () => {
+test('writes small synced batches only to the journal and flushes them to the store together, unsynced', () => {
   const opened = inUse();
   const { store, journal, due, queue } = opened;
   const before = { writes: store.writes, syncs: store.syncs, journal: journal.writes };
@@ -120,7 +120,7 @@ test('small synced batches are written to the journal alone, and go to the store
   expect({ writes: store.writes, due }).toEqual({ writes: before.writes + 1, due: [] });
 });
 
-test('what is read has what lies in the journal, and what is on its way to the store', () => {
+test('reads include journaled batches and flushes in flight', () => {
   const opened = inUse();
   write(opened, [put(1)]);
   expect(shown(opened)).toEqual({ 1: 1 });
@@ -138,7 +138,7 @@ test('what is read has what lies in the journal, and what is on its way to the s
 test.each([
   ['too large for the journal', [put(2, 2, 20_000)], true],
   ['not synced', [put(2)], false],
-])('a batch that is %s goes to the store behind all that the journal holds', (_, ops, sync) => {
+])('a batch that is %s goes to the store after all journaled batches', (_, ops, sync) => {
   const opened = inUse();
   const { journal } = opened;
   write(opened, [put(1), put(2, 9)]);
@@ -153,7 +153,7 @@ test.each([
   );
 });
 
-test('where the journal ends the store is synced, and the journal begins again', () => {
+test('syncs the store and wraps around when the journal is full', () => {
   const opened = inUse();
   const { store, journal } = opened;
   const before = { syncs: store.syncs, journal: journal.writes };
@@ -170,7 +170,7 @@ test.each([
   ['nothing', 'none', false],
   ['a part', 1, false],
   ['all', 'all', true],
-] as const)('a crash during a write to the journal leaves %s of it, and what was acknowledged before', (_, journalKeep, isThere) => {
+] as const)('a crash during a journal write keeps %s of that write, and all acknowledged writes', (_, journalKeep, isThere) => {
   const opened = inUse();
   write(opened, [put(1)]);
   // This record spans two pages.
@@ -186,7 +186,7 @@ test.each([
   expect(shown(open(again))).toEqual(isThere ? { 1: 1, 2: 2, 3: 3 } : { 1: 1, 3: 3 });
 });
 
-test('the first error is final: of the journal for its caller, of a move for whoever was named for it', () => {
+test('the first error is fatal: a journal error goes to the caller, a flush error to onFailure', () => {
   const opened = inUse();
   opened.journal.failWrite(1, new Error('EIO'));
   expect(() => write(opened, [put(1)])).toThrow('EIO');
@@ -206,7 +206,7 @@ test('the first error is final: of the journal for its caller, of a move for who
   expect(shown(open(other))).toEqual({ 1: 1 });
 });
 
-test('a synced batch makes durable what was written unsynced before it', () => {
+test('a synced batch makes earlier unsynced batches durable', () => {
   const opened = inUse();
   write(opened, [put(1)], false);
   write(opened, [put(2)]);
@@ -215,7 +215,7 @@ test('a synced batch makes durable what was written unsynced before it', () => {
   expect(shown(open(opened))).toEqual({ 1: 1, 2: 2, 3: 3 });
 });
 
-test('callbacks come in the order of the calls', () => {
+test('callbacks run in call order', () => {
   const opened = inUse();
   const answers: string[] = [];
   opened.kv.batch([put(1)], true, () => answers.push('small'));
@@ -227,7 +227,7 @@ test('callbacks come in the order of the calls', () => {
   expect(answers).toEqual(['small', 'large', 'small again', 'clear', 'close']);
 });
 
-test('behind a clear only what was written after it is there, in this life and in the next', () => {
+test('only writes made after a clear remain, before and after a restart', () => {
   const opened = inUse();
   write(opened, [put(1)]);
   opened.kv.clear(ALL_START, ALL_END, () => undefined);
@@ -240,7 +240,7 @@ test('behind a clear only what was written after it is there, in this life and i
   expect(shown(again)).toEqual({ 2: 2, 3: 3, 4: 4 });
 });
 
-test('nothing that lay in the journal comes back into a store that was cleared, whenever power is lost', () => {
+test('journaled records never reappear in a cleared store, regardless of when power is lost', () => {
   for (let turn = 0; ; turn++) {
     const opened = inUse();
     write(opened, [put(1)]);
@@ -263,7 +263,7 @@ test('nothing that lay in the journal comes back into a store that was cleared, 
 test.each([
   ['', false],
   [' that was on its way before', true],
-])('after an orderly end the store has everything%s by itself, on disk', (_, isMoved) => {
+])('after a graceful shutdown the store durably contains everything%s without the journal', (_, isMoved) => {
   const opened = inUse();
   write(opened, [put(1)]);
   if (isMoved) expect(shown(opened)).toEqual({ 1: 1 });
@@ -276,7 +276,7 @@ test.each([
   expect(opened.store.dump().some((row) => row.key[0] === 1)).toBe(true);
 });
 
-test('a store of a version without a journal is taken as it is', () => {
+test('opens a store written by a version without a journal unchanged', () => {
   const disk = newDisk();
   disk.store.batch([put(1)], true, () => undefined);
   disk.queue.runAll();
@@ -294,7 +294,7 @@ function volume(): Opened {
   return opened;
 }
 
-test('S23 every byte of the journal gone bad: what it held is there, or the loss is told; the newest record alone counts as never acknowledged', () => {
+test('S23 corrupting any journal byte keeps the data or reports the loss, except that a corrupted newest record counts as unacknowledged', () => {
   const verdicts = new Map<string, number>();
   // Cover the used bytes of the header and the three records, plus some padding.
   for (const at of [0, 1, 2, 3].flatMap((page) => Array.from({ length: 64 }, (_, n) => page * JOURNAL_PAGE_BYTES + n))) {
@@ -317,7 +317,7 @@ test.each<[string, (disk: Disk) => void, RegExp]>([
   ['the journal of another volume', ({ journal }) => journal.content.set(volume().journal.content), /not the one that belongs/],
   ['a lost mark', ({ store }) => void store.dropRange(LogKey.journal, Uint8Array.of(...LogKey.journal, 0)), /record of how far .* is gone/],
   ['a damaged mark', ({ store }) => void store.flipByte(LogKey.journal, 3), /record of how far .* is damaged/],
-])('S23 %s is told at every start until the store has been synced with what was told', (_, damage, told) => {
+])('S23 %s is reported at every startup until the store has been synced', (_, damage, told) => {
   const disk = volume();
   damage(disk);
   const opened = open(disk);
@@ -336,7 +336,7 @@ test.each<[string, (disk: Disk) => void, RegExp]>([
   expect(shown(last)).toMatchObject({ 1: 1, 9: 9, 10: 10, 11: 11 });
 });
 
-test('S23 records that a version without the journal has written past are told, and not put on top of what it wrote', () => {
+test('S23 records superseded by a version without a journal are reported and not replayed', () => {
   const opened = inUse();
   const boots = (value: number): KeyValueOp => ({ type: 'put', key: LogKey.boots, value: encodeCounter(value) });
   write(opened, [boots(7), put(1)]);
@@ -349,7 +349,7 @@ test('S23 records that a version without the journal has written past are told, 
   expect(shown(again)).toMatchObject({ 1: 1, 2: 99 });
 });
 
-test('a record of the boots goes to the store, and what is written after it is of that life', () => {
+test('a boot counter update goes to the store, and later records carry the new boot ID', () => {
   const opened = inUse();
   const boots = (value: number): KeyValueOp => ({ type: 'put', key: LogKey.boots, value: encodeCounter(value) });
   write(opened, [put(1)]);
@@ -367,7 +367,7 @@ test('a record of the boots goes to the store, and what is written after it is o
   expect(shown(last)).toMatchObject({ 1: 1, 2: 2, 3: 3 });
 });
 
-test('S23 a store that is older than what the journal begins with is told, and nothing is put on top of the gap', () => {
+test('S23 a gap between the store and the journal is reported, and the journal is not replayed', () => {
   const opened = inUse();
   for (const n of [1, 2, 3, 4]) write(opened, [put(n)]);
   // The journal is full, so the store is synced and the journal wraps around.
@@ -380,7 +380,7 @@ test('S23 a store that is older than what the journal begins with is told, and n
   expect(shown(again)).toEqual({});
 });
 
-test('a record that was replayed beside a damaged one is not put on top of what came later', () => {
+test('a record replayed from a corrupted journal is not replayed again over newer writes', () => {
   const disk = volume();
   const { content } = disk.journal;
   const second = 2 * JOURNAL_PAGE_BYTES + 39;
@@ -408,7 +408,7 @@ function takenIn(): Opened {
   return opened;
 }
 
-test('S23 damage to records that the store has raises no alarm', () => {
+test('S23 corruption of already flushed records is not reported as a loss', () => {
   for (const page of [1, 2, 3, 4]) {
     const disk = takenIn();
     const at = page * JOURNAL_PAGE_BYTES + 33;
@@ -420,7 +420,7 @@ test('S23 damage to records that the store has raises no alarm', () => {
   }
 });
 
-test('a torn record where the journal begins again raises no alarm, though older ones lie behind it', () => {
+test('a torn record after a wraparound is not reported as a loss, although older records follow it', () => {
   const disk = takenIn();
   disk.kv.batch([put(6, 6, JOURNAL_PAGE_BYTES)], true, () => undefined);
   crash(disk, 'none', 1);
@@ -429,7 +429,7 @@ test('a torn record where the journal begins again raises no alarm, though older
   expect(shown(again)).toEqual({ 1: 1, 2: 2, 3: 3, 4: 4, 5: 5 });
 });
 
-test('S23 an older copy of a page is told where a newer record lies behind it', () => {
+test('S23 a stale page is reported if a newer record follows it', () => {
   const disk = takenIn();
   const old = disk.journal.content.slice();
   for (const n of [6, 7, 8]) write(disk, [put(n)]);

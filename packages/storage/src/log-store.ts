@@ -304,8 +304,8 @@ export class LogStore {
         const previous = blocks[blocks.length - 1];
         const opened = row === undefined ? null : openBlock(row.value, previous === undefined ? null : endOf(previous));
         if (opened === null || !opened.ok || opened.block.chain !== expected.chain) {
-          const reason = opened === null ? 'it is missing' : opened.ok ? 'it is another block' : opened.reason;
-          return done(new Error(`the block of index ${expected.firstIndex} cannot be read back: ${reason}`), []);
+          const reason = opened === null ? 'the block is missing' : opened.ok ? 'a different block is stored at that index' : opened.reason;
+          return done(new Error(`cannot read the log block at index ${expected.firstIndex}: ${reason}`), []);
         }
         blocks.push(opened.block);
       }
@@ -350,7 +350,7 @@ export class LogStore {
     const at = this.index.endAtOrBefore(position.index);
     if (at.index !== position.index || at.chain !== position.chain) {
       throw new Error(
-        `compaction to index ${position.index} chain ${position.chain}, but the log has index ${at.index} chain ${at.chain} there`,
+        `cannot compact to index ${position.index} chain ${position.chain}: the nearest block ends at index ${at.index} chain ${at.chain}`,
       );
     }
     const removed = this.index.dropTo(position);
@@ -447,7 +447,7 @@ export class LogStore {
     if (identity.clusterName !== this.options.clusterName) {
       return done(null, {
         kind: 'refused',
-        reason: `the volume belongs to cluster ${identity.clusterName}, not to ${this.options.clusterName}`,
+        reason: `the data directory belongs to cluster ${identity.clusterName}, not to ${this.options.clusterName}`,
       });
     }
     this.lineageNow = proven.lineage;
@@ -515,7 +515,7 @@ export class LogStore {
   }
 
   private updateWitness(change: Partial<Witness>, synced: (() => void) | null): void {
-    if (this.writer === null) throw new Error('the volume is not formatted');
+    if (this.writer === null) throw new Error('the log store is not formatted');
     this.writer.update(change, synced);
   }
 
@@ -530,30 +530,30 @@ export class LogStore {
   }
 
   private checkHardState(next: HardState | null): void {
-    if (this.identity === null) throw new Error('the volume is not formatted');
+    if (this.identity === null) throw new Error('the log store is not formatted');
     if (next === null) return;
     const now = this.hardStateNow;
     if (next.term < now.term || (next.term === now.term && now.votedFor !== null && next.votedFor !== now.votedFor)) {
-      throw new Error(`term ${next.term} vote ${String(next.votedFor)} after term ${now.term} vote ${String(now.votedFor)}`);
+      throw new Error(`invalid hard state: term ${next.term} vote ${String(next.votedFor)} cannot follow term ${now.term} vote ${String(now.votedFor)}`);
     }
   }
 
   private truncate(fromIndex: number): readonly IndexedBlock[] {
     if (fromIndex <= this.index.start.index)
-      throw new Error(`truncation from index ${fromIndex}, the log starts after ${this.index.start.index}`);
+      throw new Error(`cannot truncate from index ${fromIndex}: the log starts after index ${this.index.start.index}`);
     const removed = this.index.cut(fromIndex);
     if (this.index.end.index >= fromIndex)
-      throw new Error(`truncation from index ${fromIndex}, inside a block that ends at ${this.index.end.index}`);
+      throw new Error(`cannot truncate from index ${fromIndex}: it is inside a block that ends at index ${this.index.end.index}`);
     return removed;
   }
 
   private append(block: Block): IndexedBlock {
     const end = this.index.end;
     if (block.term > this.hardStateNow.term)
-      throw new Error(`a block of term ${block.term}, the recorded term is ${this.hardStateNow.term}`);
+      throw new Error(`cannot append a block of term ${block.term}: the recorded term is ${this.hardStateNow.term}`);
     if (block.firstIndex !== end.index + 1 || previousChainOf(block) !== end.chain || block.term < end.term) {
       throw new Error(
-        `block [${block.firstIndex}, ${block.lastIndex}] term ${block.term} after chain ${previousChainOf(block)} does not follow index ${end.index} term ${end.term} chain ${end.chain}`,
+        `block [${block.firstIndex}, ${block.lastIndex}] with term ${block.term} and previous chain ${previousChainOf(block)} does not follow index ${end.index} term ${end.term} chain ${end.chain}`,
       );
     }
     const entry = indexed(block, false);

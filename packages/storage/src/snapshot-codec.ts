@@ -42,7 +42,7 @@ export class ChunkSealer {
     payloadBytes: number,
   ) {
     this.digest = encodeUtf8(digest);
-    if (this.digest.length > 0xff) throw new RangeError(`a digest of ${this.digest.length} bytes`);
+    if (this.digest.length > 0xff) throw new RangeError(`digest is too long: ${this.digest.length} bytes`);
     this.bytes = new Uint8Array(CHUNK_HEAD_BYTES + this.digest.length + payloadBytes + CHECKSUM_BYTES);
   }
 
@@ -88,11 +88,11 @@ export type OpenedChunk =
 /** Verifies the checksum and checks that the bytes are the given chunk of the given snapshot. */
 export function openChunk(stored: Uint8Array, lastIndex: number, chunk: number): OpenedChunk {
   const record = openRecord(stored);
-  if (record === null || record.length < CHUNK_HEAD_BYTES) return { ok: false, reason: `chunk ${chunk} fails its checksum` };
+  if (record === null || record.length < CHUNK_HEAD_BYTES) return { ok: false, reason: `checksum mismatch in chunk ${chunk}` };
   const view = viewOf(record);
   const found = { lastIndex: readUint64(view, 0), chunk: view.getUint32(8, true) };
   if (found.lastIndex !== lastIndex || found.chunk !== chunk) {
-    return { ok: false, reason: `chunk ${found.chunk} of snapshot ${found.lastIndex} instead of chunk ${chunk} of ${lastIndex}` };
+    return { ok: false, reason: `found chunk ${found.chunk} of snapshot ${found.lastIndex}, expected chunk ${chunk} of snapshot ${lastIndex}` };
   }
   const end = CHUNK_HEAD_BYTES + (record[12] ?? 0);
   const digest = end <= record.length ? decodeUtf8(record.subarray(CHUNK_HEAD_BYTES, end)) : null;

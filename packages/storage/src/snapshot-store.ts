@@ -76,7 +76,7 @@ export class SnapshotStore {
   }
 
   static open(kv: KeyValueStore, options: SnapshotStoreOptions, done: (error: Error | null, store: SnapshotStore | null) => void): void {
-    if (options.kept < 1) throw new RangeError(`at least one snapshot is kept, not ${options.kept}`);
+    if (options.kept < 1) throw new RangeError(`the number of snapshots to keep must be at least 1, got ${options.kept}`);
     const store = new SnapshotStore(kv, options);
     store.readNames((error) => {
       if (error !== null) return done(error, null);

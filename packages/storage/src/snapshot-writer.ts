@@ -45,7 +45,7 @@ export class SnapshotWriter {
    * is in flight.
    */
   add(piece: Uint8Array): void {
-    if (this.state === 'ended') throw new Error('the snapshot has ended');
+    if (this.state === 'ended') throw new Error('the snapshot is already finished or aborted');
     if (!this.isBegun) this.sealer.begin(this.chunks);
     this.isBegun = true;
     this.sealer.append(piece);
@@ -53,8 +53,8 @@ export class SnapshotWriter {
 
   /** Writes the data added so far as one chunk. */
   write(done: (error: Error | null) => void): void {
-    if (this.state === 'ended') throw new Error('the snapshot has ended');
-    if (!this.isBegun) throw new Error('a chunk without bytes');
+    if (this.state === 'ended') throw new Error('the snapshot is already finished or aborted');
+    if (!this.isBegun) throw new Error('cannot write an empty snapshot chunk');
     this.isBegun = false;
     const stored = this.sealer.seal();
     const put = { type: 'put', key: chunkKey(this.name, this.chunks), value: stored } as const;
@@ -67,8 +67,8 @@ export class SnapshotWriter {
 
   /** Commits the snapshot. `done` runs once it is durable; older snapshots are pruned afterwards. */
   finish(done: (error: Error | null, info: SnapshotInfo | null) => void): void {
-    if (this.state === 'ended') throw new Error('the snapshot has ended');
-    if (this.chunks === 0) throw new Error('a snapshot without a chunk');
+    if (this.state === 'ended') throw new Error('the snapshot is already finished or aborted');
+    if (this.chunks === 0) throw new Error('cannot finish a snapshot that has no chunks');
     this.state = 'ended';
     const info: SnapshotInfo = { meta: this.meta, digest: this.digest, chunks: this.chunks, bytes: this.bytes };
     const ops = [
@@ -83,7 +83,7 @@ export class SnapshotWriter {
 
   /** Abandons the snapshot and deletes its chunks. Must not be called after `finish`. */
   abort(done: (error: Error | null) => void): void {
-    if (this.state === 'ended') throw new Error('the snapshot has ended');
+    if (this.state === 'ended') throw new Error('the snapshot is already finished or aborted');
     this.state = 'ended';
     this.aborted(this.name, done);
   }

@@ -66,7 +66,7 @@ export class StretchedStore implements KeyValueStore {
       const number = numbers.pop();
       if (number === undefined) return done(null, new StretchedStore(first, folder, options, FIRST_STRETCH, first, []));
       folder.open(number, (openError, store) => {
-        if (store === null) return done(openError ?? new Error(`no room to open stretch ${number} of the log`), null);
+        if (store === null) return done(openError ?? new Error(`not enough disk space to open log segment ${number}`), null);
         store.get(LogKey.identity, (getError, identity) => {
           if (getError !== null) return store.close(() => done(getError, null));
           if (identity === null) return store.close((error) => (error === null ? tryLast() : done(error, null)));

@@ -24,9 +24,9 @@ export class MemoryJournalFile implements JournalFile {
   }
 
   write(pages: Uint8Array, offset: number, done: (error: Error | null) => void): void {
-    if (offset % JOURNAL_PAGE_BYTES !== 0 || pages.length % JOURNAL_PAGE_BYTES !== 0) throw new Error('not whole pages');
-    if (offset + pages.length > this.byteLength) throw new Error('behind the end of the journal');
-    if (this.underWay !== null) throw new Error('one write at a time');
+    if (offset % JOURNAL_PAGE_BYTES !== 0 || pages.length % JOURNAL_PAGE_BYTES !== 0) throw new Error('journal writes must be page-aligned');
+    if (offset + pages.length > this.byteLength) throw new Error('write extends past the end of the journal');
+    if (this.underWay !== null) throw new Error('a journal write is already in flight');
     this.underWay = { pages, offset };
     this.schedule('journalWrite', true, pages.length, () => {
       const { underWay, failure } = this;

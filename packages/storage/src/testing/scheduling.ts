@@ -30,6 +30,6 @@ export class CallbackQueue {
 
   /** Runs callbacks until the queue is empty. Throws after `limit` callbacks. */
   runAll(limit = 1_000_000): void {
-    for (let n = 0; this.runOne(); n++) if (n >= limit) throw new Error('the queue never empties');
+    for (let n = 0; this.runOne(); n++) if (n >= limit) throw new Error('the callback queue did not drain');
   }
 }
