@@ -1,6 +1,6 @@
 import { answeredBy, connection, troubled, watchBegan, watchBroke, watchEnded } from './connection';
 
-/** The page alone shows stores. */
+/** These tests render nothing, so the hooks are not needed. */
 jest.mock('preact/hooks', () => ({}));
 
 beforeEach(() => {

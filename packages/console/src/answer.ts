@@ -4,12 +4,12 @@ import type { Guard } from './guard';
 import type { PageFile } from './page-files';
 import { refuse } from './refusal';
 
-/** More than the largest data of a znode in base64, with room for a multi. */
+/** Fits the largest znode data in base64, with headroom for a multi. */
 const bodyBytesMax = 16 * 1024 * 1024;
 
 const callPath = /^(?:\/replica\/([1-9]))?\/(grove\.v1\.[A-Za-z]+)\/([A-Za-z]+)$/;
 
-/** What every answer says: nothing from elsewhere runs in the page, nobody frames it, nothing of it is kept. */
+/** Security headers on every response: no third-party content, no framing and no caching. */
 const protection = {
   'content-security-policy':
     "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
@@ -21,7 +21,7 @@ const protection = {
   'cache-control': 'no-store',
 };
 
-/** Answers requests for the page and calls of the page. */
+/** Returns the HTTP handler that serves the page's files and proxies its RPCs. */
 export function answerer(guard: Guard, page: ReadonlyMap<string, PageFile>, calls: ClusterCalls): RequestListener {
   return (request, response) => {
     for (const [name, value] of Object.entries(protection)) response.setHeader(name, value);
@@ -69,7 +69,7 @@ async function answerCall(request: IncomingMessage, response: ServerResponse, pa
   await calls.answer({ service, method, body, replica: replica === undefined ? null : Number(replica) }, response);
 }
 
-/** Null where it is too long; empty where the caller went away, which nobody reads any more. */
+/** Returns null if the body is too large, and an empty string if the client disconnected. */
 async function readBody(request: IncomingMessage): Promise<string | null> {
   if (Number(request.headers['content-length'] ?? 0) > bodyBytesMax) return null;
   const pieces: Buffer[] = [];

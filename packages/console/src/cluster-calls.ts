@@ -5,26 +5,26 @@ import { refuse } from './refusal';
 import { changesNothing, completed, mayBeRepeated } from './repetition';
 import { LostReplica, ReplicaConnections, type Credential, type ReplicaTls } from './replica-connection';
 
-/** A replica that says nothing for so long is left for another one, where the call may be repeated. */
+/** Response timeout for retryable calls, after which the proxy fails over to the next replica. */
 const answerMs = 3_000;
-/** A call that only one replica may get has so long. */
+/** Response timeout for calls that must not be sent twice. */
 const onlyAnswerMs = 60_000;
-/** So long the replicas are asked in turn before the page is told that none answers: an election takes less. */
+/** Total time to keep trying replicas before reporting a failure. It is longer than an election. */
 const tryingMs = 5_000;
 const pauseMs = 100;
-/** The members' addresses are read again after so long. */
+/** Refresh interval for the members' addresses. */
 const addressesMs = 10_000;
 
-/** By these names a replica says that another one may know better, or that nothing is known of the write. */
+/** Errors after which another replica may succeed, or the outcome of a write is unknown. */
 const passingReasons = new Set(['CONNECTIONLOSS', 'OPERATIONTIMEOUT', 'THROTTLEDOP', 'OUTCOMEUNKNOWN', 'NOTREADONLY']);
 
-/** A call of the page. */
+/** An RPC from the page. */
 export interface ClusterCall {
-  /** With its package: `grove.v1.CoordinationService`. */
+  /** Fully qualified name, such as `grove.v1.CoordinationService`. */
   readonly service: string;
   readonly method: string;
   readonly body: Readonly<Record<string, unknown>>;
-  /** Only this one is asked; null: whichever answers. */
+  /** The replica to call, or null for any available replica. */
   readonly replica: number | null;
 }
 
@@ -32,11 +32,11 @@ interface Answer {
   readonly endpoint: string;
   readonly status: number;
   readonly type: string;
-  /** Whole, or as it comes where it is a stream of messages. */
+  /** The complete body, or the live response for a streaming RPC. */
   readonly content: Buffer | IncomingMessage;
 }
 
-/** Sends calls to the replicas: to the one that answered last, and when it is lost to the next one. */
+/** Proxies RPCs to the replica that responded last, and fails over to the next one. */
 export class ClusterCalls {
   private readonly endpoints: readonly string[];
   private readonly credentials: readonly Credential[];
@@ -51,7 +51,7 @@ export class ClusterCalls {
     this.connections = new ReplicaConnections(options.tls);
   }
 
-  /** Answers the page with what a replica answers. */
+  /** Forwards a call and writes the replica's response. */
   async answer(call: ClusterCall, response: ServerResponse): Promise<void> {
     const gone = new AbortController();
     response.once('close', () => gone.abort());
@@ -76,12 +76,12 @@ export class ClusterCalls {
   }
 
   /**
-   * Rejects where no replica gave a final answer. One that has no leader keeps a write and sends it on later: so whether any attempt reached a replica is
-   * remembered, whatever became of the others.
+   * Tries the replicas in rotation. Rejects if none returns a final response. A replica without a leader may queue a write and forward it
+   * later, so `wasSent` records whether any attempt reached a replica.
    */
   private async askInTurn(call: ClusterCall, signal: AbortSignal): Promise<Answer> {
     const untilMs = performance.now() + tryingMs;
-    // The same bytes each time: a write has one request id.
+    // Every retry sends the same bytes, so a write keeps its request ID.
     const body = this.bodyOf(call);
     const isRepeatable = mayBeRepeated(call.method);
     let wasSent = false;
@@ -127,7 +127,7 @@ export class ClusterCalls {
     return { endpoint, status, type, content: isStream ? message : await wholeOf(message, endpoint, withinMs) };
   }
 
-  /** Others may have left it meanwhile: then the next one is not skipped. */
+  /** Fails over from `endpoint`, unless a concurrent call has already done so. */
   private leave(endpoint: string): void {
     if (this.endpoints[this.current] === endpoint) this.current = (this.current + 1) % this.endpoints.length;
   }
@@ -136,7 +136,7 @@ export class ClusterCalls {
     if (!this.addresses.has(replica)) {
       await this.readAddresses(signal);
     } else if (performance.now() - this.addressesReadMs > addressesMs) {
-      // Nobody waits for it: the replica that is asked may hang, and this one does not.
+      // Refresh in the background: the replica that serves the refresh may hang while the target is healthy.
       this.addressesReadMs = performance.now();
       void this.readAddresses(new AbortController().signal).catch(() => undefined);
     }
@@ -157,7 +157,7 @@ export class ClusterCalls {
   }
 }
 
-/** The whole of a single answer: one that breaks off is one of a lost replica. */
+/** Reads a unary response body. Throws ReplicaUnavailableError if it is interrupted or stalls. */
 async function wholeOf(message: IncomingMessage, endpoint: string, withinMs: number): Promise<Buffer> {
   const timer = setTimeout(() => message.destroy(new Error('its answer stopped')), withinMs);
   try {
@@ -171,14 +171,14 @@ async function wholeOf(message: IncomingMessage, endpoint: string, withinMs: num
   }
 }
 
-/** Why another replica should be asked; null: the answer is final. */
+/** Returns the reason to retry on another replica, or null if the response is final. */
 function passingReasonOf({ status, content }: Answer): string | null {
   if (status === 200 || !Buffer.isBuffer(content)) return null;
   const reason = /"message":\s*"([A-Z]+)/.exec(content.toString('utf8'))?.[1] ?? '';
   return passingReasons.has(reason) || status === 503 ? reason || `HTTP ${status}` : null;
 }
 
-/** After so long without a message a stream is lost. */
+/** Returns the idle timeout after which a stream is considered dead. */
 function silenceMsOf({ method, body }: ClusterCall): number {
   if (method !== 'Watch') return 15_000;
   const interval = Number(body['bookmarkIntervalMs'] ?? 0);

@@ -2,7 +2,7 @@ import { request } from 'node:http';
 import { startConsole, type ConsoleOptions, type RunningConsole } from './start-console';
 import { StandIn, json, type Asked } from './replicas.testkit';
 
-/** The page is built by esbuild, and another matter. */
+/** Stub the page, which esbuild builds separately. */
 jest.mock('./page-files', () => ({ readPage: () => new Map([['/', { type: 'text/html', content: Buffer.from('<p>the page</p>') }]]) }));
 
 const open: { stop(): Promise<void> }[] = [];
@@ -30,7 +30,7 @@ interface Got {
 
 const getData = '/grove.v1.CoordinationService/GetData';
 
-/** What the page sends, with some headers changed; those of '' are left out. */
+/** Sends a request as the page would, with header overrides. An empty value omits the header. */
 function post(console: RunningConsole, path: string, body: string, changed: Readonly<Record<string, string>> = {}): Promise<Got> {
   const { host, port, hash, origin } = new URL(console.url);
   const all = { host, origin, 'content-type': 'application/json', authorization: `Bearer ${hash.slice(1)}`, ...changed };

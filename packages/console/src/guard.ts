@@ -2,12 +2,13 @@ import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Refusal } from './refusal';
 
-/** How the server says that the caller has not opened the printed address; the page tells it apart from a refusal of the cluster by this name. */
+/** Error name for a missing or invalid access token. The page uses it to distinguish this from an error of the cluster. */
 export const noToken = 'NOTOKEN';
 
 /**
- * Who may ask. A page of another site can make a browser send requests here, so neither the loopback address nor the browser is a proof:
- * only the token is, which no browser sends by itself. The other rules keep foreign requests out even where the token is known.
+ * Authenticates requests to the console. Any website can make the browser send requests to a loopback address, so only the access token,
+ * which browsers never send automatically, authenticates a caller. The Host, Origin and content type checks block cross-site requests even
+ * if the token leaks.
  */
 export class Guard {
   private readonly hosts: readonly string[];
@@ -18,7 +19,7 @@ export class Guard {
     this.tokenHash = hashOf(`Bearer ${token}`);
   }
 
-  /** For every request: a name that somebody else has pointed to this machine is not ours (DNS rebinding). */
+  /** Checks the Host header of every request, to prevent DNS rebinding. */
   whyForeign({ host = '' }: IncomingHttpHeaders): Refusal | null {
     if (this.hosts.includes(host.toLowerCase())) return null;
     return {
@@ -28,7 +29,7 @@ export class Guard {
     };
   }
 
-  /** For calls of the page. */
+  /** Checks the origin, content type and access token of an RPC. */
   whyRefused(headers: IncomingHttpHeaders): Refusal | null {
     const { host = '', origin, authorization = '' } = headers;
     if (origin?.toLowerCase() !== `http://${host.toLowerCase()}`) {

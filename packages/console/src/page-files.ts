@@ -7,8 +7,8 @@ export interface PageFile {
 }
 
 /**
- * Where the page may lie, seen from this file: beside the compiled code, or beside the sources in tests; in the package that people install
- * this code is part of the command.
+ * Candidate directories of the built page, relative to this file. They cover the compiled code, the sources (in tests) and the published
+ * package, where this code is bundled into the CLI.
  */
 const places = ['page', '../dist/page', '../../console', 'console'];
 
@@ -18,7 +18,7 @@ const types: Readonly<Record<string, string>> = {
   'style.css': 'text/css; charset=utf-8',
 };
 
-/** The files of the page by their paths; null where it is not built. */
+/** Returns the page's files by URL path, or null if the page is not built. */
 export function readPage(): ReadonlyMap<string, PageFile> | null {
   const folder = places.map((place) => join(__dirname, place)).find((place) => existsSync(join(place, 'main.js')));
   if (folder === undefined) return null;

@@ -1,11 +1,11 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
-/** An error is the last line of a stream, and no longer than this. */
+/** Maximum length of the error line that can end a stream. */
 const refusalBytesMax = 8_192;
 
 /**
- * Passes a stream on as it comes, as fast as its reader takes it. Resolves when it is over: with false where another replica should be asked from then on.
- * Where this one broke it off or fell silent, the reader's connection breaks too, since a message may have been cut.
+ * Forwards a streaming response with backpressure. Resolves when the stream ends, with false if the caller should fail over to another
+ * replica. If the replica disconnects or times out, the downstream connection is destroyed too, because a message may be truncated.
  */
 export function passOn(stream: IncomingMessage, response: ServerResponse, silenceMs: number): Promise<boolean> {
   return new Promise((resolve) => {
@@ -17,20 +17,20 @@ export function passOn(stream: IncomingMessage, response: ServerResponse, silenc
     };
     const end = (isWhole: boolean): void => {
       clearTimeout(timer);
-      // A reader that has gone ends the stream as well, and the replica is none the worse.
+      // A downstream disconnect also ends the stream, but is not the replica's fault.
       const hasLeft = response.destroyed;
       if (isWhole) response.end();
       else response.destroy();
       resolve(hasLeft || (isWhole && !isRefusal(last)));
     };
     listen();
-    // The first message may be long in coming, and the reader wants to know that it is served.
+    // Send the headers now, because the first message may take a long time.
     response.flushHeaders();
     stream.on('data', (piece: Buffer) => {
       listen();
       last = piece.toString('latin1', Math.max(0, piece.length - refusalBytesMax));
       if (response.write(piece)) return;
-      // While the reader is behind, the silence is ours.
+      // Suspend the idle timeout while the stream is paused for backpressure.
       clearTimeout(timer);
       stream.pause();
       response.once('drain', () => {
@@ -43,7 +43,7 @@ export function passOn(stream: IncomingMessage, response: ServerResponse, silenc
   });
 }
 
-/** A replica that has no leader, or goes down, ends its streams so. */
+/** Detects the `unavailable` error with which a replica ends its streams when it has no leader or shuts down. */
 function isRefusal(last: string): boolean {
   return /(?:^|\n)\{"error":\s*\{"code":\s*"unavailable"[^\n]*\n?$/.test(last);
 }

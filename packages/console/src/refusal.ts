@@ -1,14 +1,14 @@
 import type { ServerResponse } from 'node:http';
 
-/** What a refused request is answered with, in the form in which replicas tell their errors. */
+/** An error response, in the same format as the replicas' errors. */
 export interface Refusal {
   readonly status: number;
   readonly code: string;
-  /** Begins with the error's name where it has one. */
+  /** Starts with the Grove error name, if there is one. */
   readonly message: string;
 }
 
-/** Also ends the connection: what may still come on it is not read. */
+/** Sends an error response and closes the connection, so the rest of the request is not read. */
 export function refuse(response: ServerResponse, { status, code, message }: Refusal): void {
   if (response.destroyed || response.headersSent) return;
   response.writeHead(status, { 'content-type': 'application/json', connection: 'close' });

@@ -3,10 +3,10 @@ import type { Credential } from './replica-connection';
 
 const requestIdBytes = 16;
 
-/** Writes that a replica does once for each request id, however often they come. */
+/** Writes that the cluster deduplicates by request ID. */
 const writesWithId = new Set(['Create', 'Delete', 'SetData', 'Multi', 'SetAcl', 'SetQuota', 'RemoveQuota']);
 
-/** Calls that change nothing. */
+/** Read-only RPCs. */
 const reads = new Set([
   'Exists',
   'GetData',
@@ -28,20 +28,20 @@ const reads = new Set([
   'Examine',
 ]);
 
-/** Requests without the field `call`. */
+/** RPCs whose request has no `call` field. */
 const withoutOptions = new Set(['GetServerInfo', 'OpenSession', 'KeepAlive', 'CloseSession', 'Status']);
 
-/** Whether a call leaves the cluster as it is: then nobody needs to know whether it was done. */
+/** Returns true for a read-only RPC, whose outcome can never be ambiguous. */
 export function changesNothing(method: string): boolean {
   return reads.has(method);
 }
 
-/** Whether a call may be sent again that may have been done already. All others are only where nobody got them. */
+/** Returns true if an RPC is idempotent. Other RPCs are retried only if the request never reached a replica. */
 export function mayBeRepeated(method: string): boolean {
   return writesWithId.has(method) || reads.has(method);
 }
 
-/** The request with what the page does not know: who calls, and by what a repeated write is recognized. */
+/** Adds the caller's credentials to a request and, for a write, a request ID for deduplication. */
 export function completed(
   method: string,
   body: Readonly<Record<string, unknown>>,

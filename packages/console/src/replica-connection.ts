@@ -1,37 +1,37 @@
 import { Agent as PlainAgent, request as plainRequest, type ClientRequest, type IncomingMessage, type RequestOptions } from 'node:http';
 import { Agent as TlsAgent, request as tlsRequest } from 'node:https';
 
-/** A proof of an identity, as `--auth` takes it. */
+/** A credential, as given to `--auth`. */
 export interface Credential {
   /** `password`, `bearer` or `digest`. */
   readonly scheme: string;
-  /** `user:password`, or the token; a function is asked for each call. */
+  /** `user:password` or a token. A function is evaluated for every call. */
   readonly credential: string | Uint8Array | (() => string);
 }
 
-/** Certificates and keys in PEM. */
+/** TLS settings. Certificates and keys are PEM-encoded. */
 export interface ReplicaTls {
-  /** Who vouches for the replicas; left out: the authorities that Node.js knows. */
+  /** CA bundle for verifying the replicas. Defaults to the CAs built into Node.js. */
   readonly ca?: Uint8Array;
-  /** The caller's own certificate, with its key. */
+  /** Client certificate. Requires `key`. */
   readonly cert?: Uint8Array;
   readonly key?: Uint8Array;
-  /** The name in the replicas' certificates, where it is not the endpoint's. */
+  /** The name to verify in the replicas' certificates, if it differs from the endpoint's host. */
   readonly serverName?: string;
 }
 
-/** The replica gave no whole answer. */
+/** The replica did not return a complete response. */
 export class LostReplica extends Error {
   constructor(
     message: string,
-    /** It may have got the request, and have done it. */
+    /** True if the replica may have received and executed the request. */
     readonly wasSent: boolean,
   ) {
     super(message);
   }
 }
 
-/** Requests to replicas over HTTP/1.1, on connections that are kept. */
+/** Sends HTTP/1.1 requests to replicas over keep-alive connections. */
 export class ReplicaConnections {
   private readonly agent: PlainAgent;
   private readonly open: (options: RequestOptions) => ClientRequest;
@@ -43,7 +43,7 @@ export class ReplicaConnections {
     this.connected = tls === undefined ? 'connect' : 'secureConnect';
   }
 
-  /** Resolves with the beginning of the answer. Rejects with LostReplica, after `answerMs` at the latest. */
+  /** Resolves when the response headers arrive. Rejects with ReplicaUnavailableError on a connection failure or after `timeoutMs`. */
   ask(endpoint: string, path: string, body: Buffer, answerMs: number, signal: AbortSignal): Promise<IncomingMessage> {
     return new Promise((resolve, reject) => {
       let wasSent = false;
@@ -58,7 +58,7 @@ export class ReplicaConnections {
         clearTimeout(timer);
         resolve(answer);
       });
-      // Also after the answer has begun: then its reader is told as well.
+      // This can also fire after the response has started. The response stream then emits its own error.
       request.on('error', (error) => {
         clearTimeout(timer);
         reject(new LostReplica(`${endpoint}: ${wordsOf(error)}`, wasSent));
@@ -87,6 +87,6 @@ function addressOf(endpoint: string): { readonly host: string; readonly port: st
 }
 
 function wordsOf(error: NodeJS.ErrnoException): string {
-  // What speaks HTTP/2 alone answers HTTP/1.1 with a frame.
+  // An HTTP/2-only server replies to HTTP/1.1 with a binary frame, which causes a parse error.
   return error.code?.startsWith('HPE_') === true ? 'it answers no HTTP/1.1: its version is older than this console' : error.message;
 }

@@ -1,14 +1,14 @@
 import { createServer, type IncomingHttpHeaders, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-/** What a stand-in for a replica was asked. */
+/** A request received by a fake replica. */
 export interface Asked {
   readonly url: string;
   readonly headers: IncomingHttpHeaders;
   readonly body: Readonly<Record<string, unknown>>;
 }
 
-/** Stands in for a replica: answers as a test says, and keeps what it was asked. */
+/** A fake replica that responds through a callback and records its requests. */
 export class StandIn {
   readonly asked: Asked[] = [];
 
@@ -39,7 +39,7 @@ export class StandIn {
   }
 }
 
-/** Answers with JSON. */
+/** Sends a JSON response. */
 export function json(response: ServerResponse, status: number, value: unknown): void {
   response.writeHead(status, { 'content-type': 'application/json' });
   response.end(JSON.stringify(value));

@@ -7,32 +7,32 @@ import { Guard } from './guard';
 import { readPage } from './page-files';
 import type { Credential, ReplicaTls } from './replica-connection';
 
-/** The machine that it runs on, and nobody else. */
+/** The console listens on loopback only. */
 const host = '127.0.0.1';
 const tokenBytes = 24;
 
-/** Why there is no console, in a line for the person at the terminal. */
+/** A startup failure with a one-line message for the user. */
 export class ConsoleError extends Error {}
 
 export interface ConsoleOptions {
-  /** 0: any that is free. */
+  /** 0 selects a free port. */
   readonly port: number;
-  /** host:port of replicas, in the order in which they are tried. */
+  /** Replica addresses (host:port), in the order in which they are tried. */
   readonly endpoints: readonly string[];
-  /** Identities that the page acts as. */
+  /** Credentials added to the page's requests. */
   readonly auth?: readonly Credential[];
-  /** Left out: plain text. */
+  /** If omitted, connections to the replicas use plaintext. */
   readonly tls?: ReplicaTls;
 }
 
 export interface RunningConsole {
-  /** The address to open. Whoever has it can do what the page can. */
+  /** The console's URL. It contains the access token, so anyone who has it can use the console's credentials. */
   readonly url: string;
-  /** Resolves when nothing of it is left. */
+  /** Resolves after the server and all connections are closed. */
   close(): Promise<void>;
 }
 
-/** Serves the page, and takes its calls to the cluster. */
+/** Starts the HTTP server that serves the page and proxies its RPCs to the cluster. */
 export async function startConsole(options: ConsoleOptions): Promise<RunningConsole> {
   const page = readPage();
   if (page === null) throw new ConsoleError('the page of the console is not built: run `node .config/setup.mjs` in the repository');

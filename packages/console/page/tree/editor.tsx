@@ -10,8 +10,8 @@ import { replacedIn, unsaved, type Edited, type Replaced } from './unsaved';
 import type { Znode } from './znode';
 
 /**
- * Edits the data of a znode. It is written only where nobody else has written since: else both versions are shown, and one chooses. `current`: the znode as
- * it is, also when it changes meanwhile.
+ * Editor for a znode's data. Saving succeeds only if no other client has written since editing began. On a conflict, the user sees both
+ * versions and chooses. `current` is the live znode, which can change during editing.
  */
 export function Editor({ path, current, onClose }: { readonly path: string; readonly current: Znode; readonly onClose: () => void }) {
   const [edited, setEdited] = useState<Edited | null>(() => unsaved.get(path) ?? null);
@@ -44,13 +44,13 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
       const data = toBase64(bytes);
       const newest = await readNewest(path);
       if (replacedIn(newest).mzxid !== mzxid) {
-        // Where both are the same there is nothing to choose: an earlier attempt of one's own may have been done.
+        // Identical data is not a conflict. An earlier save attempt may have been applied.
         if ((newest.data ?? '') === data) close();
         else setOther(newest);
         setSaving(false);
         return;
       }
-      // No data at all stays that.
+      // Preserve the difference between null data and empty data.
       const noData = bytes.length === 0 && newest.noData === true;
       await callInOrder('SetData', { path, data, version, ...(noData && { noData }) });
       close();
@@ -115,7 +115,7 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
       class="editor"
       onSubmit={submit}
       onKeyDown={(event) => {
-        // What was typed is not lost by one key.
+        // With unsaved changes, Escape only moves the focus to Cancel.
         if (event.key === 'Escape' && unsaved.has(path)) cancel.current?.focus();
         else if (event.key === 'Escape') close();
         if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) submit(event);
@@ -149,7 +149,7 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
   );
 }
 
-/** As the whole cluster knows it, not only the replica that is asked. */
+/** Reads the znode with linearizable consistency. */
 function readNewest(path: string): Promise<Znode> {
   return callInOrder<Znode>('GetData', { path, call: { consistency: 'CONSISTENCY_LINEARIZABLE' } });
 }
@@ -159,7 +159,7 @@ function isJsonText({ data = '' }: Znode): boolean {
   return /^\s*[[{]/.test(text) && isJson(text);
 }
 
-/** When it appears, not with each letter. */
+/** A stable ref callback, so it focuses on mount and not on every render. */
 function focusOnce(element: HTMLElement | null): void {
   element?.focus();
 }

@@ -5,27 +5,27 @@ import type { ChildrenPage } from './znode';
 
 const pageSize = 2_000;
 const namesPageSize = 10_000;
-/** So many parents are read at a time. */
+/** Number of parents read in parallel. */
 const parentsAtOnce = 4;
-/** Of a list above this it is worth asking whether anything is below it: without their Stats children are read ten times as fast. */
+/** From this many children on, first check whether they are all leaves. Listing children without their stats is about ten times faster. */
 const longList = 500;
 
-/** A step of a search. */
+/** The results of one search step. */
 export interface Found {
   readonly paths: readonly string[];
-  /** So many znodes were looked at in this step. */
+  /** Number of znodes scanned in this step. */
   readonly lookedAt: number;
 }
 
-/** A znode whose children are still to be looked at, and their number. */
+/** A znode whose children have not been scanned yet, with their count. */
 interface Parent {
   readonly path: string;
   readonly children: number;
 }
 
 /**
- * Walks through the tree, level by level, and tells the znodes whose name contains a text, in capitals or not. A text that begins with `/` is the beginning
- * of a path: only what lies there is looked at. The caller goes on for as long as it wants more.
+ * Searches the tree breadth-first for znodes whose name contains the text, ignoring case. Text that starts with `/` is a path prefix, and
+ * only matching subtrees are scanned. The search advances only while the caller iterates.
  */
 export async function* findZnodes(text: string, signal: AbortSignal): AsyncGenerator<Found> {
   const isPath = text.startsWith('/');
@@ -53,7 +53,7 @@ interface FoundChild extends Parent {
   readonly name: string;
 }
 
-/** The children of several znodes, read side by side. */
+/** Reads the children of several znodes in parallel. */
 async function* pagesOf(parents: readonly Parent[], signal: AbortSignal): AsyncGenerator<readonly FoundChild[]> {
   let open = await Promise.all(
     parents.map(async ({ path, children }) => ({
@@ -80,7 +80,7 @@ async function* pagesOf(parents: readonly Parent[], signal: AbortSignal): AsyncG
   }
 }
 
-/** Whether no child has children itself: then all that is below the znode are its children. */
+/** Returns true if a znode has many children and all of them are leaves. */
 async function isFlat(path: string, children: number, signal: AbortSignal): Promise<boolean> {
   if (children < longList) return false;
   const [all, own] = await Promise.all([
@@ -90,7 +90,7 @@ async function isFlat(path: string, children: number, signal: AbortSignal): Prom
   return all !== null && Number(all.count ?? 0) === own?.stat?.numChildren;
 }
 
-/** Null where a znode is gone, or the caller may not read it: a search goes around that. */
+/** Returns null if the znode no longer exists or the caller may not read it, so that the search skips it. */
 async function unlessHidden<T>(answer: Promise<T>): Promise<T | null> {
   try {
     return await answer;

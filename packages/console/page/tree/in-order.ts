@@ -1,9 +1,9 @@
 import { call } from '../calls';
 
-/** The newest state that was seen, so that no later answer is older, though another replica may give it. */
+/** The highest zxid seen. It is sent as `minZxid` so that reads never go back in time after a failover. */
 let seenZxid = 0;
 
-/** As `call`, for operations on the tree. */
+/** Like `call`, but guarantees monotonic reads of the tree. */
 export async function callInOrder<T extends { readonly zxid?: string }>(method: string, request: object, signal?: AbortSignal): Promise<T> {
   const options = seenZxid > 0 ? { call: { minZxid: String(seenZxid) } } : {};
   const answer = await call<T>(method, { ...options, ...request }, signal === undefined ? {} : { signal });
@@ -15,7 +15,7 @@ export function saw(zxid: string | undefined): void {
   seenZxid = Math.max(seenZxid, Number(zxid ?? 0));
 }
 
-/** The cluster may be another one, which has not come so far. */
+/** Resets the highest seen zxid. The console may now be connected to a different cluster with lower zxids. */
 export function sawNothing(): void {
   seenZxid = 0;
 }

@@ -1,7 +1,10 @@
 import { useState } from 'preact/hooks';
 import { unsaved } from './unsaved';
 
-/** What was typed for a znode that was deleted before it was saved. Until it is forgotten the browser asks before it closes the page. */
+/**
+ * Shows the unsaved edit of a znode that was deleted. Until the edit is discarded, the browser asks for confirmation before closing the
+ * page.
+ */
 export function LostEdit({ path }: { readonly path: string }) {
   const [edited, setEdited] = useState(() => unsaved.get(path));
   if (edited === undefined) return null;

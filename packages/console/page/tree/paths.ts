@@ -1,9 +1,9 @@
-/** `/a` of `/a/b`, `/` of `/a`. */
+/** Returns `/a` for `/a/b`, and `/` for `/a`. */
 export function parentOf(path: string): string {
   return path.slice(0, Math.max(1, path.lastIndexOf('/')));
 }
 
-/** The last part; `/` of the root. */
+/** Returns the last path segment, or `/` for the root. */
 export function nameOf(path: string): string {
   return path === '/' ? path : path.slice(path.lastIndexOf('/') + 1);
 }
@@ -12,7 +12,7 @@ export function childOf(parent: string, name: string): string {
   return parent === '/' ? `/${name}` : `${parent}/${name}`;
 }
 
-/** `/`, `/a` and `/a/b` for `/a/b/c`. */
+/** Returns `/`, `/a` and `/a/b` for `/a/b/c`. */
 export function ancestorsOf(path: string): readonly string[] {
   if (path === '/') return [];
   const parts = path.split('/').slice(1, -1);

@@ -1,15 +1,15 @@
 import { hexLines } from './bytes';
 import { laidOut } from './json-layout';
 
-/** Data as a person reads it. */
+/** Znode data formatted for display. */
 export interface Reading {
   readonly kind: 'empty' | 'text' | 'JSON' | 'number' | 'binary';
   readonly text: string;
-  /** What else it may mean. */
+  /** An alternative interpretation, such as a timestamp. May be empty. */
   readonly remark: string;
 }
 
-/** The text that bytes are in UTF-8; null where they are none, or hold characters that nobody writes. */
+/** Decodes UTF-8. Returns null if the bytes are invalid UTF-8 or contain control characters. */
 export function textOf(bytes: Uint8Array): string | null {
   try {
     const text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
@@ -28,14 +28,14 @@ export function readingOf(bytes: Uint8Array): Reading {
   return json === null ? { kind: 'text', text, remark: '' } : { kind: 'JSON', text: json, remark: '' };
 }
 
-/** Counters of ZooKeeper's recipes are four or eight bytes, the highest first. */
+/** ZooKeeper recipes store counters as big-endian integers of 4 or 8 bytes. */
 function binaryNumberOf(bytes: Uint8Array): string {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   if (bytes.length === 4) return `as a whole number: ${view.getInt32(0)}`;
   return bytes.length === 8 ? `as a whole number: ${view.getBigInt64(0)}` : '';
 }
 
-/** Seconds or milliseconds since 1970, where that gives a day of this century. */
+/** Interprets a number as Unix seconds or milliseconds, if that gives a date in this century. */
 function momentOf(value: number): string {
   const ms = value > 1e11 ? value : value * 1_000;
   const isLikely = Number.isInteger(value) && ms >= Date.UTC(2001) && ms < Date.UTC(2100);

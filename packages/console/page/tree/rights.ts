@@ -8,14 +8,14 @@ const words: readonly (readonly [number, string])[] = [
   [16, 'change these rights'],
 ];
 
-/** What an entry of an access control list allows. */
+/** Describes the permissions of an ACL entry. */
 export function rightsInWords({ rights = 0 }: Acl): string {
   if (rights === 31) return 'everything';
   const allowed = words.filter(([right]) => (rights & right) !== 0).map(([, word]) => word);
   return allowed.length === 0 ? 'nothing' : allowed.join(', ');
 }
 
-/** Whom it is for. */
+/** Describes the identity of an ACL entry. */
 export function identityInWords({ identity = {} }: Acl): string {
   const { scheme = '', id = '' } = identity;
   switch (scheme) {

@@ -3,7 +3,7 @@ import { whole } from '../human';
 import { ErrorNote, PathLink } from '../parts';
 import { findZnodes } from './find-znodes';
 
-/** After so many it waits until somebody wants more. */
+/** The search pauses after this many results until the user asks for more. */
 const foundAtOnce = 200;
 const lookedAtOnce = 200_000;
 
@@ -16,7 +16,7 @@ interface Progress {
 
 const nothing: Progress = { paths: [], lookedAt: 0, state: 'searching', error: null };
 
-/** The znodes that a search finds, as it finds them. */
+/** Shows search results as they arrive. */
 export function SearchResults({ text, onChosen }: { readonly text: string; readonly onChosen: () => void }) {
   const [progress, setProgress] = useState(nothing);
   const goOn = useRef<() => void>(() => {});
@@ -29,7 +29,7 @@ export function SearchResults({ text, onChosen }: { readonly text: string; reado
       for await (const step of findZnodes(text, over.signal)) {
         if (over.signal.aborted) return;
         lookedAt += step.lookedAt;
-        // One step may have found thousands.
+        // A single step can return thousands of matches.
         let left = step.paths;
         do {
           const room = foundMax - paths.length;
@@ -46,7 +46,7 @@ export function SearchResults({ text, onChosen }: { readonly text: string; reado
       setProgress({ paths, lookedAt, state: 'over', error: null });
     };
     setProgress(nothing);
-    // Who is still typing wants no answer yet.
+    // Debounce while the user is typing.
     const timer = setTimeout(() => {
       search().catch((error: unknown) => {
         if (!over.signal.aborted) setProgress((before) => ({ ...before, state: 'over', error }));
@@ -83,7 +83,7 @@ export function SearchResults({ text, onChosen }: { readonly text: string; reado
   );
 }
 
-/** The arrows go from one result to the next. */
+/** Moves the focus between results with the arrow keys. */
 function moveFocus(event: KeyboardEvent): void {
   const { target, key, currentTarget } = event;
   if ((key !== 'ArrowDown' && key !== 'ArrowUp') || !(currentTarget instanceof HTMLElement) || !(target instanceof HTMLElement)) return;

@@ -1,6 +1,6 @@
-/** Names in order, each once. A list may have a hundred thousand and more. */
+/** Operations on a sorted array of unique names, which can have more than 100,000 entries. */
 
-/** Where a name stands, or would: the number of names before it. */
+/** Returns the index of a name, or the index at which it would be inserted. */
 export function placeOf(names: readonly string[], name: string): number {
   let low = 0;
   let high = names.length;
@@ -26,7 +26,7 @@ export function remove(names: string[], name: string): void {
   if (names[place] === name) names.splice(place, 1);
 }
 
-/** Both lists in one. `more` may be in any order. */
+/** Returns the sorted union of both arrays. `more` may be unsorted. */
 export function merged(names: readonly string[], more: readonly string[]): string[] {
   const added = [...more].sort();
   const all: string[] = [];

@@ -11,7 +11,7 @@ const kinds: Readonly<Record<string, string>> = {
   NODE_KIND_TTL: 'With a time to live',
 };
 
-/** What a znode tells about itself, in words. */
+/** Shows a znode's stat fields. */
 export function StatView({ stat }: { readonly stat: Stat }) {
   const { ctimeMs = '0', mtimeMs = '0', version = 0, cversion = 0, aversion = 0, kind = '', ownerSessionId = '0', ttlMs = '0' } = stat;
   return (
@@ -25,7 +25,7 @@ export function StatView({ stat }: { readonly stat: Stat }) {
           <a href={hashOf('sessions', `/${ownerSessionId}`)}>session {ownerSessionId}</a>
         </Fact>
       )}
-      {/* The root has no time of its own. */}
+      {/* The root has no timestamps. */}
       {ctimeMs !== '0' && (
         <Fact name="Created">
           <Ago ms={ctimeMs} />
@@ -59,7 +59,7 @@ function Fact({ name, children }: { readonly name: string; readonly children: Co
   );
 }
 
-/** Who may do what, a line for each. */
+/** Shows a znode's ACL, one entry per line. */
 export function RightsView({ acl }: { readonly acl: readonly Acl[] }) {
   return (
     <ul class="rights">

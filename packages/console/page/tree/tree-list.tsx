@@ -7,21 +7,21 @@ import type { Row } from './tree-rows';
 import { tree } from './tree-store';
 import { isEphemeral } from './znode';
 
-/** A finger needs more room than a mouse. */
+/** Touch screens need taller rows. */
 const rowPx = matchMedia('(pointer: coarse)').matches ? 40 : 28;
-/** Lines above and below the screen, for quick scrolling. */
+/** Extra rows rendered above and below the viewport for fast scrolling. */
 const spareRows = 10;
 
-/** The open part of the tree; only the lines on the screen are in the document. `selected`: the znode that is shown beside it, or ''. */
+/** A virtualized list of the expanded tree. `selected` is the path of the znode in the details pane, or ''. */
 export function TreeList({ selected }: { readonly selected: string }) {
   const version = useStore(tree.version);
   const frame = useRef<HTMLDivElement>(null);
   const [view, setView] = useState({ top: 0, height: 800 });
-  /** Where the keyboard is. */
+  /** Path of the row with the keyboard focus. */
   const [active, setActive] = useState(selected === '' ? '/' : selected);
-  /** A znode that is to be shown as soon as its line is known. */
+  /** Path to scroll into view as soon as its row is loaded. */
   const wanted = useRef('');
-  /** The line at the upper edge: it stays there while others come above it. */
+  /** Scroll anchor: the top row stays in place when rows are inserted above it. */
   const edge = useRef({ path: '/', offset: 0 });
 
   const edgeIndex = tree.rows.indexOf(edge.current.path);
@@ -54,7 +54,7 @@ export function TreeList({ selected }: { readonly selected: string }) {
     observer.observe(element);
     return () => observer.disconnect();
   }, []);
-  // Somebody follows a link to a znode: the way to it is opened.
+  // Expand the ancestors of the selected znode, for example after the user follows a link.
   useEffect(() => {
     if (selected === '') return;
     for (const path of ancestorsOf(selected)) tree.open(path);
@@ -90,7 +90,7 @@ export function TreeList({ selected }: { readonly selected: string }) {
       ArrowLeft: () => (isOpen ? tree.close(active) : move(tree.rows.indexOf(parentOf(active)))),
       Enter: () => go('tree', active),
       ' ': () => tree.toggle(active),
-      // They act on the znode that is shown: the first press shows the marked one.
+      // These shortcuts act on the open znode, so the first key press opens the focused row.
       ...(active !== (selected || '/') && Object.fromEntries(['e', 'n', 'Delete'].map((key) => [key, () => go('tree', active)]))),
     };
     const step = steps[event.key];
@@ -152,7 +152,7 @@ function TreeRow({
       {...(mayOpen && { 'aria-expanded': isOpen })}
       style={{ top: `${top}px`, height: `${rowPx}px`, paddingLeft: `${(level - 1) * 0.9}rem` }}
       onClick={(event) => {
-        // With a key it is a link for another tab.
+        // With a modifier key, let the browser open the link in another tab.
         if (!event.ctrlKey && !event.metaKey && !event.shiftKey) go('tree', path);
       }}
     >

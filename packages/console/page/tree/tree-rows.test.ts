@@ -39,7 +39,7 @@ test('changes that overtake the list they belong to are not undone by it', () =>
   tree.created('/made');
   tree.addPage('/', ['gone', 'kept'], 11);
   expect(paths(tree)).toEqual(['/', '/kept', '/made']);
-  // A page that is newer than the deletion knows better.
+  // A page that is newer than the deletion takes precedence.
   tree.addPage('/', ['gone'], 13);
   expect(paths(tree)).toContain('/gone');
 });

@@ -1,28 +1,28 @@
 import { childOf, nameOf, parentOf } from './paths';
 import { has, insert, merged, placeOf, remove } from './sorted-names';
 
-/** A line of the tree. */
+/** A row of the tree view. */
 export interface Row {
   readonly path: string;
   readonly name: string;
   /** 1 for the root. */
   readonly level: number;
   readonly isOpen: boolean;
-  /** Its place among its siblings, from 1, and their number. */
+  /** 1-based position among the siblings. */
   readonly place: number;
   readonly siblings: number;
 }
 
-/** A znode whose children are shown. */
+/** An expanded znode. */
 class OpenNode {
   names: string[] = [];
   readonly opened = new Map<string, OpenNode>();
-  /** The names that were deleted while their list was read, with the zxid: an older page may still have them. */
+  /** Names deleted while the children were loading, with the zxid of the deletion. An older page may still contain them. */
   readonly deleted = new Map<string, number>();
   isReading = true;
   isWhole = false;
 
-  /** The children that are open too, with their places. */
+  /** Returns the expanded children with their indexes, in order. */
   openChildren(): { readonly place: number; readonly node: OpenNode }[] {
     return [...this.opened]
       .map(([name, node]) => ({ name, place: placeOf(this.names, name), node }))
@@ -30,25 +30,25 @@ class OpenNode {
       .sort((one, other) => one.place - other.place);
   }
 
-  /** All lines below it. */
+  /** Returns the number of rows below this znode. */
   lines(): number {
     return this.openChildren().reduce((sum, { node }) => sum + node.lines(), this.names.length);
   }
 }
 
 /**
- * The lines of a tree in which some znodes are open. They are never written down as a list: one parent may have a hundred thousand, of which
- * a screen shows forty.
+ * The rows of a partially expanded tree. Rows are computed on demand and never stored as a flat list, because a parent can have 100,000
+ * children while the screen shows about 40.
  */
 export class TreeRows {
   private root: OpenNode | null = null;
 
-  /** The line of the root counts. */
+  /** Number of rows, including the root. */
   get count(): number {
     return 1 + (this.root?.lines() ?? 0);
   }
 
-  /** The paths of all open znodes, parents first. */
+  /** Paths of all expanded znodes, parents first. */
   get openPaths(): readonly string[] {
     const paths: string[] = [];
     const visit = (path: string, node: OpenNode): void => {
@@ -63,7 +63,7 @@ export class TreeRows {
     return this.find(path) !== null;
   }
 
-  /** Whether all children are known. */
+  /** Returns true if all children have been loaded. */
   isWhole(path: string): boolean {
     return this.find(path)?.isWhole === true;
   }
@@ -72,7 +72,7 @@ export class TreeRows {
     return this.find(path)?.names.length ?? 0;
   }
 
-  /** The parent must be open. */
+  /** Expands a znode. Its parent must be expanded. */
   open(path: string): void {
     if (path === '/') this.root ??= new OpenNode();
     else if (!this.isOpen(path)) this.find(parentOf(path))?.opened.set(nameOf(path), new OpenNode());
@@ -83,7 +83,7 @@ export class TreeRows {
     else this.find(parentOf(path))?.opened.delete(nameOf(path));
   }
 
-  /** Its children are read anew; those that are open stay so if they are still there. */
+  /** Prepares to reload a znode's children. Expanded children stay expanded if they still exist. */
   clear(path: string): void {
     const node = this.find(path);
     if (node === null) return;
@@ -93,7 +93,7 @@ export class TreeRows {
     node.isWhole = false;
   }
 
-  /** A page of children, as they were at `zxid`. */
+  /** Adds a page of children that was read at `zxid`. */
   addPage(path: string, names: readonly string[], zxid: number): void {
     const node = this.find(path);
     if (node === null) return;
@@ -103,7 +103,7 @@ export class TreeRows {
     );
   }
 
-  /** No further page is read; `isWhole`: there is none. */
+  /** Marks loading as finished. `isComplete` is false if pages were left unread. */
   finish(path: string, isWhole = true): void {
     const node = this.find(path);
     if (node === null) return;
@@ -129,7 +129,7 @@ export class TreeRows {
     parent.opened.delete(name);
   }
 
-  /** At most `count` lines from the line `first` on. */
+  /** Returns up to `count` rows, starting at index `first`. */
   slice(first: number, count: number): readonly Row[] {
     const rows: Row[] = [];
     if (first <= 0 && count > 0) {
@@ -139,7 +139,7 @@ export class TreeRows {
     return rows;
   }
 
-  /** The line of a znode; −1 where it is not shown. */
+  /** Returns the row index of a znode, or -1 if it has no row. */
   indexOf(path: string): number {
     if (path === '/') return 0;
     let index = 0;
@@ -154,11 +154,11 @@ export class TreeRows {
     return index;
   }
 
-  /** Adds lines below `node`, without the first `skip` ones; answers how many are still to be skipped behind it. */
+  /** Appends the rows below `node`, skipping the first `skip`. Returns the number of rows still to skip. */
   private collect(node: OpenNode, path: string, level: number, skip: number, count: number, rows: Row[]): number {
     let left = skip;
     let from = 0;
-    /** The lines of the children from `from` on, up to before `to`. */
+    /** Appends the rows of the children in the range [from, to). */
     const add = (to: number, isLastOpen: boolean): void => {
       const passed = Math.min(left, to - from);
       for (let place = from + passed; place < to && rows.length < count; place += 1) {

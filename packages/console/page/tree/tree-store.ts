@@ -7,19 +7,19 @@ import { TreeRows } from './tree-rows';
 import type { ChildrenPage, Stat } from './znode';
 
 const pageSize = 10_000;
-/** A browser can show no element that is much higher than so many lines. */
+/** Browsers cannot render an element much taller than this many rows. */
 const childrenMax = 400_000;
-/** The Stats of so many znodes are kept; those on the screen are read again when they are needed. */
+/** Size of the stat cache. Stats of visible rows are reloaded on demand. */
 const factsMax = 5_000;
 const flashMs = 1_600;
-/** The znodes on the screen are looked at again after this: new data anywhere in the tree would be too much to be told of. */
+/** Poll interval for the stats of visible rows. Watching data changes in the whole tree would be too expensive. */
 const lookMs = 1_000;
-/** Pictures are no closer together, however much changes. */
+/** Minimum interval between two renders. */
 const pictureMs = 80;
 
 interface Fact {
   readonly stat: Stat | null;
-  /** It has changed since this zxid. */
+  /** The zxid of the change that made this entry stale, or 0 if it is current. */
   readonly staleSinceZxid: number;
 }
 
@@ -28,10 +28,10 @@ interface MultiReadResponse {
   readonly zxid?: string;
 }
 
-/** The part of the tree that is open, kept as it is in the cluster. */
+/** Keeps the expanded part of the tree in sync with the cluster. */
 class TreeStore {
   readonly rows = new TreeRows();
-  /** Grows with each change of what is shown. */
+  /** Incremented on every visible change. */
   readonly version = new Store(0);
   readonly failure = new Store<unknown>(null);
   private readonly facts = new Map<string, Fact>();
@@ -42,7 +42,7 @@ class TreeStore {
   private isDrawing = false;
   private drawnAtMs = -Infinity;
 
-  /** Follows the cluster until the answer is called. */
+  /** Starts watching the cluster. Returns a function that stops watching. */
   follow(): () => void {
     this.rows.open('/');
     const stop = followChanges('/', ['EVENT_TYPE_NODE_CREATED', 'EVENT_TYPE_NODE_DELETED'], {
@@ -82,17 +82,17 @@ class TreeStore {
     this.draw();
   }
 
-  /** Null: it is not known (yet). */
+  /** Returns null if the stat is not loaded. */
   statOf(path: string): Stat | null {
     return this.facts.get(path)?.stat ?? null;
   }
 
-  /** It has just changed. */
+  /** Returns true if the znode changed recently enough to be highlighted. */
   isFresh(path: string): boolean {
     return performance.now() - (this.changedAtMs.get(path) ?? -Infinity) < flashMs;
   }
 
-  /** Reads the Stats of znodes that are on the screen, where they are missing or have changed. */
+  /** Sets the visible paths, and loads their stats if they are missing or stale. */
   async want(paths: readonly string[]): Promise<void> {
     this.shown = paths;
     const missing = paths.filter((path) => {
@@ -128,13 +128,13 @@ class TreeStore {
       }
       if (isNews) this.draw();
     } catch {
-      // The next look at the screen asks again; what is wrong is told at the top.
+      // The next poll retries. The page header reports connection failures.
     } finally {
       this.isReadingFacts = false;
     }
   }
 
-  /** Reads all children, page by page; each page is shown as it comes. */
+  /** Loads all children page by page, and renders each page as it arrives. */
   private async read(path: string): Promise<void> {
     this.reading.get(path)?.abort();
     const reading = new AbortController();
@@ -154,7 +154,7 @@ class TreeStore {
       this.rows.finish(path, pageToken === '');
     } catch (error) {
       if (reading.signal.aborted) return;
-      // One that has gone meanwhile is told by the watch.
+      // NONODE is not an error here: the watch reports the deletion.
       if (!(error instanceof CallError && error.reason === 'NONODE')) this.failure.set(error);
       if (path !== '/') this.rows.close(path);
     } finally {
@@ -182,7 +182,7 @@ class TreeStore {
     if (fact !== undefined) this.facts.set(path, { stat: fact.stat, staleSinceZxid: zxid });
   }
 
-  /** Once for all that has changed until the next picture. */
+  /** Schedules one render for all changes until the next frame. */
   private draw(): void {
     if (this.isDrawing) return;
     this.isDrawing = true;
@@ -195,5 +195,5 @@ class TreeStore {
   }
 }
 
-/** It stays as it is while other views are shown. */
+/** A singleton, so that the tree keeps its state while other views are open. */
 export const tree = new TreeStore();

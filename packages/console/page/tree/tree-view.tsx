@@ -8,7 +8,7 @@ import { TreeList } from './tree-list';
 import { tree } from './tree-store';
 import { ZnodeView } from './znode-view';
 
-/** The tree, and beside it the znode that the address names: `#/tree/app/config`. */
+/** The Tree view: the tree, and next to it the znode named in the URL, such as `#/tree/app/config`. */
 export function TreeView({ rest }: { readonly rest: string }) {
   const failure = useStore(tree.failure);
   const [search, setSearch] = useState('');
@@ -18,7 +18,7 @@ export function TreeView({ rest }: { readonly rest: string }) {
   const focus = (selector: string): void => side.current?.querySelector<HTMLElement>(selector)?.focus();
   useKeys({
     Escape: () => {
-      // On a narrow screen the znode stands in place of the tree.
+      // On a narrow screen, the details pane replaces the tree.
       if (side.current?.offsetParent === null) go('tree');
       requestAnimationFrame(() => focus('[role=tree]'));
     },
@@ -32,7 +32,7 @@ export function TreeView({ rest }: { readonly rest: string }) {
   const onSideKey = (event: KeyboardEvent): void => {
     if (event.key !== 'Escape') return;
     setSearch('');
-    // The tree is there again with the next picture.
+    // The tree is rendered again on the next frame.
     requestAnimationFrame(() => focus('[role=tree]'));
   };
 

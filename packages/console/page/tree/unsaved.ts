@@ -1,23 +1,26 @@
 import type { Draft } from './draft';
 import type { Znode } from './znode';
 
-/** The data that an edit replaces. Versions alone do not tell: those of a znode that was deleted and made again begin at 0 again. */
+/**
+ * Identifies the data that an edit is based on. The version alone is not enough, because it restarts at 0 if the znode is deleted and
+ * recreated.
+ */
 export interface Replaced {
   readonly version: number;
   readonly mzxid: string;
 }
 
-/** Data that is being edited. */
+/** An edit in progress. */
 export interface Edited extends Draft, Replaced {}
 
 export function replacedIn({ stat = {} }: Znode): Replaced {
   return { version: stat.version ?? 0, mzxid: stat.mzxid ?? '0' };
 }
 
-/** What was typed and not saved, by path: who looks at another znode in between finds it again. */
+/** Unsaved edits by path. They survive navigation to other znodes. */
 export const unsaved = new Map<string, Edited>();
 
-// The browser asks before it closes the page.
+// Ask for confirmation before the page closes with unsaved edits.
 addEventListener('beforeunload', (event) => {
   if (unsaved.size > 0) event.preventDefault();
 });

@@ -20,10 +20,10 @@ interface AclAnswer {
   readonly zxid?: string;
 }
 
-/** The znode is looked at so often: a watch of its own would take one of the six connections that a browser has for all windows of the page. */
+/** The znode is polled, because a dedicated watch would use one of the six connections that the browser allows for all tabs. */
 const lookMs = 250;
 
-/** A znode with its data, Stat and rights, as it is at the moment. */
+/** Live view of a znode's data, stat and ACL. */
 export function ZnodeView({ path }: { readonly path: string }) {
   const { znode, changes, error } = useZnode(path);
   const acl = useAcl(path, znode?.stat);
@@ -34,10 +34,10 @@ export function ZnodeView({ path }: { readonly path: string }) {
   const isGone = error instanceof CallError && error.reason === 'NONODE';
   const isThere = znode !== null && !isGone;
   const mayHaveChildren = isThere && !isEphemeral(stat);
-  // What is below /zookeeper is the cluster's own.
+  // The root and the reserved /zookeeper subtree cannot be deleted.
   const mayGo = isThere && !/^\/(zookeeper(\/|$)|$)/.test(path);
   const openByKey = (what: typeof open) => () => {
-    // On a narrow screen the tree stands in place of the znode: what is acted on is shown first.
+    // On a narrow screen the tree hides the details pane, so show the znode before acting on it.
     if (article.current?.offsetParent === null) go('tree', path);
     else setOpen(what);
   };
@@ -92,21 +92,21 @@ export function ZnodeView({ path }: { readonly path: string }) {
   );
 }
 
-/** In turn: a class that stays does not flash again. */
+/** Alternating class names. A CSS animation restarts only if the class changes. */
 const flashes = ['flash', 'flash-again'];
 
 interface Current {
-  /** As it was read last; null: never yet. */
+  /** The last successful read, or null before the first. */
   readonly znode: Znode | null;
-  /** How often its data has changed since it is shown. */
+  /** Number of data changes since the view opened. */
   readonly changes: number;
   readonly error: unknown;
 }
 
-/** Reads a znode, and reads it again when it changes. */
+/** Reads a znode and reloads it when it changes. */
 function useZnode(path: string): Current {
   const [current, setCurrent] = useState<Current>({ znode: null, changes: 0, error: null });
-  /** As it was when it was read last; null: it could not be read. */
+  /** The stat of the last read, or null if that read failed. */
   const read = useRef<Stat | null>(null);
   useRepeatedly(
     lookMs,
@@ -134,12 +134,15 @@ function useZnode(path: string): Current {
   return current;
 }
 
-/** Whether neither its data nor its children nor its rights have changed. */
+/** Returns true if the data, children and ACL are all unchanged. */
 function isSame(one: Stat, other: Stat): boolean {
   return one.mzxid === other.mzxid && one.pzxid === other.pzxid && one.aversion === other.aversion;
 }
 
-/** Null: not known, or not for this caller. Of a znode that was made anew the rights may be others with the same version. */
+/**
+ * Returns null if the ACL is not loaded or the caller may not read it. Also reloads when czxid changes, because a recreated znode can have
+ * a different ACL with the same version.
+ */
 function useAcl(path: string, stat: Stat | undefined): readonly Acl[] | null {
   const [acl, setAcl] = useState<readonly Acl[] | null>(null);
   useEffect(() => {

@@ -1,4 +1,4 @@
-/** What the cluster says of znodes, as JSON: defaults are left out, 64-bit numbers are text. */
+/** Znode messages in proto3 JSON: default values are omitted and 64-bit integers are strings. */
 
 export interface Stat {
   readonly czxid?: string;

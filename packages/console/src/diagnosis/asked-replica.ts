@@ -1,10 +1,10 @@
 import type { Examination, ReplicaStatus } from '@grove/wire';
 
-/** Why a replica does not say how it is. */
+/** The reason why a replica returned no diagnostics. */
 export interface Silence {
   /**
-   * `hangs`: there is no answer in time; `down`: it cannot be reached; `refuses`: the caller is not the superuser that it wants; `old`: its version does
-   * not know the question.
+   * `hangs`: the request timed out. `down`: the replica is unreachable. `refuses`: the caller is not the replica's superuser. `old`: the
+   * replica's version does not implement the RPC.
    */
   readonly kind: 'hangs' | 'down' | 'refuses' | 'old';
   readonly reason: string;
@@ -12,14 +12,14 @@ export interface Silence {
 
 export interface AskedReplica {
   readonly endpoint: string;
-  /** Its number; null: it is not known who should be there. */
+  /** The replica ID, or null if it is not known which replica is at this endpoint. */
   readonly replica: number | null;
-  /** Null: it does not answer. */
+  /** Null if the replica did not respond. */
   readonly status: ReplicaStatus | null;
-  /** Null: see `silence`. */
+  /** Null if the request failed; `silence` has the reason. */
   readonly examination: Examination | null;
   readonly silence: Silence | null;
-  /** By so much its clock is ahead of this machine's, at least and at most; null: not known. */
+  /** Lower and upper bound on how far the replica's clock is ahead of the local clock. Null if unknown. */
   readonly clockAheadMs: { readonly least: number; readonly most: number } | null;
 }
 

@@ -1,4 +1,4 @@
-/** What the replicas say, put together and judged, for whoever shows it: the command line and the console's page. Computation alone. */
+/** Combines and evaluates the replicas' diagnostics for the CLI and the web console. Performs no I/O. */
 export { isAnswering } from './asked-replica';
 export type { AskedReplica, Silence } from './asked-replica';
 export { judgeCluster } from './judge';

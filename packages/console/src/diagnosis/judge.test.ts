@@ -71,7 +71,7 @@ const found = (...[asked, behind]: Parameters<typeof judged>): string[] =>
 
 test('a healthy cluster gives no finding', () => {
   expect(found([answers(1), answers(2), answers(3)])).toEqual([]);
-  // Clocks are compared by what is certain.
+  // Clock skew below the threshold is not reported.
   expect(found([answers(1), answers(2, { aheadMs: 1_900 }), answers(3)])).toEqual([]);
 });
 

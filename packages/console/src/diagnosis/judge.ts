@@ -2,12 +2,12 @@ import type { ClusterMember } from '@grove/wire';
 import { isAnswering, type AskedReplica } from './asked-replica';
 import type { ClusterFinding, WholeCluster } from './whole-cluster';
 
-/** Times of znodes and the end of certificates go by these clocks; sessions and elections do not. */
+/** Clock skew that triggers a warning. Znode timestamps and certificate expiry depend on wall clocks; sessions and elections do not. */
 const CLOCKS_APART_MS = 2_000;
 
 const order = ['problem', 'warning', 'note'];
 
-/** What is wrong with the cluster or will be, worst first: what its replicas say of themselves, and what shows only when all are looked at together. */
+/** Returns the cluster's health findings, most severe first. They combine each replica's own findings with checks across replicas. */
 export function judgeCluster(cluster: WholeCluster): readonly ClusterFinding[] {
   const found = [
     ...leadership(cluster),
@@ -82,7 +82,7 @@ function peerOf(members: readonly ClusterMember[], replica: number): string {
   return members.find((member) => member.replica === replica)?.peerAddress ?? `replica ${replica}`;
 }
 
-/** Members that do not answer, and endpoints that lead to nobody. */
+/** Reports unresponsive members and dead endpoints. */
 function* absence({ asked, members, leader, heard }: WholeCluster): Iterable<ClusterFinding> {
   for (const each of asked) {
     const { replica, endpoint, silence } = each;
@@ -137,7 +137,7 @@ function* absence({ asked, members, leader, heard }: WholeCluster): Iterable<Clu
   }
 }
 
-/** Whether the next failure is borne. */
+/** Warns if the cluster cannot tolerate another failure. */
 function* spares(cluster: WholeCluster): Iterable<ClusterFinding> {
   const { asked, leader, heard } = cluster;
   const { voters, needed } = majority(cluster);
@@ -170,7 +170,7 @@ function* spares(cluster: WholeCluster): Iterable<ClusterFinding> {
   }
 }
 
-/** What several say in the same words is told once. */
+/** Collects the replicas' own findings and merges identical ones. */
 function ownFindings({ asked }: WholeCluster): ClusterFinding[] {
   const merged = new Map<string, ClusterFinding>();
   for (const { replica, examination } of asked) {
@@ -192,7 +192,7 @@ function lag({ behind }: WholeCluster): ClusterFinding[] {
   }));
 }
 
-/** Apart for certain, however long the answers took. */
+/** Reports only clock skew that request latency cannot explain. */
 function* clocks({ asked }: WholeCluster): Iterable<ClusterFinding> {
   const known = asked.flatMap(({ replica, clockAheadMs }) =>
     replica === null || clockAheadMs === null ? [] : [{ replica, ...clockAheadMs }],

@@ -1,19 +1,19 @@
 import type { SessionDetails } from '@grove/wire';
 
-/** A session as all replicas know it together. */
+/** A session, merged from the reports of all replicas. */
 export interface KnownSession extends SessionDetails {
-  /** The replica that has heard of it last; null: none of those that answer ever has. */
+  /** The replica that saw the session's most recent activity, or null if no responding replica has seen any. */
   readonly replica: number | null;
 }
 
-/** Adds what one more replica says of a session. Of each session the replica counts that heard of it last. */
+/** Merges one replica's report of a session. The report with the most recent activity wins. */
 export function addSession(known: Map<number, KnownSession>, session: SessionDetails, replica: number | null): void {
   const other = known.get(session.sessionId);
   const isNearer = (session.silentMs ?? Infinity) < (other?.silentMs ?? Infinity);
   if (other === undefined || isNearer) known.set(session.sessionId, { ...session, replica: session.silentMs === null ? null : replica });
 }
 
-/** By their ids. */
+/** Returns the merged sessions, sorted by ID. */
 export function mergedSessions(
   lists: readonly { readonly replica: number | null; readonly sessions: readonly SessionDetails[] }[],
 ): KnownSession[] {

@@ -1,9 +1,9 @@
 import type { Traffic, TrafficShare } from '@grove/wire';
 
-/** A second's worth, of one client or one path. */
+/** Per-second rates for one client or path. */
 export interface Rate {
   readonly name: string;
-  /** Null: of several. */
+  /** Null if the rate is summed over replicas. */
   readonly replica: number | null;
   readonly reads: number;
   readonly writes: number;
@@ -12,14 +12,14 @@ export interface Rate {
 }
 
 export interface TrafficRates {
-  /** Null: no replica has told anything. */
+  /** Null if no replica responded. */
   readonly total: Rate | null;
-  /** Those with the most requests first, as below. */
+  /** Clients and paths are sorted by descending request rate. */
   readonly clients: readonly Rate[];
   readonly paths: readonly Rate[];
 }
 
-/** What the replicas tell, put together: a client has one replica, a path may be read at all of them. */
+/** Combines the replicas' traffic reports. Clients are listed per replica; paths are summed over all replicas. */
 export function trafficRates(told: readonly { readonly replica: number | null; readonly traffic: Traffic }[]): TrafficRates {
   const clients = told.flatMap(({ replica, traffic }) => traffic.clients.map((share) => rateOf(share, traffic, replica)));
   const paths = together(told.flatMap(({ traffic }) => traffic.paths.map((share) => rateOf(share, traffic, null))));
@@ -32,7 +32,7 @@ function rateOf({ name, reads, writes, requestBytes, sessionIds }: TrafficShare,
   return { name, replica, reads: reads * perSecond, writes: writes * perSecond, bytes: requestBytes * perSecond, sessions: sessionIds };
 }
 
-/** What has the same name, at whichever replica. */
+/** Sums the rates that have the same name. */
 function together(rates: readonly Rate[]): Rate[] {
   const byName = new Map<string, Rate>();
   for (const rate of rates) {
@@ -46,7 +46,7 @@ function mostFirst(rates: readonly Rate[]): Rate[] {
   return [...rates].sort((one, other) => other.reads + other.writes - one.reads - one.writes);
 }
 
-/** Three digits that count. */
+/** Rounds to an integer from 100 up, and to two significant digits below that. */
 export function roundedRate(value: number): string {
   return value >= 100 ? String(Math.round(value)) : String(Number(value.toPrecision(2)));
 }

@@ -1,16 +1,16 @@
 import type { ClusterMember, Finding } from '@grove/wire';
 import { isAnswering, type AskedReplica } from './asked-replica';
 
-/** What all replicas have said, put together. */
+/** The cluster's state, combined from the responses of all replicas. */
 export interface WholeCluster {
   readonly asked: readonly AskedReplica[];
-  /** As the replica has them that is furthest; none where no version says it. */
+  /** Membership according to the most up-to-date replica. Empty if no replica's version reports it. */
   readonly members: readonly ClusterMember[];
-  /** The one that leads, or that others follow; 0: there is none. */
+  /** ID of the leader in the highest reported term, or 0 if there is no leader. */
   readonly leader: number;
-  /** Members that the leader hears, itself included. */
+  /** IDs of the leader and the members that are caught up with it. */
   readonly heard: readonly number[];
-  /** What some had committed at the first look and others had not applied when the last one ended. */
+  /** Replicas that, by the last poll, had not applied what was committed at the first poll. */
   readonly behind: readonly Lag[];
 }
 
@@ -19,12 +19,12 @@ export interface Lag {
   readonly entries: number;
 }
 
-/** A finding, and whom it is about; nobody: the cluster. */
+/** A finding and the replicas it affects. An empty list means the whole cluster. */
 export interface ClusterFinding extends Omit<Finding, 'ofCluster'> {
   readonly replicas: readonly number[];
 }
 
-/** `behind` comes from a second look. */
+/** The caller computes `behind` from a second poll. */
 export function wholeOf(asked: readonly AskedReplica[], behind: readonly Lag[] = []): WholeCluster {
   const answering = asked.filter(isAnswering);
   const furthest = [...answering].sort((one, other) => other.status.appliedIndex - one.status.appliedIndex);
@@ -36,12 +36,15 @@ export function wholeOf(asked: readonly AskedReplica[], behind: readonly Lag[] =
   return { asked, members, leader, heard, behind };
 }
 
-/** The highest index that anybody knows to be committed. */
+/** Returns the highest commit index that any replica reports. */
 export function committedOf(asked: readonly AskedReplica[]): number {
   return Math.max(0, ...asked.map(({ status }) => status?.commitIndex ?? 0));
 }
 
-/** Who has not applied what was `committed` at an earlier look. One without a leader has a worse trouble than that. */
+/**
+ * Returns the replicas that have not applied `committed`, a commit index from an earlier poll. Replicas without a leader are reported
+ * separately.
+ */
 export function behindOf(asked: readonly AskedReplica[], committed: number): readonly Lag[] {
   return asked.filter(isAnswering).flatMap(({ replica, status }) => {
     const entries = committed - status.appliedIndex;
