@@ -4,7 +4,7 @@ const { localStorage: given } = globalThis as { localStorage?: unknown };
 const provide = (storage: unknown): void => void Object.defineProperty(globalThis, 'localStorage', { configurable: true, value: storage });
 afterEach(() => provide(given));
 
-test('where site data is blocked, a value is known until the page is closed', () => {
+test('falls back to memory if site data is blocked', () => {
   Object.defineProperty(globalThis, 'localStorage', {
     configurable: true,
     get: () => {
@@ -16,7 +16,7 @@ test('where site data is blocked, a value is known until the page is closed', ()
   expect(recall('a')).toBe('one');
 });
 
-test('elsewhere the browser keeps it', () => {
+test('uses localStorage if it is available', () => {
   const kept = new Map<string, string>();
   provide({ getItem: (key: string) => kept.get(key) ?? null, setItem: (key: string, value: string) => kept.set(key, value) });
   keep('b', 'two');

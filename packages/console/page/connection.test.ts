@@ -11,7 +11,7 @@ afterEach(() => jest.useRealTimers());
 
 const watch = {};
 
-test('a replica that answers reads does not make good that nobody tells of changes', () => {
+test('a successful read does not clear the error while a watch is interrupted', () => {
   watchBroke(watch, 'no leader');
   answeredBy('b:1');
   expect(connection.get()).toMatchObject({ replica: 'a:1', trouble: 'no leader' });
@@ -19,14 +19,14 @@ test('a replica that answers reads does not make good that nobody tells of chang
   expect(connection.get()).toMatchObject({ replica: 'b:1', trouble: '', lost: 'a:1' });
 });
 
-test('a watch that nobody wants any more holds up nothing', () => {
+test('a canceled watch does not keep the connection in the error state', () => {
   watchBroke(watch, 'no leader');
   watchEnded(watch);
   answeredBy('a:1');
   expect(connection.get().trouble).toBe('');
 });
 
-test('when the console itself has ended no replica is blamed, until the console answers', () => {
+test('reports the console server as the cause until it responds again', () => {
   troubled('the console does not answer', true);
   watchBroke(watch, 'the answer broke off');
   expect(connection.get()).toMatchObject({ trouble: 'the console does not answer', isConsoleGone: true });

@@ -6,9 +6,9 @@ test.each([
   [12 * 60_000, '12 min'],
   [47 * 3_600_000, '47 h'],
   [8 * 86_400_000, '8 days'],
-])('%d ms are %s', (ms, text) => expect(duration(ms)).toBe(text));
+])('formats %d ms as %s', (ms, text) => expect(duration(ms)).toBe(text));
 
-test('what was long ago is told by its day', () => {
+test('formats old timestamps as dates', () => {
   const nowMs = Date.UTC(2026, 5, 15);
   expect([ago(nowMs, nowMs), ago(nowMs - 60_000, nowMs), ago(Date.UTC(2025, 0, 2), nowMs)]).toEqual([
     'just now',
@@ -22,4 +22,4 @@ test.each([
   [999, '999 B'],
   [1_500, '1.5 KB'],
   [20_000_000, '20 MB'],
-])('%d bytes are %s', (count, text) => expect(bytes(count)).toBe(text));
+])('formats %d bytes as %s', (count, text) => expect(bytes(count)).toBe(text));

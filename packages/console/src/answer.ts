@@ -36,14 +36,14 @@ export function answerer(guard: Guard, page: ReadonlyMap<string, PageFile>, call
       if (refusal === null) void answerCall(request, response, path, calls);
       else refuse(response, refusal);
     } else {
-      refuse(response, { status: 405, code: 'unimplemented', message: 'only GET and POST are known here' });
+      refuse(response, { status: 405, code: 'unimplemented', message: 'method not allowed; use GET or POST' });
     }
   };
 }
 
 function sendFile(response: ServerResponse, file: PageFile | undefined, isHead: boolean): void {
   if (file === undefined) {
-    refuse(response, { status: 404, code: 'not_found', message: 'there is no such page; the console is at /' });
+    refuse(response, { status: 404, code: 'not_found', message: 'page not found; the console is at /' });
     return;
   }
   response.writeHead(200, { 'content-type': file.type, 'content-length': file.content.length });
@@ -53,12 +53,12 @@ function sendFile(response: ServerResponse, file: PageFile | undefined, isHead: 
 async function answerCall(request: IncomingMessage, response: ServerResponse, path: string, calls: ClusterCalls): Promise<void> {
   const [, replica, service, method] = callPath.exec(path) ?? [];
   if (service === undefined || method === undefined) {
-    refuse(response, { status: 404, code: 'unimplemented', message: `there is no call ${path}` });
+    refuse(response, { status: 404, code: 'unimplemented', message: `unknown RPC path ${path}` });
     return;
   }
   const text = await readBody(request);
   if (text === null) {
-    refuse(response, { status: 413, code: 'resource_exhausted', message: `a request has at most ${bodyBytesMax} bytes` });
+    refuse(response, { status: 413, code: 'resource_exhausted', message: `the request body exceeds ${bodyBytesMax} bytes` });
     return;
   }
   const body = objectIn(text);

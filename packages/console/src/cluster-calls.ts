@@ -148,7 +148,7 @@ export class ClusterCalls {
   private async readAddresses(signal: AbortSignal): Promise<void> {
     const question = { service: 'grove.v1.MaintenanceService', method: 'ListMembers', body: {}, replica: null };
     const { status, content } = await this.askInTurn(question, signal);
-    if (status !== 200 || !Buffer.isBuffer(content)) throw new Error('the members of the cluster are not known');
+    if (status !== 200 || !Buffer.isBuffer(content)) throw new Error('could not list the cluster members');
     const { members = [] } = JSON.parse(content.toString('utf8')) as {
       readonly members?: readonly { readonly replica: number; readonly clientAddress?: string }[];
     };
@@ -159,7 +159,7 @@ export class ClusterCalls {
 
 /** Reads a unary response body. Throws ReplicaUnavailableError if it is interrupted or stalls. */
 async function wholeOf(message: IncomingMessage, endpoint: string, withinMs: number): Promise<Buffer> {
-  const timer = setTimeout(() => message.destroy(new Error('its answer stopped')), withinMs);
+  const timer = setTimeout(() => message.destroy(new Error('the response stalled')), withinMs);
   try {
     const pieces: Buffer[] = [];
     for await (const piece of message) pieces.push(piece as Buffer);

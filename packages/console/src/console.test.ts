@@ -56,8 +56,8 @@ function send(port: number, method: string, path: string, headers: Readonly<Reco
 
 const value = (_: Asked, response: Parameters<typeof json>[0]): void => json(response, 200, { data: 'aGVsbG8=' });
 
-describe('who may ask', () => {
-  test('a call of the page is passed on, without what names the page', async () => {
+describe('request authentication', () => {
+  test('forwards an RPC without the headers that authenticate the page', async () => {
     const replica = await standIn(value);
     const console = await consoleFor([replica]);
     expect(await post(console, getData, '{"path":"/a"}')).toEqual({
@@ -79,14 +79,14 @@ describe('who may ask', () => {
     ['that names no origin', { origin: '' }, 403],
     ['as a form sends it', { 'content-type': 'text/plain' }, 415],
     ['for a name that somebody pointed to this machine', { host: 'evil.example:7480', origin: 'http://evil.example:7480' }, 421],
-  ])('a call %s is refused, and no replica hears of it', async (_, changed, status) => {
+  ])('rejects a call %s without contacting a replica', async (_, changed, status) => {
     const replica = await standIn(value);
     const console = await consoleFor([replica]);
     expect(await post(console, getData, '{}', changed)).toMatchObject({ status });
     expect(replica.asked).toEqual([]);
   });
 
-  test('the page is served to its own names alone, and lets nothing foreign in', async () => {
+  test('serves the page only for its own host names, with security headers', async () => {
     const console = await consoleFor([await standIn(value)]);
     const { port } = new URL(console.url);
     expect(await send(Number(port), 'GET', '/', { host: `localhost:${port}` })).toMatchObject({ status: 200, text: '<p>the page</p>' });
@@ -97,17 +97,17 @@ describe('who may ask', () => {
     expect(answer.headers.get('access-control-allow-origin')).toBeNull();
   });
 
-  test.each(['[]', 'null', '{', ''])('a body of %j is refused in words', async (body) => {
+  test.each(['[]', 'null', '{', ''])('rejects the body %j with an explanation', async (body) => {
     const console = await consoleFor([await standIn(value)]);
     expect(await post(console, getData, body)).toMatchObject({ status: 400, text: expect.stringContaining('JSON object') as string });
   });
 });
 
-describe('which replica answers', () => {
+describe('replica selection', () => {
   const notReady = (_: Asked, response: Parameters<typeof json>[0]): void =>
     json(response, 503, { code: 'unavailable', message: 'CONNECTIONLOSS: no leader' });
 
-  test('the next one, where one is down or not ready, and that one from then on', async () => {
+  test('fails over from a replica that is down or not ready, and stays with the new one', async () => {
     const [down, waiting, good] = [await standIn(value), await standIn(notReady), await standIn(value)];
     await down.stop();
     open.splice(open.indexOf(down), 1);
@@ -117,7 +117,7 @@ describe('which replica answers', () => {
     expect(waiting.asked).toHaveLength(1);
   });
 
-  test('a write whose answer was lost is sent again with the same id', async () => {
+  test('retries a write with the same request ID if its response was lost', async () => {
     const lost = await standIn((_, response) => response.destroy());
     const good = await standIn(value);
     const console = await consoleFor([lost, good]);
@@ -127,7 +127,7 @@ describe('which replica answers', () => {
     expect(ids[1]).toBe(ids[0]);
   });
 
-  test('a call that has no id and may have been done is not sent again', async () => {
+  test('does not retry a non-idempotent call that may have been executed', async () => {
     const lost = await standIn((_, response) => response.destroy());
     const other = await standIn(value);
     const console = await consoleFor([lost, other]);
@@ -138,7 +138,7 @@ describe('which replica answers', () => {
     expect(other.asked).toEqual([]);
   });
 
-  test('a write that any replica may have kept may still happen, and that is said', async () => {
+  test('reports OUTCOMEUNKNOWN if any replica may have accepted the write', async () => {
     const unknown = (_: Asked, response: Parameters<typeof json>[0]): void =>
       json(response, 500, { code: 'unknown', message: 'OUTCOMEUNKNOWN: no leader answered in time' });
     const lostAtFirst = (): Parameters<typeof StandIn.start>[0] => {
@@ -165,7 +165,7 @@ describe('which replica answers', () => {
     ]);
   }, 20_000);
 
-  test('the one that the page names, by its address in the cluster', async () => {
+  test('routes a call for a specific replica to the address in the member list', async () => {
     const second = await standIn(value);
     const first = await standIn((_, response) =>
       json(response, 200, { members: [{ replica: 1 }, { replica: 2, clientAddress: second.endpoint }] }),
@@ -179,7 +179,7 @@ describe('which replica answers', () => {
   });
 });
 
-test('the identities of the command line go with each call that has room for them', async () => {
+test('adds the command-line credentials to every call that accepts them', async () => {
   const replica = await standIn(value);
   const console = await consoleFor([replica], { auth: [{ scheme: 'digest', credential: 'bob:secret' }] });
   await post(console, getData, '{"path":"/a","call":{"minZxid":"7"}}');
@@ -188,7 +188,7 @@ test('the identities of the command line go with each call that has room for the
   expect(replica.asked.map(({ body }) => body)).toEqual([{ path: '/a', call: { minZxid: '7', credentials } }, {}]);
 });
 
-test("a stream that a replica refuses is another one's from then on", async () => {
+test('fails over after a replica rejects a stream', async () => {
   const refuses = await standIn((_, response) => {
     response.writeHead(200, { 'content-type': 'application/x-ndjson' });
     response.end('{"error":{"code":"unavailable","message":"CONNECTIONLOSS: no leader"}}\n');
@@ -199,7 +199,7 @@ test("a stream that a replica refuses is another one's from then on", async () =
   expect(await post(console, getData, '{}')).toMatchObject({ replica: good.endpoint });
 });
 
-test('a stream comes message by message, and breaks when its replica does', async () => {
+test('forwards a stream message by message and aborts it if the replica disconnects', async () => {
   const stream: { response?: Parameters<typeof json>[0] } = {};
   const replica = await standIn((_, response) => {
     response.writeHead(200, { 'content-type': 'application/x-ndjson' });

@@ -25,7 +25,7 @@ export class Guard {
     return {
       status: 421,
       code: 'permission_denied',
-      message: `this is the console at ${this.hosts[0] ?? ''}, and answers to no other name; forward the same port where it is far away`,
+      message: `the console only accepts requests for ${this.hosts[0] ?? ''}; for remote access, forward the same port number`,
     };
   }
 
@@ -33,13 +33,13 @@ export class Guard {
   whyRefused(headers: IncomingHttpHeaders): Refusal | null {
     const { host = '', origin, authorization = '' } = headers;
     if (origin?.toLowerCase() !== `http://${host.toLowerCase()}`) {
-      return { status: 403, code: 'permission_denied', message: 'only the page of the console itself may call this' };
+      return { status: 403, code: 'permission_denied', message: 'cross-origin requests are not allowed' };
     }
     if (!/^application\/json(; *charset=utf-8)?$/i.test(headers['content-type'] ?? '')) {
       return { status: 415, code: 'invalid_argument', message: 'the content type must be application/json' };
     }
     if (!timingSafeEqual(hashOf(authorization), this.tokenHash)) {
-      return { status: 401, code: 'unauthenticated', message: `${noToken}: open the address that the console printed when it started` };
+      return { status: 401, code: 'unauthenticated', message: `${noToken}: missing or invalid access token; open the URL that the console printed at startup` };
     }
     return null;
   }

@@ -13,7 +13,7 @@ export function passOn(stream: IncomingMessage, response: ServerResponse, silenc
     let last = '';
     const listen = (): void => {
       clearTimeout(timer);
-      timer = setTimeout(() => stream.destroy(new Error('it fell silent')), silenceMs);
+      timer = setTimeout(() => stream.destroy(new Error('the stream timed out')), silenceMs);
     };
     const end = (isWhole: boolean): void => {
       clearTimeout(timer);

@@ -49,7 +49,7 @@ export class ReplicaConnections {
       let wasSent = false;
       const headers = { 'content-type': 'application/json', 'content-length': body.length };
       const request = this.open({ ...addressOf(endpoint), method: 'POST', path, headers, agent: this.agent, signal });
-      const timer = setTimeout(() => request.destroy(new Error(`no answer within ${answerMs / 1000} s`)), answerMs);
+      const timer = setTimeout(() => request.destroy(new Error(`no response within ${answerMs / 1000} s`)), answerMs);
       request.once('socket', (socket) => {
         if (!socket.connecting) wasSent = true;
         else socket.once(this.connected, () => (wasSent = true));
@@ -88,5 +88,5 @@ function addressOf(endpoint: string): { readonly host: string; readonly port: st
 
 function wordsOf(error: NodeJS.ErrnoException): string {
   // An HTTP/2-only server replies to HTTP/1.1 with a binary frame, which causes a parse error.
-  return error.code?.startsWith('HPE_') === true ? 'it answers no HTTP/1.1: its version is older than this console' : error.message;
+  return error.code?.startsWith('HPE_') === true ? 'the replica does not support HTTP/1.1; upgrade it to the version of this console' : error.message;
 }

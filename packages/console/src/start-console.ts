@@ -35,12 +35,12 @@ export interface RunningConsole {
 /** Starts the HTTP server that serves the page and proxies its RPCs to the cluster. */
 export async function startConsole(options: ConsoleOptions): Promise<RunningConsole> {
   const page = readPage();
-  if (page === null) throw new ConsoleError('the page of the console is not built: run `node .config/setup.mjs` in the repository');
+  if (page === null) throw new ConsoleError('the console page is not built; run `node .config/setup.mjs` in the repository');
   const server = createServer();
   await new Promise<void>((resolve, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) => {
       const isTaken = error.code === 'EADDRINUSE';
-      reject(new ConsoleError(isTaken ? `port ${options.port} is taken: does a console run already?` : error.message));
+      reject(new ConsoleError(isTaken ? `port ${options.port} is already in use; check whether another console is running` : error.message));
     });
     server.listen(options.port, host, resolve);
   });

@@ -15,14 +15,14 @@ function counts(replica: number, uptimeMs: number, reads: number, within: readon
   return examinationOf({ status: { replica }, figures });
 }
 
-test('two looks give the rates between them, of all replicas together', () => {
+test('computes rates between two polls, summed over all replicas', () => {
   const log = new ActivityLog();
   expect(log.add(1_000, [counts(1, 5_000, 100, [0, 0, 0]), counts(2, 9_000, 0, [7, 7, 7])])).toEqual([]);
   const [first] = log.add(3_000, [counts(1, 7_000, 300, [50, 100, 100]), counts(2, 11_000, 20, [7, 7, 7])]);
   expect(first).toEqual({ atMs: 3_000, readsPerSecond: 110, writesPerSecond: 50, medianWriteMs: 1, slowWriteMs: 1.98 });
 });
 
-test('a replica that has started anew, or was not asked for long, counts from then on', () => {
+test('resets the baseline after a replica restart or a long gap between polls', () => {
   const log = new ActivityLog();
   log.add(0, [counts(1, 900_000, 5_000, [9, 9, 9])]);
   expect(log.add(2_000, [counts(1, 1_000, 10, [0, 0, 0])])).toEqual([]);

@@ -6,11 +6,11 @@ test.each([
   [[0.2], 0.2],
   [[1_001], 2_000],
   [[10], 10],
-])('the scale of %j goes up to %d', (values, max) => {
+])('the axis maximum for %j is %d', (values, max) => {
   expect(scaleMax(values)).toBeCloseTo(max, 9);
 });
 
-test('a line ends at the right edge, and has a gap where nobody looked', () => {
+test('a line ends at the right edge and has a gap for missing samples', () => {
   const points = [
     { atMs: 0, value: 0 },
     { atMs: 2_000, value: 10 },

@@ -31,7 +31,7 @@ test.each<[string, AskedReplica, Partial<ClusterMember>]>([
   expect(`${tone}: ${text}`).toBe(expected);
 });
 
-test('one that the leader hears works, though this page does not reach it', () => {
+test('shows a replica as up if the leader reaches it but the console does not', () => {
   const look = {
     atMs: 9_000,
     cluster: wholeOf([answers({ replica: 1, role: 'leader' }, [2]), silent('down')]),

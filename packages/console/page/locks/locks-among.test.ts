@@ -1,6 +1,6 @@
 import { locksAmong } from './locks-among';
 
-test('the locks among what sessions own, of every recipe, the most wanted first', () => {
+test('finds the locks of every recipe among ephemeral znodes, most contended first', () => {
   const names = ['lock-0000000001', '_c_a1-lock-0000000002', 'b__lock__0000000007', '__READ__-2147483640'];
   const paths = [
     ...names.map((name) => `/locks/report/${name}`),

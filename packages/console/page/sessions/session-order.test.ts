@@ -24,7 +24,7 @@ const sessions = [
 const found = (search: string, by: Sorting = 'session', isDescending = false): number[] =>
   selectSessions(sessions, search, { by, isDescending }).map(({ sessionId }) => sessionId);
 
-test('a session is found by its address, its number, its kind of client and what it owns', () => {
+test('finds a session by address, ID, protocol or ephemeral path', () => {
   expect([found(''), found(' 10.0.0.9:'), found('8'), found('ZooK'), found('report'), found('none')]).toEqual([
     [7, 8, 9],
     [8, 9],
@@ -35,7 +35,7 @@ test('a session is found by its address, its number, its kind of client and what
   ]);
 });
 
-test('sessions are sorted as people read them', () => {
+test('sorts sessions in natural order', () => {
   expect(found('', 'address')).toEqual([8, 9, 7]);
   expect(found('', 'silent', true)).toEqual([8, 9, 7]);
   expect(found('', 'owns', true)).toEqual([7, 8, 9]);

@@ -40,7 +40,7 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
     setError(null);
     try {
       const bytes = await bytesOf(edited);
-      if (bytes === null) throw new Error('This is no hexadecimal: two digits for each byte.');
+      if (bytes === null) throw new Error('Invalid hex data. Use two hex digits per byte.');
       const data = toBase64(bytes);
       const newest = await readNewest(path);
       if (replacedIn(newest).mzxid !== mzxid) {
@@ -69,7 +69,7 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
     return (
       <div class="editor">
         <p class="warning" role="alert">
-          Somebody else has changed it <Ago ms={other.stat?.mtimeMs ?? 0} />, while you were editing. Nothing of yours is written yet.
+          Another client modified this znode <Ago ms={other.stat?.mtimeMs ?? 0} />, while you were editing. Your changes have not been saved.
         </p>
         <div class="versions">
           <section aria-label="Their version">
@@ -87,7 +87,7 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
             Keep theirs
           </button>
           <button type="button" class="danger" disabled={isSaving} onClick={() => void save(replacedIn(other))}>
-            Replace theirs with yours
+            Overwrite with yours
           </button>
           <button
             type="button"
@@ -96,7 +96,7 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
               setOther(null);
             }}
           >
-            Edit yours on
+            Continue editing
           </button>
         </div>
       </div>
@@ -121,7 +121,7 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
         if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) submit(event);
       }}
     >
-      {isLate && <p class="warning">It has changed since you began. When you save, you see both versions.</p>}
+      {isLate && <p class="warning">This znode changed after you started editing. Saving will show both versions.</p>}
       <textarea
         aria-label={edited.form === 'hex' ? 'Data in hexadecimal' : 'Data'}
         rows={14}
@@ -130,7 +130,7 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
         ref={focusOnce}
         onInput={({ currentTarget }) => change({ ...edited, text: currentTarget.value })}
       />
-      {wasJson && edited.form === 'text' && !isJson(edited.text) && <p class="warning">It was JSON, and is none any more.</p>}
+      {wasJson && edited.form === 'text' && !isJson(edited.text) && <p class="warning">The original data was JSON, but this is not valid JSON.</p>}
       <ErrorNote error={error} />
       <div class="actions">
         <button type="submit" class="main" disabled={isSaving}>
@@ -141,7 +141,7 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
         </button>
         {layout !== null && layout !== edited.text && (
           <button type="button" onClick={() => change({ ...edited, text: layout })}>
-            Lay out the JSON
+            Format JSON
           </button>
         )}
       </div>

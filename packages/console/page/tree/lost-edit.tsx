@@ -13,12 +13,12 @@ export function LostEdit({ path }: { readonly path: string }) {
     setEdited(undefined);
   };
   return (
-    <section class="stack" aria-label="What you typed">
-      <p class="warning">You were editing its data, and had not saved this:</p>
+    <section class="stack" aria-label="Unsaved changes">
+      <p class="warning">You had unsaved changes to this znode:</p>
       <pre class="data">{edited.text}</pre>
       <div class="actions">
         <button type="button" onClick={forget}>
-          Forget it
+          Discard
         </button>
       </div>
     </section>

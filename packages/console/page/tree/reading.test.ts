@@ -15,11 +15,11 @@ test.each([
   ['42', 'number', '42', ''],
   ['1766400000', 'number', '1766400000', 'as a time: 2025-12-22T10:40:00.000Z'],
   ['1766400000000', 'number', '1766400000000', 'as a time: 2025-12-22T10:40:00.000Z'],
-])('%j is read as %s', (data, kind, text, remark) => {
+])('displays %j as %s', (data, kind, text, remark) => {
   expect(readingOf(utf8(data))).toEqual({ kind, text, remark });
 });
 
-test('what is no text is shown in hexadecimal, and as the number that it may be', () => {
+test('displays binary data as hex, with its integer value', () => {
   expect(readingOf(Uint8Array.of(0, 0, 0, 42))).toEqual({
     kind: 'binary',
     text: `000000  00 00 00 2a${' '.repeat(39)}···*`,
@@ -28,12 +28,12 @@ test('what is no text is shown in hexadecimal, and as the number that it may be'
   expect(readingOf(Uint8Array.of(255, 255, 255, 255, 255, 255, 255, 254)).remark).toBe('as a whole number: -2');
 });
 
-test('a new layout of JSON changes no character but spaces', () => {
+test('formatting JSON changes only whitespace', () => {
   const text = '{"n":12345678901234567890,"n":1.0e0,"s":"a\\"{,}\\\\ b"}';
   expect(laidOut(text)).toBe('{\n  "n": 12345678901234567890,\n  "n": 1.0e0,\n  "s": "a\\"{,}\\\\ b"\n}');
 });
 
-test('a megabyte of JSON is laid out at once, however deep it is', () => {
+test('formats large and deeply nested JSON quickly', () => {
   const wide = JSON.stringify(Array.from({ length: 40_000 }, (_, index) => ({ name: `n${index}`, of: [] })));
   const deep = '['.repeat(5_000) + ']'.repeat(5_000);
   expect(wide.length).toBeGreaterThan(1_000_000);
@@ -44,13 +44,13 @@ test('a megabyte of JSON is laid out at once, however deep it is', () => {
 });
 
 test.each(['', 'a', 'a\nb\n', 'a\r\nb\r\n', 'a\r\nb\n', 'a\rb', '\ufeffa', 'ü€', '\u0000'])(
-  'data that is edited and not changed stays %j to the byte',
+  'an unmodified draft of %j round-trips byte for byte',
   async (text) => {
     expect(await bytesOf(await draftOf(utf8(text)))).toEqual(utf8(text));
   },
 );
 
-test('packed data is edited unpacked, and packed again', async () => {
+test('decompresses gzip data for editing and compresses it on save', async () => {
   const draft = await draftOf(await gzip(utf8('one')));
   expect(draft).toMatchObject({ form: 'text', text: 'one', isGzip: true });
   const packed = (await bytesOf({ ...draft, text: 'two' })) ?? new Uint8Array();
@@ -58,14 +58,14 @@ test('packed data is edited unpacked, and packed again', async () => {
   expect((await draftOf(packed)).text).toBe('two');
 });
 
-test('bytes survive base64 and hexadecimal', () => {
+test('bytes round-trip through base64 and hex', () => {
   const bytes = Uint8Array.from({ length: 20_000 }, (_, index) => index % 256);
   expect(fromBase64(toBase64(bytes))).toEqual(bytes);
   expect(fromHex(toHex(bytes))).toEqual(bytes);
   expect([fromHex('abc'), fromHex('xy')]).toEqual([null, null]);
 });
 
-test('a list of rights is told in words', () => {
+test('describes ACL entries in words', () => {
   const words = (rights: number, scheme: string, id: string): string =>
     `${identityInWords({ identity: { scheme, id } })}: ${rightsInWords({ rights })}`;
   expect(words(31, 'world', 'anyone')).toBe('Everybody: everything');

@@ -31,13 +31,13 @@ export function readingOf(bytes: Uint8Array): Reading {
 /** ZooKeeper recipes store counters as big-endian integers of 4 or 8 bytes. */
 function binaryNumberOf(bytes: Uint8Array): string {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  if (bytes.length === 4) return `as a whole number: ${view.getInt32(0)}`;
-  return bytes.length === 8 ? `as a whole number: ${view.getBigInt64(0)}` : '';
+  if (bytes.length === 4) return `as an integer: ${view.getInt32(0)}`;
+  return bytes.length === 8 ? `as an integer: ${view.getBigInt64(0)}` : '';
 }
 
 /** Interprets a number as Unix seconds or milliseconds, if that gives a date in this century. */
 function momentOf(value: number): string {
   const ms = value > 1e11 ? value : value * 1_000;
   const isLikely = Number.isInteger(value) && ms >= Date.UTC(2001) && ms < Date.UTC(2100);
-  return isLikely ? `as a time: ${new Date(ms).toISOString()}` : '';
+  return isLikely ? `as a timestamp: ${new Date(ms).toISOString()}` : '';
 }

@@ -5,7 +5,7 @@ const words: readonly (readonly [number, string])[] = [
   [2, 'write data'],
   [4, 'create children'],
   [8, 'delete children'],
-  [16, 'change these rights'],
+  [16, 'change ACL'],
 ];
 
 /** Describes the permissions of an ACL entry. */
@@ -24,9 +24,9 @@ export function identityInWords({ identity = {} }: Acl): string {
     case 'digest':
       return `User ${id.replace(/:[^:]*$/, '')}`;
     case 'ip':
-      return `Callers from ${id}`;
+      return `Clients from ${id}`;
     case 'x509':
-      return `The certificate ${id}`;
+      return `Certificate ${id}`;
     default:
       return `${scheme}:${id}`;
   }

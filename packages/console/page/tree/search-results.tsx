@@ -60,7 +60,7 @@ export function SearchResults({ text, onChosen }: { readonly text: string; reado
   }, [text]);
 
   const { paths, lookedAt, state, error } = progress;
-  const counted = `${whole(paths.length)} found, ${whole(lookedAt)} looked at`;
+  const counted = `${whole(paths.length)} found, ${whole(lookedAt)} scanned`;
   return (
     <div class="search-results" onKeyDown={moveFocus}>
       <p class="faint" role="status">
@@ -76,7 +76,7 @@ export function SearchResults({ text, onChosen }: { readonly text: string; reado
       </ul>
       {state === 'waiting' && (
         <button type="button" onClick={() => goOn.current()}>
-          Search on
+          Continue search
         </button>
       )}
     </div>

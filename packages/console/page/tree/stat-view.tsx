@@ -6,9 +6,9 @@ import { identityInWords, rightsInWords } from './rights';
 import type { Acl, Stat } from './znode';
 
 const kinds: Readonly<Record<string, string>> = {
-  NODE_KIND_EPHEMERAL: 'Ephemeral: goes when its session ends',
-  NODE_KIND_CONTAINER: 'Container: goes some time after its last child',
-  NODE_KIND_TTL: 'With a time to live',
+  NODE_KIND_EPHEMERAL: 'Ephemeral: deleted when its session ends',
+  NODE_KIND_CONTAINER: 'Container: deleted some time after its last child',
+  NODE_KIND_TTL: 'TTL',
 };
 
 /** Shows a znode's stat fields. */
@@ -18,7 +18,7 @@ export function StatView({ stat }: { readonly stat: Stat }) {
     <dl class="facts">
       <Fact name="Kind">
         {kinds[kind] ?? 'Persistent'}
-        {ttlMs !== '0' && `: ${duration(Number(ttlMs))} without a change`}
+        {ttlMs !== '0' && `: expires ${duration(Number(ttlMs))} after the last change`}
       </Fact>
       {ownerSessionId !== '0' && (
         <Fact name="Owner">
@@ -32,7 +32,7 @@ export function StatView({ stat }: { readonly stat: Stat }) {
         </Fact>
       )}
       {mtimeMs !== '0' && (
-        <Fact name="Data set">
+        <Fact name="Modified">
           <Ago ms={mtimeMs} />
         </Fact>
       )}
@@ -41,7 +41,7 @@ export function StatView({ stat }: { readonly stat: Stat }) {
       </Fact>
       <Fact name="Children">{whole(stat.numChildren ?? 0)}</Fact>
       <Fact name="Versions">
-        data {version}, children {cversion}, rights {aversion}
+        data {version}, children {cversion}, ACL {aversion}
       </Fact>
       <Fact name="Zxids">
         created {stat.czxid ?? 0}, data {stat.mzxid ?? 0}, children {stat.pzxid ?? 0}

@@ -170,7 +170,7 @@ function TreeRow({
         {name}
       </a>
       {stat !== null && isEphemeral(stat) && (
-        <span class="badge" title="Ephemeral: it goes when its session ends">
+        <span class="badge" title="Ephemeral: deleted when its session ends">
           ephemeral
         </span>
       )}

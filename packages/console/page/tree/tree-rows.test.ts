@@ -12,7 +12,7 @@ function treeOf(lists: Readonly<Record<string, readonly string[]>>): TreeRows {
 
 const paths = (tree: TreeRows, first = 0, count = 100): readonly string[] => tree.slice(first, count).map(({ path }) => path);
 
-test('children stand in order below their parent, however they came', () => {
+test('sorts children below their parent regardless of arrival order', () => {
   const tree = treeOf({ '/': ['b', 'a'], '/a': ['y', 'x'], '/a/x': ['1'] });
   tree.addPage('/', ['c', 'a'], 2);
   const all = ['/', '/a', '/a/x', '/a/x/1', '/a/y', '/b', '/c'];
@@ -25,14 +25,14 @@ test('children stand in order below their parent, however they came', () => {
   }
 });
 
-test('what is closed is not shown, and has no line', () => {
+test('the children of a collapsed znode have no rows', () => {
   const tree = treeOf({ '/': ['a', 'b'], '/a': ['x'] });
   tree.close('/a');
   expect(paths(tree)).toEqual(['/', '/a', '/b']);
   expect(tree.indexOf('/a/x')).toBe(-1);
 });
 
-test('changes that overtake the list they belong to are not undone by it', () => {
+test('an older page of children does not undo newer watch events', () => {
   const tree = treeOf({ '/': [] });
   tree.clear('/');
   tree.deleted('/gone', 12);
@@ -44,7 +44,7 @@ test('changes that overtake the list they belong to are not undone by it', () =>
   expect(paths(tree)).toContain('/gone');
 });
 
-test('a list that is too long to be read to its end is not called whole, and keeps no deletions', () => {
+test('a truncated list of children is marked incomplete and drops its recorded deletions', () => {
   const tree = treeOf({ '/': ['a'] });
   tree.clear('/');
   tree.addPage('/', ['a', 'b'], 5);
@@ -55,7 +55,7 @@ test('a list that is too long to be read to its end is not called whole, and kee
   expect(paths(tree)).toEqual(['/', '/a', '/b']);
 });
 
-test('a list that is read anew keeps open what is still there', () => {
+test('reloading children keeps the remaining ones expanded', () => {
   const tree = treeOf({ '/': ['a', 'b'], '/a': ['x'], '/b': ['y'] });
   tree.clear('/');
   tree.addPage('/', ['b'], 9);
@@ -64,7 +64,7 @@ test('a list that is read anew keeps open what is still there', () => {
   expect(tree.openPaths).toEqual(['/', '/b']);
 });
 
-test('a screen of a hundred thousand children is found at once', () => {
+test('quickly computes one screen of rows among 100,000 children', () => {
   const names = Array.from({ length: 100_000 }, (_, index) => `n${String(index).padStart(6, '0')}`);
   const tree = treeOf({ '/': names });
   const startedAt = performance.now();

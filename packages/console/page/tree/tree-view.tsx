@@ -41,7 +41,7 @@ export function TreeView({ rest }: { readonly rest: string }) {
       <section class="tree-side" aria-label="Tree" ref={side} onKeyDown={onSideKey}>
         <input
           type="search"
-          placeholder="Search a name, or /a/path"
+          placeholder="Search by name or /path"
           aria-label="Search znodes"
           value={search}
           onInput={({ currentTarget }) => setSearch(currentTarget.value)}

@@ -61,17 +61,17 @@ export function ZnodeView({ path }: { readonly path: string }) {
         {nameOf(path)}
       </h1>
       <div class="actions">
-        <button type="button" disabled={!isThere} onClick={() => setOpen('editor')} title="Edit the data (e)">
+        <button type="button" disabled={!isThere} onClick={() => setOpen('editor')} title="Edit data (e)">
           Edit
         </button>
-        <button type="button" disabled={!mayHaveChildren} onClick={() => setOpen('create')} title="Make a child (n)">
+        <button type="button" disabled={!mayHaveChildren} onClick={() => setOpen('create')} title="Create a child znode (n)">
           New child
         </button>
-        <button type="button" class="danger" disabled={!mayGo} onClick={() => setOpen('delete')} title="Delete it (Delete)">
+        <button type="button" class="danger" disabled={!mayGo} onClick={() => setOpen('delete')} title="Delete this znode (Delete)">
           Delete
         </button>
       </div>
-      {isGone && znode !== null ? <p class="warning">It was deleted. This is what it was last.</p> : <ErrorNote error={error} />}
+      {isGone && znode !== null ? <p class="warning">This znode was deleted. Showing its last known state.</p> : <ErrorNote error={error} />}
       {isGone && znode === null && <LostEdit path={path} />}
       {znode !== null && (
         <>

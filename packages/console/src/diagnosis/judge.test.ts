@@ -69,7 +69,7 @@ function judged(asked: readonly AskedReplica[], behind: readonly Lag[] = []): re
 const found = (...[asked, behind]: Parameters<typeof judged>): string[] =>
   judged(asked, behind).map(({ severity, name, replicas }) => [severity, name, ...replicas].join(' '));
 
-test('a healthy cluster gives no finding', () => {
+test('a healthy cluster has no findings', () => {
   expect(found([answers(1), answers(2), answers(3)])).toEqual([]);
   // Clock skew below the threshold is not reported.
   expect(found([answers(1), answers(2, { aheadMs: 1_900 }), answers(3)])).toEqual([]);
@@ -99,7 +99,7 @@ test.each<[string, readonly AskedReplica[], readonly string[]]>([
   expect(found(asked)).toEqual(expected);
 });
 
-test('too few voters, and the level', () => {
+test('reports too few voters and a feature level that can be raised', () => {
   const two = { members: members(2), inStep: [2] };
   expect(found([answers(1, { examination: two }), answers(2, { examination: two })])).toEqual(['warning no-spare']);
   expect(found([answers(1, { examination: { members: members(1), inStep: [] } })])).toEqual(['note single-replica']);
@@ -112,7 +112,7 @@ test('too few voters, and the level', () => {
   expect(found([answers(1, { examination: awaited }), answers(2), answers(3), silent(4)])).toEqual(['warning member-awaited 4']);
 });
 
-test('who is behind after the last look is named, and what several say in the same words is told once', () => {
+test('reports lagging replicas and merges identical findings', () => {
   expect(found([answers(1), answers(2), answers(3)], [{ replica: 2, entries: 7 }])).toEqual(['warning replica-behind 2']);
   const finding = { severity: 'warning', name: 'disk-slow', problem: 'slow', remedy: 'faster', ofCluster: false } as const;
   const same = { examination: { findings: [finding] } };

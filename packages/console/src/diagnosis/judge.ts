@@ -34,9 +34,9 @@ function* leadership(cluster: WholeCluster): Iterable<ClusterFinding> {
     yield {
       severity: 'problem',
       name: 'nobody-answers',
-      problem: `no replica answers at ${asked.map(({ endpoint }) => endpoint).join(', ')}`,
+      problem: `no replica responds at ${asked.map(({ endpoint }) => endpoint).join(', ')}`,
       remedy:
-        'see whether the cluster is there: --endpoints or GROVE_ENDPOINTS say where to look, --tls how. `grove start` starts one for trying out',
+        'check that the cluster is running and that --endpoints (GROVE_ENDPOINTS) and --tls are correct. To start a local cluster, run `grove start`',
       replicas: [],
     };
     return;
@@ -44,15 +44,15 @@ function* leadership(cluster: WholeCluster): Iterable<ClusterFinding> {
   if (leader === 0) {
     const { voters, needed } = majority(cluster);
     const there = voters.filter(({ replica }) => answering.some((each) => each.replica === replica)).length;
-    const count = voters.length === 0 ? '' : `: ${there} of ${voters.length} voters answer, and it takes ${needed}`;
+    const count = voters.length === 0 ? '' : `: ${there} of ${voters.length} voters are up, and a quorum needs ${needed}`;
     yield {
       severity: 'problem',
       name: 'no-leader',
-      problem: `there is no leader, so no write is taken and no session renewed${count}`,
+      problem: `there is no leader, so writes and session renewals fail${count}`,
       remedy:
         there < needed
-          ? 'bring the others back. If they are lost for ever, `grove-replica recover --help` says how to go on with what there is'
-          : `the replicas cannot reach one another: look at the network and the firewall between ${members.map(({ peerAddress }) => peerAddress).join(', ')}`,
+          ? 'restart the missing voters. If they are permanently lost, see `grove-replica recover --help` to recover from the surviving replicas'
+          : `the replicas cannot reach each other; check the network and firewalls between ${members.map(({ peerAddress }) => peerAddress).join(', ')}`,
       replicas: [],
     };
     return;
@@ -64,15 +64,15 @@ function* leadership(cluster: WholeCluster): Iterable<ClusterFinding> {
       ? {
           severity: 'problem',
           name: 'cut-off',
-          problem: `it has no leader, though others follow replica ${leader}: it serves reads at most`,
-          remedy: `see in its log why it does not reach ${peerOf(members, leader)}: the network, a firewall, or a certificate between the replicas. If another machine has taken its place, stop it`,
+          problem: `this replica has no leader although others follow replica ${leader}, so it can serve only reads at best`,
+          remedy: `check its log to see why it cannot reach ${peerOf(members, leader)} (network, firewall or peer certificate). If another machine has replaced it, stop it`,
           replicas: [replica],
         }
       : {
           severity: 'warning',
           name: 'no-member',
-          problem: 'it runs and is no member of the cluster',
-          remedy: `stop it, or take it in: \`grove member add ${replica}=HOST:PEERPORT\``,
+          problem: 'this replica is running but is not a member of the cluster',
+          remedy: `stop it, or add it with \`grove member add ${replica}=HOST:PEERPORT\``,
           replicas: [replica],
         };
   }
@@ -88,49 +88,49 @@ function* absence({ asked, members, leader, heard }: WholeCluster): Iterable<Clu
     const { replica, endpoint, silence } = each;
     if (each.status !== null || silence === null) continue;
     const replicas = replica === null ? [] : [replica];
-    const where = replica === null ? endpoint : `its clients' port (${endpoint})`;
+    const where = replica === null ? endpoint : `the client port (${endpoint})`;
     const isAwaited = members.some((member) => member.replica === replica && !member.voter && member.incarnation === '');
     if (isAwaited) {
       yield {
         severity: 'warning',
         name: 'member-awaited',
-        problem: 'it was made a member and has never come',
-        remedy: `start it with an empty --data-dir, or take it out: \`grove member remove ${replica}\``,
+        problem: 'this replica was added as a member but has never joined',
+        remedy: `start it with an empty --data-dir, or remove it with \`grove member remove ${replica}\``,
         replicas,
       };
     } else if (replica !== null && heard.includes(replica)) {
       yield {
         severity: 'warning',
         name: 'not-reached',
-        problem: `${where} cannot be reached from here, though the leader hears it: ${silence.reason}`,
-        remedy: 'look at the way to that port (firewall, name, TLS), or name its address as seen from here in --endpoints',
+        problem: `${where} is unreachable from here, although the leader is in contact with the replica: ${silence.reason}`,
+        remedy: 'check the firewall, DNS name and TLS settings for that port, or pass an address that is reachable from here in --endpoints',
         replicas,
       };
     } else if (replica === null && leader !== 0 && members.length > 0) {
       yield {
         severity: 'warning',
         name: 'endpoint-dead',
-        problem: `nobody answers at the endpoint ${endpoint}: ${silence.reason}`,
-        remedy: 'every member was found elsewhere: take it out of --endpoints (GROVE_ENDPOINTS), and out of the settings of clients',
+        problem: `no replica responds at endpoint ${endpoint}: ${silence.reason}`,
+        remedy: 'all members were found at other addresses; remove this endpoint from --endpoints (GROVE_ENDPOINTS) and from client configurations',
         replicas,
       };
     } else if (silence.kind === 'hangs') {
       yield {
         severity: 'problem',
         name: 'replica-hangs',
-        problem: `${where} gives ${silence.reason}`,
+        problem: `${where} timed out: ${silence.reason}`,
         remedy:
-          'see whether its process is stopped or its machine hangs (`ps`, `dmesg`), and restart it: the others have what it had acknowledged',
+          'check whether the process is suspended or the machine is hung (`ps`, `dmesg`), then restart the replica. The other replicas have every write that it acknowledged',
         replicas,
       };
     } else {
       const forGood =
-        replica === null || leader === 0 ? '' : `. If its machine is lost: \`grove member move ${replica}=HOST:PEERPORT\` to another one`;
+        replica === null || leader === 0 ? '' : `. If its machine is lost, move it to another with \`grove member move ${replica}=HOST:PEERPORT\``;
       yield {
         severity: 'problem',
         name: 'replica-down',
-        problem: `${where} cannot be reached: ${silence.reason}`,
-        remedy: `start it again; the last lines of its log say why it ended${forGood}`,
+        problem: `${where} is unreachable: ${silence.reason}`,
+        remedy: `restart the replica; the last lines of its log show why it exited${forGood}`,
         replicas,
       };
     }
@@ -149,22 +149,22 @@ function* spares(cluster: WholeCluster): Iterable<ClusterFinding> {
     yield {
       severity: 'note',
       name: 'single-replica',
-      problem: 'the cluster has one voter: when it fails nothing works, and its disk has the only copy',
+      problem: 'the cluster has a single voter, so it has no fault tolerance and only one copy of the data',
       remedy:
         cluster.members.length > 1
-          ? 'the other members are to vote too: start them, a new one with an empty --data-dir'
-          : 'fine for trying out. Otherwise add two, by numbers of their own: `grove member add N=HOST:PEERPORT M=HOST:PEERPORT`',
+          ? 'start the other members so that they become voters; a new member needs an empty --data-dir'
+          : 'this is fine for development. For production, add two replicas with unused IDs: `grove member add N=HOST:PEERPORT M=HOST:PEERPORT`',
       replicas: [],
     };
   } else if (working <= needed) {
     yield {
       severity: 'warning',
       name: 'no-spare',
-      problem: `${working} of ${voters.length} voters work, and it takes ${needed}: with one less no write is taken`,
+      problem: `${working} of ${voters.length} voters are up, and a quorum needs ${needed}. If one more fails, the cluster loses quorum`,
       remedy:
         working < voters.length
-          ? 'bring the others back first, and restart none of these until then'
-          : 'add one: `grove member add N=HOST:PEERPORT`. Three bear the loss of one, five that of two',
+          ? 'restore the missing voters, and do not restart any other voter until then'
+          : 'add a voter with `grove member add N=HOST:PEERPORT`. Three voters tolerate one failure, and five tolerate two',
       replicas: [],
     };
   }
@@ -186,8 +186,8 @@ function lag({ behind }: WholeCluster): ClusterFinding[] {
   return behind.map(({ replica, entries }) => ({
     severity: 'warning',
     name: 'replica-behind',
-    problem: `it is ${entries} entries behind what was committed seconds ago: its clients read old values, and it is no spare`,
-    remedy: 'see whether it catches up (`grove status`, APPLIED). If it does not, its disk, its processor or the network to it is too slow',
+    problem: `this replica is ${entries} entries behind what was committed seconds ago, so its clients read stale data and it adds no fault tolerance`,
+    remedy: 'check whether it is catching up (APPLIED in `grove status`). If not, its disk, CPU or network is too slow',
     replicas: [replica],
   }));
 }
@@ -203,8 +203,8 @@ function* clocks({ asked }: WholeCluster): Iterable<ClusterFinding> {
   yield {
     severity: 'warning',
     name: 'clocks-apart',
-    problem: `the clock of replica ${first.replica} is ${Math.round((first.least - last.most) / 1_000)} s ahead of that of replica ${last.replica}: cluster time follows the majority, but each replica checks tokens and certificates by its own clock`,
-    remedy: 'let both follow a time server: `timedatectl` or `chronyc tracking` on each says whether they do',
+    problem: `the clock of replica ${first.replica} is ${Math.round((first.least - last.most) / 1_000)} s ahead of replica ${last.replica}. Cluster time follows the majority, but each replica validates tokens and certificates against its own clock`,
+    remedy: 'synchronize both clocks with NTP; check with `timedatectl` or `chronyc tracking` on each machine',
     replicas: [first.replica, last.replica].sort((one, other) => one - other),
   };
 }
@@ -213,12 +213,12 @@ function* versions({ asked }: WholeCluster): Iterable<ClusterFinding> {
   const answering = asked.filter(isAnswering);
   const known = [...new Set(answering.map(({ status }) => status.version))];
   if (known.length > 1) {
-    const each = known.map((version) => `${version} at ${numbersOf(answering.filter(({ status }) => status.version === version))}`);
+    const each = known.map((version) => `${version} on ${numbersOf(answering.filter(({ status }) => status.version === version))}`);
     yield {
       severity: 'note',
       name: 'versions-mixed',
-      problem: `the replicas run several versions: ${each.join(', ')}`,
-      remedy: 'fine during an upgrade: finish it, one replica after another',
+      problem: `the replicas run different versions: ${each.join(', ')}`,
+      remedy: 'this is expected during a rolling upgrade; finish upgrading one replica at a time',
       replicas: [],
     };
     return;
@@ -229,30 +229,30 @@ function* versions({ asked }: WholeCluster): Iterable<ClusterFinding> {
   yield {
     severity: 'note',
     name: 'level-not-raised',
-    problem: `the cluster works at feature level ${level}, and all its replicas support ${supported}`,
-    remedy: 'when you are sure not to go back to the version before: `grove member raise`',
+    problem: `the cluster is at feature level ${level}, but all replicas support level ${supported}`,
+    remedy: 'run `grove member raise` once you are sure that you will not downgrade',
     replicas: [],
   };
 }
 
 function* notExamined({ asked }: WholeCluster): Iterable<ClusterFinding> {
-  const notLookedAt = 'its disk, memory, clock and certificates were not looked at';
+  const notLookedAt = 'its disk, memory, clock and certificates were not checked';
   for (const { replica, silence } of asked) {
     if (replica === null) continue;
     if (silence?.kind === 'refuses') {
       yield {
         severity: 'warning',
         name: 'superuser-differs',
-        problem: `it does not take this caller for the superuser, though others do: ${notLookedAt}`,
-        remedy: 'give it the --superuser-digest or --superuser-x509 of the others',
+        problem: `this replica rejects superuser credentials that the others accept, so ${notLookedAt}`,
+        remedy: 'configure it with the same --superuser-digest or --superuser-x509 as the other replicas',
         replicas: [replica],
       };
     } else if (silence?.kind === 'old') {
       yield {
         severity: 'note',
         name: 'not-examined',
-        problem: `its version does not examine itself: ${notLookedAt}`,
-        remedy: 'upgrade it; until then its metrics tell',
+        problem: `this replica's version has no health checks, so ${notLookedAt}`,
+        remedy: 'upgrade it; until then, monitor its metrics',
         replicas: [replica],
       };
     }

@@ -13,7 +13,7 @@ const session: SessionDetails = {
   paths: ['/a'],
 };
 
-test('of each session the replica tells that heard of it last', () => {
+test('uses the report of the replica that saw the session most recently', () => {
   const moved = { ...session, silentMs: 60_000 };
   const here = { ...session, address: '10.0.0.1:99', protocol: 'grpc', silentMs: 100, watches: 3 };
   const other = { ...session, sessionId: 3 };
