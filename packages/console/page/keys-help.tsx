@@ -2,7 +2,7 @@ import { Dialog } from './dialog';
 
 const keys: readonly (readonly [string, string])[] = [
   ['1 2 3 4', 'Switch to Tree, Locks, Sessions or Cluster'],
-  ['/', 'search'],
+  ['/', 'Search'],
   ['↑ ↓', 'Move to the previous or next znode'],
   ['→ ←', 'Expand or move to the first child; collapse or move to the parent'],
   ['Home End PageUp PageDown', 'Jump to the start or end of the tree, or move by a page'],
@@ -15,7 +15,7 @@ const keys: readonly (readonly [string, string])[] = [
 
 export function KeysHelp({ onClose }: { readonly onClose: () => void }) {
   return (
-    <Dialog title="Keys" onClose={onClose}>
+    <Dialog title="Keyboard shortcuts" onClose={onClose}>
       <dl class="keys">
         {keys.map(([key, meaning]) => (
           <div key={key}>

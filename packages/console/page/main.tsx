@@ -43,7 +43,7 @@ function App() {
           ))}
         </nav>
         <ConnectionNote />
-        <button type="button" class="quiet" onClick={() => setHelp(true)} aria-label="Keys" title="Keyboard shortcuts (?)">
+        <button type="button" class="quiet" onClick={() => setHelp(true)} aria-label="Keyboard shortcuts" title="Keyboard shortcuts (?)">
           ?
         </button>
         <ThemeSwitch />

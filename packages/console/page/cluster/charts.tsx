@@ -16,14 +16,14 @@ export function Charts({ activity, nowMs }: { readonly activity: readonly Activi
   const chart = { nowMs, spanMs };
   return (
     <section class="charts" aria-label="Recent load">
-      <LineChart {...chart} title="Reads" text={rateText} none="counting…" lines={[line('reads', (each) => each.readsPerSecond)]} />
-      <LineChart {...chart} title="Writes" text={rateText} none="counting…" lines={[line('writes', (each) => each.writesPerSecond)]} />
+      <LineChart {...chart} title="Reads" text={rateText} none="collecting…" lines={[line('reads', (each) => each.readsPerSecond)]} />
+      <LineChart {...chart} title="Writes" text={rateText} none="collecting…" lines={[line('writes', (each) => each.writesPerSecond)]} />
       <LineChart
         {...chart}
         title="Write latency"
         text={latencyText}
         none="no writes"
-        lines={[line('p50', (each) => each.medianWriteMs), line('99 % within', (each) => each.slowWriteMs)]}
+        lines={[line('p50', (each) => each.medianWriteMs), line('p99', (each) => each.slowWriteMs)]}
       />
     </section>
   );

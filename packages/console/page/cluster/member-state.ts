@@ -21,8 +21,8 @@ export function memberState(
     const time = sinceMs === null || atMs - sinceMs < 1_000 ? '' : ` for ${duration(atMs - sinceMs)}`;
     return { tone: 'problem', text: silence?.kind === 'hangs' ? `not responding${time}` : `down${time}` };
   }
-  if (status.role === 'leader' && status.replica === cluster.leader) return { tone: 'good', text: 'leads' };
+  if (status.role === 'leader' && status.replica === cluster.leader) return { tone: 'good', text: 'leader' };
   if (status.leader === 0) return { tone: 'problem', text: 'no leader' };
   if (status.observer === true) return { tone: 'plain', text: 'observer (non-voting)' };
-  return { tone: 'plain', text: status.role === 'learner' ? 'learner (catching up)' : 'follows' };
+  return { tone: 'plain', text: status.role === 'learner' ? 'learner (catching up)' : 'follower' };
 }

@@ -16,7 +16,7 @@ export function MemberTable({ look }: { readonly look: ClusterLook }): JSX.Eleme
         <tr>
           <th scope="col">Replica</th>
           <th scope="col">State</th>
-          <th scope="col">Data</th>
+          <th scope="col">Replication</th>
           <th scope="col">Disk free</th>
           <th scope="col">Memory</th>
           <th scope="col">Clients</th>
@@ -52,7 +52,7 @@ function MemberRow({ asked, member, look }: RowProps): JSX.Element {
       <td data-label="State">
         <span class={`state is-${tone}`}>{text}</span>
       </td>
-      <td data-label="Data">
+      <td data-label="Replication">
         {status === null || status.leader === 0 ? '–' : behind === 0 ? 'up to date' : `${whole(behind)} writes behind`}
       </td>
       <td data-label="Disk free">{diskFree === undefined ? '–' : <Bytes count={diskFree} />}</td>

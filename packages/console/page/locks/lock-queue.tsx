@@ -93,12 +93,12 @@ function HolderRow({ holder, place, address, isNew }: RowProps): JSX.Element {
   const { znode, holds, name, sinceMs, sessionId } = holder;
   return (
     <tr class={isNew ? 'flash' : ''} data-holds={holds}>
-      <td data-label="Place">
+      <td data-label="Position">
         <span>
-          <span class="faint">{place}.</span> <span class={`state is-${holds ? 'good' : 'plain'}`}>{holds ? 'holds' : 'waits'}</span>
+          <span class="faint">{place}.</span> <span class={`state is-${holds ? 'good' : 'plain'}`}>{holds ? 'holding' : 'waiting'}</span>
         </span>
       </td>
-      <td data-label="Who">{name || <span class="faint">unnamed</span>}</td>
+      <td data-label="Name">{name || <span class="faint">unnamed</span>}</td>
       <td data-label="Address">{address || <span class="faint">unknown</span>}</td>
       <td data-label="Since">{sinceMs === 0 ? '–' : <Ago ms={sinceMs} />}</td>
       <td data-label="Session">{sessionId === 0 ? '–' : <a href={hashOf('sessions', `/${sessionId}`)}>{sessionId}</a>}</td>

@@ -29,7 +29,7 @@ export function SessionTable({ sessions, order, onOrder, opened }: Props): JSX.E
           <tr aria-rowindex={1}>
             <SortHead {...head} by="address" text="Address" />
             <SortHead {...head} by="silent" text="Last seen" />
-            <SortHead {...head} by="owns" text="Owns" />
+            <SortHead {...head} by="owns" text="Ephemeral znodes" />
             <SortHead {...head} by="replica" text="Replica" />
             <SortHead {...head} by="session" text="Session" />
           </tr>

@@ -64,7 +64,7 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
 
   const { stat = {}, count = 0, names = [] } = seen ?? {};
   return (
-    <Dialog title="Delete?" onClose={onClose}>
+    <Dialog title="Delete znode?" onClose={onClose}>
       <form class="stack" onSubmit={(event) => void remove(event)}>
         <p class="path">{path}</p>
         {hasChanged && (

@@ -10,9 +10,9 @@ const words: readonly (readonly [number, string])[] = [
 
 /** Describes the permissions of an ACL entry. */
 export function rightsInWords({ rights = 0 }: Acl): string {
-  if (rights === 31) return 'everything';
+  if (rights === 31) return 'all permissions';
   const allowed = words.filter(([right]) => (rights & right) !== 0).map(([, word]) => word);
-  return allowed.length === 0 ? 'nothing' : allowed.join(', ');
+  return allowed.length === 0 ? 'no permissions' : allowed.join(', ');
 }
 
 /** Describes the identity of an ACL entry. */
@@ -20,7 +20,7 @@ export function identityInWords({ identity = {} }: Acl): string {
   const { scheme = '', id = '' } = identity;
   switch (scheme) {
     case 'world':
-      return 'Everybody';
+      return 'Anyone (world:anyone)';
     case 'digest':
       return `User ${id.replace(/:[^:]*$/, '')}`;
     case 'ip':

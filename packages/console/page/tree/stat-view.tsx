@@ -36,7 +36,7 @@ export function StatView({ stat }: { readonly stat: Stat }) {
           <Ago ms={mtimeMs} />
         </Fact>
       )}
-      <Fact name="Data">
+      <Fact name="Data size">
         <Bytes count={stat.dataLength ?? 0} />
       </Fact>
       <Fact name="Children">{whole(stat.numChildren ?? 0)}</Fact>
