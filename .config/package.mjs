@@ -1,8 +1,9 @@
 /**
- * Puts what people install into `dist/`: `dist/grove` (client, commands, replica; packed with the root's package.json) and `dist/client`
- * (the client alone, a package of its own). npm runs it as `prepare`, so `npm pack`, an install from a git URL and `npm publish` give the same.
+ * Builds the installable packages: `dist/grove` (client, CLI and replica, packed with the root package.json) and `dist/client` (the client
+ * alone). npm runs this as `prepare`, so `npm pack`, `npm publish` and an install from a git URL give the same result.
  *
- * Our own packages are in no registry, so they are bundled; @grpc/grpc-js stays a dependency, because callers hand over its credentials.
+ * Workspace packages are bundled, because they are not published. @grpc/grpc-js remains a dependency, because callers pass in its
+ * credential objects.
  */
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -17,7 +18,7 @@ const target = join(root, 'dist', 'grove');
 const clientTarget = join(root, 'dist', 'client');
 const external = Object.keys(rootPackage.dependencies);
 
-/** What the packages export; the same text for the programs and for their types. */
+/** The export statements of the entry points, used for both the JavaScript and the type declarations. */
 const exportClient = (from) => `export * from '${from('client')}';\nexport * from '${from('recipes')}';\n`;
 const exportLocal = (from) =>
   `export { startCluster, startReplica, StartError } from '${from('local')}';
@@ -63,7 +64,7 @@ async function main() {
   }
 }
 
-/** What the replica looks for beside itself. The first lines of the commands are packed as they lie in services/. */
+/** Copies the scripts that the replica loads at run time from its own directory. */
 function copyPrograms() {
   const copy = (...path) => cpSync(join(root, 'services', ...path), join(target, ...path), { recursive: true });
   copy('replica', 'check-native.cjs');
@@ -74,8 +75,8 @@ function copyPrograms() {
 }
 
 /**
- * The binding of RocksDB as files of ours and not as a dependency: its install script would compile it on Node 22 and newer. Its binaries
- * work on every Node as they are here, so nothing is left to do where it is installed.
+ * Copies the RocksDB binding into the package. As a dependency, its install script would compile it on Node 22 and newer, although its
+ * prebuilt binaries work on every Node version.
  */
 function copyBinding() {
   const require = createRequire(import.meta.url);
@@ -90,7 +91,7 @@ function copyBinding() {
   native('own-symbols.cjs').bindOwnSymbols(to);
 }
 
-/** The declarations as the compiler wrote them, with imports that need no workspace. */
+/** Copies the compiled type declarations, and rewrites imports of workspace packages as relative paths. */
 function copyTypes(folder, packages, ...statements) {
   for (const name of packages) {
     const source = join(root, 'packages', name, 'dist');

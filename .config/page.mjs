@@ -1,19 +1,15 @@
-/**
- * Puts the page of the console into three files (packages/console/page): one of HTML, one script, one style sheet.
- *
- * By hand: `node .config/bundle.mjs`, which brings it up to date as well.
- */
+/** Bundles the console's page (packages/console/page) into an HTML file, a script and a style sheet. bundle.mjs calls this. */
 import { copyFileSync, existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { repositoryRoot } from './setup.mjs';
 
 const sources = join(repositoryRoot, 'packages', 'console', 'page');
-/** What the page shares with the command line. */
+/** Code that the page shares with the CLI. */
 const diagnosis = join(repositoryRoot, 'packages', 'console', 'src', 'diagnosis');
 const built = join(repositoryRoot, 'packages', 'console', 'dist', 'page');
 
-/** Builds the page where one of its files is newer. */
+/** Rebuilds the page if an input is newer. */
 export async function ensurePageBuilt() {
   const main = join(built, 'main.js');
   const inputs = [sources, diagnosis].flatMap((folder) => readdirSync(folder, { recursive: true }).map((name) => join(folder, name)));
@@ -21,7 +17,7 @@ export async function ensurePageBuilt() {
   if (!existsSync(main) || inputs.some((file) => statSync(file).mtimeMs >= statSync(main).mtimeMs)) await buildPage(built);
 }
 
-/** Writes the page into a folder; answers what it was made of, as esbuild tells it. */
+/** Writes the page into `folder`, and returns esbuild's metafile. */
 export async function buildPage(folder) {
   const { build } = await import('esbuild');
   const { metafile } = await build({

@@ -1,10 +1,7 @@
-/**
- * Where pure code lies: what the simulator runs. ESLint and dependency-cruiser read it from here, so that both
- * hold the same line.
- */
+/** The pure packages, which the simulator runs. ESLint and dependency-cruiser both read this list. */
 exports.purePackages = ['raft', 'tree', 'engine', 'lock-rules', 'holding', 'storage', 'wire', 'zookeeper-wire'];
 
-/** Which packages each pure package may import; no entry of the list may import back. */
+/** The packages that each pure package may import. */
 exports.allowedImports = {
   raft: [],
   wire: [],
@@ -16,13 +13,13 @@ exports.allowedImports = {
   holding: ['wire', 'engine', 'lock-rules'],
 };
 
-/** Libraries that pure packages may use: computation alone. */
+/** Libraries without I/O that pure packages may use. */
 exports.pureLibraries = ['protobufjs', 'long', '@noble/hashes', 'crc-32'];
 
-/** The pure core of the client; the rest of that package makes its ports real. */
+/** The client's pure core. The rest of the package implements its ports. */
 exports.pureClientFiles = 'packages/client/src/session/**/*.ts';
 
-/** Globals that pure code must be handed through a port instead. */
+/** Globals that pure code must not use, with the lint message for each. */
 exports.impureGlobals = {
   process: 'Settings come through options.',
   Buffer: 'Use Uint8Array: pure code runs without Node.',

@@ -1,4 +1,4 @@
-/** `node .config/run-built.mjs FILE …`: installs and builds what is missing, then runs a built script with the rest of the line. */
+/** `node .config/run-built.mjs FILE [ARGUMENT…]`: installs and builds if necessary, then runs a compiled script. */
 import { spawn } from 'node:child_process';
 import { ensureAll, SetupError } from './setup.mjs';
 
@@ -15,7 +15,7 @@ try {
   process.exit(1);
 }
 const child = spawn(process.execPath, [script, ...args], { stdio: 'inherit' });
-// Ctrl-C reaches the child from the terminal; this process waits for it and passes on how it ended.
+// Forward signals, and exit with the child's status after it has exited.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => child.kill(signal));
 child.once('exit', (code, signal) => {
   process.exitCode = code ?? (signal === 'SIGINT' ? 130 : 1);

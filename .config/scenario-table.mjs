@@ -1,6 +1,6 @@
 /**
- * Keeps the table of failure scenarios in test/README.md true: its last column is where a test names the scenario
- * (`S09 one failed fsync leaves no hole`). `npm run fix` writes it, `npm run verify` checks it.
+ * Fills the last column of the scenario table in test/README.md with the files whose test names contain each scenario's number. `npm run
+ * fix` writes it, and `npm run verify` checks it.
  */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -11,7 +11,7 @@ const page = 'test/README.md';
 const testFile = /[.]test[.]ts$|[.]py$/;
 const row = /^\| (\d+) \| (.*?) \| .* \|$/;
 
-/** From a scenario's number to the files whose tests name it. */
+/** Returns the test files of each scenario number. */
 function placesOfScenarios() {
   const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard', 'packages', 'services', 'test'], {
     cwd: repositoryRoot,
@@ -23,9 +23,9 @@ function placesOfScenarios() {
     try {
       text = readFileSync(join(repositoryRoot, file), 'utf8');
     } catch {
-      continue; // Deleted, and git does not know yet.
+      continue; // Deleted, but still in git's index.
     }
-    // The names of tests are strings; a number in a comment is not a test.
+    // Match only string literals: a number in a comment is not a test name.
     for (const [, quoted] of text.matchAll(/['"`]((?:[^'"`\n]*[ (])?S\d{1,2}\b[^'"`\n]*)/g)) {
       for (const [, number] of quoted.matchAll(/\bS(\d{1,2})\b/g)) {
         const scenario = Number(number);

@@ -1,8 +1,8 @@
 /**
- * What `npm start` and `npm test` do before anything else: install, check the native binding, build. Each step does
- * nothing where nothing is missing. Plain Node without dependencies, because it runs before there are any.
+ * Prepares a clone for `npm start` and `npm test`: installs packages, checks the native binding and builds. Every step is idempotent. This
+ * file has no dependencies, because it runs before they are installed.
  *
- * By hand: `node .config/setup.mjs`.
+ * To run it directly: `node .config/setup.mjs`.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 
 export const repositoryRoot = dirname(dirname(fileURLToPath(import.meta.url)));
 
-/** A step that failed; the message is meant for the person at the terminal. */
+/** A setup step failed. The message is shown to the user. */
 export class SetupError extends Error {}
 
 /** The oldest Node.js that package.json's `engines` allows. */
@@ -19,7 +19,7 @@ export function oldestNode() {
   return readJson('package.json').engines.node.replace('>=', '');
 }
 
-/** Refuses an older one before a stranger error does. */
+/** Throws a clear error if Node.js is too old. */
 export function ensureNodeVersion() {
   const wanted = oldestNode();
   if (compareVersions(process.versions.node, wanted) < 0) {
@@ -27,28 +27,27 @@ export function ensureNodeVersion() {
   }
 }
 
-/** Installs the packages where some are missing or are not those of package-lock.json. */
+/** Runs `npm ci` if the installed packages differ from package-lock.json. */
 export async function ensureInstalled() {
   const reason = whyInstallIsNeeded();
   if (reason === null) return;
   say(`installing packages (${reason})`);
-  // No install scripts: none of the packages needs one, and the native binding is checked on its own below.
-  // The build needs the development packages, so NODE_ENV=production must not leave them out.
+  // No package needs an install script; `ensureNative` checks the binding. Development packages are required even with NODE_ENV=production.
   await run('npm', ['ci', '--ignore-scripts', '--include=dev', '--no-audit', '--no-fund', '--loglevel=error']);
 }
 
-/** Makes sure that the RocksDB binding loads here; builds it from source where the bundled one does not. */
+/** Checks that the RocksDB binding loads, and builds it from source if the bundled binary does not. */
 export async function ensureNative() {
   await run(process.execPath, [join(repositoryRoot, 'services', 'replica', 'check-native.cjs')]);
 }
 
-/** Compiles what is out of date of some folders and all that they use; `tsc -b` knows what that is. */
+/** Incrementally compiles these projects and their dependencies. */
 export async function ensureCompiled(...folders) {
   const compiler = join(repositoryRoot, 'node_modules', 'typescript', 'bin', 'tsc');
   await run(process.execPath, [compiler, '-b', ...folders.map((folder) => join(repositoryRoot, folder))]);
 }
 
-/** Builds everything, and puts the replica's program into one file. */
+/** Compiles everything and bundles the replica. */
 export async function ensureBuilt() {
   if (!existsSync(join(repositoryRoot, 'services', 'replica', 'dist'))) say('building');
   await ensureCompiled('.');
@@ -63,8 +62,8 @@ export async function ensureAll() {
 }
 
 /**
- * npm keeps a copy of the lock file of what it has installed. Contents are compared, not times: a checkout
- * gives files new times without changing them.
+ * Returns why an install is needed, or null. Compares versions with npm's record of the installed packages, because a checkout changes
+ * modification times.
  */
 function whyInstallIsNeeded() {
   const wanted = readJson('package-lock.json').packages;
@@ -75,7 +74,7 @@ function whyInstallIsNeeded() {
     if (!path.includes('node_modules/')) continue;
     const have = installed[path];
     if (have === undefined) {
-      // Binaries for other platforms are optional and stay away.
+      // Optional binaries for other platforms are not installed.
       if (entry.optional !== true && entry.devOptional !== true) return `${path} is missing`;
     } else if (have.version !== entry.version) {
       return `${path} is ${have.version}, wanted is ${entry.version}`;
@@ -102,7 +101,7 @@ function say(message) {
   process.stderr.write(`grove: ${message}\n`);
 }
 
-/** Runs a step with its output on this terminal. */
+/** Runs a command and sends its output to stderr. */
 function run(command, args) {
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, {

@@ -1,8 +1,8 @@
 /**
- * `npm run test:quick`: the unit tests that what you changed can break: those that import a changed file, directly or not. Changed is what
- * is not committed yet; where nothing is, the last commit. It needs no build. Files may be named instead: `npm run test:quick -- packages/raft/src/vote.ts`.
+ * `npm run test:quick`: runs the unit tests that directly or indirectly import a changed file. It uses the uncommitted changes or, if there
+ * are none, the last commit. Files can also be named: `npm run test:quick -- packages/raft/src/vote.ts`. No build is needed.
  *
- * Long tests (thorough-tests.cjs) are left out, as are all that start replicas: `npm test` runs them.
+ * Slow tests (thorough-tests.cjs) and tests that start replicas are omitted; `npm test` runs them.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -19,7 +19,7 @@ function git(...args) {
   return execFileSync('git', args, { cwd: repositoryRoot, encoding: 'utf8' }).split('\n');
 }
 
-/** Relative to the repository; deleted files break whoever imports them, and the compiler tells that. */
+/** Returns paths relative to the repository. Deleted files are omitted, because the compiler reports their importers. */
 function changedFiles() {
   const uncommitted = [...git('diff', '--name-only', 'HEAD'), ...git('ls-files', '--others', '--exclude-standard')];
   const isTested = (file) => source.test(file) && existsSync(join(repositoryRoot, file));

@@ -1,14 +1,12 @@
 /**
- * `npm test`: the whole suite, as CI runs it. The last line is `N passed, M failed`.
+ * `npm test`: runs the test suite. The last line is `N passed, M failed`.
  *
- * Four runs of jest: unit tests with a worker per core; the simulation, which takes every core itself; tests with real
- * replicas, three files at a time; then those that judge replicas under load by time, one after another, so that nothing
- * competes with them. Arguments go to all: `npm test -- vote`.
+ * It runs four jest projects in sequence (see jest.config.cjs). Other arguments are passed to jest: `npm test -- vote`.
  *
- * `--long` runs what takes minutes instead (`npm run test:long`).
- * `--sample` runs the unit tests and one file with a cluster, for a look at another Node.
+ * `--long` runs the long tests instead (`npm run test:long`).
+ * `--sample` runs the unit tests and one cluster test, to check another Node version.
  * `--no-skips` counts a skipped test as a failure, unless expected-skips.cjs lists it.
- * `--summary FILE` writes `{ passed, failed, failures }` there instead of printing the last line, for .ci/run.
+ * `--summary FILE` writes `{ passed, failed, failures }` to FILE instead of printing the last line, for .ci/run.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -18,7 +16,7 @@ import { unexpectedSkips } from './expected-skips.cjs';
 import { ensureAll, repositoryRoot, SetupError } from './setup.mjs';
 import { tool } from './tools.mjs';
 
-/** A run of jest that has written its results must end by itself soon after. */
+/** How long jest may take to exit after writing its results. */
 const exitGraceMs = 30_000;
 
 const runs = [
@@ -34,13 +32,13 @@ const sample = [
   { title: 'a cluster', args: ['--selectProjects', 'cluster', '--runInBand', '--testPathPatterns', 'test/integration/npm-start'] },
 ];
 
-/** Runs jest; resolves with its results, or null where it wrote none, and whether it had to be ended. */
+/** Runs jest. Resolves with its results (null if it wrote none) and whether it hung and was killed. */
 function runJest(args, resultFile) {
   return new Promise((resolve) => {
     const child = spawn(
       process.execPath,
       [
-        // Tests make much short-lived garbage; jest's workers inherit the option.
+        // Tests allocate many short-lived objects. Jest's workers inherit this option.
         '--max-semi-space-size=64',
         tool('jest', 'bin/jest.js'),
         '--config',
@@ -73,7 +71,7 @@ function runJest(args, resultFile) {
   });
 }
 
-/** The tests that did not run, and those that failed, by file. */
+/** Returns a `FILE: NAME` line for each test with this status. */
 function tell(results, status) {
   return results.testResults.flatMap((file) =>
     file.assertionResults

@@ -1,4 +1,4 @@
-/** Unit tests that try many seeds, or every combination, or start much, and take seconds each: `npm run test:quick` leaves them out. Patterns of paths. */
+/** Path patterns of slow unit tests, which `npm run test:quick` omits. */
 module.exports = [
   'packages/(raft/src/chaos|tree/src/differential|wire/src/codec)[.]',
   'packages/storage/src/(log|snapshot)-store-crash[.]',

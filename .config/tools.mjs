@@ -1,11 +1,11 @@
-/** Where the development tools lie. They are started by node itself: no shell, no npx, no PATH. */
+/** Locates the development tools. They are run directly with node, so that they do not depend on a shell, npx or PATH. */
 import { join } from 'node:path';
 import { repositoryRoot } from './setup.mjs';
 
-/** The protocol that released clients and logs on disk rely on; it changes only by `npm run fix -- --accept-proto`. */
+/** The released protocol, which clients and stored logs rely on. Only `npm run fix -- --accept-proto` changes it. */
 export const protoBaseline = '.config/proto-baseline.binpb';
 
-/** The command line that runs a script with this node. */
+/** Returns the command line that runs a script with the current Node binary. */
 export function node(...args) {
   return [process.execPath, ...args];
 }
@@ -15,7 +15,7 @@ export function tool(packageName, script) {
   return join(repositoryRoot, 'node_modules', packageName, script);
 }
 
-/** buf's wrapper finds the binary in the package for this platform; no install script is needed. */
+/** buf's wrapper script finds the binary for this platform without an install script. */
 export function bufArguments(...args) {
   return [tool('@bufbuild/buf', 'bin/buf'), ...args];
 }
