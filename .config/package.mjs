@@ -133,7 +133,7 @@ function writeClientPackage() {
   cpSync(join(root, 'LICENSE'), join(clientTarget, 'LICENSE'));
   writeFileSync(
     join(clientTarget, 'README.md'),
-    `# ${name}-client\n\nThe client of Grove. The package \`${name}\` has the same client, the command \`grove\` and the server; its README tells how to use them.\n`,
+    `# ${name}-client\n\nThe TypeScript client for Grove. The package \`${name}\` contains the same client, the \`grove\` command, the server and the manual.\n`,
   );
 }
 

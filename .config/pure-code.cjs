@@ -21,7 +21,7 @@ exports.pureClientFiles = 'packages/client/src/session/**/*.ts';
 
 /** Globals that pure code must not use, with the lint message for each. */
 exports.impureGlobals = {
-  process: 'Settings come through options.',
+  process: 'Pass settings as options.',
   Buffer: 'Use Uint8Array: pure code runs without Node.',
   setTimeout: 'Use the clock port.',
   setInterval: 'Use the clock port.',
@@ -33,5 +33,5 @@ exports.impureGlobals = {
   fetch: 'Use the transport port.',
   console: 'Use the host port (log).',
   require: 'Use import.',
-  __dirname: 'Pure code knows no files.',
+  __dirname: 'Pure code must not access files.',
 };

@@ -51,12 +51,12 @@ const after = lines.join('\n');
 const strangers = [...places.keys()].filter((scenario) => !known.has(scenario));
 
 if (strangers.length > 0) {
-  console.error(`${page} has no row for the scenarios ${strangers.join(', ')} that tests name.`);
+  console.error(`${page} has no row for the scenarios ${strangers.join(', ')}, which test names refer to.`);
   process.exitCode = 1;
 }
 if (after !== before) {
   if (process.argv.includes('--check')) {
-    console.error(`${page} does not say where each scenario is tested: run \`npm run fix\`.`);
+    console.error(`${page} is out of date: run \`npm run fix\`.`);
     process.exitCode = 1;
   } else {
     writeFileSync(join(repositoryRoot, page), after);

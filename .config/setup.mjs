@@ -77,7 +77,7 @@ function whyInstallIsNeeded() {
       // Optional binaries for other platforms are not installed.
       if (entry.optional !== true && entry.devOptional !== true) return `${path} is missing`;
     } else if (have.version !== entry.version) {
-      return `${path} is ${have.version}, wanted is ${entry.version}`;
+      return `${path} is ${have.version} instead of ${entry.version}`;
     }
   }
   return null;
@@ -112,7 +112,7 @@ function run(command, args) {
     child.once('error', (error) => reject(new SetupError(`${command} could not be started: ${error.message}`)));
     child.once('exit', (code, signal) => {
       if (code === 0) resolve();
-      else reject(new SetupError(`\`${[command, ...args].join(' ')}\` ended with ${signal ?? `exit code ${code}`}.`));
+      else reject(new SetupError(`\`${[command, ...args].join(' ')}\` failed with ${signal ?? `exit code ${code}`}.`));
     });
   });
 }

@@ -38,10 +38,10 @@ try {
 const named = process.argv.slice(2);
 const files = named.length > 0 ? named : changedFiles();
 if (files.length === 0) {
-  console.log('Nothing has changed that a unit test covers. `npm test` runs everything.');
+  console.log('No changed file is covered by a unit test. `npm test` runs everything.');
   process.exit(0);
 }
-console.log(`What ${files.length > 5 ? `${files.length} changed files` : files.join(', ')} can break, without the long tests:`);
+console.log(`Running the fast unit tests affected by ${files.length > 5 ? `${files.length} changed files` : files.join(', ')}:`);
 const { status } = spawnSync(
   process.execPath,
   [

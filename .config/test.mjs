@@ -22,8 +22,8 @@ const exitGraceMs = 30_000;
 const runs = [
   { title: 'unit tests', args: ['--selectProjects', 'unit', '--maxWorkers', '2'] },
   { title: 'simulation', args: ['--selectProjects', 'simulation', '--runInBand', '--maxConcurrency', '2'] },
-  { title: 'tests with whole clusters', args: ['--selectProjects', 'cluster', '--maxWorkers', '3'] },
-  { title: 'clusters under load', args: ['--selectProjects', 'load', '--runInBand'] },
+  { title: 'cluster tests', args: ['--selectProjects', 'cluster', '--maxWorkers', '3'] },
+  { title: 'load tests', args: ['--selectProjects', 'load', '--runInBand'] },
 ];
 
 const long = [{ title: 'long tests', args: ['--selectProjects', 'long', '--runInBand'] }];
@@ -102,12 +102,12 @@ async function main() {
     console.error(`── ${title}: ${((performance.now() - startedAt) / 1000).toFixed(0)} s\n`);
     if (results === null) {
       failed += 1;
-      failures.push(`  ${title}: jest ended without results`);
+      failures.push(`  ${title}: jest exited without results`);
       continue;
     }
     if (hung) {
       failed += 1;
-      failures.push(`  ${title}: jest did not end by itself: a test left something open`);
+      failures.push(`  ${title}: jest did not exit: a test left a handle open`);
     }
     passed += results.numPassedTests;
     failed += results.numFailedTests + results.numRuntimeErrorTestSuites;
@@ -121,15 +121,15 @@ async function main() {
   rmSync(folder, { recursive: true, force: true });
   for (const test of forbidsSkips ? unexpectedSkips(skipped) : []) {
     failed += 1;
-    failures.push(`${test}: skipped; install its tool (test/README.md, "Optional tools")`);
+    failures.push(`${test}: skipped; install the tool that it needs (docs/contributing.md)`);
   }
 
-  if (args.length > 0) console.log(`Only a part was run: ${args.join(' ')}`);
-  if (chosen === runs) console.log('The long tests were not run: npm run test:long (test/README.md lists them).');
+  if (args.length > 0) console.log(`Only matching tests were run: ${args.join(' ')}`);
+  if (chosen === runs) console.log('The long tests were not run; use `npm run test:long` (docs/contributing.md lists them).');
   console.log(
     skipped.length === 0
-      ? 'No test of this run was skipped.'
-      : `Skipped (what a test needs stands in its name, or in a line above):\n${skipped.join('\n')}`,
+      ? 'No test was skipped.'
+      : `Skipped (the test name or an earlier line names the missing tool):\n${skipped.join('\n')}`,
   );
   if (failures.length > 0) console.log(`Failed:\n${failures.join('\n')}`);
   if (summaryFile === null) console.log(`${passed} passed, ${failed} failed`);
