@@ -15,6 +15,7 @@ const steps = [
   node('packages/wire/generate.cjs'),
   node('.config/scenario-table.mjs'),
   node('.config/lock-file.mjs'),
+  node('.config/scripts/reference/main.mjs'),
   node(tool('eslint', 'bin/eslint.js'), '--config', '.config/eslint.config.mjs', '--fix', '.'),
   node(
     tool('prettier', 'bin/prettier.cjs'),

@@ -99,7 +99,7 @@ function copyTypes(folder, packages, ...statements) {
       if (!file.endsWith('.d.ts') || file.startsWith('testing')) continue;
       const to = join(folder, 'types', name, file);
       const text = readFileSync(join(source, file), 'utf8')
-        .replace(/'@grove\/(\w+)'/g, (_, other) => `'${importPath(dirname(to), join(folder, 'types', other, 'index'))}'`)
+        .replace(/'@grove\/([\w-]+)'/g, (_, other) => `'${importPath(dirname(to), join(folder, 'types', other, 'index'))}'`)
         .replace(/\n\/\/# sourceMappingURL=.*/, '');
       mkdirSync(dirname(to), { recursive: true });
       writeFileSync(to, text);

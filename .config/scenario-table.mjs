@@ -12,7 +12,7 @@ const testFile = /[.]test[.]ts$|[.]py$/;
 const row = /^\| (\d+) \| (.*?) \| .* \|$/;
 
 /** Returns the test files of each scenario number. */
-function placesOfScenarios() {
+function filesByScenario() {
   const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard', 'packages', 'services', 'test'], {
     cwd: repositoryRoot,
     encoding: 'utf8',
@@ -36,7 +36,7 @@ function placesOfScenarios() {
   return places;
 }
 
-const places = placesOfScenarios();
+const places = filesByScenario();
 const known = new Set();
 const before = readFileSync(join(repositoryRoot, page), 'utf8');
 const lines = before.split('\n').map((line) => {
@@ -48,10 +48,10 @@ const lines = before.split('\n').map((line) => {
   return `| ${match[1]} | ${match[2]} | ${where.length === 0 ? 'not yet' : where.join(', ')} |`;
 });
 const after = lines.join('\n');
-const strangers = [...places.keys()].filter((scenario) => !known.has(scenario));
+const unlisted = [...places.keys()].filter((scenario) => !known.has(scenario));
 
-if (strangers.length > 0) {
-  console.error(`${page} has no row for the scenarios ${strangers.join(', ')}, which test names refer to.`);
+if (unlisted.length > 0) {
+  console.error(`${page} has no row for the scenarios ${unlisted.join(', ')}, which test names refer to.`);
   process.exitCode = 1;
 }
 if (after !== before) {

@@ -31,7 +31,7 @@ export function ensureNodeVersion() {
 export async function ensureInstalled() {
   const reason = whyInstallIsNeeded();
   if (reason === null) return;
-  say(`installing packages (${reason})`);
+  report(`installing packages (${reason})`);
   // No package needs an install script; `ensureNative` checks the binding. Development packages are required even with NODE_ENV=production.
   await run('npm', ['ci', '--ignore-scripts', '--include=dev', '--no-audit', '--no-fund', '--loglevel=error']);
 }
@@ -49,7 +49,7 @@ export async function ensureCompiled(...folders) {
 
 /** Compiles everything and bundles the replica. */
 export async function ensureBuilt() {
-  if (!existsSync(join(repositoryRoot, 'services', 'replica', 'dist'))) say('building');
+  if (!existsSync(join(repositoryRoot, 'services', 'replica', 'dist'))) report('building');
   await ensureCompiled('.');
   await run(process.execPath, [join(repositoryRoot, '.config', 'bundle.mjs')]);
 }
@@ -97,7 +97,7 @@ function compareVersions(left, right) {
   return 0;
 }
 
-function say(message) {
+function report(message) {
   process.stderr.write(`grove: ${message}\n`);
 }
 
@@ -122,7 +122,7 @@ if (process.argv[1] !== undefined && realpathSync(process.argv[1]) === fileURLTo
     await ensureAll();
   } catch (error) {
     if (!(error instanceof SetupError)) throw error;
-    say(error.message);
+    report(error.message);
     process.exitCode = 1;
   }
 }

@@ -72,7 +72,7 @@ function runJest(args, resultFile) {
 }
 
 /** Returns a `FILE: NAME` line for each test with this status. */
-function tell(results, status) {
+function testsWithStatus(results, status) {
   return results.testResults.flatMap((file) =>
     file.assertionResults
       .filter((test) => test.status === status)
@@ -111,12 +111,12 @@ async function main() {
     }
     passed += results.numPassedTests;
     failed += results.numFailedTests + results.numRuntimeErrorTestSuites;
-    failures.push(...tell(results, 'failed'));
+    failures.push(...testsWithStatus(results, 'failed'));
     for (const file of results.testResults) {
       if (file.status === 'failed' && file.assertionResults.length === 0)
         failures.push(`  ${relative(repositoryRoot, file.name)}: did not run`);
     }
-    skipped.push(...tell(results, 'pending'), ...tell(results, 'todo'));
+    skipped.push(...testsWithStatus(results, 'pending'), ...testsWithStatus(results, 'todo'));
   }
   rmSync(folder, { recursive: true, force: true });
   for (const test of forbidsSkips ? unexpectedSkips(skipped) : []) {

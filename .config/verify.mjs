@@ -1,8 +1,8 @@
 /**
- * `npm run verify`: every check that needs no running replica. All of them run, also after one has failed, and the
- * whole list stands at the end. Nothing is written that git sees; `npm run fix` may write.
+ * `npm run verify`: runs every check that needs no replica. It continues after a failure and prints a summary. It changes no tracked
+ * file; `npm run fix` does.
  *
- * `--summary FILE` writes `{ passed, failed }` there, for .ci/run.
+ * `--summary FILE` writes `{ passed, failed }` to FILE, for .ci/run.
  */
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -25,12 +25,12 @@ const checks = [
     ),
   },
   { name: 'types of the build (tsc -b)', command: node(tool('typescript', 'bin/tsc'), '-b') },
-  { name: 'types of everything, tests too (tsc)', command: node(tool('typescript', 'bin/tsc'), '-p', '.config/tsconfig.everything.json') },
-  { name: 'types of the page (tsc)', command: node(tool('typescript', 'bin/tsc'), '-p', 'packages/console/page') },
+  { name: 'types of sources and tests (tsc)', command: node(tool('typescript', 'bin/tsc'), '-p', '.config/tsconfig.everything.json') },
+  { name: 'types of the console page (tsc)', command: node(tool('typescript', 'bin/tsc'), '-p', 'packages/console/page') },
   {
     name: 'lint (eslint)',
-    // It takes longer than all others together.
-    besideTheOthers: true,
+    // Runs in parallel, because it takes longer than all other checks together.
+    inParallel: true,
     command: node(tool('eslint', 'bin/eslint.js'), '--config', '.config/eslint.config.mjs', '--max-warnings', '0', '.'),
   },
   {
@@ -47,6 +47,7 @@ const checks = [
   { name: 'protocol style (buf lint)', command: node(...bufArguments('lint', 'proto')) },
   { name: 'protocol compatibility (buf breaking)', command: node(...bufArguments('breaking', 'proto', '--against', protoBaseline)) },
   { name: 'generated code is current', command: node('packages/wire/generate.cjs', '--check') },
+  { name: 'reference pages are current', command: node('.config/scripts/reference/main.mjs', '--check') },
   { name: 'no install scripts (package-lock.json)', command: node('.config/lock-file.mjs', '--check') },
   { name: 'table of scenarios is current', command: node('.config/scenario-table.mjs', '--check') },
 ];
@@ -78,12 +79,12 @@ async function main() {
   const [format, build, ...afterBuild] = checks;
   await Promise.all([runInTurn([format]), runInTurn([build])]);
   await Promise.all([
-    runInTurn(afterBuild.filter((check) => check.besideTheOthers)),
-    runInTurn(afterBuild.filter((check) => !check.besideTheOthers)),
+    runInTurn(afterBuild.filter((check) => check.inParallel)),
+    runInTurn(afterBuild.filter((check) => !check.inParallel)),
   ]);
   const failed = results.filter((result) => !result.passed).length;
   console.log(`\n${results.map((result) => result.line).join('\n')}`);
-  if (failed > 0) console.log('\n`npm run fix` repairs layout, some lint and generated code.');
+  if (failed > 0) console.log('\n`npm run fix` fixes formatting, some lint errors and generated files.');
   const summaryAt = process.argv.indexOf('--summary');
   if (summaryAt > 0) writeFileSync(process.argv[summaryAt + 1], JSON.stringify({ passed: results.length - failed, failed }));
   process.exitCode = failed === 0 ? 0 : 1;

@@ -177,20 +177,20 @@ const pairs = operations.flatMap((operation) =>
     .flatMap((way) => (Object.keys(codes) as Code[]).map((code) => [operation, code, way] as const)),
 );
 
-test.each(pairs)('%s × %s × %s', (operation, code, way) => {
-  const lines = table.filter((line) => line.operation === operation && line[way] === code);
-  if (code === 'OK') {
-    // These succeed in situations.test.ts, resumption.test.ts and at-the-door.test.ts.
-    expect(lines.length > 0 || ['removeQuota', 'setWatches', ...ofSession].includes(operation)).toBe(true);
-    return;
-  }
-  const isGiven = given[operation]?.includes(code) === true;
+/** A combination needs either a test case or a reason why it cannot occur, but not both. */
+function isAccountedFor([operation, code, way]: (typeof pairs)[number]): boolean {
+  const hasCase = table.some((line) => line.operation === operation && line[way] === code);
+  // These succeed in situations.test.ts, resumption.test.ts and at-the-door.test.ts.
+  if (code === 'OK') return hasCase || ['removeQuota', 'setWatches', ...ofSession].includes(operation);
+  if (given[operation]?.includes(code) === true && !hasCase) return false;
   const isSituation = situations[code]?.some((applies) => applies(operation, way)) === true;
-  const reasons = unreachable[code]?.filter(([, applies]) => applies(operation, way)) ?? [];
-  if (isGiven) expect(lines).not.toEqual([]);
-  const isCovered = isGiven || isSituation || lines.length > 0;
-  // One or the other: a case, or a reason why there can be none.
-  expect(reasons.length > 0).toBe(!isCovered);
+  const isUnreachable = unreachable[code]?.some(([, applies]) => applies(operation, way)) === true;
+  return isUnreachable !== (hasCase || isSituation);
+}
+
+test('every combination of operation, error code and call type has a test case or a reason why it cannot occur', () => {
+  expect(pairs.length).toBeGreaterThan(0);
+  expect(pairs.filter((pair) => !isAccountedFor(pair))).toEqual([]);
 });
 
 test('every operation of the protocol is among them', () => {

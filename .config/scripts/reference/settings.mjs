@@ -1,0 +1,37 @@
+import { code, page, table } from './markdown.mjs';
+
+const UNITS = [
+  [2 ** 30, 'GiB'],
+  [2 ** 20, 'MiB'],
+  [2 ** 10, 'KiB'],
+];
+
+function defaultOf(name, { initial }) {
+  if (initial === '') return 'none';
+  const unit = name.endsWith('-bytes') && initial > 0 ? UNITS.find(([bytes]) => initial % bytes === 0) : undefined;
+  return unit === undefined ? code(initial) : `${code(initial)} (${initial / unit[0]} ${unit[1]})`;
+}
+
+function valuesOf(setting) {
+  if (setting.kind === 'switch') return 'no value';
+  if (setting.kind === 'text') return setting.choices?.map(code).join(', ') ?? setting.placeholder;
+  return setting.max === Number.MAX_SAFE_INTEGER ? `${setting.min} or more` : `${setting.min} to ${setting.max}`;
+}
+
+export function settingsPage(load) {
+  const { settingGroups, environmentName } = load('services/replica/dist/configuration/settings.js');
+  const row = ([name, setting]) => [
+    `${code(`--${name}`)} ${code(environmentName(name))}`,
+    defaultOf(name, setting),
+    valuesOf(setting),
+    setting.help,
+  ];
+  return page(
+    'Settings',
+    'These are the settings of `grove-replica`. Each is a flag and an environment variable; the flag takes precedence. A flag without a value ' +
+      'is `true` or `false` as a variable. Numbers are integers, in the unit that ends the name (`-ms`, `-bytes`, `-entries`).',
+    Object.entries(settingGroups).map(
+      ([title, settings]) => `## ${title}\n\n${table(['Setting', 'Default', 'Values', 'Description'], Object.entries(settings).map(row))}`,
+    ),
+  );
+}
