@@ -4,12 +4,12 @@ import type { Message, ReplicaId, SnapshotMeta } from './types';
 type Chunk = Extract<Message, { type: 'snapshotChunk' }>;
 
 /**
- * Takes a chunk of a snapshot (Raft §5). Chunks are stored in order; the answer names the one wanted next, so that
- * a transfer resumes where it broke off. Nothing of the replica's state changes before all are stored and verified.
+ * Handles a snapshot chunk (Raft §5). Chunks are stored in order, and the reply names the next chunk expected so that an interrupted
+ * transfer can resume. The replica's state does not change until all chunks are stored and verified.
  */
 export function onSnapshotChunk(core: Core, from: ReplicaId, message: Chunk): void {
   const { meta, chunk, chunks } = message;
-  // What is being installed replaces the log: nothing that this log holds now may be promised.
+  // The snapshot being installed replaces the log, so nothing in the current log may be acknowledged.
   if (core.incoming?.installing === true) return;
   if (isCovered(core, meta)) {
     reply(core, from, meta.index, chunks, false, core.persists.tokenFor(meta.index));
@@ -40,14 +40,14 @@ export function onSnapshotChunk(core: Core, from: ReplicaId, message: Chunk): vo
 }
 
 /**
- * Committed here already, or the log holds its last block: the leader can go on with blocks. To install would drop
- * what lies behind, which may be acknowledged. The answer says that it is on disk, so it waits until it is.
+ * Returns true if the snapshot is unnecessary because its last block is already committed or in the log. Installing it would discard later
+ * blocks that may have been acknowledged. The reply claims durability, so the caller must delay it until that block is on disk.
  */
 function isCovered(core: Core, meta: SnapshotMeta): boolean {
   if (meta.index <= core.commitIndex) return true;
   const own = core.log.positionAt(meta.index);
   if (own === null || own.term !== meta.term || own.chain !== meta.chain) return false;
-  // Equal at its end, so equal before it (log matching), and committed.
+  // By the log matching property, the entire prefix matches and is committed.
   core.following.matched = Math.max(core.following.matched, meta.index);
   core.following.leaderCommit = Math.max(core.following.leaderCommit, meta.index);
   return true;
@@ -68,7 +68,7 @@ export function onChunkStored(core: Core, from: ReplicaId, lastIndex: number, ch
     replyToLeader(core, from, lastIndex, incoming.stored, false);
     return;
   }
-  // The log may have got there by itself meanwhile.
+  // The log may have caught up through appends in the meantime.
   if (isCovered(core, incoming.meta)) {
     core.incoming = null;
     if (core.leader === from) reply(core, from, lastIndex, incoming.chunks, false, core.persists.tokenFor(lastIndex));
@@ -91,7 +91,7 @@ export function onSnapshotInstalled(core: Core, meta: SnapshotMeta, ok: boolean)
   replyToLeader(core, incoming.from, meta.index, incoming.chunks, false);
 }
 
-/** The one that sent it may have been deposed meanwhile; its successor finds out by itself what is here. */
+/** Replies only if the sender is still the leader. A new leader probes this replica itself. */
 function replyToLeader(core: Core, to: ReplicaId, lastIndex: number, nextChunk: number, refused: boolean): void {
   if (core.leader === to) reply(core, to, lastIndex, nextChunk, refused);
 }

@@ -5,10 +5,13 @@ import type { Message, ReplicaId } from './types';
 
 type ChunkReply = Extract<Message, { type: 'snapshotChunkReply' }>;
 
-/** Chunks on their way at the same time: one is read and sent while the other is stored. */
+/** Two chunks are in flight, so that one is read and sent while the other is stored. */
 const chunksUnderWay = 2;
 
-/** The follower needs blocks that are compacted away (Raft §5). Its first answer says from which chunk to go on. */
+/**
+ * Starts a snapshot transfer to a follower that needs compacted blocks (Raft §5). The follower's first reply determines the chunk at which
+ * to continue.
+ */
 export function beginSnapshot(core: Core, id: ReplicaId, progress: Progress): void {
   const snapshot =
     core.snapshot ??
@@ -24,11 +27,11 @@ export function beginSnapshot(core: Core, id: ReplicaId, progress: Progress): vo
   driveSnapshot(core, id, progress);
 }
 
-/** Asks for the chunks that may be sent now. */
+/** Loads the chunks that may be sent now. */
 export function driveSnapshot(core: Core, id: ReplicaId, progress: Progress): void {
   const { snapshot } = progress;
   if (snapshot === null) return;
-  // Before the follower's first word one chunk is enough: it may have most of them already.
+  // Send only one chunk until the follower replies, since it may already have most of them.
   const ahead = snapshot.wanted === 0 ? 1 : chunksUnderWay;
   while (snapshot.nextLoad < Math.min(snapshot.chunks, snapshot.wanted + ahead)) {
     core.effects.push({ type: 'loadChunk', peer: id, lastIndex: snapshot.meta.index, chunk: snapshot.nextLoad });
@@ -62,12 +65,12 @@ export function onChunkLoaded(core: Core, id: ReplicaId, lastIndex: number, chun
   }
 }
 
-/** The snapshot is gone from the disk: go on with a newer one, from its beginning. */
+/** Restarts the transfer with a newer snapshot after the current one was deleted from disk. */
 function startOver(core: Core, id: ReplicaId, progress: Progress, gone: SnapshotSend): void {
   core.note(`the snapshot at ${gone.meta.index} for replica ${id} is gone`);
   progress.probeFrom(progress.next);
   if (core.snapshot !== null && core.snapshot.meta.index > gone.meta.index) beginSnapshot(core, id, progress);
-  // Else the next heartbeat's answer tries anew.
+  // Otherwise retry after the next heartbeat reply.
   else progress.probeSentMs = core.nowMs;
 }
 
@@ -82,11 +85,11 @@ export function onSnapshotChunkReply(core: Core, from: ReplicaId, reply: ChunkRe
     core.note(`replica ${from} refused the snapshot at ${reply.lastIndex}`);
     resumeAt(snapshot, 0);
   } else if (reply.nextChunk >= snapshot.chunks) {
-    // Installed: from here on the log.
+    // The snapshot is installed. Resume log replication.
     progress.probeFrom(snapshot.meta.index + 1);
     progress.acknowledged(snapshot.meta.index, core.nowMs);
   } else if (reply.nextChunk > snapshot.nextSend || reply.nextChunk < snapshot.wanted) {
-    // Ahead: an earlier transfer had brought these. Behind: the follower started again and lost what it had stored.
+    // The follower either kept chunks from an earlier transfer, or restarted and lost the chunks it had stored.
     resumeAt(snapshot, reply.nextChunk);
   } else {
     snapshot.wanted = reply.nextChunk;

@@ -1,7 +1,10 @@
 import type { Core, Leadership } from './core';
 import type { ReplicaId } from './types';
 
-/** Hands leadership over (Raft §3.10): no more proposals, wait until the target has everything, then let it stand at once. */
+/**
+ * Starts a leadership transfer (Raft §3.10): stop accepting proposals, wait until the target has caught up, then make it campaign
+ * immediately.
+ */
 export function transferLeadership(core: Core, to: ReplicaId | null): void {
   const { leading } = core;
   if (leading === null) return;
@@ -13,7 +16,7 @@ export function transferLeadership(core: Core, to: ReplicaId | null): void {
   leading.transfer = { to: target, deadlineMs: core.nowMs + core.options.electionTimeoutMsMax, sent: false };
 }
 
-/** The target may have caught up now, or taken too long. */
+/** Sends `timeoutNow` once the target has caught up, or aborts the transfer at its deadline. */
 export function driveTransfer(core: Core, leading: Leadership): void {
   const { transfer } = leading;
   if (transfer === null) return;
@@ -27,7 +30,7 @@ export function driveTransfer(core: Core, leading: Leadership): void {
   core.send(transfer.to, { type: 'timeoutNow', term: core.term });
 }
 
-/** Lets the best follower stand for election, where there is one, and stops leading. */
+/** Steps down after asking the most up-to-date follower, if there is one, to campaign. */
 export function handOver(core: Core, why: string): void {
   const { leading } = core;
   if (leading === null) return;
@@ -37,15 +40,15 @@ export function handOver(core: Core, why: string): void {
 }
 
 /**
- * A leader whose disk hangs can promise nothing, while its heartbeats keep the others from electing one that can. It
- * hands over within a bound. A sole voter stays: nobody could take over.
+ * Gives up leadership if the disk is stalled. Such a leader cannot persist anything, yet its heartbeats would prevent a new election. A
+ * sole voter remains the leader because no replica could replace it.
  */
 export function checkDisk(core: Core): void {
   if (core.leading === null || core.isSoleVoter || !core.diskStalled) return;
   handOver(core, `disk stalled for ${Math.round(core.nowMs - core.persists.progressMs)} ms`);
 }
 
-/** The voter with the longest log among those heard after `sinceMs`. */
+/** Returns the other voter with the longest log among those that responded after `sinceMs`. */
 function mostCaughtUp(core: Core, leading: Leadership, sinceMs: number): ReplicaId | null {
   let best: ReplicaId | null = null;
   let bestMatch = -1;

@@ -1,47 +1,52 @@
 /**
- * What goes into and comes out of the consensus core. The core is synchronous and pure: it is told the time,
- * and it answers with effects that the caller carries out in their order.
+ * Inputs and outputs of the consensus core. The core is synchronous and pure: the caller supplies the time and executes the returned
+ * effects in order.
  *
- * Units: indexes and terms are safe integers; index 0 and term 0 stand before the log's beginning. Times are
- * milliseconds on the caller's monotonic clock.
+ * Indexes and terms are safe integers, and index 0 and term 0 precede the first entry. Times are in milliseconds on the caller's monotonic
+ * clock.
  */
 
-/** A replica's number, 1 to 9. */
+/** A replica's ID, from 1 to 9. */
 export type ReplicaId = number;
 
-/** One member of a configuration. An incarnation is the random id of a volume: the same number on a new volume is another member. */
+/**
+ * A cluster member. The incarnation is the random ID of its data directory. The same replica ID with a new data directory is a different
+ * member.
+ */
 export interface Member {
   readonly id: ReplicaId;
   readonly incarnation: string;
   readonly voter: boolean;
-  /** Gets the log and serves, but is no learner: it becomes a voter by command alone. */
+  /** An observer replicates the log and serves clients. Unlike a learner, it is never promoted automatically. */
   readonly observer?: boolean;
-  /** Leaves as soon as the learners that there are vote: the caller sees to it. */
+  /** Marks a member that the caller removes once the current learners have become voters. */
   readonly replaced?: boolean;
   readonly peerAddress: string;
   readonly clientAddress: string;
 }
 
 export interface ClusterConfig {
-  /** By this alone while no change is under way. While it is joint, `voter` says who votes afterwards. */
+  /** In a joint configuration, `voter` marks the members that vote after the change. */
   readonly members: readonly Member[];
-  /** Several voters are being changed (§4.3): a quorum is a majority of the voters before and one of those afterwards. */
+  /** Set while several voters are being changed (§4.3). A quorum then needs a majority of both the old and the new voters. */
   readonly joint?: JointPart;
 }
 
 export interface JointPart {
-  /** All of them are members until the change is complete. */
+  /** The old voters. All of them remain members until the change is complete. */
   readonly votersBefore: readonly ReplicaId[];
-  /** Those of them that are no members afterwards. */
+  /** The old voters that are removed from the cluster when the change completes. */
   readonly leaving: readonly ReplicaId[];
 }
 
-/** `level` raises the feature level: a version that does not support it cannot read the block, and so never gets past it. */
+/**
+ * A `level` block raises the feature level. A version that does not support the level cannot read the block, so it never proceeds past it.
+ */
 export type BlockType = 'entries' | 'noop' | 'config' | 'level';
 
 /**
- * A run of entries of one term: the unit of writing, syncing, sending, truncation. Never split or regrouped.
- * `bytes` is header and body as it lies on disk; whoever holds the block shares them and must not change them.
+ * A batch of consecutive entries from one term. Blocks are the unit of writing, syncing, replication and truncation, and are never split or
+ * regrouped. `bytes` holds the header and body in their on-disk format. It is shared and must not be modified.
  */
 export interface Block {
   readonly type: BlockType;
@@ -49,23 +54,23 @@ export interface Block {
   readonly firstIndex: number;
   /** firstIndex + count − 1. */
   readonly lastIndex: number;
-  /** CRC32C over the chain value before it, the header and the body: unsigned 32 bits. */
+  /** Chain checksum: an unsigned CRC32C over the previous block's chain checksum, the header and the body. */
   readonly chain: number;
   readonly bytes: Uint8Array;
-  /** Set where type is 'config'. */
+  /** Set if `type` is 'config'. */
   readonly config?: ClusterConfig;
-  /** Set where type is 'level': the feature level from this index on. */
+  /** Set if `type` is 'level': the feature level in effect from this index on. */
   readonly level?: number;
 }
 
-/** A place at a block's end. */
+/** A position in the log, always at the end of a block. */
 export interface LogPosition {
   readonly index: number;
   readonly term: number;
   readonly chain: number;
 }
 
-/** Seals a body into a block that follows `prev`. Given by the caller (packages/storage has the format). */
+/** Turns a body into a block that follows `prev`. Supplied by the caller; packages/storage defines the format. */
 export interface BlockSealer {
   seal(prev: LogPosition, term: number, type: BlockType, count: number, body: Uint8Array): Block;
   encodeConfig(config: ClusterConfig): Uint8Array;
@@ -73,7 +78,7 @@ export interface BlockSealer {
 
 export interface HardState {
   readonly term: number;
-  /** The replica that got this term's vote, or null. */
+  /** The replica that received this term's vote, or null. */
   readonly votedFor: ReplicaId | null;
 }
 
@@ -91,27 +96,33 @@ export type Message =
       readonly lastIndex: number;
       readonly lastTerm: number;
       readonly transfer: boolean;
-      /** The volume that is asked, as the candidate's configuration has it. It votes although its own log may not say yet that it is a voter. */
+      /**
+       * The recipient's incarnation according to the candidate's configuration. If it matches, the recipient votes even if its own log does
+       * not list it as a voter yet.
+       */
       readonly voterIncarnation?: string;
     }
   | { readonly type: 'voteReply'; readonly term: number; readonly preVote: boolean; readonly granted: boolean }
-  /** commitIndex: min(what the follower has acknowledged, the leader's). Round 0 only tells of a commit and wants no reply. */
+  /**
+   * `commitIndex` is the lower of the leader's commit index and the follower's acknowledged index. Round 0 only announces a commit and
+   * needs no reply.
+   */
   | { readonly type: 'heartbeat'; readonly term: number; readonly commitIndex: number; readonly round: number }
-  /** Round 0: alive, but confirms no round (the sender is no voter as far as it knows, or in a newer term). */
+  /** Round 0 shows that the sender is alive but confirms no round: it does not consider itself a voter, or it is in a newer term. */
   | { readonly type: 'heartbeatReply'; readonly term: number; readonly round: number }
   | {
       readonly type: 'append';
       readonly term: number;
       readonly prev: LogPosition;
       readonly commitIndex: number;
-      /** Verified by the caller: headers are well-formed and the chain runs from `prev` through all of them. */
+      /** The caller has verified the block headers and the checksum chain starting at `prev`. */
       readonly blocks: readonly Block[];
     }
   | {
       readonly type: 'appendReply';
       readonly term: number;
       readonly accepted: boolean;
-      /** Accepted: durable up to here. Refused: the hint, a block end of the follower at or before which to try again. */
+      /** If accepted, the follower's durable index. If rejected, a conflict hint: the leader should retry at or before this block end. */
       readonly index: number;
       readonly hintTerm: number;
       readonly hintChain: number;
@@ -120,7 +131,7 @@ export type Message =
   | { readonly type: 'readIndex'; readonly term: number; readonly token: number }
   | { readonly type: 'readIndexReply'; readonly term: number; readonly token: number; readonly index: number }
   | { readonly type: 'timeoutNow'; readonly term: number }
-  /** A chunk of a snapshot. The core decides who is sent which chunk when; the caller reads and stores the bytes. */
+  /** A snapshot chunk. The core schedules the chunks, and the caller reads and stores their bytes. */
   | {
       readonly type: 'snapshotChunk';
       readonly term: number;
@@ -138,25 +149,28 @@ export type Message =
     };
 
 export type Input =
-  /** Time has passed; the caller calls it at or after `nextDeadlineMs`. */
+  /** Timer input. The caller sends it at or after `nextDeadlineMs`. */
   | { readonly type: 'tick' }
   | { readonly type: 'message'; readonly from: ReplicaId; readonly message: Message }
-  /** The connection to or from a peer was reset (the peer's process is likely dead): forget its lease if it is the leader. */
+  /** The connection to or from a peer was reset, so the peer has probably crashed. If it is the leader, its lease is dropped. */
   | { readonly type: 'peerReset'; readonly peer: ReplicaId }
-  /** Leader only: a body of `count` entries. Refused (no effect) where this replica does not lead. */
+  /** Proposes a body of `count` entries. Ignored if this replica is not the leader. */
   | { readonly type: 'propose'; readonly count: number; readonly body: Uint8Array; readonly blockType?: 'entries' | 'level' }
-  /** The `persist` effect with this token, and all before it, are on disk. */
+  /** The `persist` effect with this token and all earlier ones are durable. */
   | { readonly type: 'persisted'; readonly token: number }
-  /** Ask for an index that covers all acknowledged writes; answered by a `readReady` effect with the same token. */
+  /** Requests an index that covers all acknowledged writes. The result is a `readReady` effect with the same token. */
   | { readonly type: 'readIndex'; readonly token: number }
   | { readonly type: 'transferLeadership'; readonly to: ReplicaId | null }
-  /** Leader only; one change at a time. Members become the given ones; where more than one voter changes, by way of `stepTowards`. */
+  /** Proposes a new configuration. Leader only, one change at a time. Use `stepTowards` if more than one voter changes. */
   | { readonly type: 'proposeConfig'; readonly config: ClusterConfig }
-  /** A snapshot of the state at `meta` is complete on disk, in `chunks` chunks; the log up to `compactTo` was or will be dropped by the caller. */
+  /** A snapshot at `meta` is complete on disk, in `chunks` chunks. The caller has discarded or will discard the log up to `compactTo`. */
   | { readonly type: 'snapshotTaken'; readonly meta: SnapshotMeta; readonly chunks: number; readonly compactTo: LogPosition }
-  /** Answer to `loadBlocks`: blocks from the disk, in order, starting at the asked index (may be fewer; empty where compacted meanwhile). */
+  /**
+   * Result of `loadBlocks`: consecutive blocks starting at the requested index. May contain fewer blocks than requested, or none if they
+   * have been compacted.
+   */
   | { readonly type: 'blocksLoaded'; readonly peer: ReplicaId; readonly blocks: readonly Block[] }
-  /** Answer to `loadChunk`; null where the snapshot is gone. */
+  /** Result of `loadChunk`. `data` is null if the snapshot no longer exists. */
   | {
       readonly type: 'chunkLoaded';
       readonly peer: ReplicaId;
@@ -164,19 +178,22 @@ export type Input =
       readonly chunk: number;
       readonly data: Uint8Array | null;
     }
-  /** Answer to `storeChunk`: it is on disk (ok), or it failed its checks (not ok: start anew). */
+  /** Result of `storeChunk`. If `ok` is false, the chunk failed verification and the transfer restarts. */
   | { readonly type: 'chunkStored'; readonly from: ReplicaId; readonly lastIndex: number; readonly chunk: number; readonly ok: boolean }
-  /** Answer to `installSnapshot`: state and log now start at the snapshot, durably; or its digest was wrong. */
+  /**
+   * Result of `installSnapshot`. If `ok` is true, the state and the log now durably start at the snapshot. Otherwise its digest did not
+   * match.
+   */
   | { readonly type: 'snapshotInstalled'; readonly meta: SnapshotMeta; readonly ok: boolean };
 
 /**
- * What the caller must do, in the order given. `send` with `after` > 0 may leave only when the persist with that
- * token is on disk; everything else at once.
+ * An action for the caller. Effects must be executed in order and immediately, except that a `send` with `after` > 0 waits until the
+ * persist with that token is durable.
  */
 export type Effect =
   /**
-   * Write durably, as ONE synced batch: drop all blocks with firstIndex ≥ truncateFrom (where not null), then the
-   * new blocks, and the hard state (where not null). Tokens grow by one. Answered by `persisted`.
+   * Write ONE atomic, synced batch: remove all blocks with firstIndex ≥ `truncateFrom` (if set), then write the new blocks and the hard
+   * state (if set). Tokens increase by one. Confirm with a `persisted` input.
    */
   | {
       readonly type: 'persist';
@@ -186,15 +203,18 @@ export type Effect =
       readonly blocks: readonly Block[];
     }
   | { readonly type: 'send'; readonly to: ReplicaId; readonly message: Message; readonly after: number }
-  /** All blocks up to this index are committed: apply them in order. Always a block end. Only blocks that are on this replica's own disk are ever named. */
+  /** Apply all blocks up to this index, in order. The index is always a block end that is committed and locally durable. */
   | { readonly type: 'commit'; readonly index: number }
-  /** An earlier uncommitted tail was replaced: nothing that was applied is touched (the core asserts it). */
+  /** An uncommitted tail of the log was replaced. The core asserts that no applied entry is affected. */
   | { readonly type: 'truncated'; readonly fromIndex: number }
-  /** Role, term, or known leader changed. `ready`: as leader, the no-op of its term is committed (it may answer reads and serve). */
+  /**
+   * The role, the term or the known leader changed. `ready` means that this replica is the leader and its term's no-op is committed, so it
+   * may serve requests.
+   */
   | { readonly type: 'roleChanged'; readonly role: Role; readonly term: number; readonly leader: ReplicaId | null; readonly ready: boolean }
-  /** index null: refused, try again when a leader is known. */
+  /** A null `index` means that the request failed. Retry once a leader is known. */
   | { readonly type: 'readReady'; readonly token: number; readonly index: number | null }
-  /** The configuration in force (from the moment it is in the log, Raft §4.1) changed. */
+  /** The current configuration changed. A configuration takes effect as soon as it is in the log (Raft §4.1). */
   | { readonly type: 'configChanged'; readonly config: ClusterConfig; readonly index: number; readonly committed: boolean }
   | { readonly type: 'loadBlocks'; readonly peer: ReplicaId; readonly fromIndex: number; readonly maxBytes: number }
   | { readonly type: 'loadChunk'; readonly peer: ReplicaId; readonly lastIndex: number; readonly chunk: number }
@@ -207,51 +227,54 @@ export type Effect =
       readonly data: Uint8Array;
     }
   | { readonly type: 'installSnapshot'; readonly from: ReplicaId; readonly meta: SnapshotMeta }
-  /** Try the connection to this peer again now, without waiting for a backoff. */
+  /** Reconnect to this peer immediately, without backoff. */
   | { readonly type: 'redial'; readonly peer: ReplicaId }
-  /** For operators and metrics, e.g. 'stepped down: disk stalled for 400 ms'. */
+  /** A log message for operators, such as 'stepped down: disk stalled for 400 ms'. */
   | { readonly type: 'note'; readonly text: string };
 
-/** Every timeout and bound. Defaults are in `defaults.ts`. */
+/** Timeouts and limits. The defaults are in `defaults.ts`. */
 export interface RaftOptions {
   readonly id: ReplicaId;
   readonly incarnation: string;
   readonly heartbeatIntervalMs: number;
-  /** An election starts after a random time in [min, max) without a word from the leader; min is also the lease under which votes are refused. */
+  /**
+   * An election starts after a random time in [min, max) without a message from the leader. The minimum is also the duration of the leader
+   * lease, during which votes are rejected.
+   */
   readonly electionTimeoutMsMin: number;
   readonly electionTimeoutMsMax: number;
-  /** After a reset connection: pre-vote after a random time in [0, this), repeated with the same bound. */
+  /** After a connection reset, each pre-vote starts after a random delay below this limit. */
   readonly quickElectionDelayMsMax: number;
-  /** A leader whose write to disk takes longer hands over or steps down. */
+  /** A leader whose disk makes no progress for this long gives up leadership. */
   readonly persistStallMs: number;
-  /** Bytes of blocks sent to one follower and not yet acknowledged. */
+  /** Maximum unacknowledged bytes per follower. */
   readonly appendWindowBytes: number;
-  /** Bytes of blocks in one append message. */
+  /** Maximum bytes of blocks in one append message. */
   readonly appendMessageBytesMax: number;
-  /** Bytes of recent blocks kept in memory for followers; older ones are loaded. */
+  /** Size of the in-memory cache of recent blocks. Older blocks are loaded from disk. */
   readonly logCacheBytes: number;
 }
 
-/** What the disk held at start. */
+/** The persistent state recovered at startup. */
 export interface RaftStart {
   readonly hardState: HardState;
-  /** Last snapshot, or null. */
+  /** The latest snapshot, or null. */
   readonly snapshot: { readonly meta: SnapshotMeta; readonly chunks: number } | null;
-  /** Metadata and bytes of every block held, in order; `bytes` may be dropped by the core beyond its cache. */
+  /** All retained blocks, in order. The core may evict `bytes` beyond its cache size. */
   readonly blocks: readonly Block[];
-  /** Where the first held block hangs: the position before it. */
+  /** The position just before the first retained block. */
   readonly logStart: LogPosition;
-  /** Counts where there is no snapshot: the first configuration of this volume. Config blocks of the held log come on top of it. */
+  /** The initial configuration, used if there is no snapshot. Configuration blocks in the log override it. */
   readonly config: ClusterConfig;
   /**
-   * The log was found damaged (term and vote are proven): no pre-vote and no vote until it has caught up to a
-   * commit index learnt from a leader after this start.
+   * True if the log is damaged but the term and vote are intact. The replica then neither votes nor pre-votes until it has caught up to a
+   * commit index received from a leader after this start.
    */
   readonly damaged: boolean;
-  /** The held log is known to be committed up to here; it is told again. */
+  /** Index up to which the log is known to be committed. The core reports this commit again. */
   readonly committed?: number;
-  /** The cluster has been formed just now: it has no leader whose silence would have to be waited for. */
+  /** True if the cluster has just been bootstrapped, so there is no earlier leader to wait for. */
   readonly isNewCluster?: boolean;
-  /** Uniform in [0, 1): for timeouts. */
+  /** Returns a uniform random number in [0, 1). Used to randomize timeouts. */
   readonly random: () => number;
 }

@@ -6,13 +6,13 @@ import type { Message, ReplicaId } from './types';
 type Vote = Extract<Message, { type: 'vote' }>;
 type VoteReply = Extract<Message, { type: 'voteReply' }>;
 
-/** The election deadline has passed, or the leader asked for an election. */
+/** Starts a campaign after an election timeout, or for a leadership transfer. */
 export function campaign(core: Core, transfer: boolean): void {
   if (!core.mayStand || core.incoming?.installing === true) {
     core.scheduleElection();
     return;
   }
-  // A vote for oneself needs the disk; while it hangs, asking would only raise others' hopes.
+  // A candidate must persist its own vote, so do not campaign while the disk is stalled.
   if (core.diskStalled) {
     core.scheduleElection();
     return;
@@ -22,9 +22,9 @@ export function campaign(core: Core, transfer: boolean): void {
 }
 
 /**
- * Asks whether an election could be won, without entering a new term (Raft §9.6): a replica that was cut off must
- * not come back with a term that unseats a working leader. Grants given to an earlier round of the same question
- * count, so that short repetitions work over slow networks.
+ * Starts a pre-vote, which tests whether an election could be won without incrementing the term (Raft §9.6). This keeps a partitioned
+ * replica from returning with a term that deposes a healthy leader. Grants from earlier rounds for the same term still count, so fast
+ * retries also work over slow networks.
  */
 function askForPreVotes(core: Core): void {
   const term = core.term + 1;
@@ -50,8 +50,8 @@ function askForPreVotes(core: Core): void {
 }
 
 /**
- * Stands for election (Raft §3.4). The own vote is a vote like any other: it counts, and the requests leave, only
- * when it is on disk; else a crash could let this replica vote twice in one term.
+ * Starts an election (Raft §3.4). The candidate's own vote counts, and the requests are sent, only after that vote is durable. Otherwise a
+ * crash could let this replica vote twice in one term.
  */
 function standForElection(core: Core, transfer: boolean): void {
   core.becomeCandidate(core.term + 1);
@@ -67,8 +67,8 @@ function standForElection(core: Core, transfer: boolean): void {
 }
 
 /**
- * A new voter may not have the entry yet that makes one of it when the leader that sent it dies. Without its vote perhaps nobody could win before
- * that one comes back, so it votes as §4.2.1 has it; the request names the volume, since a number may stand for another one.
+ * Sends a vote request that names the recipient's incarnation, since an ID can be reused. A new voter may not have received its promotion
+ * when the leader fails, and the election may need its vote, so the candidate's configuration decides who votes (§4.2.1).
  */
 function ask(core: Core, voter: ReplicaId, vote: Vote, after = 0): void {
   const voterIncarnation = core.config.members.find(({ id }) => id === voter)?.incarnation ?? '';
@@ -76,14 +76,14 @@ function ask(core: Core, voter: ReplicaId, vote: Vote, after = 0): void {
 }
 
 /**
- * Whether it is a voter is for the configuration of who asks to say, and its own one decides only where no volume is named: versions before feature
- * level 2 name none. A damaged log might lack what it once acknowledged.
+ * Returns true if this replica may vote for the request. The candidate's configuration decides, unless the request names no incarnation, as
+ * in versions before feature level 2. A replica with a damaged log never votes, because it may have lost acknowledged entries.
  */
 function mayVote(core: Core, { voterIncarnation }: Vote): boolean {
   return voterIncarnation === undefined ? core.canVote : !core.damaged && voterIncarnation === core.options.incarnation;
 }
 
-/** The own vote may be on disk now. */
+/** Counts the candidate's own vote once it is durable. */
 export function onOwnVotePersisted(core: Core): void {
   const { candidacy } = core;
   if (candidacy === null || candidacy.phase !== 'real' || !core.persists.isDurable(candidacy.ownVoteToken)) return;
@@ -92,7 +92,7 @@ export function onOwnVotePersisted(core: Core): void {
   countVotes(core, candidacy);
 }
 
-/** Answers a vote or pre-vote request (Raft §3.4, §3.6.1, §9.6). */
+/** Handles a vote or pre-vote request (Raft §3.4, §3.6.1, §9.6). */
 export function onVote(core: Core, from: ReplicaId, vote: Vote): void {
   if (vote.preVote) {
     const granted = vote.term > core.term && mayVote(core, vote) && core.leading === null && !holdsLease(core) && isUpToDate(core, vote);
@@ -100,7 +100,7 @@ export function onVote(core: Core, from: ReplicaId, vote: Vote): void {
     settleRivalry(core, from, vote, granted);
     return;
   }
-  // A lease stands against every election but one that the leader itself has asked for (§3.10, §4.2.3).
+  // The lease blocks every election except a leadership transfer (§3.10, §4.2.3).
   const barred = vote.term > core.term && !vote.transfer && holdsLease(core);
   if (vote.term < core.term || barred) {
     core.send(from, { type: 'voteReply', term: core.term, preVote: false, granted: false });
@@ -110,7 +110,7 @@ export function onVote(core: Core, from: ReplicaId, vote: Vote): void {
   const free = core.votedFor === from || (core.votedFor === null && core.leader === null);
   const granted = free && mayVote(core, vote) && isUpToDate(core, vote);
   if (granted && core.votedFor !== from) core.vote(from);
-  // Whoever gives its vote gives the candidate the time to win, and asks for no newer term meanwhile.
+  // After granting a vote, give the candidate time to win before campaigning.
   if (granted) {
     if (core.candidacy !== null) core.becomeFollower(core.term, null);
     core.restartElectionTimer();
@@ -119,9 +119,9 @@ export function onVote(core: Core, from: ReplicaId, vote: Vote): void {
 }
 
 /**
- * Two that ask at the same time would both be granted, stand in one term and split the votes. So of two askers the one
- * with the longer log goes on, among equals the one with the higher number. It takes the other's question for a grant
- * as well: who asks is a voter without a lease, and would grant what comes first.
+ * Avoids a split vote between two simultaneous pre-votes, which could otherwise both succeed. The candidate with the more up-to-date log
+ * proceeds, and the higher ID breaks ties. It also counts its rival's request as a grant, because the rival is a voter without a lease and
+ * would grant it.
  */
 function settleRivalry(core: Core, from: ReplicaId, vote: Vote, granted: boolean): void {
   const { candidacy } = core;
@@ -136,7 +136,7 @@ function settleRivalry(core: Core, from: ReplicaId, vote: Vote, granted: boolean
   }
 }
 
-/** Whether this replica goes before another that asks at the same time. */
+/** Returns true if this replica takes priority over a simultaneous candidate. */
 function comesFirst(core: Core, other: ReplicaId, vote: Vote): boolean {
   const { index, term } = core.log.last;
   if (vote.lastTerm !== term) return term > vote.lastTerm;
@@ -146,7 +146,7 @@ function comesFirst(core: Core, other: ReplicaId, vote: Vote): boolean {
 export function onVoteReply(core: Core, from: ReplicaId, reply: VoteReply): void {
   if (reply.term > core.term && !(reply.preVote && reply.granted)) {
     core.becomeFollower(reply.term, null);
-    // In the newer term somebody may be standing.
+    // Another replica may be campaigning in the newer term.
     core.giveWay();
     return;
   }
@@ -169,19 +169,19 @@ function countVotes(core: Core, candidacy: Candidacy): void {
     if (candidacy.phase === 'pre') standForElection(core, false);
     else becomeLeader(core);
   } else if (candidacy.phase === 'real' && isLost(core, candidacy)) {
-    // After a crash of the leader the next attempt comes soon instead of after a whole timeout.
+    // The election is lost. After a leader crash, this retries quickly instead of waiting for a full timeout.
     core.candidacy = null;
     core.scheduleElection();
   }
 }
 
-/** Refused by so many that the rest is no majority. The dead refuse nothing: from an unreachable voter no answer is hoped for. */
+/** Returns true if a quorum is no longer possible. Once any voter has rejected the request, unreachable voters count as rejections too. */
 function isLost(core: Core, candidacy: Candidacy): boolean {
   if (candidacy.refused.size === 0) return false;
   return !core.isQuorum((voter) => candidacy.granted.has(voter) || !(candidacy.refused.has(voter) || core.unreachable.has(voter)));
 }
 
-/** A leader must hold all committed blocks: no vote for a log that ends before the own one (Raft §3.6.1). */
+/** A leader must have all committed blocks, so a candidate's log must be at least as up to date as the voter's (Raft §3.6.1). */
 function isUpToDate(core: Core, vote: Vote): boolean {
   const { index, term } = core.log.last;
   return vote.lastTerm > term || (vote.lastTerm === term && vote.lastIndex >= index);

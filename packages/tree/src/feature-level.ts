@@ -1,26 +1,25 @@
 /**
- * What changes how an entry is applied, or what is stored, and the replicated feature level from which on it does. Below that
- * level a replica applies and stores exactly as the versions before, whatever an entry asks for: `state.featureLevel >= Feature.X`
- * is asked where the entry is applied or the snapshot written, and nowhere else.
+ * The feature level that enables each change to how entries are applied or stored. Below that level, a replica behaves exactly like earlier
+ * versions, whatever an entry requests. Check `state.featureLevel >= Feature.X` only where an entry is applied or a snapshot is written.
  */
 export const Feature = {
-  /** A znode may have no data at all, which is not the same as empty data. */
+  /** A znode may have null data, which is distinct from empty data. */
   absentData: 2,
-  /** An entry of an access control list may grant no right. */
+  /** An ACL entry may grant no permissions. */
   emptyRights: 2,
-  /** A write may ask that hard quotas warn it only. */
+  /** A write may request a warning instead of an error when it exceeds a hard quota. */
   quotaWarnsOnly: 2,
-  /** An attach takes effect only where no other came between the moment when it was asked for and its entry. */
+  /** An attach takes effect only if no other attach was applied since it was requested. */
   attachInOrder: 2,
-  /** Several voters change in one step, by way of a joint configuration, and a member may be an observer. */
+  /** Several voters can change in one step through a joint configuration, and a member may be an observer. */
   jointMembership: 2,
-  /** The access policy, logins, and their schemes in access control lists. */
+  /** The access policy, logins and their ACL schemes. */
   accessPolicy: 3,
-  /** The log lies in several stores. */
+  /** The log is split into log segments, each in its own store. */
   logStretches: 3,
   /** A block may set an offset between log time and timestamps, so that timestamps follow a clock correction and TTLs do not. */
   clockOffset: 4,
 } as const;
 
-/** The highest level that this version applies and stores. Level 0 and 1 are the same: the first released version. */
+/** The highest feature level that this version supports. Levels 0 and 1 both mean the first release. */
 export const FEATURE_LEVEL_NEWEST = 4;

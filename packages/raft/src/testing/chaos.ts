@@ -8,7 +8,7 @@ export interface ChaosSettings {
   readonly seed: number;
   readonly voters: number;
   readonly durationMs: number;
-  /** Planted on purpose, the checks must find it: a restart loses what was reported as synced. */
+  /** Injects a bug that the checks must detect: a restart loses writes that were reported as synced. */
   readonly skipSync?: boolean;
 }
 
@@ -32,13 +32,13 @@ interface Event {
 }
 
 /**
- * One short run of a cluster under random faults, decided by its seed: crashes between any two effects, lost tails of
- * unsynced writes, cut and slow links, hung disks, paused replicas, resets, snapshots, transfers, changed members,
- * wiped and damaged volumes. Throws where a promise of Raft (§3.2, figure 3.2) is broken:
+ * Runs a cluster under seeded random faults: crashes between any two effects, lost unsynced writes, partitions, slow links, hung disks,
+ * pauses, connection resets, snapshots, leadership transfers, membership changes, and wiped or damaged disks. Throws if one of these
+ * properties is violated (Raft §3.2, figure 3.2):
  *
- * - election safety: one leader per term; - log matching; - leader completeness; - state machine safety;
- * - reads: an index asked for covers everything that was applied anywhere before;
- * - liveness: once the faults end, all replicas apply the same.
+ * - election safety, log matching, leader completeness and state machine safety;
+ * - linearizable reads: a read index covers everything applied on any replica before the request;
+ * - liveness: all replicas converge after the faults end.
  */
 export class Chaos implements TestHost {
   private readonly random: () => number;
@@ -51,13 +51,13 @@ export class Chaos implements TestHost {
   private readonly hungUntil = new Map<ReplicaId, number>();
   private readonly busyDisk = new Set<TestReplica>();
   private readonly damaged = new Set<ReplicaId>();
-  /** Times up to which each channel is taken: messages on one channel keep their order. */
+  /** Latest delivery time scheduled on each channel. Keeps the messages of a channel in order. */
   private readonly channels = new Map<string, number>();
   private cut = new Set<string>();
   private faults = true;
   private readonly leaderOfTerm = new Map<number, ReplicaId>();
   private readonly committed: Block[] = [];
-  /** The term in which each of them was seen committed first. */
+  /** For each committed block, the term in which it was first seen committed. */
   private readonly committedInTerm: number[] = [];
   private readonly committedEnd = new Map<number, Block>();
   private readonly openReads = new Map<number, { replica: TestReplica; floor: number }>();
@@ -200,7 +200,7 @@ export class Chaos implements TestHost {
     return this.replicas.get(replica.id) === replica;
   }
 
-  /** The input reaches the replica as soon as it is not paused. */
+  /** Delivers an input, after the end of the pause if the replica is paused. */
   private give(replica: TestReplica, input: Input): void {
     if (!this.alive(replica)) return;
     const paused = this.pausedUntil.get(replica.id) ?? 0;
@@ -218,7 +218,7 @@ export class Chaos implements TestHost {
     if (!this.alive(replica)) return;
     for (let answer = replica.answers.shift(); answer !== undefined; answer = replica.answers.shift()) {
       const input = answer;
-      // A written-off persist is confirmed at once, so that tokens stay in order.
+      // Confirm a persist superseded by a snapshot immediately, so that tokens stay in order.
       this.at(this.nowMs + (input.type === 'persisted' ? 0 : this.between(0.1, 3)), () => this.give(replica, input));
     }
     this.wakeDisk(replica);
@@ -229,7 +229,7 @@ export class Chaos implements TestHost {
     if (this.busyDisk.has(replica) || replica.writes.length === 0) return;
     this.busyDisk.add(replica);
     const startMs = Math.max(this.nowMs, this.hungUntil.get(replica.id) ?? 0);
-    // Slow now and then, so that two candidates of one term can meet.
+    // Occasional slow writes allow two candidates to compete in the same term.
     this.at(startMs + (this.chance(0.1) ? this.between(5, 40) : this.between(0.1, 4)), () => {
       this.busyDisk.delete(replica);
       if (!this.alive(replica)) return;
@@ -239,7 +239,7 @@ export class Chaos implements TestHost {
         return;
       }
       const wasLeader = replica.raft.role === 'leader';
-      // Several may become durable by one sync.
+      // One fsync may cover several writes.
       replica.sync(this.nowMs, this.chance(0.5) ? 1 : replica.writes.length);
       if (!wasLeader && replica.raft.role === 'leader') this.checkElected(replica);
       this.afterStep(replica);
@@ -272,7 +272,7 @@ export class Chaos implements TestHost {
   private crash(replica: TestReplica): void {
     this.counts.crashes += 1;
     this.replicas.delete(replica.id);
-    // Of the unsynced writes, those before an arbitrary one reached the disk.
+    // A random prefix of the unsynced writes survives the crash.
     const survived = Math.floor(this.random() * (replica.writes.length + 1));
     for (const write of replica.writes.slice(0, survived)) writeToDisk(replica.disk, write);
     if (this.settings.skipSync === true) loseTail(replica.disk, 3);
@@ -282,7 +282,7 @@ export class Chaos implements TestHost {
       }
     }
     const { id } = replica;
-    // A short absence is the worse one: what it said before is still being acted upon.
+    // Fast restarts are the harder case, because peers are still acting on messages from before the crash.
     this.at(this.nowMs + (this.chance(0.4) ? this.between(0.5, 4) : this.between(10, 900)), () => {
       if (!this.replicas.has(id)) this.start(id);
     });
@@ -315,7 +315,10 @@ export class Chaos implements TestHost {
     else this.wipe(victim);
   }
 
-  /** A volume may be damaged or wiped only while all others are sound: Raft survives the loss of a minority. */
+  /**
+   * Returns true if all other replicas are healthy. Only then may a disk be damaged or wiped, because Raft tolerates only the loss of a
+   * minority.
+   */
   private soundExcept(victim: TestReplica): boolean {
     if (this.damaged.size > 0) return false;
     const leader = [...this.replicas.values()].find((replica) => replica.raft.ready);
@@ -352,18 +355,18 @@ export class Chaos implements TestHost {
     if (one === undefined || other === undefined) return;
     const learner = members.find((each) => !each.voter);
     if (learner !== undefined) {
-      // It gets the vote of another one, in one step. Nothing is damaged or wiped until all vote again.
+      // Swap the learner with a voter in one step. No disk is damaged or wiped until all members are voters again.
       if (!one.voter) return;
       const swapped = members.map((each) => (each === learner || each === one ? { ...each, voter: each === learner } : each));
       this.proposeConfig(leader, { members: this.chance(0.5) ? swapped : swapped.filter(({ id }) => id !== one.id) });
       return;
     }
-    // Three stay: with fewer a single fault of this run could cost a majority for good.
+    // Keep at least three members. With fewer, a single fault could lose quorum permanently.
     if (members.length > 3)
       this.proposeConfig(leader, { members: members.filter((each) => each !== one && (each !== other || members.length < 5)) });
   }
 
-  /** What an operator does: takes missing volumes in as learners, and promotes them. */
+  /** Acts as an operator: adds missing replicas as learners and promotes them. */
   private mendMembership(): void {
     const leader = [...this.replicas.values()].find((replica) => replica.raft.ready);
     if (leader === undefined) return;
@@ -392,7 +395,7 @@ export class Chaos implements TestHost {
     const replica = this.pick([...this.replicas.values()]);
     if (replica === undefined || !this.faults) return;
     if ((this.pausedUntil.get(replica.id) ?? 0) > this.nowMs) return;
-    // A snapshot is taken beside the log: not while writes are under way, in this harness.
+    // This harness does not take snapshots while writes are pending.
     if (replica.writes.length > 0 || replica.appliedIndex <= (replica.disk.snapshot?.meta.index ?? 0)) return;
     replica.takeSnapshot(this.nowMs, 1 + Math.floor(this.random() * 4), Math.floor(this.random() * 4));
     this.afterStep(replica);
@@ -422,7 +425,7 @@ export class Chaos implements TestHost {
 
   send({ from, to, message }: TestMessage): void {
     const channel = `${from}>${to}`;
-    // The moment in which a forgotten promise would hurt.
+    // Crash right after granting a vote, when losing that vote would be most harmful.
     if (this.faults && message.type === 'voteReply' && message.granted && !message.preVote && this.chance(0.15)) {
       const voter = this.replicas.get(from);
       if (voter !== undefined) this.at(this.nowMs, () => (this.alive(voter) ? this.crash(voter) : undefined));
@@ -477,7 +480,7 @@ export class Chaos implements TestHost {
     this.leaderOfTerm.set(term, leader.id);
     const held = new Map(leader.log.map((block) => [block.lastIndex, block.chain]));
     for (const [at, block] of this.committed.entries()) {
-      // Leaders of later terms hold it; one of an earlier term may still learn of its late election.
+      // Only leaders of later terms must have the block. A leader of an earlier term may learn of its election late.
       if ((this.committedInTerm[at] ?? Infinity) >= term || block.lastIndex <= (leader.disk.snapshot?.meta.index ?? 0)) continue;
       if (held.get(block.lastIndex) !== block.chain)
         throw new Error(`leader ${leader.id} of term ${term} lacks the committed block ${block.lastIndex}`);
@@ -485,7 +488,7 @@ export class Chaos implements TestHost {
     this.checkLogs();
   }
 
-  /** Log matching: equal index and term mean equal chains. */
+  /** Checks log matching: blocks with the same index and term have the same chain checksum. */
   private checkLogs(): void {
     const chains = new Map<string, number>();
     for (const replica of this.replicas.values()) {
@@ -524,7 +527,7 @@ export class Chaos implements TestHost {
     return new Error(`seed ${this.settings.seed}, ${this.settings.voters} voters, at ${this.nowMs.toFixed(1)} ms: ${what}`);
   }
 
-  // --- chance ---
+  // --- randomness ---
 
   private chance(probability: number): boolean {
     return this.random() < probability;
@@ -539,7 +542,7 @@ export class Chaos implements TestHost {
   }
 }
 
-/** The last blocks vanish, but none that a snapshot needs. */
+/** Drops the last blocks of the log, except those covered by the snapshot. */
 function loseTail(disk: TestDisk, count: number): void {
   const floor = disk.snapshot?.meta.index ?? 0;
   for (let lost = 0; lost < count && (disk.blocks[disk.blocks.length - 1]?.lastIndex ?? 0) > floor; lost++) disk.blocks.pop();
@@ -549,7 +552,7 @@ function before(a: Event, b: Event): boolean {
   return a.atMs < b.atMs || (a.atMs === b.atMs && a.order < b.order);
 }
 
-/** Votes and heartbeats, appends, and snapshots travel on connections of their own. */
+/** Control messages, appends and snapshots each use a separate connection. */
 function laneOf(message: Message): string {
   switch (message.type) {
     case 'append':

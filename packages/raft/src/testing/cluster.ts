@@ -15,13 +15,13 @@ export interface ClusterSettings {
   readonly learners?: readonly ReplicaId[];
   readonly options?: Partial<RaftOptions>;
   readonly seed?: number;
-  /** False: writes stay unsynced until the test calls `sync`. */
+  /** If false, writes stay unsynced until the test calls `sync`. */
   readonly instantDisk?: boolean;
 }
 
 /**
- * Replicas under a test's full control: messages are delivered when the test says so, in order per pair; time
- * passes only by `advance`. Checks on the way that no two replicas apply different blocks.
+ * A cluster under full test control. Messages are delivered on demand, in order for each pair of replicas, and time passes only in
+ * `advance`. Throws if two replicas apply different blocks at the same index.
  */
 export class TestCluster implements TestHost {
   readonly replicas = new Map<ReplicaId, TestReplica>();
@@ -29,9 +29,9 @@ export class TestCluster implements TestHost {
   readonly queue: TestMessage[] = [];
   nowMs = 1000;
   instantDisk: boolean;
-  /** Replicas whose disks hang, whatever `instantDisk` says. */
+  /** Replicas whose disks hang, regardless of `instantDisk`. */
   readonly hungDisks = new Set<ReplicaId>();
-  /** Messages for which this is true are lost. */
+  /** Messages that match this predicate are dropped. */
   lose: (message: TestMessage) => boolean = () => false;
   /** Called with every effect. */
   watch: (replica: TestReplica, effect: Effect) => void = () => undefined;
@@ -51,7 +51,7 @@ export class TestCluster implements TestHost {
     for (const id of [...voters, ...learners]) this.start(id, emptyDisk(config, `volume-${id}`));
   }
 
-  // --- lives ---
+  // --- lifecycle ---
 
   start(id: ReplicaId, disk?: TestDisk, damaged = false): TestReplica {
     const own = disk ?? this.disks.get(id);
@@ -62,7 +62,9 @@ export class TestCluster implements TestHost {
     return replica;
   }
 
-  /** The process dies: unsynced writes and messages to and from it are lost. The others see their connections reset. */
+  /**
+   * Crashes a replica, dropping its unsynced writes and all messages to and from it. If `reset` is true, its peers see a connection reset.
+   */
   crash(id: ReplicaId, reset = true): void {
     this.replicas.delete(id);
     this.loseMessages((message) => message.from === id || message.to === id);
@@ -116,7 +118,7 @@ export class TestCluster implements TestHost {
     this.work(replica);
   }
 
-  /** Delivers messages until none is left; false where that takes suspiciously many. */
+  /** Delivers messages until the queue is empty. Returns false if `limit` is reached first. */
   settle(limit = 10_000): boolean {
     for (let count = 0; count < limit; count++) {
       if (!this.deliverOne()) return true;
@@ -133,7 +135,7 @@ export class TestCluster implements TestHost {
     return true;
   }
 
-  /** Time passes; every deadline is met when it comes, messages take no time. */
+  /** Advances time and fires every timer at its deadline. Messages are delivered instantly. */
   advance(ms: number): void {
     const end = this.nowMs + ms;
     this.settle();
@@ -149,7 +151,7 @@ export class TestCluster implements TestHost {
     this.nowMs = end;
   }
 
-  /** Makes this replica the leader, by its own election. */
+  /** Makes the replica campaign until it is elected. */
   elect(id: ReplicaId): TestReplica {
     const replica = this.at(id);
     for (let attempt = 0; attempt < 20 && replica.raft.role !== 'leader'; attempt++) {

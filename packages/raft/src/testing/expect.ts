@@ -6,7 +6,7 @@ export interface Sent {
   readonly after: number;
 }
 
-/** What a step sends, in order. */
+/** Returns the messages sent by a step, in order. */
 export function sends(effects: readonly Effect[]): Sent[] {
   return effects.flatMap((effect) => (effect.type === 'send' ? [{ to: effect.to, message: effect.message, after: effect.after }] : []));
 }

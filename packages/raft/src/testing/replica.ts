@@ -5,13 +5,13 @@ import { bodyText, testSealer, textBytes } from './sealer';
 
 type Persist = Extract<Effect, { type: 'persist' }>;
 
-/** What survives a crash. */
+/** The state that survives a crash. */
 export interface TestDisk {
   hardState: HardState;
   logStart: LogPosition;
   blocks: Block[];
   snapshot: { meta: SnapshotMeta; chunks: number } | null;
-  /** The first configuration of this volume. */
+  /** The initial cluster configuration. */
   config: ClusterConfig;
   incarnation: string;
 }
@@ -22,10 +22,10 @@ export interface TestMessage {
   readonly message: Message;
 }
 
-/** What a replica tells the harness. */
+/** Callbacks from a replica to the test harness. */
 export interface TestHost {
   send(message: TestMessage): void;
-  /** A block was applied to the state machine of `replica`. */
+  /** Called after `replica` applies a block to its state machine. */
   applied(replica: TestReplica, block: Block): void;
   effect(replica: TestReplica, effect: Effect): void;
 }
@@ -41,21 +41,21 @@ export function emptyDisk(config: ClusterConfig, incarnation: string): TestDisk 
   };
 }
 
-/** Carries out the effects of one Raft as a careful caller would, on a disk that syncs when the harness says so. */
+/** Executes the effects of one Raft instance against a simulated disk that syncs on demand. */
 export class TestReplica {
   raft: Raft;
-  /** Writes given to the disk and not yet synced. */
+  /** Writes that have been issued but not synced. */
   readonly writes: Persist[] = [];
-  /** Answers to loads and stores that the harness feeds back. */
+  /** Results of loads and stores, which the harness feeds back as inputs. */
   readonly answers: Input[] = [];
   readonly notes: string[] = [];
   readonly reads = new Map<number, number | null>();
   appliedIndex: number;
   appliedChain: number;
-  /** Bodies of the applied blocks of entries, in order (since the last start or snapshot). */
+  /** Bodies of the entry blocks applied since the last start or snapshot, in order. */
   readonly appliedBodies: string[] = [];
   private readonly held: { to: ReplicaId; message: Message; after: number }[] = [];
-  /** The log as the caller knows it: what was written, synced or not. */
+  /** All blocks written, whether or not they are synced. */
   private readonly memory: Block[];
   private synced = 0;
 
@@ -93,7 +93,7 @@ export class TestReplica {
     return effects;
   }
 
-  /** The disk finishes its oldest `count` writes. */
+  /** Makes the oldest `count` writes durable. */
   sync(nowMs: number, count = 1): void {
     let token = 0;
     for (let done = 0; done < count; done++) {
@@ -108,7 +108,7 @@ export class TestReplica {
     this.step(nowMs, { type: 'persisted', token });
   }
 
-  /** A complete snapshot of what is applied; the log is kept from `keep` blocks before it on. */
+  /** Snapshots the applied state and compacts the log, keeping the last `keep` blocks that the snapshot covers. */
   takeSnapshot(nowMs: number, chunks: number, keep: number): void {
     const position = this.disk.blocks.find((block) => block.lastIndex === this.appliedIndex);
     if (position === undefined) return;
@@ -128,7 +128,7 @@ export class TestReplica {
     this.step(nowMs, { type: 'snapshotTaken', meta, chunks, compactTo });
   }
 
-  /** Positions of all blocks held, for comparing logs. */
+  /** All retained blocks, for comparing logs. */
   get log(): readonly Block[] {
     return this.memory;
   }
@@ -197,7 +197,7 @@ export class TestReplica {
   private incomingChunks = 0;
 
   private install(meta: SnapshotMeta): void {
-    // Writes on their way are part of what the snapshot replaces; a hard state among them stays.
+    // Flush pending writes first. The snapshot replaces their blocks, but their hard state must be kept.
     while (this.writes.length > 0) {
       const write = this.writes.shift();
       if (write === undefined) break;
@@ -217,7 +217,7 @@ export class TestReplica {
   }
 
   private release(): void {
-    // In the order in which they were asked for: what waits for a later write stays behind it.
+    // Send the messages whose writes are durable, in their original order.
     const ready = this.held.filter((send) => send.after <= this.synced);
     const waiting = this.held.filter((send) => send.after > this.synced);
     this.held.length = 0;
@@ -247,7 +247,7 @@ export class TestReplica {
   }
 }
 
-/** One batch, all or nothing. */
+/** Writes one batch atomically. */
 export function writeToDisk(disk: TestDisk, write: Persist): void {
   const { truncateFrom } = write;
   if (write.hardState !== null) disk.hardState = write.hardState;

@@ -1,6 +1,6 @@
 import type { Block, BlockSealer, BlockType, ClusterConfig, LogPosition } from '../types';
 
-/** Seals with a chain that is simple and still depends on everything before. The bytes are the body behind a header of 16 bytes. */
+/** A sealer with a simple chain checksum that depends on all earlier blocks. A block is a 16-byte header followed by the body. */
 export const testSealer: BlockSealer = {
   seal(prev: LogPosition, term: number, type: BlockType, count: number, body: Uint8Array): Block {
     let chain = mix(mix(mix(prev.chain, prev.index), term), type.length * 1000 + count);
@@ -22,12 +22,12 @@ export function textBytes(text: string): Uint8Array {
   return Uint8Array.from(text, (letter) => letter.charCodeAt(0) & 255);
 }
 
-/** The body of a block made by `testSealer`, as text. */
+/** Returns the body of a `testSealer` block as text. */
 export function bodyText(block: Block): string {
   return String.fromCharCode(...block.bytes.subarray(16));
 }
 
-/** A generator of numbers in [0, 1) that depends on the seed alone. */
+/** Returns a deterministic generator of numbers in [0, 1). */
 export function seededRandom(seed: number): () => number {
   let state = (seed ^ 0x5bd1e995) >>> 0;
   return () => {

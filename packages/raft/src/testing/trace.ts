@@ -2,8 +2,8 @@ import type { Block, ClusterConfig, Effect, LogPosition, Message } from '../type
 import type { TestCluster } from './cluster';
 
 /**
- * Writes down what a cluster does: one line for each effect (`1: …`) and for each message that arrives (`1 > 2 …`),
- * between the headings that the script sets.
+ * Records a cluster's activity as text: one line per effect (`1: …`) and per delivered message (`1 > 2 …`), grouped under headings set by
+ * the test.
  */
 export class Trace {
   private readonly lines: string[] = [];
@@ -17,7 +17,7 @@ export class Trace {
     };
   }
 
-  /** What the script does next. */
+  /** Starts a new section of the trace. */
   heading(text: string): void {
     this.lines.push(`${text} (at ${Math.round(this.cluster.nowMs)} ms)`);
   }
