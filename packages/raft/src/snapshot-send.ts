@@ -15,9 +15,9 @@ const chunksUnderWay = 2;
 export function beginSnapshot(core: Core, id: ReplicaId, progress: Progress): void {
   const snapshot =
     core.snapshot ??
-    fail(`replica ${id} needs index ${progress.next}, the log starts after ${core.log.start.index}, and there is no snapshot`);
+    fail(`replica ${id} needs index ${progress.next}, but the log starts after ${core.log.start.index} and there is no snapshot`);
   if (snapshot.meta.index < core.log.start.index) {
-    fail(`the log starts after ${core.log.start.index}, behind the snapshot at ${snapshot.meta.index}`);
+    fail(`the log starts after ${core.log.start.index}, which leaves a gap after the snapshot at ${snapshot.meta.index}`);
   }
   progress.probeFrom(progress.next);
   progress.state = 'snapshot';
@@ -67,7 +67,7 @@ export function onChunkLoaded(core: Core, id: ReplicaId, lastIndex: number, chun
 
 /** Restarts the transfer with a newer snapshot after the current one was deleted from disk. */
 function startOver(core: Core, id: ReplicaId, progress: Progress, gone: SnapshotSend): void {
-  core.note(`the snapshot at ${gone.meta.index} for replica ${id} is gone`);
+  core.note(`the snapshot at ${gone.meta.index} being sent to replica ${id} no longer exists`);
   progress.probeFrom(progress.next);
   if (core.snapshot !== null && core.snapshot.meta.index > gone.meta.index) beginSnapshot(core, id, progress);
   // Otherwise retry after the next heartbeat reply.
@@ -82,7 +82,7 @@ export function onSnapshotChunkReply(core: Core, from: ReplicaId, reply: ChunkRe
   if (snapshot === null || snapshot.meta.index !== reply.lastIndex) return;
   progress.madeProgress(core.nowMs);
   if (reply.refused) {
-    core.note(`replica ${from} refused the snapshot at ${reply.lastIndex}`);
+    core.note(`replica ${from} rejected the snapshot at ${reply.lastIndex}`);
     resumeAt(snapshot, 0);
   } else if (reply.nextChunk >= snapshot.chunks) {
     // The snapshot is installed. Resume log replication.

@@ -10,7 +10,7 @@ export function transferLeadership(core: Core, to: ReplicaId | null): void {
   if (leading === null) return;
   const target = to ?? mostCaughtUp(core, leading, core.nowMs - core.options.electionTimeoutMsMax);
   if (target === null || !core.isOtherVoter(target)) {
-    core.note(`leadership is not handed over: ${target === null ? 'no other voter was heard' : `replica ${target} is no other voter`}`);
+    core.note(`cannot transfer leadership: ${target === null ? 'no other voter is reachable' : `replica ${target} is the current leader or not a voter`}`);
     return;
   }
   leading.transfer = { to: target, deadlineMs: core.nowMs + core.options.electionTimeoutMsMax, sent: false };
@@ -22,7 +22,7 @@ export function driveTransfer(core: Core, leading: Leadership): void {
   if (transfer === null) return;
   if (core.nowMs >= transfer.deadlineMs || !core.isOtherVoter(transfer.to)) {
     leading.transfer = null;
-    core.note(`leadership was not taken over by replica ${transfer.to}; proposals go on`);
+    core.note(`leadership transfer to replica ${transfer.to} failed; accepting proposals again`);
     return;
   }
   if (transfer.sent || leading.peers.get(transfer.to)?.match !== core.log.lastIndex) return;
@@ -36,7 +36,7 @@ export function handOver(core: Core, why: string): void {
   if (leading === null) return;
   const target = mostCaughtUp(core, leading, core.nowMs - core.options.electionTimeoutMsMin);
   if (target !== null) core.send(target, { type: 'timeoutNow', term: core.term });
-  core.stepDown(target === null ? why : `${why}; replica ${target} takes over`);
+  core.stepDown(target === null ? why : `${why}; transferring leadership to replica ${target}`);
 }
 
 /**

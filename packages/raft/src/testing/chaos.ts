@@ -443,7 +443,7 @@ export class Chaos implements TestHost {
   applied(replica: TestReplica, block: Block): void {
     const known = this.committedEnd.get(block.lastIndex);
     if (known !== undefined) {
-      if (known.chain !== block.chain) throw new Error(`replica ${replica.id} applied another block at ${block.lastIndex}`);
+      if (known.chain !== block.chain) throw new Error(`replica ${replica.id} applied a conflicting block at ${block.lastIndex}`);
       return;
     }
     const last = this.committed[this.committed.length - 1]?.lastIndex ?? 0;
@@ -457,7 +457,7 @@ export class Chaos implements TestHost {
     if (effect.type === 'truncated') this.counts.truncations += 1;
     else if (effect.type === 'installSnapshot') this.counts.installs += 1;
     else if (effect.type === 'configChanged' && effect.committed) this.counts.configs += 1;
-    else if (effect.type === 'note' && effect.text.includes('whole again')) {
+    else if (effect.type === 'note' && effect.text.includes('has been repaired')) {
       this.counts.healed += 1;
       this.damaged.delete(replica.id);
     } else if (effect.type === 'readReady') {
@@ -476,7 +476,7 @@ export class Chaos implements TestHost {
     this.counts.elections += 1;
     const { term } = leader.raft;
     const other = this.leaderOfTerm.get(term);
-    if (other !== undefined && other !== leader.id) throw new Error(`replicas ${other} and ${leader.id} lead term ${term}`);
+    if (other !== undefined && other !== leader.id) throw new Error(`replicas ${other} and ${leader.id} are both leaders of term ${term}`);
     this.leaderOfTerm.set(term, leader.id);
     const held = new Map(leader.log.map((block) => [block.lastIndex, block.chain]));
     for (const [at, block] of this.committed.entries()) {

@@ -91,7 +91,7 @@ export class TestCluster implements TestHost {
   /** The leader of the highest term. */
   get leader(): TestReplica {
     const [first] = this.leaders.sort((a, b) => b.raft.term - a.raft.term);
-    if (first === undefined) throw new Error('nobody leads');
+    if (first === undefined) throw new Error('there is no leader');
     return first;
   }
 
@@ -182,7 +182,7 @@ export class TestCluster implements TestHost {
   applied(replica: TestReplica, block: Block): void {
     const first = this.appliedEverywhere.get(block.lastIndex);
     if (first === undefined) this.appliedEverywhere.set(block.lastIndex, block);
-    else if (first.chain !== block.chain) throw new Error(`replica ${replica.id} applied another block at ${block.lastIndex}`);
+    else if (first.chain !== block.chain) throw new Error(`replica ${replica.id} applied a conflicting block at ${block.lastIndex}`);
   }
 
   effect(replica: TestReplica, effect: Effect): void {

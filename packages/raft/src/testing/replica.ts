@@ -231,11 +231,11 @@ export class TestReplica {
     for (const block of this.memory.slice(first)) {
       if (block.lastIndex > index) break;
       if (block.firstIndex !== this.appliedIndex + 1)
-        throw new Error(`replica ${this.id} applies ${block.firstIndex} after ${this.appliedIndex}`);
+        throw new Error(`replica ${this.id} applied block ${block.firstIndex} after index ${this.appliedIndex}`);
       let place = this.disk.blocks.length - 1;
       while ((this.disk.blocks[place]?.lastIndex ?? 0) > block.lastIndex) place -= 1;
       if (this.disk.blocks[place]?.chain !== block.chain) {
-        throw new Error(`replica ${this.id} applies ${block.lastIndex}, which is not on its disk`);
+        throw new Error(`replica ${this.id} applied index ${block.lastIndex}, which is not on its disk`);
       }
       this.appliedIndex = block.lastIndex;
       this.appliedChain = block.chain;
@@ -243,7 +243,7 @@ export class TestReplica {
       this.host.applied(this, block);
     }
     if (this.appliedIndex !== index)
-      throw new Error(`replica ${this.id} was told to commit ${index}, but has blocks up to ${this.appliedIndex}`);
+      throw new Error(`replica ${this.id} must commit index ${index}, but only has blocks up to ${this.appliedIndex}`);
   }
 }
 
@@ -254,7 +254,7 @@ export function writeToDisk(disk: TestDisk, write: Persist): void {
   if (truncateFrom !== null) disk.blocks = disk.blocks.filter((block) => block.firstIndex < truncateFrom);
   for (const block of write.blocks) {
     const last = disk.blocks[disk.blocks.length - 1]?.lastIndex ?? disk.logStart.index;
-    if (block.firstIndex !== last + 1) throw new Error(`block ${block.firstIndex} is written behind ${last}`);
+    if (block.firstIndex !== last + 1) throw new Error(`written block ${block.firstIndex} does not follow index ${last}`);
     disk.blocks.push(block);
   }
 }
