@@ -1,8 +1,8 @@
 import { defaultEngineOptions } from '@grove/engine';
 
 /**
- * One setting: a flag `--name VALUE`, and the environment variable `GROVE_NAME` (dashes become underscores). Numbers
- * are whole; their unit is the end of their name (`-ms`, `-bytes`, `-entries`).
+ * An integer setting, given as `--name VALUE` or as the environment variable `GROVE_NAME` (with underscores for dashes). The unit is the
+ * suffix of the name: `-ms`, `-bytes` or `-entries`.
  */
 export interface NumberSetting {
   readonly kind: 'number';
@@ -20,7 +20,7 @@ export interface TextSetting {
   readonly help: string;
 }
 
-/** A flag without a value; as a variable `true` or `false`. */
+/** A flag without a value. Its environment variable is `true` or `false`. */
 export interface SwitchSetting {
   readonly kind: 'switch';
   readonly initial: false;
@@ -45,7 +45,10 @@ function file(help: string): TextSetting {
   return text('', 'FILE', help);
 }
 
-/** Every setting of a replica, by its flag, in groups as `--help` shows them. Every default is safe in production. */
+/**
+ * All replica settings, keyed by flag name and grouped as in `--help`. The settings reference is generated from the help texts. Every
+ * default is safe for production.
+ */
 export const settingGroups = {
   'This replica and its cluster': {
     replica: text(
@@ -343,7 +346,7 @@ type UnionToIntersection<U> = (U extends unknown ? (arg: U) => void : never) ext
 type AllSettings = UnionToIntersection<Groups[keyof Groups]>;
 
 export type SettingName = keyof AllSettings;
-/** A checked value for every setting. */
+/** The parsed value of every setting. */
 export type SettingValues = {
   readonly [Name in SettingName]: AllSettings[Name] extends { kind: 'number' }
     ? number
@@ -352,7 +355,7 @@ export type SettingValues = {
       : string;
 };
 
-/** The environment variable of a setting. */
+/** Returns the name of a setting's environment variable. */
 export function environmentName(flag: string): string {
   return `GROVE_${flag.toUpperCase().replaceAll('-', '_')}`;
 }

@@ -2,14 +2,14 @@ import type { EngineOptions } from '@grove/engine';
 
 type MemberAddresses = EngineOptions['initialMembers'];
 
-/** The StatefulSet that this replica is a pod of, and the way to ask how many it is to have. */
+/** The StatefulSet that this replica belongs to, and how to query its replica count. */
 export interface StatefulSet {
   readonly name: string;
-  /** Of this pod; the replica's number is one more. */
+  /** This pod's ordinal. The replica ID is the ordinal plus one. */
   readonly ordinal: number;
-  /** The headless Service, which gives the pods their names. */
+  /** The headless Service that provides the pods' DNS names. */
   readonly service: string;
-  /** This pod forms the first cluster, when the volumes of all are empty. */
+  /** True if this pod bootstraps the cluster once all pods report empty data directories. */
   readonly forms: boolean;
   readonly peerPort: number;
   readonly clientPort: number;
@@ -18,24 +18,24 @@ export interface StatefulSet {
   readonly intervalMs: number;
 }
 
-/** A cluster has no more members; a pod beyond them has nothing to do. */
+/** Maximum number of cluster members. Additional pods stay idle. */
 export const PODS_MAX = 9;
-/** Whom a pod that is to be taken in asks at least: one of them is there, or there is no cluster. */
+/** Minimum number of pods that a joining replica contacts. If a cluster exists, one of them belongs to it. */
 const ASKED_MIN = 3;
 
-/** `grove-2` is the pod with the ordinal 2 of the StatefulSet `grove`; null for a host that is none. */
+/** Parses a pod's hostname: `grove-2` is ordinal 2 of the StatefulSet `grove`. Returns null for other hostnames. */
 export function podName(hostname: string): Pick<StatefulSet, 'name' | 'ordinal'> | null {
   const match = /^([a-z0-9][a-z0-9.-]*)-([0-9]{1,4})$/.exec(hostname.split('.', 1)[0] ?? '');
   return match === null ? null : { name: match[1] ?? '', ordinal: Number(match[2]) };
 }
 
-/** The API server, as the kubelet tells every pod. */
+/** Returns the API server's address from the environment variables that the kubelet sets. */
 export function apiOf(environment: Readonly<Record<string, string | undefined>>): StatefulSet['api'] {
   const port = Number(environment['KUBERNETES_SERVICE_PORT']);
   return { host: environment['KUBERNETES_SERVICE_HOST'] || 'kubernetes.default.svc', port: port > 0 && port <= 65_535 ? port : 443 };
 }
 
-/** The pods with the first ordinals as members. Their names are resolved within their own namespace, whichever that is. */
+/** Returns the member addresses of the first `count` pods. The names are relative, so they resolve in any namespace. */
 export function podsAsMembers({ name, service, peerPort, clientPort }: StatefulSet, count: number): MemberAddresses {
   return Array.from({ length: Math.min(count, PODS_MAX) }, (_, ordinal) => {
     const host = `${name}-${ordinal}.${service}`;
@@ -43,7 +43,7 @@ export function podsAsMembers({ name, service, peerPort, clientPort }: StatefulS
   });
 }
 
-/** Whom a replica asks to be taken in, itself included. */
+/** Returns the pods that a replica contacts to join the cluster, and the replica itself. */
 export function firstPods(statefulSet: StatefulSet, replica: number): MemberAddresses {
   return podsAsMembers(statefulSet, Math.max(ASKED_MIN, replica));
 }

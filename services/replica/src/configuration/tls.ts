@@ -5,14 +5,17 @@ import { ConfigurationMistake } from './configuration-mistake';
 import { certificatesIn, pemOf } from './pem';
 import { trustAnchors } from './trust-anchors';
 
-/** Certificates of one side, as PEM. They may be renewed while a replica runs (`process/renewed-tls.ts`), so each connection asks anew. */
+/**
+ * TLS certificates and key in PEM format. They can be reloaded at run time (`process/renewed-tls.ts`), so read them for each new
+ * connection.
+ */
 export interface Tls {
-  /** The own certificate, and those between it and its root. */
+  /** The certificate chain, starting with the leaf. */
   readonly cert: Buffer;
   readonly key: Buffer;
-  /** Roots that the other side's certificates are verified by; null where none is asked for. */
+  /** CA bundle for verifying the remote side, or null if no certificate is requested. */
   readonly ca: Buffer | null;
-  /** Where they were read; left out where they are of no file. */
+  /** The source files. Absent if the certificates were not read from files. */
   readonly origin?: TlsOrigin;
 }
 
@@ -22,10 +25,10 @@ export interface TlsOrigin {
   readonly files: TlsFiles;
 }
 
-/** What is demanded of those who connect: no certificate, one if they have it, or one in any case. */
+/** Whether a listener requests client certificates, and whether they are mandatory. */
 export type ClientCertificate = 'none' | 'asked' | 'required';
 
-/** Flags of one side's files; `--NAME-cert`, `--NAME-key`, `--NAME-ca`, empty where not given. */
+/** The values of `--NAME-cert`, `--NAME-key` and `--NAME-ca`. Unset flags are empty strings. */
 export interface TlsFiles {
   readonly cert: string;
   readonly key: string;
@@ -33,8 +36,8 @@ export interface TlsFiles {
 }
 
 /**
- * Reads the certificates of `client-tls` or `peer-tls` and proves that they fit; null where none are given. Throws a
- * ConfigurationMistake, which names flag and file and holds nothing of their content.
+ * Reads and validates the `client-tls` or `peer-tls` files. Returns null if none are configured. Throws a ConfigurationError that names the
+ * flag and the file but never quotes the content.
  */
 export function readTls(name: string, files: TlsFiles): Tls | null {
   if (files.cert === '' && files.key === '') {
@@ -48,7 +51,7 @@ export function readTls(name: string, files: TlsFiles): Tls | null {
   return fittingTls({ name, files }, cert, key, ca);
 }
 
-/** Proves that what was read fits together. Throws as `readTls`. */
+/** Verifies that the certificates are valid and that the key matches. Throws like `readTls`. */
 export function fittingTls(origin: TlsOrigin, cert: Buffer, key: Buffer, ca: Buffer | null): Tls {
   const { name, files } = origin;
   const [own] = certificates(`--${name}-cert`, files.cert, cert);
@@ -57,7 +60,7 @@ export function fittingTls(origin: TlsOrigin, cert: Buffer, key: Buffer, ca: Buf
   if (own?.checkPrivateKey(privateKey) !== true) {
     throw new ConfigurationMistake(`--${name}-key: '${files.key}' is not the key of the certificate in '${files.cert}'.`);
   }
-  // What OpenSSL alone objects to: a key that is too short, a weak signature.
+  // Let OpenSSL apply its own checks, such as key length and signature strength.
   attempt(`--${name}-cert: '${files.cert}' is not accepted`, () => createSecureContext(secureOptions({ cert, key, ca })));
   return { cert, key, ca, origin };
 }
@@ -74,14 +77,14 @@ export function unreadable(flag: string, file: string, error: unknown): Configur
   return new ConfigurationMistake(`${flag}: '${file}' cannot be read${codeOf(error)}.`);
 }
 
-/** At least one. */
+/** Parses a PEM file. Throws unless it contains at least one certificate. */
 function certificates(flag: string, file: string, pem: Buffer): readonly X509Certificate[] {
   const found = attempt(`${flag}: '${file}' holds a broken certificate`, () => certificatesIn(pem));
   if (found.length === 0) throw new ConfigurationMistake(`${flag}: '${file}' holds no certificate in PEM.`);
   return found;
 }
 
-/** OpenSSL's own words can be several lines, and name no file. */
+/** Replaces OpenSSL's error message, which can span several lines and does not name the file. */
 function attempt<T>(mistake: string, make: () => T): T {
   try {
     return make();
@@ -94,18 +97,18 @@ function codeOf(error: unknown): string {
   return typeof error === 'object' && error !== null && 'code' in error ? ` (${String(error.code)})` : '';
 }
 
-/** What Node is told of them, on either side of a connection. */
+/** Returns the Node.js TLS options shared by clients and servers. */
 export function secureOptions(tls: Tls): SecureContextOptions {
   return { cert: tls.cert, key: tls.key, minVersion: 'TLSv1.2', ...(tls.ca === null ? {} : { ca: trustAnchors(tls.ca) }) };
 }
 
-/** Of a listener whose certificates may be renewed. */
+/** Options for a TLS listener whose certificates can be reloaded. */
 export interface ListenerOptions extends TlsOptions {
-  /** What it presents and verifies by, to be asked at each connection. */
+  /** The current certificates. Read them again for each connection. */
   readonly own: Tls;
 }
 
-/** What a listener presents and demands. Who is asked and shows no certificate, or one that does not verify, comes in and has no identity by it. */
+/** Returns a listener's TLS options. In 'asked' mode, a client without a valid certificate is accepted but gets no certificate identity. */
 export function listenerOptions(tls: Tls, clientCertificate: ClientCertificate): ListenerOptions {
   const demands = { requestCert: clientCertificate !== 'none', rejectUnauthorized: clientCertificate === 'required' };
   return { ...secureOptions(tls), ...demands, own: tls };

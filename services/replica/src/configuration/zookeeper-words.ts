@@ -1,4 +1,4 @@
-/** ZooKeeper's commands of four letters that are known here. */
+/** The supported ZooKeeper four-letter-word commands. */
 export const fourLetterWords: readonly string[] = [
   'conf',
   'cons',

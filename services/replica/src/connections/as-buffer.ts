@@ -1,4 +1,4 @@
-/** The same memory as a Buffer. */
+/** Returns a Buffer view of the bytes, without copying. */
 export function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

@@ -4,15 +4,15 @@ import { TLSSocket } from 'node:tls';
 import type { Caller } from '@grove/engine';
 import { javaSubject } from './java-subject';
 
-/** Identities are replicated state; a subject that makes one longer than this, in bytes, gives none. */
+/** Maximum identity length, in bytes, because identities are replicated state. A longer subject yields no identity. */
 const identityBytesMax = 1_024;
-/** Subjects of certificates seen lately, by fingerprint: parsing one takes longer than a read. */
+/** Cache of certificate subjects by fingerprint. Parsing a certificate costs more than serving a read. */
 const subjects = new Map<string, readonly string[]>();
 const subjectsKept = 1_000;
 
 /**
- * What a connection proves, whose TLS handshake is over where it has one: the address of its other end, and subject and SPIFFE id of its certificate where that
- * was verified.
+ * Returns the identities that a connection authenticates: the remote address and, for a verified client certificate, its subject and SPIFFE
+ * ID. Any TLS handshake must be complete.
  */
 export function callerOf(socket: Socket): Caller {
   const identities: string[] = [];
@@ -28,7 +28,7 @@ export function callerOf(socket: Socket): Caller {
   return address === null ? { identities } : { identities, address: remoteEnd(socket) };
 }
 
-/** The caller of one call, with the token or password in its `authorization` header. Other schemes are not meant for Grove. */
+/** Adds the bearer token or password from a call's `authorization` header to the caller. Other schemes are ignored. */
 export function withAuthorization(caller: Caller, header: string | undefined): Caller {
   if (header === undefined) return caller;
   const [start = '', scheme = ''] = /^(bearer|basic)(?: +|$)/i.exec(header) ?? [];
@@ -38,20 +38,23 @@ export function withAuthorization(caller: Caller, header: string | undefined): C
   return { ...caller, authorization: { scheme: isToken ? 'bearer' : 'password', credential } };
 }
 
-/** A certificate with a SPIFFE id has no other URI. Node escapes the commas within a name, so none can pose as two. */
+/**
+ * Returns the certificate's SPIFFE ID, which must be its only URI name, or null. Splitting is safe because Node.js escapes commas within
+ * names.
+ */
 export function spiffeIdOf(alternativeNames: string): string | null {
   const [uri = '', ...others] = alternativeNames.split(', ').filter((name) => name.startsWith('URI:'));
   const isId = others.length === 0 && uri.length <= identityBytesMax && /^URI:spiffe:\/\/[a-z0-9._-]+(\/[\w.-]+)+$/.test(uri);
   return isId ? uri.slice('URI:'.length) : null;
 }
 
-/** IPv4 in an IPv6 socket as IPv4. Null where the connection is gone already. */
+/** Normalizes an IP address, converting IPv4-mapped IPv6 to IPv4. Returns null if there is no valid address, as on a closed socket. */
 export function plainAddress(text: string): string | null {
   const address = text.replace(/%.*$/, '').replace(/^::ffff:(?=[0-9]+\.)/i, '');
   return isIP(address) === 0 ? null : address;
 }
 
-/** The other end as people read it and dial it: `1.2.3.4:5`, `[::1]:5`. */
+/** Formats the remote address as `1.2.3.4:5` or `[::1]:5`. */
 export function remoteEnd(socket: Socket): string {
   const address = plainAddress(socket.remoteAddress ?? '') ?? '';
   return `${isIP(address) === 6 ? `[${address}]` : address}:${socket.remotePort ?? ''}`;
@@ -73,9 +76,9 @@ function spellingsOf(fingerprint: string, raw: Buffer): readonly string[] {
 }
 
 /**
- * The subject as RFC 2253 writes it and ZooKeeper shows it: `CN=alice,O=Example`. Node gives one line for each part in the
- * certificate's own order, which is the other way round; values are escaped by RFC 2253 already. Parts without a name in that RFC
- * (an e-mail address) keep Node's name. Null where it is empty or too long.
+ * Formats a subject as in RFC 2253 and ZooKeeper: `CN=alice,O=Example`. Returns null if it is empty or too long.
+ * Node.js provides one already escaped attribute per line, in the reverse order. Attributes that the RFC does not name, such as an email
+ * address, keep their Node.js names.
  */
 export function distinguishedName(subject: string): string | null {
   const name = subject

@@ -5,36 +5,35 @@ import { socketScope } from '../process/fault-scope';
 import { openFiles } from '../process/open-files';
 import { TlsHandshakes } from './tls-handshakes';
 
-/** Connections that get their HTTP/2 session in one turn: each costs some 0.15 ms, and with TLS as many handshakes follow. */
+/** Maximum number of connections set up per event loop iteration. Each costs about 0.15 ms, plus a TLS handshake if enabled. */
 export const SESSIONS_PER_TURN = 64;
-/** The same in time. */
+/** Time budget for connection setup per event loop iteration. */
 const TURN_MS = 8;
 
 export interface AcceptorOptions {
   readonly connectionsMax: number;
   /** The share of the open-file limit that these connections use. Default: `client`. */
   readonly fileShare?: 'client' | 'peer';
-  /** Null: plain text. */
+  /** Null for plaintext. */
   readonly tls: ListenerOptions | null;
-  /** Looks at a connection before anything is made of it; false: it is closed. */
+  /** Called before a connection is set up. Returning false closes the connection. */
   readonly admits?: (socket: Socket) => boolean;
-  /** One was above the bound. */
+  /** Called when a connection is rejected because of a limit. */
   readonly refused?: () => void;
   readonly handshakeFailed?: (error: Error, socket: TLSSocket) => void;
 }
 
 /**
- * Listens on a port and hands connections on, behind their TLS handshake where there is one, some in each turn of the event loop: Node accepts all that wait in one go and would make a
- * session for each at once, so that a crowd that comes back, or a flood, would be one long turn. Those that are above the bound are closed
- * before anything is made of them.
- *
- * Accepted sockets are paused until they are handed on: what they were sent meanwhile stays in the kernel.
+ * Accepts connections, performs the TLS handshake if configured, and passes them on in small batches per event loop iteration. Node.js
+ * accepts all pending connections at once, so a reconnect storm would otherwise stall the event loop. Connections above the limit are
+ * closed before any setup.
+ * Accepted sockets stay paused until they are set up, so incoming data waits in the kernel.
  */
 export class ConnectionAcceptor {
   private readonly server: Server;
-  /** Null: plain text. */
+  /** Null for plaintext. */
   private readonly tls: TlsHandshakes | null;
-  /** All that were admitted, at their handshake too. */
+  /** All admitted sockets, including those still in the TLS handshake. */
   private readonly sockets = new Set<Socket>();
   private waiting: Socket[] = [];
   private isScheduled = false;
@@ -55,20 +54,20 @@ export class ConnectionAcceptor {
     this.tls = options.tls === null ? null : new TlsHandshakes(options.tls, secured, failed);
   }
 
-  /** Answers the port. */
+  /** Starts listening and returns the bound port. */
   listen(host: string, port: number): Promise<number> {
     return listenOn(this.server, host, port);
   }
 
-  /** It must be paused. */
+  /** Queues a socket for setup. The socket must be paused. */
   take(socket: Socket): void {
-    // One that breaks before it is handed on has nobody else to listen; its end is seen when its turn comes.
+    // A queued socket has no other error listener. If it fails, it is skipped when it is dequeued.
     socket.on('error', () => undefined);
     this.waiting.push(socket);
     this.schedule();
   }
 
-  /** Connections wait until `open`: accepted, and nothing is said to them. */
+  /** Accepts connections but does not serve them until `open` is called. */
   hold(): void {
     this.isHeld = true;
   }
@@ -78,20 +77,20 @@ export class ConnectionAcceptor {
     if (this.waiting.length > 0) this.schedule();
   }
 
-  /** Takes no more connections; those that there are stay. */
+  /** Stops accepting connections and closes queued ones. Established connections stay open. */
   stopListening(): void {
     for (const socket of this.waiting) socket.destroy();
     this.waiting = [];
     this.server.close();
   }
 
-  /** Takes no more connections; calls back when the last one is gone. */
+  /** Stops accepting connections and calls `done` after the last one has closed. */
   close(done: () => void): void {
     this.stopListening();
     void Promise.all([...this.sockets].map((socket) => new Promise((resolve) => socket.once('close', resolve)))).then(() => done());
   }
 
-  /** Every connection that there is ends at once. */
+  /** Destroys all connections immediately. */
   cut(): void {
     for (const socket of this.sockets) socket.destroy();
   }
@@ -132,7 +131,7 @@ export class ConnectionAcceptor {
   }
 }
 
-/** Answers the port. */
+/** Starts listening and returns the bound port. */
 export function listenOn(server: Server, host: string, port: number): Promise<number> {
   return new Promise((resolve, reject) => {
     const failed = (error: Error): void => reject(new Error(`cannot listen on ${host}:${port}: ${error.message}`));

@@ -5,7 +5,7 @@ import { inActiveScope } from '../process/fault-scope';
 const methods = ['GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'CONNECT', 'OPTIONS', 'TRACE', 'PATCH'].map((name) => `${name} `);
 const METHOD_LETTERS_MAX = 8;
 
-/** Whether a connection that begins so speaks HTTP/1.1; null: it has not said enough. */
+/** Returns whether a connection's first bytes are HTTP/1.1, or null if more bytes are needed. */
 export function isHttp1(first: Buffer): boolean | null {
   const text = first.toString('latin1', 0, METHOD_LETTERS_MAX);
   if (methods.some((method) => text.startsWith(method))) return true;
@@ -13,8 +13,8 @@ export function isHttp1(first: Buffer): boolean | null {
 }
 
 /**
- * Tells whether a connection speaks HTTP/1.1 when its first bytes have come, and hands these to whoever listens to it then. One that says nothing for too
- * long is cut. What is made of a connection takes time, which all that have just spoken share by `turns`.
+ * Detects HTTP/1.1 from a connection's first bytes, calls `known`, and then replays the bytes to the socket's new listeners. A connection
+ * that stays silent for `silentMsMax` is closed. Connection setup is scheduled through `turns`, to limit the work per event loop iteration.
  */
 export function awaitFirstBytes(socket: Socket, silentMsMax: number, turns: ReadingTurns, known: (isHttp1: boolean) => void): void {
   let first: Buffer = Buffer.alloc(0);
@@ -39,7 +39,7 @@ export function awaitFirstBytes(socket: Socket, silentMsMax: number, turns: Read
       socket.resume();
     });
   };
-  // One that breaks before it has spoken has nobody else to listen.
+  // The socket has no other error listener until its protocol is known.
   socket.on('error', () => undefined);
   socket.setTimeout(silentMsMax);
   socket.on('timeout', cut);

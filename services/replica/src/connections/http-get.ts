@@ -6,7 +6,9 @@ export interface Reply {
   readonly body: Buffer;
 }
 
-/** One GET, by TLS unless `options.protocol` is `http:`, bounded in time and size. It follows no redirection. */
+/**
+ * Sends a GET request with a timeout and a response size limit. Uses TLS unless `options.protocol` is `http:`. Does not follow redirects.
+ */
 export function httpGet(options: RequestOptions, timeoutMs: number, bytesMax: number): Promise<Reply> {
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(timeoutMs);

@@ -20,13 +20,13 @@ export interface Http1CallOptions {
   readonly unfinished?: Unfinished;
 }
 
-/** An answer of which the caller takes nothing for so long is given up. */
+/** A connection is closed if the client reads nothing of a finished response for this long. */
 const UNREAD_MS_MAX = 30_000;
 const PREFIX_BYTES = 5;
 
 const nobody: CallEvents = { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };
 
-/** A request of HTTP/1.1 and its answer, in the shape of a call of HTTP/2: who answers need not know by which of them it came. */
+/** Adapts an HTTP/1.1 request and response to the HTTP/2 call interface, so that handlers work with both. */
 export class Http1Call implements ByteCall, MessageEvents {
   private events = nobody;
   private reader: MessageReader | BodyReader;
@@ -44,7 +44,7 @@ export class Http1Call implements ByteCall, MessageEvents {
     this.reader = new MessageReader(messageBytesMax, promisedBytesMax, this, this.unfinished);
   }
 
-  /** The request's fields as HTTP/2 has them. */
+  /** Returns the request headers, including HTTP/2 pseudo-headers. */
   headers(): Headers {
     const { method = '', url = '', headers, socket } = this.request;
     const fields = new Map([
@@ -57,7 +57,7 @@ export class Http1Call implements ByteCall, MessageEvents {
     return fields;
   }
 
-  /** Tells of what comes. */
+  /** Starts delivering request events to `events`. */
   begin(events: CallEvents): void {
     this.events = events;
     this.request.on('data', (part: Buffer) => this.take(part));
@@ -155,7 +155,7 @@ export class Http1Call implements ByteCall, MessageEvents {
     }
   }
 
-  /** The connection's end tells the owner. */
+  /** Destroys the connection. The resulting close event notifies the call's owner. */
   private breakOff(): void {
     this.request.socket.destroy();
   }

@@ -5,28 +5,25 @@ import { FaultScope } from '../process/fault-scope';
 import { Http1Call, type Http1CallOptions } from './http1-call';
 
 export interface Http1Options extends Http1CallOptions {
-  /** What requests of strangers share; where it is not given, each is taken at once. */
+  /** Scheduler that limits request handling per event loop iteration. If absent, requests are handled immediately. */
   readonly turns?: ReadingTurns;
 }
 
-/** How long things may take. */
+/** HTTP server timeouts, in milliseconds. */
 const defaultTimes = {
-  /** A request's head, and all of it. */
   headersTimeout: 30_000,
   requestTimeout: 60_000,
-  /** Until the next request. */
   keepAliveTimeout: 75_000,
-  /** How often those are looked at. */
   connectionsCheckingInterval: 5_000,
 };
-/** When the system asks whether the other end of a silent connection is there. */
+/** Idle time before TCP keepalive probes start. */
 const PROBE_MS = 30_000;
-/** Requests that a client sends ahead wait for the answers to those before; hardly any client does that. */
+/** Maximum number of pipelined requests queued per connection. */
 const AHEAD_MAX = 64;
 /** Fits the largest accepted token (32 KiB) and Node's default of 16 KiB for the other headers. */
 const HEAD_BYTES_MAX = 48 * 1024;
 
-/** Takes a call in. */
+/** Handles a new call. */
 export type OnHttp1Call = (call: ByteCall, headers: Headers) => CallEvents;
 
 interface Http1Connection {
@@ -35,7 +32,7 @@ interface Http1Connection {
   readonly ahead: (() => void)[];
 }
 
-/** Serves HTTP/1.1 on connections that others have accepted, one request at a time on each. */
+/** Serves HTTP/1.1 on already accepted connections, one request at a time per connection. */
 export class Http1Server {
   private readonly server: Server;
   private readonly connections = new WeakMap<Socket, Http1Connection>();
@@ -49,33 +46,36 @@ export class Http1Server {
     times = defaultTimes,
   ) {
     this.server = createServer({ ...times, maxHeaderSize: HEAD_BYTES_MAX }, (request, response) => this.onRequest(request, response));
-    // All of them: Node would leave out what is behind the thousandth, `Origin` too. The head is limited in bytes instead.
+    // Remove the header count limit, because Node.js silently drops excess headers, which could include `Origin`. The size limit still
+    // applies.
     this.server.maxHeadersCount = 0;
-    // It never listens, but looks after the times of its connections as if it did.
+    // This server never listens, but Node.js starts enforcing timeouts only after this event.
     this.server.emit('listening');
   }
 
   take(socket: Socket, onCall: OnHttp1Call): void {
     this.connections.set(socket, { onCall, isBusy: false, ahead: [] });
-    // It has no pings by which one would be seen that is gone.
+    // HTTP/1.1 has no pings, so use TCP keepalive to detect dead clients.
     socket.setKeepAlive(true, PROBE_MS);
     this.server.emit('connection', socket);
   }
 
-  /** Each answer says from now on that its connection ends behind it: clients of this version are told to go elsewhere by nothing else. */
+  /** Adds `Connection: close` to all further responses. HTTP/1.1 has no other way to make clients reconnect elsewhere. */
   leave(): void {
     this.isLeaving = true;
     for (const answer of this.answers) answer.shouldKeepAlive = false;
   }
 
-  /** The same, and `drained` when there is no call. Connections without one stay: a client may be about to use them. */
+  /**
+   * Disables keep-alive and calls `drained` once no call is active. Idle connections stay open, because a client may be about to use them.
+   */
   drain(drained: () => void): void {
     this.leave();
     this.whenDrained.push(drained);
     this.tellDrained();
   }
 
-  /** Ends connections as soon as they have no call. */
+  /** Closes each connection as soon as it is idle. */
   close(): void {
     this.leave();
     this.isClosing = true;
@@ -102,7 +102,7 @@ export class Http1Server {
     response.once('close', () => {
       this.answers.delete(response);
       connection.isBusy = false;
-      // Behind an answer that said it was the last, nothing is done (RFC 9112, section 9.6).
+      // Do not process pipelined requests after a `Connection: close` response (RFC 9112, section 9.6).
       const next = socket.writable ? connection.ahead.shift() : undefined;
       if (next !== undefined) next();
       else if (this.isClosing) socket.end();
@@ -120,7 +120,7 @@ export class Http1Server {
   }
 
   private handOn(connection: Http1Connection, request: IncomingMessage, response: ServerResponse): void {
-    // Its client may have gone while it waited.
+    // The client may have disconnected while the request was queued.
     if (response.destroyed) return;
     if (this.isLeaving) response.shouldKeepAlive = false;
     const call = new Http1Call(request, response, this.options);

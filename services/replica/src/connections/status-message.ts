@@ -1,6 +1,6 @@
 /**
- * The words of a status as a header field has them (gRPC over HTTP/2, "Status-Message"): in UTF-8, whose bytes that are not printable ASCII, and the percent sign, are
- * written as three characters. Half of a pair of surrogates becomes U+FFFD.
+ * Percent-encodes a status message for the `grpc-message` header (see "Status-Message" in the gRPC over HTTP/2 specification). An unpaired
+ * surrogate becomes U+FFFD.
  */
 export function encodeStatusMessage(words: string): string {
   let text = '';

@@ -3,11 +3,11 @@ import { createServer, type Server, type TLSSocket } from 'node:tls';
 import { secureOptions, type ListenerOptions, type Tls } from '../configuration/tls';
 
 /**
- * The handshakes of a listener with TLS, each with the certificates of its moment. Connections that stand keep theirs. What a client took along to resume an
- * older session counts no more after a renewal: it is verified anew.
+ * Performs server-side TLS handshakes with the current certificates. A reload does not affect established connections, but it invalidates
+ * session tickets, so reconnecting clients are verified again.
  */
 export class TlsHandshakes {
-  /** Never listens: it is given the connections. */
+  /** Never listens; connections are passed in through `begin`. */
   private readonly server: Server;
   private presented: Tls;
 

@@ -1,36 +1,35 @@
-/** The part of a writable stream that is needed here. */
 export interface ByteWritable {
   write(bytes: Uint8Array, written: () => void): unknown;
 }
 
-/** What all streams together have not written yet. */
+/** The total number of unsent bytes across all streams. */
 export interface TotalBacklog {
   bytes: number;
 }
 
-/** Who is told each time that what waits falls below so many bytes. */
+/** A listener that is notified whenever the backlog falls below `below` bytes. */
 export interface Drained {
   readonly below: number;
   tell(): void;
 }
 
 /**
- * Counts the bytes given to a stream that have not left the process. A stream calls back in the order of the
- * writes, so one function and a queue of lengths do, without a closure for each write; and no queue where one write is on its way at a time, as it is with most.
+ * Counts the bytes written to a stream that have not yet left the process. Write callbacks arrive in order, so one shared callback and a
+ * queue of lengths avoid a closure per write. The queue is allocated only if several writes are pending.
  */
 export class WriteBacklog {
   private readonly stream: ByteWritable;
-  /** Writes that have not left, and the length of the oldest. */
+  /** Number of pending writes. `oldest` is the length of the first. */
   private count = 0;
   private oldest = 0;
-  /** Of those behind it, from `head` on; null: there was none. */
+  /** Lengths of the other pending writes, starting at `head`, or null if there are none. */
   private behind: number[] | null = null;
   private head = 0;
   private waiting = 0;
   private isGivenUp = false;
   private wasAbove = false;
 
-  /** `total`: where it counts too, until the stream is given up. */
+  /** The backlog also counts toward `total` until it is released. */
   constructor(
     stream: ByteWritable,
     private readonly total: TotalBacklog = { bytes: 0 },
@@ -53,7 +52,7 @@ export class WriteBacklog {
     this.stream.write(bytes, this.onWritten);
   }
 
-  /** The stream is gone: what it did not write is no one's any more. */
+  /** Removes this backlog from the total after the stream has closed. */
   giveUp(): void {
     if (this.isGivenUp) return;
     this.isGivenUp = true;

@@ -7,7 +7,7 @@ import type { Examiner } from './examiner';
 import { listSessionsHandler } from './list-sessions';
 import { listTrafficHandler } from './list-traffic';
 
-/** grove.v1.DiagnosticsService, by the names of its methods. */
+/** Returns the methods of grove.v1.DiagnosticsService, keyed by name. */
 export function diagnosticsMethods(
   diagnosis: DiagnosisApi,
   examiner: Examiner,

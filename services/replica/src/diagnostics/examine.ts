@@ -4,7 +4,7 @@ import type { UnaryHandler } from '../grpc/unary-method';
 import { whenPermitted } from '../grpc/when-permitted';
 import type { Examiner } from './examiner';
 
-/** The request has the one field of a ListMembersRequest. */
+/** Handles Examine. Its request has the same single field as ListMembersRequest, so it shares that decoder. */
 export function examineHandler(diagnosis: DiagnosisApi, examiner: Examiner): UnaryHandler {
   return (bytes, reply, caller) => {
     const call = decodeListMembersRequest(bytes);

@@ -8,7 +8,7 @@ import { findingsOf, type Facts } from './findings';
 import { figuresOf } from './figures';
 import { CountHistory } from './recent-counts';
 
-/** Looks this replica over. It gathers what there is already, in its status and its metrics; `findings.ts` judges. */
+/** Collects diagnostics for this replica from its status and metrics. `findings.ts` evaluates them. */
 export class Examiner {
   private readonly counts: CountHistory;
 
@@ -82,7 +82,7 @@ export class Examiner {
     return (await this.metrics.registry.getSingleMetric(metric)?.get())?.values ?? [];
   }
 
-  /** 0 where the platform has none. */
+  /** Returns a metric's value, or 0 if the platform does not provide it. */
   private async valueOf(metric: string): Promise<number> {
     return (await this.read(metric))[0]?.value ?? 0;
   }

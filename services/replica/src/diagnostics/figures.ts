@@ -1,6 +1,9 @@
 import type { Facts } from './findings';
 
-/** What is judged, and counts since the start, in whole numbers. Names end with the unit, and stay: programs read them. What is not known is left out. */
+/**
+ * Returns the measurements behind the findings, and the counters since startup, as integers. Unknown values are omitted. Each name ends
+ * with its unit, and must not change because programs read it.
+ */
 export function figuresOf(facts: Facts): Readonly<Record<string, number>> {
   const { status, recent, certificates, nowMs, sinceStart } = facts;
   const figures: Record<string, number> = {

@@ -7,60 +7,63 @@ import { sharesOf } from '../process/open-files';
 import type { ReadinessCheck } from '../process/readiness';
 import type { Buckets, RecentCounts } from './recent-counts';
 
-/** Everything that a replica is judged by. */
+/** The inputs to a replica's health checks. */
 export interface Facts {
   readonly status: EngineStatus;
   readonly readiness: readonly ReadinessCheck[];
-  /** Milliseconds since 1970. */
+  /** Unix time, in milliseconds. */
   readonly nowMs: number;
   readonly recent: RecentCounts;
-  /** Checkpoints at which a peer had another state, since the start of the process. */
+  /** Number of checkpoints since startup at which a peer's state digest differed. */
   readonly differences: number;
-  /** How late the event loop turned, 99th percentile. */
+  /** Event loop lag, 99th percentile. */
   readonly loopLateMs: number;
-  /** 0, as the next: not known. */
+  /** This and `openFilesMax` are 0 if unknown. */
   readonly openFiles: number;
   readonly openFilesMax: number;
   readonly diskReserveBytes: number;
   readonly certificates: readonly CertificateEnd[];
   readonly quotas: readonly QuotaUse[];
-  /** Of the client that has most. */
+  /** The highest watch count of any client. */
   readonly mostWatches: number;
   readonly maxWatchesPerSession: number;
   readonly maxSessions: number;
-  /** Of clients to this replica. */
+  /** Limit on client connections to this replica. */
   readonly maxConnections: number;
   readonly sinceStart: CountsSinceStart;
 }
 
-/** Not judged: two answers tell what happened between them. */
+/** Cumulative counters. They produce no findings; clients compute rates from two samples. */
 export interface CountsSinceStart {
   readonly uptimeMs: number;
-  /** Of own clients, as the writes. */
+  /** Reads and writes count only the requests of this replica's clients. */
   readonly reads: number;
   readonly writes: number;
   readonly writeSeconds: Buckets;
 }
 
 const dayMs = 86_400_000;
-/** Of a limit: from here on somebody should know. */
+/** Fraction of a limit above which a warning is reported. */
 const near = 0.8;
-/** One slow sync in a hundred, and more than a hiccup. */
+/** The disk is reported as slow if more than 1% of the fsyncs, and at least `slowSyncsMin`, were slow. */
 const slowShare = 0.01;
 const slowSyncsMin = 5;
 const diskHangsMs = 5_000;
-/** Within five minutes. A restart of all replicas, one by one, changes the leader up to three times. */
+/** Leader changes tolerated in five minutes. A rolling restart causes up to three. */
 const leaderChangesMax = 3;
-/** Some clients always end without a word. */
+/** Session expirations tolerated in five minutes, because some clients always exit without closing their sessions. */
 const sessionsExpiredMax = 10;
 const loopLateMsMax = 250;
 const clusterTimeOffsetMsMax = 5_000;
-/** So many quotas are named one by one. */
+/** Maximum number of quotas that get their own finding. */
 const quotasNamed = 10;
 
 type Judged = Omit<Finding, 'ofCluster'>;
 
-/** What is wrong with this replica or will be, worst first. What goes for the whole cluster is left to the leader where there is one. */
+/**
+ * Returns this replica's findings, most severe first. Cluster-wide findings are reported only by the leader, or by every replica if there
+ * is no leader.
+ */
 export function findingsOf(facts: Facts): readonly Finding[] {
   const speaksForAll = facts.status.role === 'leader' || facts.status.leader === 0;
   const own = [serving, state, disk, processor, certificates, clients, memory].flatMap((judge) => [...judge(facts)]);
@@ -70,7 +73,7 @@ export function findingsOf(facts: Facts): readonly Finding[] {
   return found.sort((one, other) => order.indexOf(one.severity) - order.indexOf(other.severity));
 }
 
-/** That there is no leader is seen by who asks all replicas. */
+/** A missing leader is not reported here; `grove check` detects it by querying all replicas. */
 function* serving({ status, readiness }: Facts): Iterable<Judged> {
   if (status.diverged) {
     yield {

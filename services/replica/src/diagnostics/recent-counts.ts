@@ -1,33 +1,33 @@
-/** Cumulative counts of a histogram, by upper bounds, as Prometheus gets them. */
+/** Cumulative histogram buckets in Prometheus format. */
 export type Buckets = readonly { readonly value: number; readonly labels: { readonly le?: number | string } }[];
 
-/** What the metrics have counted since the start of the process. */
+/** Counter values since process start. */
 export interface Counts {
   readonly syncs: Buckets;
   readonly leaderChanges: number;
   readonly sessionsExpired: number;
 }
 
-/** The same within the last minutes. */
+/** Counter increases over the last five minutes. */
 export interface RecentCounts {
-  /** Syncs of the log. */
+  /** Number of log fsyncs. */
   readonly syncs: number;
-  /** That took longer than `slowSeconds`. */
+  /** Number of log fsyncs that took longer than `slowSeconds`. */
   readonly slowSyncs: number;
-  /** 99 of 100 took at most so long, by the histogram's bounds; 0 where there were none. */
+  /** The p99 fsync latency, rounded up to a bucket boundary, or 0 if there were no fsyncs. */
   readonly syncP99Ms: number;
   readonly leaderChanges: number;
   readonly sessionsExpired: number;
 }
 
-/** Every write waits for a sync on a majority. A bound of the histogram. */
+/** Threshold for a slow fsync. It must be a bucket boundary of the histogram. */
 export const slowSeconds = 0.1;
 
 const lookEveryMs = 60_000;
 const looksKept = 5;
 const nothing: Counts = { syncs: [], leaderChanges: 0, sessionsExpired: 0 };
 
-/** Remembers the counts of the last five minutes, to tell what has come since. */
+/** Samples the counters every minute, to compute their increase over the last five minutes. */
 export class CountHistory {
   private readonly looks: Counts[] = [nothing];
   private readonly timer: NodeJS.Timeout;

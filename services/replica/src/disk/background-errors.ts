@@ -1,40 +1,38 @@
 import { closeSync, fstatSync, openSync, readdirSync, readSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** What is asked of an open RocksDB. */
+/** The part of the RocksDB binding that reads database properties. */
 export interface Properties {
   getProperty(name: string): string;
 }
 
-/** Asking costs 2 µs. */
+/** Each poll costs about 2 µs. */
 const LOOK_INTERVAL_MS = 250;
-/** RocksDB counts an error just before it logs the reason. */
+/** Number of polls to wait for an error's cause. RocksDB increments the counter just before it logs the cause. */
 const LOOKS_FOR_REASON = 4;
-/** So much of the end of its log is read for the reason. */
+/** Number of bytes at the end of RocksDB's info log to search for the cause. */
 const TAIL_BYTES = 64 * 1024;
 
-/** RocksDB's own log, in the folder of the database; earlier ones are kept under this name and a time. */
+/** RocksDB's info log in the database directory. Older logs have a timestamp suffix. */
 const LOG_NAME = 'LOG';
-/** Then RocksDB removes what it had begun, and tries again each second: it may succeed by itself. */
+/** After this error, RocksDB deletes the partial output and retries every second, so it may recover without intervention. */
 const NO_SPACE = 'No space left on device';
 const REASON = /Waiting after background (flush|compaction) error: (.*?)(?:, )?Accumulated background error counts/g;
 
 /**
- * Finds out that a flush or a compaction has failed.
- *
- * The binding opens RocksDB with `paranoid_checks` off, and then such an error counts as none there: the work is tried again each second, no call
- * fails, and when the write buffers are full every write waits for ever. Only a counter rises, and the reason stands in RocksDB's log.
- *
- * A full disk is none of these errors. A compaction needs room for a while, and there is more when something was deleted; all that was written is still in the
- * write-ahead log. What must not wait for it, the log's own writes, fails by itself.
+ * Detects failed RocksDB flushes and compactions.
+ * The binding opens RocksDB with `paranoid_checks` off. RocksDB then retries failed background work every second without failing any call,
+ * and all writes block forever once the write buffers are full. The only evidence is a counter and a line in the info log.
+ * A full disk is not reported as an error. Compaction needs space only temporarily, and all data is still in the write-ahead log. Writes
+ * that cannot wait for space fail on their own.
  */
 export class BackgroundErrors {
   private readonly timer: NodeJS.Timeout;
   private looksInVain = 0;
-  /** Errors that were for want of space. */
+  /** The error count at the last tolerated out-of-space error. */
   private borne = 0;
 
-  /** `onError` is called once. The message begins with RocksDB's word for the kind of error, as those of its calls do. */
+  /** `onError` is called at most once. Its message starts with RocksDB's error category, like the errors from other RocksDB calls. */
   constructor(
     private readonly database: Properties,
     private readonly folder: string,
@@ -43,7 +41,7 @@ export class BackgroundErrors {
     this.timer = setInterval(() => this.look(), LOOK_INTERVAL_MS).unref();
   }
 
-  /** To be called before the database is closed: the binding does not survive a question after that. */
+  /** Must be called before the database is closed, because reading a property afterwards crashes the binding. */
   stop(): void {
     clearInterval(this.timer);
   }
@@ -63,13 +61,13 @@ export class BackgroundErrors {
   }
 }
 
-/** RocksDB begins a log of its own with each opening and keeps a thousand earlier ones: they are of no use here. */
+/** Deletes old info logs. RocksDB starts a new one on every open and would keep a thousand. */
 export function removeOldLogs(folder: string): void {
   let names: readonly string[];
   try {
     names = readdirSync(folder);
   } catch {
-    // A new database.
+    // The database does not exist yet.
     return;
   }
   for (const name of names) if (name === LOG_NAME || name.startsWith(`${LOG_NAME}.old.`)) rmSync(join(folder, name), { force: true });
@@ -80,7 +78,7 @@ function reasonIn(folder: string): string | null {
   try {
     text = tailOf(join(folder, LOG_NAME));
   } catch {
-    // It could not be written either.
+    // RocksDB could not write its info log either.
     return null;
   }
   const last = [...text.matchAll(REASON)].pop();
