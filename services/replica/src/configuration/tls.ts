@@ -42,9 +42,9 @@ export interface TlsFiles {
 export function readTls(name: string, files: TlsFiles): Tls | null {
   if (files.cert === '' && files.key === '') {
     if (files.ca === '') return null;
-    throw new ConfigurationMistake(`--${name}-ca needs --${name}-cert and --${name}-key.`);
+    throw new ConfigurationMistake(`--${name}-ca requires --${name}-cert and --${name}-key.`);
   }
-  if (files.cert === '' || files.key === '') throw new ConfigurationMistake(`--${name}-cert and --${name}-key belong together.`);
+  if (files.cert === '' || files.key === '') throw new ConfigurationMistake(`--${name}-cert and --${name}-key must be set together.`);
   const cert = read(`--${name}-cert`, files.cert);
   const key = read(`--${name}-key`, files.key);
   const ca = files.ca === '' ? null : read(`--${name}-ca`, files.ca);
@@ -56,12 +56,12 @@ export function fittingTls(origin: TlsOrigin, cert: Buffer, key: Buffer, ca: Buf
   const { name, files } = origin;
   const [own] = certificates(`--${name}-cert`, files.cert, cert);
   if (ca !== null) certificates(`--${name}-ca`, files.ca, ca);
-  const privateKey = attempt(`--${name}-key: '${files.key}' holds no private key without a pass phrase`, () => createPrivateKey(key));
+  const privateKey = attempt(`--${name}-key: '${files.key}' does not contain an unencrypted private key`, () => createPrivateKey(key));
   if (own?.checkPrivateKey(privateKey) !== true) {
-    throw new ConfigurationMistake(`--${name}-key: '${files.key}' is not the key of the certificate in '${files.cert}'.`);
+    throw new ConfigurationMistake(`--${name}-key: '${files.key}' does not match the certificate in '${files.cert}'.`);
   }
   // Let OpenSSL apply its own checks, such as key length and signature strength.
-  attempt(`--${name}-cert: '${files.cert}' is not accepted`, () => createSecureContext(secureOptions({ cert, key, ca })));
+  attempt(`--${name}-cert: '${files.cert}' was rejected by OpenSSL`, () => createSecureContext(secureOptions({ cert, key, ca })));
   return { cert, key, ca, origin };
 }
 
@@ -79,8 +79,8 @@ export function unreadable(flag: string, file: string, error: unknown): Configur
 
 /** Parses a PEM file. Throws unless it contains at least one certificate. */
 function certificates(flag: string, file: string, pem: Buffer): readonly X509Certificate[] {
-  const found = attempt(`${flag}: '${file}' holds a broken certificate`, () => certificatesIn(pem));
-  if (found.length === 0) throw new ConfigurationMistake(`${flag}: '${file}' holds no certificate in PEM.`);
+  const found = attempt(`${flag}: '${file}' contains an invalid certificate`, () => certificatesIn(pem));
+  if (found.length === 0) throw new ConfigurationMistake(`${flag}: '${file}' contains no PEM certificate.`);
   return found;
 }
 

@@ -18,13 +18,13 @@ export function httpGet(options: RequestOptions, timeoutMs: number, bytesMax: nu
       let bytes = 0;
       response.on('data', (part: Buffer) => {
         bytes += part.length;
-        if (bytes > bytesMax) sent.destroy(new Error('an answer without end'));
+        if (bytes > bytesMax) sent.destroy(new Error('the response is too large'));
         else parts.push(part);
       });
       response.once('error', reject);
       response.once('end', () => resolve({ code: response.statusCode ?? 0, body: Buffer.concat(parts) }));
     });
-    sent.once('error', (error) => reject(signal.aborted ? new Error(`nothing came within ${timeoutMs} ms`) : error));
+    sent.once('error', (error) => reject(signal.aborted ? new Error(`timed out after ${timeoutMs} ms`) : error));
     sent.end();
   });
 }

@@ -16,7 +16,7 @@ export function examineHandler(diagnosis: DiagnosisApi, examiner: Examiner): Una
       examiner.examine().then(
         (examination) => reply.ok(encodeExamination(examination)),
         (error: unknown) => {
-          const message = `the figures could not be read: ${String(error)}`;
+          const message = `failed to collect diagnostics: ${String(error)}`;
           reply.failed({ code: ErrorCode.RUNTIMEINCONSISTENCY, message, path: '', zxid: 0, retryAfterMs: 0 });
         },
       );

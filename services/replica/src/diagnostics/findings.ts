@@ -79,8 +79,8 @@ function* serving({ status, readiness }: Facts): Iterable<Judged> {
     yield {
       severity: 'problem',
       name: 'state-differs',
-      problem: 'its state was not what a majority has: it serves nobody until it is rebuilt',
-      remedy: 'restart it: it takes the state of the others. Keep its log lines, and test the memory of the machine',
+      problem: "this replica's state differs from the majority's; it serves no clients until it is rebuilt",
+      remedy: "restart the replica so that it is rebuilt from the others; keep its logs, and test the machine's memory",
     };
     return;
   }
@@ -89,8 +89,8 @@ function* serving({ status, readiness }: Facts): Iterable<Judged> {
     yield {
       severity: 'warning',
       name: 'catching-up',
-      problem: `it serves no clients yet: ${behind.problem}`,
-      remedy: 'wait: `grove status` shows APPLIED grow. If it does not, look at its log, and at the network between the replicas',
+      problem: `this replica is not serving clients yet: ${behind.problem}`,
+      remedy: "wait while APPLIED increases in `grove status`; if it does not increase, check the replica's log and the network between replicas",
     };
   }
 }
@@ -100,9 +100,9 @@ function* state({ differences, status }: Facts): Iterable<Judged> {
   yield {
     severity: 'problem',
     name: 'replicas-differ',
-    problem: 'since its start it has seen another replica with different data at the same zxid: one of the two is wrong',
+    problem: 'since startup, this replica has seen a peer with different data at the same zxid; one of the two is corrupted',
     remedy:
-      'compare the digests in `grove status`. One that a majority contradicts ends, and is rebuilt when it starts; otherwise keep the logs of both',
+      'compare the digests in `grove status`; a replica that differs from the majority exits and is rebuilt at its next start; if neither does, keep the logs of both',
   };
 }
 
@@ -111,8 +111,8 @@ function* elections({ recent: { leaderChanges } }: Facts): Iterable<Judged> {
   yield {
     severity: 'warning',
     name: 'leader-unstable',
-    problem: `the leader has changed ${leaderChanges} times in the last minutes: writes wait each time`,
-    remedy: 'look for a slow disk, a busy processor or a lossy network at the replicas that lost their place: their logs tell when',
+    problem: `the leader changed ${leaderChanges} times in the last five minutes; each change delays writes`,
+    remedy: 'check the former leaders for a slow disk, high CPU load or packet loss; their logs show when they lost leadership',
   };
 }
 
@@ -136,16 +136,16 @@ function* disk({ status, recent, diskReserveBytes }: Facts): Iterable<Judged> {
     yield {
       severity: 'problem',
       name: 'disk-hangs',
-      problem: `its disk has confirmed nothing for ${Math.round(diskWaitingMs / 1_000)} s: it acknowledges no write`,
+      problem: `disk writes have been stalled for ${Math.round(diskWaitingMs / 1_000)} s; this replica cannot acknowledge writes`,
       remedy:
-        'look at the volume and at the kernel log (`dmesg`); a replica on another disk can take its place: `grove member move --help`',
+        'check the disk and the kernel log (`dmesg`), or move the replica to another disk (see `grove member move --help`)',
     };
   } else if (recent.slowSyncs >= slowSyncsMin && recent.slowSyncs > slowShare * recent.syncs) {
     yield {
       severity: 'warning',
       name: 'disk-slow',
-      problem: `${recent.slowSyncs} of ${recent.syncs} syncs of its log took over 100 ms in the last minutes: writes wait for a majority of the disks`,
-      remedy: 'find out who else uses the disk (`iostat -x 1`), or give the log a faster one',
+      problem: `${recent.slowSyncs} of ${recent.syncs} log fsyncs took over 100 ms in the last five minutes; every write waits for an fsync on a majority of replicas`,
+      remedy: 'check for other load on the disk (`iostat -x 1`), or use a faster disk',
     };
   }
   if (diskFreeBytes === null) return;
@@ -154,15 +154,15 @@ function* disk({ status, recent, diskReserveBytes }: Facts): Iterable<Judged> {
     yield {
       severity: 'problem',
       name: 'disk-full',
-      problem: `its data volume has ${freeText} left, less than --disk-reserve-bytes (${sizeText(diskReserveBytes)})`,
-      remedy: 'enlarge the volume, or delete what else is on it (`df -h`, `du -xh`): it goes on by itself',
+      problem: `the data disk has ${freeText} free, less than --disk-reserve-bytes (${sizeText(diskReserveBytes)})`,
+      remedy: 'enlarge the disk or delete other files on it (`df -h`, `du -xh`); the replica recovers automatically',
     };
   } else if (diskFreeBytes < 2 * diskReserveBytes + memoryBytes) {
     yield {
       severity: 'warning',
       name: 'disk-filling',
-      problem: `its data volume has ${freeText} left, which the next snapshot and --disk-reserve-bytes (${sizeText(diskReserveBytes)}) need`,
-      remedy: 'enlarge the volume, or delete what else is on it (`df -h`, `du -xh`)',
+      problem: `the data disk has only ${freeText} free, close to what the next snapshot and --disk-reserve-bytes (${sizeText(diskReserveBytes)}) require`,
+      remedy: 'enlarge the disk or delete other files on it (`df -h`, `du -xh`)',
     };
   }
 }
@@ -172,20 +172,20 @@ function* processor({ loopLateMs }: Facts): Iterable<Judged> {
   yield {
     severity: 'warning',
     name: 'processor-busy',
-    problem: `it comes to its work up to ${Math.round(loopLateMs)} ms late: answers are slow, and a leader may lose its place`,
-    remedy: 'find out who uses the processor (`top`), and raise the limit of its container if it has one',
+    problem: `event loop lag is ${Math.round(loopLateMs)} ms (p99); responses are slow, and a leader may lose leadership`,
+    remedy: "check for other CPU load (`top`), and raise the container's CPU limit if it has one",
   };
 }
 
 function* certificates({ certificates: ends, nowMs }: Facts): Iterable<Judged> {
   for (const { certificate, endMs } of ends) {
     if (!isEnding(endMs, nowMs)) continue;
-    const refused = certificate === 'client' ? 'clients that connect anew are refused' : 'no replica that restarts comes back';
+    const refused = certificate === 'client' ? 'new client connections fail' : 'restarted replicas cannot reconnect';
     yield {
       severity: endMs - nowMs < dayMs ? 'problem' : 'warning',
       name: 'certificate-ends',
-      problem: `its ${certificate} certificate ${endMs <= nowMs ? 'ended' : 'ends'} at ${timeText(endMs)}: from then on ${refused}`,
-      remedy: `renew the files of --${certificate}-tls-cert and --${certificate}-tls-key: it takes them within seconds, without a restart`,
+      problem: `the ${certificate} certificate ${endMs <= nowMs ? 'expired' : 'expires'} at ${timeText(endMs)}; after that, ${refused}`,
+      remedy: `replace the --${certificate}-tls-cert and --${certificate}-tls-key files; the replica reloads them within seconds, without a restart`,
     };
   }
 }
@@ -196,8 +196,8 @@ function* clients(facts: Facts): Iterable<Judged> {
     yield {
       severity: 'warning',
       name: 'connections-near-limit',
-      problem: `${status.connections} clients are connected to it, of at most ${maxConnections}`,
-      remedy: 'see who they are with `grove sessions`; --client-connections-max and --client-streams-max are the limits',
+      problem: `${status.connections} clients are connected; the limit is ${maxConnections}`,
+      remedy: 'identify the clients with `grove sessions`, or raise --client-connections-max and --client-streams-max',
     };
   }
   if (openFilesMax > 0 && openFiles > near * sharesOf(openFilesMax).client) {
@@ -205,7 +205,7 @@ function* clients(facts: Facts): Iterable<Judged> {
       severity: 'warning',
       name: 'files-near-limit',
       problem: `${openFiles} files and sockets are open, and the open-file limit of ${openFilesMax} allows ${sharesOf(openFilesMax).client} client connections`,
-      remedy: 'raise the limit where it is started (`ulimit -n`, LimitNOFILE of systemd)',
+      remedy: "raise the process's open-file limit (`ulimit -n`, or LimitNOFILE in systemd)",
     };
   }
   if (status.watchLimitReached === true) {
@@ -220,9 +220,9 @@ function* clients(facts: Facts): Iterable<Judged> {
     yield {
       severity: 'warning',
       name: 'watches-near-limit',
-      problem: `one client has ${mostWatches} watches, of at most ${maxWatchesPerSession}`,
+      problem: `one client has ${mostWatches} watches; the limit is ${maxWatchesPerSession}`,
       remedy:
-        'find it in the column WATCHES of `grove sessions`: one recursive watch can stand for many; --session-watches-max is the limit',
+        'find the client in the WATCHES column of `grove sessions` and replace its watches with a recursive watch, or raise --session-watches-max',
     };
   }
 }
@@ -230,12 +230,12 @@ function* clients(facts: Facts): Iterable<Judged> {
 function* refusedWrites({ status }: Facts): Iterable<Judged> {
   const { refusedForDisk, refusedForMemory, shortReplicas } = status;
   if (!refusedForDisk && !refusedForMemory) return;
-  const why = refusedForDisk ? 'no majority has space on its disks' : 'the data has reached its limit of memory';
+  const why = refusedForDisk ? 'too few replicas have enough free disk space' : 'the data has reached the memory limit';
   yield {
     severity: 'problem',
     name: 'writes-refused',
-    problem: `the cluster refuses writes that grow the data: ${why} (replica ${shortReplicas.join(', ')})`,
-    remedy: `delete what is not needed (\`grove deleteall PATH\`), or give ${refusedForDisk ? 'larger volumes' : 'all replicas more memory'}: writes come back by themselves`,
+    problem: `the cluster is rejecting writes that add data: ${why} (replica ${shortReplicas.join(', ')})`,
+    remedy: `delete unneeded znodes (\`grove deleteall PATH\`) or ${refusedForDisk ? 'enlarge the disks' : 'give all replicas more memory'}; writes resume automatically`,
   };
 }
 
@@ -244,8 +244,8 @@ function* memory({ status: { memoryBytes, memoryMaxBytes, refusedForMemory } }: 
   yield {
     severity: 'warning',
     name: 'memory-filling',
-    problem: `the data takes ${sizeText(memoryBytes)} of its memory, of at most ${sizeText(memoryMaxBytes)}: there the cluster refuses writes that grow it`,
-    remedy: 'delete what is not needed (`grove deleteall PATH`), or give all replicas more memory',
+    problem: `the data uses ${sizeText(memoryBytes)} of the ${sizeText(memoryMaxBytes)} memory limit; at the limit, the cluster rejects writes that add data`,
+    remedy: 'delete unneeded znodes (`grove deleteall PATH`), or give all replicas more memory',
   };
 }
 
@@ -254,16 +254,16 @@ function* sessions({ status, maxSessions, recent: { sessionsExpired } }: Facts):
     yield {
       severity: 'note',
       name: 'sessions-expired',
-      problem: `${sessionsExpired} sessions expired in the last minutes, and with them their locks and registrations`,
-      remedy: 'see whether these clients ended, or could not reach any replica: `grove sessions` shows who is silent now',
+      problem: `${sessionsExpired} sessions expired in the last five minutes, releasing their locks and ephemeral znodes`,
+      remedy: 'check whether these clients exited or could not reach any replica; `grove sessions` shows which clients are currently silent',
     };
   }
   if (status.sessions <= near * maxSessions) return;
   yield {
     severity: 'warning',
     name: 'sessions-near-limit',
-    problem: `the cluster has ${status.sessions} sessions, of at most ${maxSessions}`,
-    remedy: 'see who has them with `grove sessions`: a client needs one; --sessions-max is the limit',
+    problem: `the cluster has ${status.sessions} sessions; the limit is ${maxSessions}`,
+    remedy: 'identify the clients with `grove sessions` (each needs only one session), or raise --sessions-max',
   };
 }
 
@@ -278,15 +278,15 @@ function* quotas({ quotas: uses }: Facts): Iterable<Judged> {
       severity: 'warning',
       name: 'quota-near-limit',
       problem,
-      remedy: `delete what is not needed there, or raise it: \`grove quota set ${path} --help\``,
+      remedy: `delete unneeded znodes under this path, or raise the quota (see \`grove quota set ${path} --help\`)`,
     };
   }
   if (tight.length > quotasNamed) {
     yield {
       severity: 'warning',
       name: 'quota-near-limit',
-      problem: `${tight.length - quotasNamed} more quotas are nearly used up`,
-      remedy: 'see them all with `grove quota list`',
+      problem: `${tight.length - quotasNamed} more quotas are near their limits`,
+      remedy: 'list all quotas with `grove quota list`',
     };
   }
 }
@@ -299,8 +299,8 @@ function tightness(
   soft: number,
 ): { path: string; share: number; problem: string }[] {
   if (hard >= 0 && used > near * hard) {
-    const full = used >= hard ? ': writes that grow it are refused' : '';
-    return [{ path, share: used / hard, problem: `${path} has ${used} ${unit}, of at most ${hard} by its quota${full}` }];
+    const full = used >= hard ? '; writes that exceed it are rejected' : '';
+    return [{ path, share: used / hard, problem: `${path} has ${used} ${unit}; its hard quota is ${hard}${full}` }];
   }
   return soft >= 0 && used > soft
     ? [{ path, share: used / soft, problem: `${path} has ${used} ${unit}, above its soft quota of ${soft}` }]

@@ -57,7 +57,7 @@ export class BackgroundErrors {
       return;
     }
     this.stop();
-    this.onError(new Error(reason ?? `a flush or a compaction failed in ${this.folder}, and RocksDB's log does not tell why`));
+    this.onError(new Error(reason ?? `a flush or compaction failed in ${this.folder}; RocksDB's LOG file does not show the cause`));
   }
 }
 
