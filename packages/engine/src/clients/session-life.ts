@@ -6,11 +6,11 @@ import type { SessionConnection } from './session-connection';
 import { SessionExpiry } from './session-expiry';
 import { SessionReports } from './session-reports';
 
-/** One entry ends so many sessions at most, and no further one when they have so many ephemerals together: it is applied in one go. */
+/** Limits for one expiry entry, which is applied without yielding. No session is added after the ephemeral limit is reached. */
 const EXPIRED_PER_ENTRY = 100;
 const EPHEMERALS_PER_ENTRY = 2_000;
 
-/** Entries that the leader makes itself have no one to answer. */
+/** Owner for entries that the leader creates itself, which need no response. */
 const NOBODY: EntryOwner = {
   onApplied: () => undefined,
   onOutcomeUnknown: () => undefined,
@@ -21,22 +21,21 @@ export interface SessionUpkeep {
   readonly forwarder: Forwarder;
   tree(): TreeApi;
   nowMs(): number;
-  /** Leader: what was committed before its term is applied, so that it knows of every session that has ended. */
+  /** Returns true if the leader has applied everything committed before its term, so it knows every session that has ended. */
   isUpToDate(): boolean;
-  /** Sends a report to the leader, which is another replica. */
+  /** Sends a report to a remote leader. */
   sendReport(report: { round: number; sessionIds: readonly number[] }): void;
   countExpired(count: number): void;
 }
 
 /**
- * Which sessions are connected here, that they are heard, that the leader is told, and — on the leader — that those
- * nobody hears any more end.
+ * Tracks the sessions connected to this replica and reports their activity to the leader. On the leader, it also expires inactive sessions.
  */
 export class SessionLife {
   readonly reports = new SessionReports((id) => this.host.tree().session(id) !== undefined);
   private readonly expiry = new SessionExpiry();
   private readonly hosted = new Map<number, SessionConnection>();
-  /** Those that wait for their session, and would take a read-only one. */
+  /** Connections that are waiting for their session and allow read-only service. */
   private readonly starting = new Set<SessionConnection>();
   private readonly readOnly = new Set<SessionConnection>();
   private leading = false;
@@ -51,19 +50,19 @@ export class SessionLife {
     this.readOnly.add(connection);
   }
 
-  /** There has been no leader for some time: those who allow it are served what there is. */
+  /** Starts read-only service for the waiting connections that allow it. Called after a period without a leader. */
   startReadOnly(): void {
     for (const connection of [...this.starting]) {
       if (connection.startReadOnly()) this.starting.delete(connection);
     }
   }
 
-  /** There is a leader: read-only clients attach again, whole. */
+  /** Ends read-only connections once there is a leader, so that their clients attach normally. */
   endReadOnly(): void {
     for (const connection of [...this.readOnly]) connection.end(ErrorCode.CONNECTIONLOSS, 'there is a leader again: attach');
   }
 
-  /** By the ids of their sessions. */
+  /** Live connections by session ID. */
   get connections(): ReadonlyMap<number, SessionConnection> {
     return this.hosted;
   }
@@ -72,14 +71,14 @@ export class SessionLife {
     return this.hosted.size;
   }
 
-  /** A connection now carries its session; an older one of the same session has moved. */
+  /** Registers the connection for its session, and ends any older connection of that session with SESSIONMOVED. */
   hosts(connection: SessionConnection): void {
     this.starting.delete(connection);
     const older = this.hosted.get(connection.sessionId);
     this.hosted.set(connection.sessionId, connection);
     if (older !== undefined && older !== connection) moved(older);
-    // Its entry was applied, so a leader took it after it had been asked for: counted from then, the age is never too young,
-    // however late this replica applies.
+    // The leader accepted the entry after it was requested. Using the request time never understates the confirmation's age, however late
+    // this replica applies the entry.
     this.reports.confirm(connection.sessionId, connection.askedAtMs);
   }
 
@@ -89,7 +88,7 @@ export class SessionLife {
     if (this.hosted.get(connection.sessionId) === connection) this.hosted.delete(connection.sessionId);
   }
 
-  /** This replica leads and may decide who is gone; everyone gets the full time from now. */
+  /** Starts tracking expiry on a new leader. Every session gets a full timeout. */
   beginLeading(): void {
     this.leading = true;
     this.expiry.begin(this.host.nowMs(), (visit) => {
@@ -102,11 +101,11 @@ export class SessionLife {
   endLeading(): void {
     this.leading = false;
     this.expiry.end();
-    // Sessions that it found silent may have been heard by the next leader since.
+    // Withdraw pending expiry entries: the next leader may have seen activity from those sessions.
     this.host.forwarder.withdraw();
   }
 
-  /** An entry that was applied changed a session. `origin` is the replica through which it came. */
+  /** Handles a session change made by an applied entry. `origin` is the replica that forwarded the entry. */
   onChange(change: SessionChange, origin: ReplicaId): void {
     switch (change.type) {
       case 'opened':
@@ -125,7 +124,9 @@ export class SessionLife {
     }
   }
 
-  /** Its end may be decided and in the log already: that names the generation before, and does not take effect. */
+  /**
+   * An expiry entry may already be in the log. It names the previous generation, so it has no effect and the session must be tracked again.
+   */
   private attached(sessionId: number, origin: ReplicaId): void {
     const nowMs = this.host.nowMs();
     if (this.expiry.touch(sessionId, origin, nowMs)) return;
@@ -134,8 +135,8 @@ export class SessionLife {
   }
 
   /**
-   * Leader: a replica says whom it heard. Answers whom it must not confirm to their clients: the sessions whose end this leader has decided,
-   * or that have ended. Null: nobody can be confirmed yet, the next report comes soon.
+   * Leader only: records the sessions that a replica reports as active. Returns the sessions that must not be confirmed because they have
+   * ended or are being expired. Returns null if the leader cannot confirm any session yet.
    */
   takeReport(from: ReplicaId, sessionIds: readonly number[]): readonly number[] | null {
     const nowMs = this.host.nowMs();
@@ -144,7 +145,7 @@ export class SessionLife {
     return this.host.isUpToDate() ? refused : null;
   }
 
-  /** Tells the leader whom this replica heard. */
+  /** Reports this replica's active sessions to the leader. */
   report(leader: ReplicaId | null): void {
     if (leader === null || (leader === this.host.replica && !this.leading)) return;
     const report = this.reports.take(this.host.nowMs());
@@ -156,7 +157,7 @@ export class SessionLife {
     if (refused !== null) this.reports.onConfirmed(report.round, refused);
   }
 
-  /** Leader: ends the sessions whose time is up, by entries. */
+  /** Leader only: proposes expiry entries for the sessions that have timed out. */
   expire(): void {
     const due = this.expiry.due(this.host.nowMs());
     if (due.length === 0) return;
@@ -183,8 +184,8 @@ export class SessionLife {
   }
 
   /**
-   * Nobody confirms a session to a replica without a leader: its stream ends before the client could believe for too
-   * long in what the session holds.
+   * Ends streams whose session has been unconfirmed for two thirds of its timeout, so that clients stop relying on their locks before the
+   * session can expire.
    */
   endUnconfirmed(): void {
     for (const connection of [...this.hosted.values()]) {
@@ -193,13 +194,13 @@ export class SessionLife {
     }
   }
 
-  /** Those who do not read what they asked for. */
+  /** Disconnects clients that do not read their responses or whose login has expired. */
   endUnread(): void {
     const nowMs = this.host.nowMs();
     for (const connection of [...this.hosted.values(), ...this.readOnly]) connection.judgeReader(nowMs);
   }
 
-  /** Requests that waited for events have their turn. */
+  /** Resumes the requests that were waiting for event delivery. */
   drainAll(): void {
     for (const connection of [...this.hosted.values(), ...this.readOnly]) connection.reads.drain();
   }
@@ -208,7 +209,7 @@ export class SessionLife {
     for (const connection of this.all()) connection.end(ErrorCode.CONNECTIONLOSS, message);
   }
 
-  /** What waits for the end of the turn is not told any more. */
+  /** Discards the buffered output of all connections. */
   withholdAll(): void {
     for (const connection of this.all()) connection.withhold();
   }

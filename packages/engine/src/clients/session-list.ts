@@ -2,24 +2,24 @@ import type { SessionView, TreeApi } from '@grove/tree';
 import type { SessionDetails, SessionsPage, SessionsQuery } from '@grove/wire';
 import type { SessionConnection } from './session-connection';
 
-/** Of one answer: a few milliseconds of work. */
+/** Maximum sessions per page, which takes a few milliseconds. */
 const LISTED_MAX = 250;
 const PATHS_MAX = 100;
-/** An answer looks at so many sessions and ephemeral znodes at most, and at the znodes of one session more: it is made in one turn of the event loop. */
+/** Scan limits per page, because a page is built in one tick. The last session may exceed the ephemeral limit. */
 const SEEN_SESSIONS_MAX = 5_000;
 const SEEN_EPHEMERALS_MAX = 10_000;
-/** Paths cost most: each becomes a text. */
+/** Maximum paths per page. Decoding paths to strings is the main cost. */
 const LISTED_PATHS_MAX = 1_000;
 
 export interface ListedReplica {
   readonly tree: TreeApi;
   connectionOf(sessionId: number): SessionConnection | undefined;
   watchesOf(connection: SessionConnection): number;
-  /** Null: it was never heard here. */
+  /** Returns the time since the session was last active on this replica, or null if it never was. */
   silentMs(sessionId: number): number | null;
 }
 
-/** A part of the list of sessions, for a person who looks; `nextAfter` leads to the next. */
+/** Returns one page of sessions for diagnostics. `nextAfter` is the cursor for the next page. */
 export function listSessions(query: SessionsQuery, replica: ListedReplica): SessionsPage {
   const { tree } = replica;
   const limit = query.limit > 0 ? Math.min(query.limit, LISTED_MAX) : LISTED_MAX;
@@ -42,7 +42,7 @@ export function listSessions(query: SessionsQuery, replica: ListedReplica): Sess
   return { sessions, nextAfter: ids.length < SEEN_SESSIONS_MAX ? 0 : (ids[ids.length - 1] ?? 0) };
 }
 
-/** The lowest ids above one, in their order. */
+/** Returns the `max` lowest session IDs above `after`, in ascending order. */
 function idsBehind(tree: TreeApi, after: number, max: number): number[] {
   const ids: number[] = [];
   let bound = Infinity;
@@ -81,7 +81,7 @@ function detailsOf(
   };
 }
 
-/** The address that its last connection has proved is replicated with the session. */
+/** Returns the IP address of the session's last connection, which is replicated as one of its identities. */
 function hostOf({ identities }: SessionView): string {
   return identities.find((identity) => identity.startsWith('ip:'))?.slice(3) ?? '';
 }

@@ -6,15 +6,15 @@ import type { Credential, StreamManner } from '../ports';
 import type { SessionConnection } from './session-connection';
 import type { SessionServices } from './session-services';
 
-/** Clients log in after their session has started, so an anonymous one is borne this long. It has no right meanwhile. */
+/** Grace period for anonymous sessions, because clients authenticate after the session starts. The session has no permissions meanwhile. */
 const ANONYMOUS_MS_MAX = 10_000;
 
-/** The credentials of one stream: the requests behind one wait while it is checked (P2), and the stream ends when a login lapses. */
+/** Authenticates one stream. Requests after a credential wait until it is verified (P2), and the stream ends when a login expires. */
 export class SessionLogin {
   isChecking = false;
   private waiting: { readonly frame: Uint8Array; readonly request: RequestView }[] = [];
   private waitingBytes = 0;
-  /** The policy under which the caller was admitted without an expiry; undefined: it must be judged. */
+  /** The policy that admitted the caller with no expiry time, or undefined if the caller must be re-evaluated. */
   private admittedBy: PolicyView | null | undefined = undefined;
   private anonymousSinceMs: number | null = null;
 
@@ -24,7 +24,7 @@ export class SessionLogin {
     private readonly manner: StreamManner,
   ) {}
 
-  /** What the connection and the call's header prove. Where that is refused, the stream ends. */
+  /** Authenticates the connection and its authorization header. Ends the stream on failure. */
   begin(then: (identities: readonly string[]) => void): void {
     const { connection } = this;
     this.host.logins.ofCall(connection.caller, undefined, (result) => {
@@ -33,7 +33,7 @@ export class SessionLogin {
     });
   }
 
-  /** Where the credential cannot be checked now, the stream ends, and the client sends it again elsewhere. */
+  /** Verifies a credential. If that is not possible now, ends the stream so that the client retries on another replica. */
   check(credential: Credential, then: (result: CallerResult) => void): void {
     const { connection } = this;
     this.isChecking = true;
@@ -44,14 +44,14 @@ export class SessionLogin {
       this.waitingBytes = 0;
       if (!result.ok && result.code === ErrorCode.CONNECTIONLOSS) connection.end(result.code, result.message);
       if (!connection.isServed) return;
-      // Its entry takes a moment.
+      // Restart the grace period, because the login's entry is not applied yet.
       if (result.ok && credential.scheme !== 'digest') this.anonymousSinceMs = null;
       then(result);
       for (const { frame, request } of waiting) connection.onRequest(frame, request);
     });
   }
 
-  /** A request that came while `isChecking`. */
+  /** Queues a request that arrived while `isChecking` is true. */
   hold(frame: Uint8Array, request: RequestView): void {
     const { maxOutstandingRequests, maxClientBacklogBytes } = this.host.limits;
     if (this.waiting.at(-1)?.frame !== frame) this.waitingBytes += frame.length;
@@ -62,17 +62,17 @@ export class SessionLogin {
     }
   }
 
-  /** The session's identities may have changed. */
+  /** Must be called when the session's identities may have changed. */
   onIdentities(): void {
     this.admittedBy = undefined;
   }
 
-  /** `judge`, where its result can have changed. */
+  /** Re-evaluates the caller only if the result may have changed. */
   judgeFrame(): void {
     if (this.admittedBy !== this.host.tree().callers.policy) this.judge();
   }
 
-  /** Ends the stream of a caller that may no longer be served. The session stays until its timeout, and can be attached with a new token. */
+  /** Ends the stream if the caller is no longer allowed. The session remains until its timeout and can be attached with a new token. */
   judge(): void {
     const { host, connection } = this;
     const principal = host.tree().callers.principalOf(connection.reader);

@@ -16,16 +16,16 @@ const SHARED_FRAME_BYTES_MAX = 1024 * 1024;
 const EMPTY = new Uint8Array(0);
 
 /**
- * One session's reads, and its requests that were refused, in their turn of the queue (P2): when each is answered. A read waits for the writes before
- * it, for a state as new as it asks for, for room at its reader, and for its share of the turn.
+ * Schedules one session's reads and rejected requests in queue order (P2). A read waits for earlier writes, for the state it requires, for
+ * space in the client's backlog, and for this tick's read budget.
  */
 export class SessionReads implements WaitingReader {
   private readonly answers: ReadAnswers;
   private readonly mayHold = new HoldAllowance();
-  /** A write of its own waits for its reads, and with it all that is to be applied. */
+  /** True while this session's reads block one of its writes, and therefore the apply loop. */
   private holdsUp = false;
   private waitingForZxid = 0;
-  /** Reads in the queue, and when the oldest of them came, or later. */
+  /** Number of queued reads, and a time no earlier than the arrival of the oldest. */
   private waitingReads = 0;
   private waitingSinceMs = 0;
 
@@ -58,7 +58,7 @@ export class SessionReads implements WaitingReader {
     }
     if (field === OperationField.sync || request.consistency === 2) {
       const ticket = this.enqueue(QueuedKind.linearizable, frame, request);
-      // The read index is asked for now, not when the writes before it are done: both waits run side by side.
+      // Request the read index now, so that this wait overlaps with the wait for earlier writes.
       if (ticket !== null) this.readyWhenLinearizable(ticket);
       return;
     }
@@ -71,12 +71,12 @@ export class SessionReads implements WaitingReader {
     }
     const ticket = this.enqueue(QueuedKind.read, frame, request);
     if (ticket === null) return;
-    // A zxid that is not known here may be none at all: the leader says so, or the read would hold up the queue for ever.
+    // The zxid may not exist. Check with the leader, or the read could block the queue forever.
     if (request.minZxid > host.tree().appliedZxid) this.readyWhenLinearizable(ticket);
     if (this.queue.length === 1) this.drain();
   }
 
-  /** Queues a read and returns its ticket, or null if it was refused because waiting requests take too much memory. */
+  /** Queues a read and returns its ticket, or returns null if it was rejected because queued requests use too much memory. */
   private enqueue(kind: QueuedKindNumber, frame: Uint8Array, request: RequestView): number | null {
     const { queue } = this;
     const { requestMemory, admission } = this.host;
@@ -85,7 +85,7 @@ export class SessionReads implements WaitingReader {
       queue.keeps(frame) ||
       (queue.frameBytes + frame.length <= SHARED_FRAME_BYTES_MAX && requestMemory.admits(queue.frameBytes, frame.length));
     if (!sharesFrame && !requestMemory.admits(queue.frameBytes, end - start)) {
-      // Clients do not report one-shot watches that could not be set again.
+      // End the stream, because clients do not surface a failure to restore one-shot watches.
       if (field === OperationField.setWatches) this.connection.end(ErrorCode.THROTTLEDOP, admission.reason(ErrorCode.THROTTLEDOP));
       else this.fail(id, ErrorCode.THROTTLEDOP, admission.reason(ErrorCode.THROTTLEDOP));
       return null;
@@ -100,7 +100,7 @@ export class SessionReads implements WaitingReader {
     this.waitingReads += 1;
   }
 
-  /** Whatever had been acknowledged before is applied here when the request is ready. */
+  /** Marks the request as ready once all previously acknowledged writes are applied here. */
   private readyWhenLinearizable(ticket: number): void {
     this.host.barrier.linearizable({
       onBarrier: () => {
@@ -112,9 +112,9 @@ export class SessionReads implements WaitingReader {
   }
 
   /**
-   * A write of the session is about to be applied. Reads that stand before it in the queue and still wait for a fresh enough state
-   * have it now: the write was proposed after they came in, so whatever had been acknowledged by then has a lower zxid
-   * and is applied. Later they would see the write that was sent after them (P2). False: they take more than this turn.
+   * Runs the reads queued before a write of this session that is about to be applied; later they would see that write (P2). The state is
+   * fresh enough for all of them: the write was proposed after they arrived, so every write acknowledged before them has a lower zxid and
+   * is applied. Returns false if they need another tick.
    */
   finishBeforeWrite(): boolean {
     this.holdsUp = !this.drain(true);
@@ -122,11 +122,11 @@ export class SessionReads implements WaitingReader {
   }
 
   /**
-   * Answers from the head of the queue whatever no longer waits; with `all` also reads that would wait, up to the next write. False: some of
-   * them wait for the next turn.
+   * Answers the ready requests at the head of the queue. With `all`, answers every read up to the next write, ready or not. Returns false
+   * if some must wait for the next tick.
    */
   drain(all = false): boolean {
-    // Nothing is shown of an entry before its events; when they are out, the replica drains everybody.
+    // An entry's events must be sent before any response that shows it. The replica drains all sessions afterwards.
     if (this.host.events.isPending) return true;
     const { readTurn } = this.host;
     const tree = this.host.tree();
@@ -144,7 +144,7 @@ export class SessionReads implements WaitingReader {
         this.answerFailure(id, detail, '');
         continue;
       }
-      // Before an own write is applied there is no waiting: the read must not see it.
+      // Ignore backpressure if a write of this session is next, because the read must not see that write.
       if (!all && !this.answers.isSettingWatches && this.isFull()) break;
       const isReady = all || this.queue.headReady();
       if (kind === QueuedKind.linearizable && !isReady) break;
@@ -160,11 +160,12 @@ export class SessionReads implements WaitingReader {
         continue;
       }
       const field = this.queue.headField();
-      // What holds up applying has a share of its own, or a crowd of other reads could hold it up for ever.
+      // Reads that block the apply loop have their own budget, so that other reads cannot starve them.
       const isSpent = all && field !== OperationField.setWatches ? workBeforeWrite >= HOLDING_WORK_PER_TURN : readTurn.isSpent;
       const isRefused = isSpent && all && field !== OperationField.setWatches && this.mayHold.isSpent(this.host.nowMs());
       if (isSpent && !isRefused) {
-        // Those that a client sends one behind the other are of one state: nothing that one of them has set tells live what the next one tells.
+        // Consecutive setWatches requests must see the same state. Otherwise a watch set by the first could deliver an event that the
+        // second replays.
         if (isBehindSetWatches && field === OperationField.setWatches) this.answers.setWatchesLater(this.headOperation());
         readTurn.wait(this);
         isDone = false;
@@ -197,7 +198,7 @@ export class SessionReads implements WaitingReader {
     return isDone;
   }
 
-  /** The first of those that are answered together has waited longest. */
+  /** Reports a slow read. Only the first read of a batch is checked, because it has waited longest. */
   private lookAtWait(kind: number, minZxid: number, field: number, frame: Uint8Array, start: number, end: number): void {
     const { slow } = this.host;
     const ms = this.host.nowMs() - this.waitingSinceMs;
@@ -223,17 +224,17 @@ export class SessionReads implements WaitingReader {
     });
   }
 
-  /** Answers a read; what it cost, in units of a turn's work. */
+  /** Executes a read and returns its cost in read budget units. */
   private read(id: number, field: number, frame: Uint8Array, start: number, end: number): number {
     const work = this.answers.read(id, field, frame, start, end);
     if (this.builder.byteLength >= FRAME_BYTES_MAX) this.connection.flush();
     return work;
   }
 
-  /** Answers with a code alone, in the request's turn; OK is of an addAuth. */
+  /** Responds with only a code, in queue order. OK is used for addAuth. */
   fail(id: number, code: number, message: string): void {
     if (this.queue.length === 0 && !this.host.events.isPending) this.answerFailure(id, code, message);
-    // The words are not kept: a code among answers that wait says enough.
+    // A queued failure keeps only its code, not its message.
     else this.queue.push(QueuedKind.failure, id, code, null, 0, 0, 0);
   }
 
@@ -246,13 +247,13 @@ export class SessionReads implements WaitingReader {
     this.connection.endAfter(id);
   }
 
-  /** The connection is over. */
+  /** Cancels pending reads when the connection ends. */
   giveUp(): void {
     this.host.readTurn.forget(this);
     this.answers.giveUp();
   }
 
-  /** So much is on its way to the client that no more is read for it. */
+  /** Returns true if the client's backlog is full and reads must pause. */
   private isFull(): boolean {
     return this.backlog.isFull(this.builder.byteLength);
   }

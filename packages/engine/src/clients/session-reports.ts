@@ -1,4 +1,4 @@
-/** How long a report may stay unanswered before it is forgotten. */
+/** Maximum number of unanswered reports. Older ones are treated as lost. */
 const ROUNDS_KEPT = 64;
 
 interface Report {
@@ -8,8 +8,8 @@ interface Report {
 }
 
 /**
- * A replica's side of session life: which sessions it heard since its last report, and when the leader last confirmed
- * each. A confirmation counts from the moment the report was sent, so the age told to a client is never too young.
+ * Tracks which sessions were active on this replica since its last report, and when the leader last confirmed each. A confirmation is dated
+ * to when the report was sent, so clients never underestimate its age.
  */
 export class SessionReports {
   private heard = new Set<number>();
@@ -18,15 +18,15 @@ export class SessionReports {
   private readonly waiters = new Map<number, (() => void)[]>();
   private nextRound = 1;
 
-  /** `isSession`: whether the session is there, as far as this replica has applied. */
+  /** `isSession` returns true if the session exists in the applied state. */
   constructor(private readonly isSession: (sessionId: number) => boolean) {}
 
-  /** A sign of life. */
+  /** Records activity from a session. */
   hear(sessionId: number): void {
     this.heard.add(sessionId);
   }
 
-  /** The session was made or attached by an entry applied here: the leader knows it since. */
+  /** Records that the leader knew the session to be alive at `atMs`. */
   confirm(sessionId: number, atMs: number): void {
     const known = this.confirmedAtMs.get(sessionId);
     if (known === undefined || known < atMs) this.confirmedAtMs.set(sessionId, atMs);
@@ -38,26 +38,26 @@ export class SessionReports {
     this.wake(sessionId);
   }
 
-  /** When the leader last confirmed it, or undefined where it never did through this replica. */
+  /** Returns when the leader last confirmed the session through this replica, or undefined if it never has. */
   confirmedAt(sessionId: number): number | undefined {
     return this.confirmedAtMs.get(sessionId);
   }
 
-  /** How long ago it was heard here, to a report's interval; null: it never was. */
+  /** Returns the time since the session was last active here, accurate to one report interval, or null if it never was. */
   silentMs(sessionId: number, nowMs: number): number | null {
     if (this.heard.has(sessionId)) return 0;
     const at = this.confirmedAtMs.get(sessionId);
     return at === undefined ? null : Math.max(0, nowMs - at);
   }
 
-  /** Calls back when the session is confirmed, or ends. */
+  /** Calls `done` when the session is confirmed or ends. */
   whenConfirmed(sessionId: number, done: () => void): void {
     const list = this.waiters.get(sessionId);
     if (list === undefined) this.waiters.set(sessionId, [done]);
     else list.push(done);
   }
 
-  /** The next report. It is sent also when nobody was heard: it says that this replica is alive. */
+  /** Builds the next report. An empty report is still sent, to show that this replica is alive. */
   take(nowMs: number): { round: number; sessionIds: readonly number[] } {
     const sessionIds = [...this.heard];
     this.heard = new Set();
@@ -68,7 +68,7 @@ export class SessionReports {
     return { round, sessionIds };
   }
 
-  /** The leader took the report of this round, but did not confirm these: they end, which this replica has not applied yet. */
+  /** Handles the leader's reply to a report. `refusedIds` are sessions that are ending, although this replica has not applied that yet. */
   onConfirmed(round: number, refusedIds: readonly number[]): void {
     const refused = new Set(refusedIds);
     while (this.unanswered.length > 0) {
@@ -80,10 +80,10 @@ export class SessionReports {
         continue;
       }
       for (const id of report.sessionIds) {
-        // One that ended meanwhile is forgotten already, and stays so.
+        // Do not recreate state for a session that has ended meanwhile.
         if (this.isSession(id)) {
           if (refused.has(id)) {
-            // Or it was attached again, and lives.
+            // Report it again, because it may have been reattached.
             this.heard.add(id);
             continue;
           }
@@ -94,12 +94,12 @@ export class SessionReports {
     }
   }
 
-  /** Another leader: what the old one did not confirm is told to the new one. */
+  /** Requeues unconfirmed sessions for the report to the new leader. */
   onLeaderChanged(): void {
     for (const report of this.unanswered.splice(0)) this.giveUp(report);
   }
 
-  /** A report that got lost: its sessions go into the next one. A sign of life may come late, never vanish. */
+  /** Moves the sessions of a lost report into the next one. Activity may be reported late but is never dropped. */
   private giveUp(report: Report | undefined): void {
     for (const id of report?.sessionIds ?? []) this.heard.add(id);
   }

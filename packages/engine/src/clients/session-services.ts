@@ -11,7 +11,7 @@ import type { WatchBudget } from '../watches/watch-budget';
 import type { SessionConnection } from './session-connection';
 import type { SessionReports } from './session-reports';
 
-/** What a connection needs of the replica that hosts it. */
+/** The services that a replica provides to its session connections. */
 export interface SessionServices {
   readonly replica: number;
   readonly limits: {
@@ -30,34 +30,34 @@ export interface SessionServices {
   readonly watches: WatchTableApi<SessionConnection>;
   readonly watchBudget: WatchBudget;
   readonly requestMemory: RequestMemory;
-  /** Whether all events of what was applied are out. */
+  /** Progress of event delivery for applied entries. */
   readonly events: { readonly isPending: boolean; readonly toldZxid: number };
   tree(): TreeApi;
   nowMs(): number;
-  /** The timeout that the server grants for a wanted one. */
+  /** Returns the session timeout granted for a requested timeout. */
   negotiateTimeoutMs(wantedMs: number): number;
-  /** A fresh session secret. */
+  /** Generates a session secret. */
   newSecret(): Uint8Array;
   hashSecret(secret: Uint8Array): Uint8Array;
   readonly logins: Logins;
-  /** The identity by which a credential makes a superuser; empty for none. */
+  /** The superuser's digest identity, or an empty string if none is configured. */
   readonly superuser: string;
-  /** The connection waits for its session, and would take a read-only one where there is no leader for some time. */
+  /** Registers a starting connection that allows read-only service if there is no leader. */
   startsOrReadsOnly(connection: SessionConnection): void;
-  /** The connection is served read-only, until there is a leader. */
+  /** Registers a connection that is served read-only until there is a leader. */
   hostsReadOnly(connection: SessionConnection): void;
-  /** The connection has something to send at the end of this turn. */
+  /** Schedules a flush of the connection at the end of this tick. */
   markDirty(connection: SessionConnection): void;
-  /** The connection now carries this session; an older one of the same session has moved. */
+  /** Registers the connection for its session, and ends any older connection of that session. */
   hosts(connection: SessionConnection): void;
-  /** The connection is over. */
+  /** Unregisters a connection that has ended. */
   dropped(connection: SessionConnection): void;
-  /** Nothing is applied here until `releaseApply`: what is under way takes several turns, and is of one state. */
+  /** Pauses the apply loop until `releaseApply`, so that work spanning several ticks sees a single state. */
   holdApply(holder: object): void;
   releaseApply(holder: object): void;
   readonly shares: TrafficShares;
   countReads(count: number): void;
   countWrite(): void;
-  /** One that was counted by `countWrite`. */
+  /** Counts the response to a write that `countWrite` counted. */
   countAnswer(): void;
 }

@@ -5,13 +5,13 @@ import type { BarrierWaiter } from '../reads/read-barrier';
 import type { SessionConnection } from './session-connection';
 import type { SessionServices } from './session-services';
 
-/** Request ids of the entries that start a session; clients' ids are not negative. */
+/** Request IDs of the entries that start a session. Client request IDs are never negative. */
 const OPEN_REQUEST = -1;
 const ATTACH_REQUEST = -2;
 
 const EMPTY = new Uint8Array(0);
 
-/** What the client is told of its session. */
+/** The session details returned to the client. */
 export interface StartedSession {
   readonly sessionId: number;
   readonly sessionSecret: Uint8Array;
@@ -23,16 +23,16 @@ export interface StartedSession {
   readonly readOnly: boolean;
 }
 
-/** How a stream gets its session: by an entry that opens or attaches it, or, without a leader, by a look at what is here. */
+/** Starts a stream's session with an open or attach entry, or read-only from local state if there is no leader. */
 export class SessionStart {
-  /** When the entry that starts the session was handed on. */
+  /** When the open or attach entry was forwarded. */
   askedAtMs = 0;
   private secret: Uint8Array = EMPTY;
-  /** The session that `attach` named; 0 for an open. */
+  /** The session being attached, or 0 for an open. */
   private attachedId = 0;
   private wantedTimeoutMs = 0;
   private lastZxidSeen = 0;
-  /** The number of the entry, while it may be taken back, or 0. */
+  /** The entry's forwarding number while it can be withdrawn, otherwise 0. */
   private number = 0;
   private isOpening = false;
 
@@ -56,17 +56,17 @@ export class SessionStart {
 
   attach(sessionId: number, secret: Uint8Array, lastZxidSeen: number, identities: readonly string[]): void {
     this.attachedId = sessionId;
-    // Not `slice`: a Buffer's is a view, which keeps the whole message.
+    // Copy the secret: `Buffer.slice` returns a view that would retain the whole message.
     this.secret = new Uint8Array(secret);
     this.lastZxidSeen = lastZxidSeen;
     const forward = (): void => {
       const { superuser } = this.host;
-      // The attach counts only behind those that are known here: the client may have given it up, and another one may overtake it.
+      // Include the known generation, so that an abandoned attach has no effect if a newer attach overtakes it.
       const generation = this.host.tree().session(sessionId)?.generation ?? 0;
       const payload = encodeSessionAttached({ sessionId, secretHash: this.host.hashSecret(secret), identities, superuser, generation });
       this.forward(EntryKind.sessionAttach, ATTACH_REQUEST, payload);
     };
-    // An attach renews the session, so a removed user or an expired token must be refused before the entry is logged.
+    // An attach renews the session, so a removed user or an expired token must be rejected before the entry is logged.
     const refusal = (): string | null => {
       const reason = this.host.logins.renewalRefusalOf(sessionId, identities);
       return reason !== null && this.host.tree().sessionSecretMatches(sessionId, this.host.hashSecret(secret)) ? reason : null;
@@ -75,7 +75,7 @@ export class SessionStart {
       forward();
       return;
     }
-    // A state that this replica has not reached: only the leader can say whether the cluster has. A refusal is final, so it needs the leader's state too.
+    // Catch up with the leader first. The client may have seen a newer zxid, and a rejection is final, so it must not rest on stale state.
     const waiter: BarrierWaiter = {
       onBarrier: () => {
         if (!this.connection.isStarting) return;
@@ -95,8 +95,8 @@ export class SessionStart {
   }
 
   /**
-   * The entry that starts the session can be taken back until it is applied: a client that has gone to another replica
-   * meanwhile would else have its session moved away again, to a connection that is no more.
+   * Forwards the entry as withdrawable. If the client has moved to another replica, a late attach would otherwise move its session back to
+   * a closed connection.
    */
   private forward(kind: number, requestId: number, payload: Uint8Array): void {
     this.askedAtMs = this.host.nowMs();
@@ -110,7 +110,7 @@ export class SessionStart {
     this.number = 0;
   }
 
-  /** It is a session, or will be none. */
+  /** Stops counting this session as opening, whether or not it was created. */
   private opened(): void {
     if (!this.isOpening) return;
     this.isOpening = false;
@@ -118,8 +118,8 @@ export class SessionStart {
   }
 
   /**
-   * There is no leader: a client that allows it is served local reads. Nothing is logged, and nothing is confirmed to it. Null: not
-   * with this secret, or not from a state as old as this one.
+   * Starts a read-only session from local state; nothing is logged or confirmed. Returns null if the secret is wrong or the client has seen
+   * a newer zxid.
    */
   readOnly(): StartedSession | null {
     const tree = this.host.tree();
@@ -140,15 +140,15 @@ export class SessionStart {
     };
   }
 
-  /** The entry was applied; null where it made no session: the stream has ended then. */
+  /** Handles the applied open or attach entry. Returns null if no session was started; on failure it also ends the stream. */
   applied(requestId: number, zxid: number, outcome: Outcome): StartedSession | null {
     this.number = 0;
     this.opened();
-    // Its entry came through all the same: the client will attach when it hears that there is a leader.
+    // The connection became read-only meanwhile. Its client reconnects when notified that there is a leader.
     if (!this.connection.isStarting) return null;
     const opened = requestId === OPEN_REQUEST;
     if (outcome.code === ErrorCode.SESSIONMOVED) {
-      // Whoever is still there asks again, and is the last one then.
+      // If the client is still connected, it retries and its attach becomes the newest.
       this.connection.end(ErrorCode.CONNECTIONLOSS, 'another attach of the session was faster: attach again');
       return null;
     }

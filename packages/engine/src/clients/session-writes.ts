@@ -8,16 +8,15 @@ import type { SessionConnection } from './session-connection';
 import type { SessionServices } from './session-services';
 
 /**
- * Bytes of a session's writes that may be under way to the log at once. Its further frames wait here, outside of the one line in which
- * the writes of all of the replica's sessions stand: so a session with very much in flight does not make the others wait for all of
- * it. Two blocks, so that one gathers while the other is on its way to the disks.
+ * Maximum bytes of in-flight writes per session. Further frames wait outside the forwarding queue that all sessions share, so that a busy
+ * session does not delay the others. The window is two blocks: one fills while the other is replicated.
  */
 const WRITE_WINDOW_BYTES = 2 * 1024 * 1024;
 
-/** One session's writes on their way to the log, and what the client says to have of their answers. */
+/** Tracks one session's in-flight writes and the responses that its client has acknowledged. */
 export class SessionWrites {
   private acknowledgedSequence = 0;
-  /** Of those that were handed on and not applied yet. */
+  /** Bytes forwarded but not yet applied. */
   private underWayBytes = 0;
 
   constructor(
@@ -35,16 +34,16 @@ export class SessionWrites {
     if (sequence > this.acknowledgedSequence) this.acknowledgedSequence = sequence;
   }
 
-  /** Answers are replicated state until the client acknowledges them. */
+  /** Responses are part of the replicated state until the client acknowledges them. */
   get keepsTooManyAnswers(): boolean {
     const session = this.host.tree().session(this.owner.sessionId);
     return session !== undefined && keepsTooManyAnswers(session, this.acknowledgedSequence);
   }
 
-  /** Hands on a numbered write; one that is refused at the door still consumes its number (P8), as an entry that only says so. */
+  /** Forwards a write. A write rejected at admission is logged as a no-op so that it still consumes its sequence number (P8). */
   forward(kind: number, refusal: number, request: RequestView, buffer: Uint8Array, start: number, end: number): void {
     const { owner } = this;
-    // What it carries, for `underWayBytes`: a refused one carries nothing.
+    // A rejected write has no payload.
     const bytes = refusal === 0 ? end - start : 0;
     this.underWayBytes += bytes;
     this.queue.push(QueuedKind.write, request.id, 0, null, request.operationField, 0, bytes);
@@ -66,7 +65,7 @@ export class SessionWrites {
     );
   }
 
-  /** The write at the head of the queue was applied. */
+  /** Removes the applied write from the head of the queue. */
   popApplied(): void {
     this.underWayBytes -= this.queue.headEnd();
     this.queue.pop();

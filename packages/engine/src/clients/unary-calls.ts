@@ -27,12 +27,11 @@ export interface UnaryServices {
   nowMs(): number;
   negotiateTimeoutMs(wantedMs: number): number;
   newSecret(): Uint8Array;
-  /** This replica's state may be read by those who name no zxid. */
+  /** Returns true if reads without a minimum zxid may be served from local state. */
   isFresh(): boolean;
-  /** It was fresh, and there is no leader that could say more. */
+  /** Returns true if the replica was caught up earlier but has no leader now. */
   isCutOff(): boolean;
   hashSecret(secret: Uint8Array): Uint8Array;
-  /** Who calls: what the connection proves and what the credentials do. */
   readonly logins: Logins;
   readonly shares: TrafficShares;
   countReads(count: number): void;
@@ -40,15 +39,15 @@ export interface UnaryServices {
   countAnswer(): void;
 }
 
-/** How long a call may wait for a leader or a zxid before it is answered that nobody knows. */
+/** Maximum time that a call waits for a leader or a zxid. */
 const CALL_TIMEOUT_MS = 15_000;
 const SESSION_OVER = 'no such session, or not its secret';
 
 const REQUEST_ID_BYTES = 16;
-/** Smaller reads are bounded by the number of calls. */
+/** Smaller reads are not charged to request memory; the limit on concurrent calls bounds them. */
 const COUNTED_READ_BYTES_MIN = 4 * 1024;
 
-/** Reads that need no stream. `sync` is one of its own. */
+/** Reads that are available as unary calls. `sync` is handled separately. */
 const readFields = new Set<number>([
   OperationField.exists,
   OperationField.getData,
@@ -64,13 +63,13 @@ const readFields = new Set<number>([
 type Opened = (result: SessionResult<{ sessionId: number; sessionSecret: Uint8Array; timeoutMs: number; zxid: number }>) => void;
 type Fail = (code: number, message: string, retryAfterMs?: number) => void;
 
-/** How fresh the state must be that a call reads. */
+/** The consistency that a read requires. */
 export type WantedState = Pick<UnaryCall, 'sessionId' | 'linearizable' | 'minZxid' | 'allowReadOnly'>;
 
-/** As fresh as any. */
+/** Requires a linearizable read. */
 export const NEWEST: WantedState = { sessionId: 0, linearizable: true, minZxid: 0 };
 
-/** What is logged of a call. */
+/** The parts of a call that go into its log entry. */
 interface Submission {
   readonly kind: number;
   readonly sessionId: number;
@@ -79,30 +78,30 @@ interface Submission {
   readonly caller?: readonly string[];
 }
 
-/** A call on its way: exactly one of its callbacks runs, once. */
+/** An in-flight call. Exactly one of `applied` and `failed` is called, once. */
 interface Pending {
   readonly deadlineMs: number;
   readonly applied: (zxid: number, outcome: Outcome) => void;
   readonly failed: Fail;
-  /** Sent again where nobody can say what became of it: its request id makes that harmless. */
+  /** Resubmits the call if its outcome is unknown. Set only if a request ID makes the call idempotent. */
   readonly again: (() => void) | null;
 }
 
-/** A read of this replica's own state that waits until that is fresh. */
+/** A local read that waits for the replica to catch up. */
 interface LocalRead {
   readonly deadlineMs: number;
-  /** It is made in any case. */
+  /** The read runs even if the replica does not catch up. */
   readonly allowReadOnly: boolean;
-  /** It names no session, or what that has seen: a state that may be behind does. */
+  /** A stale state is acceptable because the call has no session or specifies a minimum zxid. */
   readonly mayBeBehind: boolean;
   readonly failed: Fail;
   readonly then: () => void;
 }
 
-/** Operations of callers without a stream: no order between them, one answer each. */
+/** Handles calls made without a session stream. Calls are not ordered relative to each other, and each gets one response. */
 export class UnaryCalls implements EntryOwner {
   private readonly pending = new Map<number, Pending>();
-  /** Reads that wait until this replica has caught up, in the order of their deadlines. */
+  /** Reads that wait for this replica to catch up, ordered by deadline. */
   private readonly catchingUp = new Map<number, LocalRead>();
   private nextId = 1;
   private waitingReads = 0;
@@ -142,7 +141,7 @@ export class UnaryCalls implements EntryOwner {
     });
   }
 
-  /** By whom a call is judged: its session, if it names one and has its secret, and what its connection and its credentials prove. */
+  /** Authenticates a call from its connection, its credentials and, if it names a session, the session's secret. */
   whoCalls(
     call: SessionCredentials & Pick<MembershipCall, 'caller' | 'credentials' | 'isOwn'>,
     fail: (code: number, message: string) => void,
@@ -170,14 +169,17 @@ export class UnaryCalls implements EntryOwner {
     });
   }
 
-  /** Whether the caller may do what superusers alone may. It is asked at once, and `isFinal` on the leader's state, which may have taken the role away. */
+  /**
+   * Returns true if the caller is a superuser. Callers check twice: immediately, and with `isFinal` after catching up with the leader,
+   * because the role may have been revoked.
+   */
   permitsSuperuser(operation: string, caller: ReadCaller, isFinal = false): boolean {
     const { isSuperuser } = this.host.tree().callers.principalOf(caller);
     if (isFinal || !isSuperuser) this.host.logins.record(operation, caller, isSuperuser ? ErrorCode.OK : ErrorCode.NOAUTH);
     return isSuperuser;
   }
 
-  /** Runs `then` on the leader's state, or on what there is where no leader answers soon. */
+  /** Runs `then` after catching up with the leader, or on the local state if no leader responds in time. */
   catchUp(then: () => void): void {
     this.whenCaughtUp({ allowReadOnly: true, mayBeBehind: true }, then, then);
   }
@@ -215,7 +217,7 @@ export class UnaryCalls implements EntryOwner {
         return;
       }
       this.whenFresh(call, fail, () => {
-        // It may have ended since its secret was looked at.
+        // The session may have ended since its secret was verified.
         if (call.sessionId !== 0 && host.tree().session(call.sessionId) === undefined) {
           fail(ErrorCode.SESSIONEXPIRED, SESSION_OVER);
           return;
@@ -240,7 +242,7 @@ export class UnaryCalls implements EntryOwner {
     fail(ErrorCode.UNIMPLEMENTED, 'not an operation for unary calls');
   }
 
-  /** Runs `then` when the turn has room for a read: now, or in a later one. */
+  /** Runs `then` in this tick if the read budget allows, otherwise in a later tick. */
   private inTurn(fail: Fail, then: () => void): void {
     const { readTurn, admission } = this.host;
     if (!readTurn.isSpent) {
@@ -267,9 +269,10 @@ export class UnaryCalls implements EntryOwner {
   }
 
   /**
-   * Runs `then` on a state that is fresh enough, or `fail` where that takes too long or the cluster has no such state. What a session has seen
-   * at other replicas is known here only where `minZxid` says it: without it the state is as fresh as the leader's (P4). A replica that is cut off
-   * answers the others from what it has.
+   * Runs `then` once the state is fresh enough. Calls `fail` on timeout or if the cluster has not reached `minZxid`.
+   *
+   * A session's read without `minZxid` waits for the leader's state, because the session may have seen newer state on another replica (P4).
+   * A replica without a leader serves the other non-linearizable reads from local state.
    */
   whenFresh(wanted: WantedState, fail: Fail, then: () => void): void {
     const { linearizable, minZxid, allowReadOnly = false } = wanted;
@@ -293,7 +296,7 @@ export class UnaryCalls implements EntryOwner {
         isGone,
       });
     }
-    // Only the leader can say whether a zxid that is not known here is one at all.
+    // Only the leader can confirm that a zxid unknown to this replica exists.
     this.host.barrier.linearizable({
       onBarrier: () => {
         if (this.settle(id) === null) return;
@@ -329,8 +332,8 @@ export class UnaryCalls implements EntryOwner {
   }
 
   /**
-   * Knows the session's secret, if need be after catching up: the session may be younger than this replica's state. `failed`: it did not
-   * catch up, so it cannot say, least of all that the session is over.
+   * Verifies a session's secret. If the session is unknown, catches up first because it may be newer than the local state. Calls `failed`
+   * if catching up fails; the session must not be reported as expired in that case.
    */
   private verifySecret(credentials: SessionCredentials, done: (known: boolean) => void, failed: Fail): void {
     const hash = this.host.hashSecret(credentials.sessionSecret);
@@ -359,7 +362,10 @@ export class UnaryCalls implements EntryOwner {
     );
   }
 
-  /** The session keeps what the connection proves. Passwords and tokens only admit this call: each later one brings its own. */
+  /**
+   * The session stores only the connection's identities. Passwords and tokens authorize this call alone, so later calls must send their
+   * own.
+   */
   openSession(
     wantedTimeoutMs: number,
     done: Opened,
@@ -432,7 +438,7 @@ export class UnaryCalls implements EntryOwner {
         answer();
         return;
       }
-      // Never confirmed through this replica: an age would be a guess, so wait for the leader's word.
+      // The session was never confirmed through this replica, so its age is unknown. Wait for the leader.
       const id = this.add(
         () => undefined,
         () => {
@@ -479,7 +485,7 @@ export class UnaryCalls implements EntryOwner {
     else call.failed(ErrorCode.OUTCOMEUNKNOWN, 'the replica was brought up by a snapshot');
   }
 
-  /** Called now and then: calls that waited too long. Nearly oldest first: the first young one ends the look. */
+  /** Called periodically to time out calls. Calls are roughly ordered by deadline, so the scan stops at the first that is not due. */
   sweep(nowMs: number): void {
     const isCutOff = this.catchingUp.size > 0 && this.host.isCutOff();
     for (const [id, read] of this.catchingUp) {
@@ -496,7 +502,7 @@ export class UnaryCalls implements EntryOwner {
     }
   }
 
-  /** The replica goes down. */
+  /** Fails all pending calls when the replica stops serving. */
   failAll(): void {
     for (const [id, read] of [...this.catchingUp]) {
       if (this.catchingUp.delete(id)) read.failed(ErrorCode.CONNECTIONLOSS, 'the replica goes down');
@@ -528,7 +534,7 @@ export class UnaryCalls implements EntryOwner {
   }
 }
 
-/** The field number of an operation's tag (1 or 2 bytes); 0 where there is none. */
+/** Returns the field number in an operation's tag (1 or 2 bytes), or 0 if there is no tag. */
 function fieldOf(operation: Uint8Array): number {
   const first = operation[0] ?? 0;
   if (first < 0x80) return first >> 3;
@@ -544,7 +550,7 @@ function failedAnswer(zxid: number, code: number, message: string, retryAfterMs:
   return writer.take();
 }
 
-/** The `applied` callback of a read that waits for a newer state: it has no effect, so another replica can repeat it. */
+/** Marks a pending call as a read, which has no effect and can be retried on another replica. */
 const NOT_LOGGED = (): void => undefined;
 const NO_BYTES = new Uint8Array(0);
 const NOBODY: readonly string[] = [];

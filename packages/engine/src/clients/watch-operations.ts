@@ -19,7 +19,7 @@ export function isWatchOperation(field: number): boolean {
   return WATCH_OPERATIONS.includes(field);
 }
 
-/** A session's watches on this replica: who it is, and how many it may have. */
+/** The state and limits needed to change one session's watches. */
 export interface Watching<W> {
   readonly tree: TreeApi;
   readonly watches: WatchTableApi<W>;
@@ -43,10 +43,13 @@ export function hasRoomFor<W>(
   return count < maxWatches ? budget.admits(watches.bytesToAdd(path, watcher), count) : watches.has(kind, path, watcher);
 }
 
-/** Returned by `setWatches` if the replica's budget has no room. It is not an ErrorCode. */
+/** Returned by `setWatches` if the replica's watch budget is exhausted. It is not an ErrorCode. */
 export const OVER_BUDGET = 1;
 
-/** setWatches: as `rearm`; `emit` takes the events that it reports. The caller releases the watcher's reservation in the budget. */
+/**
+ * Validates a setWatches request and runs `rearm`, passing missed events to `emit`. The caller must release the watcher's budget
+ * reservation.
+ */
 export function* setWatches<W>(
   operation: Uint8Array,
   watching: Watching<W>,
@@ -65,7 +68,7 @@ export function* setWatches<W>(
   return yield* rearm(request, tree, watches, watcher, emit, watching.reader, turn, onAccessChanged);
 }
 
-/** Changes a session's watches, or asks for them, in one go. Answers an ErrorCode. */
+/** Executes addWatch, removeWatches or checkWatches and returns an ErrorCode. */
 export function changeWatches<W>(field: number, operation: Uint8Array, watching: Watching<W>): number {
   const { tree, watches, watcher } = watching;
   switch (field) {

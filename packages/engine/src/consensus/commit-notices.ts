@@ -3,35 +3,37 @@ import type { Message, ReplicaId } from '@grove/raft';
 type Heartbeat = Extract<Message, { type: 'heartbeat' }>;
 type Append = Extract<Message, { type: 'append' }>;
 
-/** How long word of a commit may wait for an append that says as much, where nobody waits for it. */
+/** Maximum delay of a commit notice that no client is waiting for. An append within this time replaces the notice. */
 export const UNHURRIED_MS = 5;
-/** A replica whose clients have just written is one whose clients wait. */
+/** For this long after a follower forwards a write, its clients are assumed to be waiting for commits. */
 const FORWARDED_MS = 1_000;
 
-/** A heartbeat that only tells of a commit, and asks for no reply: round 0. */
+/** A commit notice is a heartbeat with round 0, which needs no reply. */
 export function isCommitNotice(message: Message): message is Heartbeat {
   return message.type === 'heartbeat' && message.round === 0;
 }
 
 interface Waiting {
   readonly notice: Heartbeat;
-  /** When the first commit came that this follower has not heard of. */
+  /** Time of the oldest commit that this follower has not been notified of. */
   readonly sinceMs: number;
 }
 
 /**
- * What followers are to hear of commits: the newest word for each, and none where an append or a heartbeat leaves that says as much. It leaves at the
- * end of the turn, since a client may wait for it: for the answer to a write that the follower forwarded, or for an event. Where the follower has said that nobody there
- * watches anything, and has forwarded nothing lately, it may wait for `UNHURRIED_MS`: the next write takes it along.
+ * Coalesces commit notices. Only the newest notice per follower is kept, and it is dropped if an append or heartbeat carries the same
+ * commit index.
+ *
+ * Notices are sent at the end of the tick, because a client may be waiting for a response or an event. If a follower reports no watches and
+ * has forwarded no recent write, its notice may wait briefly for the next append.
  */
 export class CommitNotices {
   private readonly notices = new Map<ReplicaId, Waiting>();
-  /** Followers that have said so. One that says nothing, of a version before, is in no such list. */
+  /** Followers that have reported that no client waits for commits. Older versions never report this. */
   private readonly unhurried = new Set<ReplicaId>();
   private readonly forwardedAtMs = new Map<ReplicaId, number>();
   private isNew = false;
 
-  /** Whether there is something to be sent at the end of this turn. */
+  /** True if a notice was added since the last `takeDue`. */
   get isWaiting(): boolean {
     return this.isNew;
   }
@@ -41,24 +43,24 @@ export class CommitNotices {
     this.isNew = true;
   }
 
-  /** An append or a heartbeat leaves for this follower. */
+  /** Drops the follower's pending notice if `message` makes it redundant. */
   carriedBy(to: ReplicaId, message: Append | Heartbeat): void {
     const notice = this.notices.get(to)?.notice;
     if (notice !== undefined && notice.term === message.term && notice.commitIndex <= message.commitIndex) this.notices.delete(to);
   }
 
-  /** A follower says whether anyone there waits for commits. */
+  /** Records whether a follower's notices may be delayed. */
   onReport(from: ReplicaId, isUnhurried: boolean): void {
     if (isUnhurried) this.unhurried.add(from);
     else this.unhurried.delete(from);
   }
 
-  /** A write came by way of this follower, whose client waits. */
+  /** Records that a follower has forwarded a write. */
   onForwarded(from: ReplicaId, nowMs: number): void {
     this.forwardedAtMs.set(from, nowMs);
   }
 
-  /** The end of a turn: sends what may not wait, or has waited long enough. Answers when the rest is due, null where there is none. */
+  /** Sends the notices that are urgent or due. Returns when the next one is due, or null if none remains. */
   takeDue(nowMs: number, send: (to: ReplicaId, notice: Heartbeat) => void): number | null {
     this.isNew = false;
     let dueMs: number | null = null;
@@ -74,14 +76,14 @@ export class CommitNotices {
     return dueMs;
   }
 
-  /** The word for one follower, which must not wait any more; undefined: there is none. */
+  /** Removes and returns a follower's pending notice, if any. */
   takeFor(to: ReplicaId): Heartbeat | undefined {
     const waiting = this.notices.get(to);
     this.notices.delete(to);
     return waiting?.notice;
   }
 
-  /** Another leader, or this one anew: what followers said was said to the one before. */
+  /** Resets all state on a role change, because follower reports apply to one term. */
   clear(): void {
     this.notices.clear();
     this.unhurried.clear();
@@ -89,7 +91,7 @@ export class CommitNotices {
     this.isNew = false;
   }
 
-  /** No client of this follower waits for commits. */
+  /** Returns true if no client of this follower is waiting for commits. */
   mayWait(to: ReplicaId, nowMs: number): boolean {
     return this.unhurried.has(to) && nowMs - (this.forwardedAtMs.get(to) ?? -Infinity) >= FORWARDED_MS;
   }

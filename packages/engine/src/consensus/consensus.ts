@@ -8,21 +8,21 @@ import { encodeRaftMessage } from './peer-codec';
 import type { DigestNews } from './peer-codec';
 import { SpareFollowers } from './spare-followers';
 
-/** What becomes of blocks: of every write. */
+/** Callbacks on the write path. */
 export interface LogEvents {
-  /** The tail from this index on was replaced. */
+  /** Called when blocks are appended. If `truncateFrom` is set, they replace the log from that index. */
   onBlocksAppended(truncateFrom: number | null, blocks: readonly Block[]): void;
-  /** New blocks are on this replica's disk: a proposer may make the next. */
+  /** Called when new blocks are durable on this replica, so the proposer may build the next block. */
   onPersisted(): void;
-  /** Blocks up to this index may be applied. */
+  /** Called when blocks up to `index` are committed and may be applied. */
   onCommit(index: number): void;
-  /** Followers are to hear of a commit at the end of this turn: `sendCommitNotices`. */
+  /** Requests a call to `sendCommitNotices` at the end of this tick. */
   onCommitNotices(): void;
-  /** No write of this replica's own clients is under way, and none waits for a block. */
+  /** Returns true if no local client has a write in flight and no write is waiting for a block. */
   isOnlyAwaitedElsewhere(): boolean;
 }
 
-/** What else consensus tells the replica. */
+/** Consensus callbacks outside the write path. */
 export interface ConsensusEvents {
   onRoleChanged(role: Role, term: number, leader: ReplicaId | null, ready: boolean): void;
   onReadReady(token: number, index: number | null): void;
@@ -30,7 +30,7 @@ export interface ConsensusEvents {
   onStoreChunk(from: ReplicaId, meta: SnapshotMeta, chunk: number, chunks: number, data: Uint8Array): void;
   onLoadChunk(peer: ReplicaId, lastIndex: number, chunk: number): void;
   onInstallSnapshot(from: ReplicaId, meta: SnapshotMeta): void;
-  /** What rides on the next heartbeat. */
+  /** Returns the digest information to piggyback on the next heartbeat. */
   digestNews(): DigestNews;
 }
 
@@ -42,13 +42,13 @@ interface HeldMessage {
   readonly message: Message;
 }
 
-/** A turn that comes this much after its timer was late: the event loop was stuck. */
+/** A timer that fires this late indicates that the event loop was blocked. */
 const LATE_TURN_MS = 20;
 
 /**
- * Carries out what the consensus core decides, in its order: writes to the log, messages once they may leave, timers.
+ * Drives the Raft core and executes its effects in order: log writes, messages and timers.
  *
- * A message that promises something (a vote, an acknowledgement) leaves only after the write it promises is on disk.
+ * A vote or an acknowledgement is sent only after the write that it depends on is durable.
  */
 export class Consensus {
   readonly raft: Raft;
@@ -57,11 +57,11 @@ export class Consensus {
   private stopped = false;
   private durableToken = 0;
   private held: HeldMessage[] = [];
-  /** The newest append and its bytes: every follower gets the same, and it is encoded once. */
+  /** Caches the last encoded append, because all followers usually receive the same message. */
   private newestAppend: { readonly message: Append; readonly bytes: Uint8Array } | null = null;
   readonly notices = new CommitNotices();
   private readonly spares: SpareFollowers;
-  /** Runs while word of a commit waits for an append that takes it along. */
+  /** Runs while a delayed commit notice is pending. */
   private noticeTimer: TimerHandle | null = null;
   private timer: TimerHandle | null = null;
   private timerDueMs = Infinity;
@@ -86,7 +86,7 @@ export class Consensus {
     this.schedule();
   }
 
-  /** Feeds one input. May be called from within an effect: it then runs after the effects at hand. */
+  /** Feeds one input to Raft. A re-entrant call is queued until the current effects have been executed. */
   step(input: Input): void {
     if (this.stopped) return;
     if (input.type === 'message') this.spares.hear(input.from, input.message);
@@ -98,7 +98,7 @@ export class Consensus {
         this.performAll(this.raft.step(this.clock.nowMs(), next));
       }
     } catch (error) {
-      // A broken invariant: whatever is in memory is not to be trusted.
+      // After an invariant violation, the in-memory state cannot be trusted.
       this.stop();
       this.host.fatal('an invariant of consensus broke', error instanceof Error ? error : new Error(String(error)));
     } finally {
@@ -118,8 +118,8 @@ export class Consensus {
   }
 
   /**
-   * In their order, but what is sent right behind a write leaves before it is handed to the disk: a follower's way is the longer one. What the
-   * write has to come before waits for it in `held` anyway.
+   * Executes effects in order, except that sends directly after a persist go first, because replication takes longer than the local write.
+   * Messages that depend on the write still wait in `held`.
    */
   private performAll(effects: readonly Effect[]): void {
     if (effects[0]?.type === 'commit' && effects.length > 1 && this.blocks.isOnlyAwaitedElsewhere() && this.noticesFirst(effects)) return;
@@ -135,7 +135,10 @@ export class Consensus {
     if (persist !== null) this.perform(persist);
   }
 
-  /** A follower's client need not wait while the leader applies. False: there is more to do than a commit and its notices. */
+  /**
+   * Sends commit notices before the leader applies the commit, so that followers' clients do not wait for that. Returns false and does
+   * nothing if there are other effects.
+   */
   private noticesFirst([commit, ...rest]: readonly Effect[]): boolean {
     if (commit === undefined || !rest.every((effect) => effect.type === 'send' && isCommitNotice(effect.message))) return false;
     for (const notice of rest) this.perform(notice);
@@ -160,7 +163,7 @@ export class Consensus {
       case 'truncated':
         return;
       case 'roleChanged':
-        // A word of another term than the one at hand: its followers have another leader, or hear it from the next round.
+        // Pending notices belong to the previous term. Followers learn the commit index from the next leader's heartbeat.
         this.notices.clear();
         this.events.onRoleChanged(effect.role, effect.term, effect.leader, effect.ready);
         return;
@@ -216,7 +219,7 @@ export class Consensus {
     });
   }
 
-  /** The end of a turn: tells followers of commits, as far as no append has, and where it may not wait for one. */
+  /** Sends the commit notices that are due, and schedules a timer for the rest. Called at the end of a tick. */
   sendCommitNotices(): void {
     if (this.stopped) return;
     const nowMs = this.clock.nowMs();
@@ -239,7 +242,7 @@ export class Consensus {
 
   private send(to: ReplicaId, message: Message): void {
     if (message.type === 'heartbeat') this.notices.carriedBy(to, message);
-    // Whoever asks for the index of a read waits until it is applied.
+    // The follower must apply the read index before it can serve the read, so send its commit notice now.
     if (message.type === 'readIndexReply') this.sendNoticeNow(to);
     if (message.type === 'append') {
       this.spares.take(to, message);
@@ -271,7 +274,7 @@ export class Consensus {
     const dueMs = this.raft.nextDeadlineMs;
     if (dueMs === this.timerDueMs && this.timer !== null) return;
     if (this.timer !== null) {
-      // A deadline that moved away is met early and asked again: cheaper than a timer for every message.
+      // If the deadline moved later, let the timer fire early and reschedule. That is cheaper than resetting it for every message.
       if (dueMs >= this.timerDueMs) return;
       this.clock.clearTimer(this.timer);
       this.timer = null;
@@ -281,8 +284,8 @@ export class Consensus {
     this.timer = this.clock.setTimer(Math.max(0, dueMs - this.clock.nowMs()), () => {
       this.timer = null;
       const lateMs = this.clock.nowMs() - this.timerDueMs;
-      // After a stuck turn the messages that came meanwhile are still in the sockets: they are read before any
-      // timeout is judged, or a pause of this process would look like the silence of the others.
+      // After the event loop was blocked, read the sockets before checking timeouts. Otherwise a pause of this process would look like a
+      // failure of its peers.
       if (lateMs > LATE_TURN_MS) {
         this.clock.defer(() => {
           this.tick();

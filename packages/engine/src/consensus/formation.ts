@@ -7,35 +7,36 @@ import type { Clock, EngineOptions, Host, PeerTransport, TimerHandle } from '../
 type Probe = Extract<ControlMessage, { type: 'probe' }>;
 type ProbeReply = Extract<ControlMessage, { type: 'probeReply' }>;
 
-/** How often a replica without a cluster asks. */
+/** Interval at which a replica without a cluster probes its peers. */
 const PROBE_EVERY_MS = 50;
-/** How often it says in the log whom it waits for. */
+/** Interval at which it logs the peers it is waiting for. */
 const SAY_EVERY_MS = 5_000;
 /**
- * One that names itself alone has nobody to ask whether it was the first member of a cluster that has grown. The leader of one that has it as a
- * member dials it within a second at most, and then tells it where the members are every half second.
+ * How long a sole initial member listens before it bootstraps. It may belong to a cluster that has since grown, and it has no peer to
+ * probe. That cluster's leader connects within a second and then sends the membership every 500 ms.
  */
 const SOLE_LISTENS_MS = 3_000;
 
 /**
- * How a replica with an empty volume gets into a cluster.
+ * Bootstraps or joins a cluster for a replica with an empty data directory.
  *
- * A first cluster forms only when ALL initial members were heard with empty volumes: then each knows the incarnation of
- * each, and nobody's data can be missing. Where a cluster exists already, the replica waits until the cluster has taken
- * its new incarnation in (as a learner, by a config entry): the old voter of its number is not replaced by a volume
- * that forgot what the old one had promised.
+ * A new cluster is bootstrapped only after ALL initial members have reported empty data directories. Each member then knows every
+ * incarnation, and no existing data can be overlooked.
+ *
+ * If a cluster already exists, the replica waits until a configuration entry admits its new incarnation as a learner. It must not take over
+ * as the voter with its ID, because it has lost that voter's votes and acknowledgements.
  */
 export class Formation {
   private readonly heard = new Map<ReplicaId, Member>();
   private timer: TimerHandle | null = null;
   private finished = false;
   private isAnswered = false;
-  /** Whom it asks, by number: those that it was told of at its start, and those that are members by now. */
+  /** Addresses to probe, by replica ID: the initial members, plus members learned from replies. */
   private readonly asked = new Map<ReplicaId, string>();
-  /** What each that leads has to hear back, to know where this replica is. */
+  /** The challenge from each leader, which this replica echoes to verify its address. */
   private readonly challenges = new Map<ReplicaId, number>();
   private readonly levels = new Map<ReplicaId, number>();
-  /** Of the members that it was told of. */
+  /** Version of the newest membership received. */
   private version = 0;
   private startedMs = 0;
   private saidMs = 0;
@@ -43,12 +44,15 @@ export class Formation {
   constructor(
     private readonly options: EngineOptions,
     private readonly incarnation: string,
-    /** False where the volume once belonged to a cluster, or there is one, as it knows or has heard: it may join one, never form the first. */
+    /** False if this replica may only join a cluster: it was a member before, or it knows that a cluster exists. */
     private mayForm: boolean,
     private readonly clock: Clock,
     private readonly transport: PeerTransport,
     private readonly host: Host,
-    /** `version`: of the members that have taken it in; 0: they form. `level`: the highest that all founders support; 0: not known. */
+    /**
+     * `version` is the membership version that admitted this replica, or 0 for a bootstrap. `level` is the highest feature level that all
+     * initial members support, or 0 if unknown.
+     */
     private readonly onFormed: (config: ClusterConfig, version: number, level: number, lineage: Lineage) => void,
   ) {}
 
@@ -71,7 +75,7 @@ export class Formation {
     if (!this.finished) this.ask();
   }
 
-  /** A cluster has answered: this replica forms none, and waits to be taken into that one. */
+  /** True if an existing cluster has replied, so this replica waits to be admitted instead of bootstrapping. */
   get hasHeardCluster(): boolean {
     return this.isAnswered;
   }
@@ -130,15 +134,15 @@ export class Formation {
     this.isAnswered = true;
     if (reply.challenge !== 0) this.challenges.set(reply.replica, reply.challenge);
     const config = decodeConfig(reply.initialConfig);
-    // A configuration that names this very volume: at the beginning as a voter, later as a learner.
+    // The configuration contains this incarnation: as a voter after a bootstrap, otherwise as a learner.
     if (config?.members.some((member) => member.id === this.options.replica && member.incarnation === this.incarnation) === true) {
       this.form(config, reply.version, reply.featureLevel, reply.lineage);
     } else if (config !== null) this.askMembers(config, reply.version);
   }
 
   /**
-   * Its own settings may be of long ago: whoever leads now may be none of those, or have moved; then it says so without being asked. What one says that is
-   * behind the others, or was taken out, counts no more.
+   * Adds the reported members to the probe list, because the configured initial members may be outdated. Membership versions older than the
+   * newest one received are ignored.
    */
   private askMembers(config: ClusterConfig, version: number): void {
     if (version < this.version) return;
@@ -186,7 +190,7 @@ export class Formation {
   }
 }
 
-/** The answer of a replica that belongs to a cluster: a configuration that is committed, and where in the log it stands. */
+/** Encodes a cluster member's reply to a probe, with a committed configuration and its version (log position). */
 export function probeReply(
   replica: ReplicaId,
   incarnation: string,

@@ -3,8 +3,9 @@ import type { Lineage } from '@grove/wire';
 import type { PeerIdentity, PeerStanding } from '../ports';
 
 /**
- * Clusters of one name are told apart by the id that one gets when it is recovered or restored. Lost members may come back with the data of before: two of
- * three could lead, and overwrite what was recovered. Null where both belong to one cluster, or one of them to none yet.
+ * Compares the cluster IDs of this replica and a peer. A cluster gets a new ID when it is recovered or restored; otherwise lost members
+ * could return with old data, form a quorum and overwrite the recovered state. Returns null if the IDs match or either side has no cluster
+ * yet.
  */
 export function standingByLineage(own: Lineage | null, { lineage = FORMED_LINEAGE }: PeerIdentity): PeerStanding | null {
   if (own === null || lineage === null || own.clusterId === lineage.clusterId) return null;

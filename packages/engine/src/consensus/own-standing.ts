@@ -3,12 +3,12 @@ import type { Host, PeerStanding } from '../ports';
 
 export interface OwnProcess extends Pick<Host, 'log' | 'fatal'> {
   readonly replica: ReplicaId;
-  /** Where the members have this replica; null while it belongs to no cluster, or is no member any more: that says what to do. */
+  /** Returns this replica's address in the membership, or null if it is not a member. */
   address(): string | null;
   nowMs(): number;
 }
 
-/** A name that moves, or a door that opens a moment later, settles within it. */
+/** Grace period for DNS updates and for a peer's listener to start. */
 const SAY_AFTER_MS = 3_000;
 
 const whyNot: { readonly [Standing in PeerStanding]?: string } = {
@@ -21,12 +21,15 @@ const whyNot: { readonly [Standing in PeerStanding]?: string } = {
   foreign: 'another cluster of the same name answers where the members have a replica: one of the two has wrong addresses',
 };
 
-/** What the others say of this process, which knows by itself neither that its folder is a copy nor that it is an old one. */
+/**
+ * Acts on the status that peers report for this process. A process cannot detect on its own that its data directory is a copy or was rolled
+ * back.
+ */
 export class OwnStanding {
-  /** The last word of each: one that has counted this process and is down now may count it again. */
+  /** The latest status from each peer. It is kept while the peer is down, because the peer may accept this process again. */
   private readonly words = new Map<ReplicaId, { readonly standing: PeerStanding; readonly sinceMs: number; isSaid: boolean }>();
 
-  /** Those that have counted this process in its life. */
+  /** Peers that have accepted this process since it started. */
   private readonly countedBy = new Set<ReplicaId>();
 
   constructor(private readonly host: OwnProcess) {}

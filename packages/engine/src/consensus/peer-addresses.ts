@@ -6,27 +6,26 @@ export interface PeerAddress {
   readonly address: string;
 }
 
-/** A member that was taken out is spoken to for so much longer than until that is committed: to hear that it is none any more. */
+/** How long a removed member stays connected after its removal is committed, so that it learns of the removal. */
 export const FAREWELL_MS = 1_000;
 
-/** A new address that is not committed within so much is taken all the same: who has it may be needed for that. */
+/** A new address is used after this long even if it is uncommitted, because committing it may require that member. */
 const UNCOMMITTED_MS = 5_000;
 
 /**
- * Whom this replica speaks to: the members of the configuration in force, those of the committed one, and the leader where it is none of
- * them. A replica that catches up by the log passes configurations of long ago, one perhaps in which the leader of today had been taken out; without a way to answer it,
- * it would stay there for ever.
+ * Computes the peers to connect to: the members of the latest and the committed configuration, plus the leader. A replica that is catching
+ * up replays old configurations that may not include the current leader, and it must still be able to reply to that leader.
  */
 export class PeerAddresses {
   private readonly known = new Map<ReplicaId, string>();
   private members: ReadonlySet<ReplicaId> = new Set();
-  /** Those that were members, and until when they are spoken to. */
+  /** Removed members, and when to disconnect from each. */
   private readonly left = new Map<ReplicaId, number>();
-  /** Those that have got another address, where they are spoken to meanwhile, and until when. */
+  /** Members with a new address: the old address, and until when it is used. */
   private readonly moved = new Map<ReplicaId, { readonly address: string; untilMs: number; isCommitted: boolean }>();
-  /** Members that were spoken to in this life, and where. */
+  /** The address in use for each member. */
   private readonly used = new Map<ReplicaId, string>();
-  /** Where the members of a later version than this replica has are. */
+  /** Member addresses from a newer membership version than this replica has. */
   private told: { readonly version: number; readonly addresses: ReadonlyMap<ReplicaId, string> } | null = null;
 
   constructor(
@@ -55,7 +54,10 @@ export class PeerAddresses {
     return peers;
   }
 
-  /** While it knows of no leader: the one of today may be any of them, and counts only where it is found at its address. */
+  /**
+   * Returns the peers to use while the leader is unknown. Any announced member may be the leader, and it is accepted only at its current
+   * address.
+   */
   private toldOnes({ members }: ClusterConfig): readonly PeerAddress[] {
     const addresses = new Map([...members.map(({ id, peerAddress }) => [id, peerAddress] as const), ...(this.told?.addresses ?? [])]);
     addresses.delete(this.replica);
@@ -63,22 +65,22 @@ export class PeerAddresses {
   }
 
   /**
-   * A leader that hears nothing of this replica says where the members are. What is in the log here may be of long ago: the leader of today is none of
-   * its members, or was elsewhere then. Whom it follows decides consensus, by what it hears; this says only where to answer.
+   * Records the membership that a leader announces to an unresponsive replica, whose log may have no current address for that leader. This
+   * affects only where messages are sent; Raft decides which leader to follow.
    */
   hear(version: number, { members }: ClusterConfig): void {
     if (version <= (this.told?.version ?? 0)) return;
     this.told = { version, addresses: new Map(members.map(({ id, peerAddress }) => [id, peerAddress])) };
   }
 
-  /** The state here has come to this version of the members. */
+  /** Drops the announced membership once the local state has reached its version. */
   came(version: number): void {
     if (this.told !== null && version >= this.told.version) this.told = null;
   }
 
   /**
-   * One that gets another address is spoken to where it was for a moment longer than until that is committed: it may be there yet, and have asked for
-   * it itself. Not so at a start: then the log's newest word is all that there is.
+   * Returns the address to use for a member. The old address is kept briefly after a move is committed, because the member may still be
+   * there waiting for the response. At startup, the latest address in the log is used.
    */
   private addressOf(id: ReplicaId, address: string, isCommitted: boolean, nowMs: number): string {
     const used = this.used.get(id) ?? address;
@@ -99,17 +101,17 @@ export class PeerAddresses {
     return address;
   }
 
-  /** Where a member is spoken to now. */
+  /** Returns the address in use for a member. */
   placeOf(id: ReplicaId): string | undefined {
     return this.used.get(id);
   }
 
-  /** One that was a member is spoken to until then. */
+  /** Keeps a removed member connected until `untilMs`. */
   speakTo(id: ReplicaId, untilMs: number): void {
     if (!this.members.has(id)) this.left.set(id, untilMs);
   }
 
-  /** Somebody's time is over: `of` has another answer. */
+  /** Returns true if a grace period has ended, so the peer list must be recomputed. */
   hasLeft(nowMs: number): boolean {
     for (const untilMs of this.left.values()) if (untilMs <= nowMs) return true;
     for (const { untilMs } of this.moved.values()) if (untilMs <= nowMs) return true;
