@@ -58,7 +58,7 @@ export class SessionLogin {
     this.waiting.push({ frame, request: { ...request } });
     if (this.waiting.length > 2 * maxOutstandingRequests || this.waitingBytes > maxClientBacklogBytes) {
       this.waiting = [];
-      this.connection.end(ErrorCode.THROTTLEDOP, 'too many requests wait behind a credential');
+      this.connection.end(ErrorCode.THROTTLEDOP, 'too many requests are waiting for a credential to be verified');
     }
   }
 

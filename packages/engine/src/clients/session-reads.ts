@@ -10,7 +10,7 @@ import type { QueuedKindNumber, RequestQueue } from './request-queue';
 import type { SessionConnection } from './session-connection';
 import type { SessionServices } from './session-services';
 
-const HOLDS_UP = 'the reads before a write of the same session take too long: wait for their answers';
+const HOLDS_UP = 'too many reads are queued before a write in this session: wait for their responses before writing';
 /** Beyond this many bytes of frames, a queued read copies its operation instead of keeping its whole frame alive. */
 const SHARED_FRAME_BYTES_MAX = 1024 * 1024;
 const EMPTY = new Uint8Array(0);

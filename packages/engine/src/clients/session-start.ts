@@ -149,14 +149,14 @@ export class SessionStart {
     const opened = requestId === OPEN_REQUEST;
     if (outcome.code === ErrorCode.SESSIONMOVED) {
       // If the client is still connected, it retries and its attach becomes the newest.
-      this.connection.end(ErrorCode.CONNECTIONLOSS, 'another attach of the session was faster: attach again');
+      this.connection.end(ErrorCode.CONNECTIONLOSS, 'a concurrent attach of this session took precedence: attach again');
       return null;
     }
     const session = outcome.code === 0 ? this.host.tree().session(opened ? zxid : this.attachedId) : undefined;
     if (session === undefined) {
       this.connection.end(
         outcome.code === 0 ? ErrorCode.SESSIONEXPIRED : outcome.code,
-        opened ? 'the session could not be made' : 'no such session, or not its secret',
+        opened ? 'failed to create the session' : 'session not found, or wrong session secret',
       );
       return null;
     }

@@ -41,7 +41,7 @@ export interface UnaryServices {
 
 /** Maximum time that a call waits for a leader or a zxid. */
 const CALL_TIMEOUT_MS = 15_000;
-const SESSION_OVER = 'no such session, or not its secret';
+const SESSION_OVER = 'session not found, or wrong session secret';
 
 const REQUEST_ID_BYTES = 16;
 /** Smaller reads are not charged to request memory; the limit on concurrent calls bounds them. */
@@ -133,7 +133,7 @@ export class UnaryCalls implements EntryOwner {
     };
     const { length } = call.requestId ?? NO_BYTES;
     if (length !== 0 && length !== REQUEST_ID_BYTES) {
-      fail(ErrorCode.BADARGUMENTS, `a request id has ${REQUEST_ID_BYTES} bytes`);
+      fail(ErrorCode.BADARGUMENTS, `a request ID must be ${REQUEST_ID_BYTES} bytes long`);
       return;
     }
     this.whoCalls(call, fail, ({ identities }) => {
@@ -239,7 +239,7 @@ export class UnaryCalls implements EntryOwner {
       });
       return;
     }
-    fail(ErrorCode.UNIMPLEMENTED, 'not an operation for unary calls');
+    fail(ErrorCode.UNIMPLEMENTED, 'this operation is not supported as a unary call');
   }
 
   /** Runs `then` in this tick if the read budget allows, otherwise in a later tick. */
@@ -257,7 +257,7 @@ export class UnaryCalls implements EntryOwner {
     const id = this.add(
       () => undefined,
       () => {
-        fail(ErrorCode.OPERATIONTIMEOUT, 'the read did not have its turn in time');
+        fail(ErrorCode.OPERATIONTIMEOUT, 'the read timed out in the queue because the replica is overloaded');
       },
     );
     readTurn.wait({
@@ -394,7 +394,7 @@ export class UnaryCalls implements EntryOwner {
       (zxid, outcome) => {
         admission.opening -= 1;
         if (outcome.code === 0) done({ ok: true, value: { sessionId: zxid, sessionSecret: secret, timeoutMs, zxid } });
-        else done({ ok: false, code: outcome.code, message: 'the session could not be made' });
+        else done({ ok: false, code: outcome.code, message: 'failed to create the session' });
       },
       (code, message) => {
         admission.opening -= 1;
@@ -482,7 +482,7 @@ export class UnaryCalls implements EntryOwner {
     const call = this.settle(requestId);
     if (call === null) return;
     if (call.again !== null) call.again();
-    else call.failed(ErrorCode.OUTCOMEUNKNOWN, 'the replica was brought up by a snapshot');
+    else call.failed(ErrorCode.OUTCOMEUNKNOWN, 'the replica installed a snapshot; the write may or may not have been applied');
   }
 
   /** Called periodically to time out calls. Calls are roughly ordered by deadline, so the scan stops at the first that is not due. */
@@ -498,19 +498,19 @@ export class UnaryCalls implements EntryOwner {
     }
     for (const [id, call] of this.pending) {
       if (call.deadlineMs > nowMs) return;
-      this.settle(id)?.failed(ErrorCode.OUTCOMEUNKNOWN, 'no leader answered in time: the write may still happen');
+      this.settle(id)?.failed(ErrorCode.OUTCOMEUNKNOWN, 'timed out waiting for a leader; the write may still be applied');
     }
   }
 
   /** Fails all pending calls when the replica stops serving. */
   failAll(): void {
     for (const [id, read] of [...this.catchingUp]) {
-      if (this.catchingUp.delete(id)) read.failed(ErrorCode.CONNECTIONLOSS, 'the replica goes down');
+      if (this.catchingUp.delete(id)) read.failed(ErrorCode.CONNECTIONLOSS, 'the replica is shutting down');
     }
     for (const id of [...this.pending.keys()]) {
       const call = this.settle(id);
       if (call?.applied === NOT_LOGGED) call.failed(ErrorCode.CONNECTIONLOSS, 'this replica has stopped serving: call another replica');
-      else call?.failed(ErrorCode.OUTCOMEUNKNOWN, 'the replica goes down: the write may still happen');
+      else call?.failed(ErrorCode.OUTCOMEUNKNOWN, 'the replica is shutting down; the write may still be applied');
     }
   }
 

@@ -100,7 +100,7 @@ export class Consensus {
     } catch (error) {
       // After an invariant violation, the in-memory state cannot be trusted.
       this.stop();
-      this.host.fatal('an invariant of consensus broke', error instanceof Error ? error : new Error(String(error)));
+      this.host.fatal('consensus invariant violated', error instanceof Error ? error : new Error(String(error)));
     } finally {
       this.running = false;
     }
@@ -176,7 +176,7 @@ export class Consensus {
       case 'loadBlocks': {
         const { peer, fromIndex, maxBytes } = effect;
         this.log.loadBlocks(fromIndex, maxBytes, (error, blocks) => {
-          if (error !== null) this.host.fatal('the log could not be read', error);
+          if (error !== null) this.host.fatal('failed to read the Raft log', error);
           else this.step({ type: 'blocksLoaded', peer, blocks });
         });
         return;
@@ -207,7 +207,7 @@ export class Consensus {
     this.log.persist(effect.hardState, effect.truncateFrom, effect.blocks, (error) => {
       if (error !== null) {
         this.stop();
-        this.host.fatal('the log could not be written', error);
+        this.host.fatal('failed to write the Raft log', error);
         return;
       }
       if (this.stopped) return;

@@ -69,7 +69,7 @@ export class Formation {
     });
     for (const { id, peerAddress } of this.options.initialMembers) if (id !== this.options.replica) this.asked.set(id, peerAddress);
     if (this.mayForm && this.isSole && !this.options.mayFormAlone) {
-      this.host.log('info', `begins a cluster of this replica alone, unless one that it belongs to is heard within ${SOLE_LISTENS_MS} ms`);
+      this.host.log('info', `bootstrapping a single-replica cluster unless an existing cluster contacts this replica within ${SOLE_LISTENS_MS} ms`);
     }
     this.connect();
     if (!this.finished) this.ask();
@@ -108,7 +108,7 @@ export class Formation {
         .map((member) => `${member.id} (${member.peerAddress})`);
       this.host.log(
         'info',
-        `waiting to join a cluster; not heard yet: ${missing.join(', ') || 'none'} (one that has formed answers its members alone, and where they have them: grove member add, grove member move)`,
+        `waiting to bootstrap or join a cluster; peers not seen yet: ${missing.join(', ') || 'none'} (an existing cluster replies only to its members, at their registered addresses; see grove member add and grove member move)`,
       );
     }
     this.timer = this.clock.setTimer(PROBE_EVERY_MS, () => {

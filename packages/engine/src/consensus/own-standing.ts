@@ -13,12 +13,12 @@ const SAY_AFTER_MS = 3_000;
 
 const whyNot: { readonly [Standing in PeerStanding]?: string } = {
   other:
-    "another process with another folder answers where the members have this replica: stop one of the two; a folder that is no member's any more joins again when it is empty",
+    'another process with a different data directory is running at the registered address of this replica; stop one of the two, and empty its data directory if it should rejoin',
   unreached:
-    'a replica cannot reach this one where the members have it, and does not count it: start it there, or say where it is by grove member move',
+    'a peer cannot reach this replica at its registered address and ignores it; run the replica at that address, or update the address with grove member move',
   superseded:
-    'a replica has begun a recovered cluster while this one still has its majority: stop that replica, and start it with an empty folder',
-  foreign: 'another cluster of the same name answers where the members have a replica: one of the two has wrong addresses',
+    'a peer has started a recovered cluster while this cluster still has a quorum; stop that peer and restart it with an empty data directory',
+  foreign: 'a different cluster with the same name is running at the registered address of a replica; check the peer addresses of both clusters',
 };
 
 /**
@@ -46,22 +46,22 @@ export class OwnStanding {
     const address = this.host.address();
     if (standing === 'forgotten') {
       this.host.fatal(
-        `this folder is older than what replica ${this.host.replica} has promised to replica ${peer}, as where a backup is put back: start with an empty folder, it is filled from the others`,
+        `this data directory is older than the state that replica ${this.host.replica} acknowledged to replica ${peer}, for example because old files were restored; restart with an empty data directory to resynchronize from the other replicas`,
         null,
       );
     } else if (standing === 'superseded' && !this.countedBy.has(peer)) {
       this.host.fatal(
-        `this folder belongs to the cluster as it was before it was recovered: replica ${peer} goes on from other data. Put the folder away and start with an empty one: it is filled from the others`,
+        `this data directory predates a recovery of the cluster, and replica ${peer} has the recovered data; move the directory aside and restart with an empty one to resynchronize from the other replicas`,
         null,
       );
     } else if (standing === 'copy' && ![...this.words.values()].some((each) => each.standing === 'counts')) {
       this.host.fatal(
-        `this is a copy of the folder of a replica that runs: replica ${this.host.replica} answers ${address === null ? 'at its address' : `at ${address}`}, as replica ${peer} finds, and goes on; the copy ends`,
+        `this data directory is a copy: replica ${this.host.replica} is already running ${address === null ? 'at its address' : `at ${address}`}, according to replica ${peer}; exiting`,
         null,
       );
     } else if (address !== null && !word.isSaid && nowMs - word.sinceMs >= SAY_AFTER_MS) {
       word.isSaid = true;
-      this.host.log('warn', whyNot[standing] ?? 'a copy of this folder has taken the place of this process at a replica', {
+      this.host.log('warn', whyNot[standing] ?? 'a peer has accepted another process with a copy of this data directory instead of this process', {
         peer,
         address,
       });
