@@ -4,16 +4,22 @@ import type { AccessPolicy, AccessUser } from '@grove/wire';
 import type { GroveClient } from './client';
 import { GroveError } from './session';
 
-/** Users, roles and rules, for administrators. */
+/** Administration of the access policy: users, roles and rules. */
 
 const PASSWORD_BYTES_MAX = 512;
 
-/** Sets the first policy; it takes the superuser. NODEEXISTS where there is one, INVALIDACL below feature level 3. */
+/**
+ * Creates the cluster's access policy. Requires a superuser.
+ * @throws {@link GroveError} NODEEXISTS if a policy exists, INVALIDACL below feature level 3, or NOAUTH.
+ */
 export async function createPolicy(client: GroveClient, policy: AccessPolicy): Promise<void> {
   await client.create(POLICY_PATH, encodePolicy(policy), { acl: POLICY_ACL });
 }
 
-/** NONODE where there is none. */
+/**
+ * Returns the access policy and its version, using a linearizable read.
+ * @throws {@link GroveError} NONODE if there is no policy, or NOAUTH.
+ */
 export async function readPolicy(client: GroveClient): Promise<{ readonly policy: AccessPolicy; readonly version: number }> {
   const [{ data, stat }, { acl, stat: ofList }] = await Promise.all([
     client.getData(POLICY_PATH, { consistency: 'linearizable' }),
@@ -30,7 +36,11 @@ export async function readPolicy(client: GroveClient): Promise<{ readonly policy
   return { policy, version: stat.version };
 }
 
-/** Replaces the policy in one write. `change` is called again where another administrator was faster. BADARGUMENTS names a mistake. */
+/**
+ * Updates the access policy atomically. After a concurrent update, `change` is called again with the new policy, so it must have no side
+ * effects.
+ * @throws {@link GroveError} BADARGUMENTS if the new policy is invalid, NONODE if there is no policy, or NOAUTH.
+ */
 export async function changePolicy(client: GroveClient, change: (policy: AccessPolicy) => AccessPolicy): Promise<void> {
   for (;;) {
     const { policy, version } = await readPolicy(client);
@@ -43,7 +53,11 @@ export async function changePolicy(client: GroveClient, change: (policy: AccessP
   }
 }
 
-/** A user for a policy. The password is hashed here. `sasl` adds the much weaker hash that DIGEST-MD5 needs. */
+/**
+ * Builds a user entry for an access policy, hashing the password locally with scrypt. With `sasl` (default: false), it also includes the
+ * much weaker hash that DIGEST-MD5 requires.
+ * @throws {@link GroveError} BADARGUMENTS if the password is empty, longer than 512 bytes or, with `sasl`, not printable ASCII.
+ */
 export async function newUser(name: string, password: string, { sasl = false } = {}): Promise<AccessUser> {
   if (password === '' || Buffer.byteLength(password) > PASSWORD_BYTES_MAX) {
     throw new GroveError(ErrorCode.BADARGUMENTS, '', `a password has 1 to ${PASSWORD_BYTES_MAX} bytes`);

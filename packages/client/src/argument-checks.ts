@@ -52,10 +52,10 @@ export function checkOptions(options: unknown, types: OptionTypes): void {
   }
 }
 
-/** Shorter names are too often one edit away from an unrelated word. */
+/** Minimum length for edit-distance matching. Shorter names are often one edit away from an unrelated word. */
 const EDITED_NAME_LENGTH_MIN = 5;
 
-/** Matches another case, snake case, a missing unit, and one wrong, missing or extra letter. */
+/** Matches a difference in letter case, snake case, a missing `Ms` suffix, or one wrong, missing or extra letter. */
 function isMisspelling(key: string, name: string): boolean {
   const given = key.toLowerCase().replaceAll('_', '');
   const known = name.toLowerCase();

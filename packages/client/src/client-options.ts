@@ -5,31 +5,31 @@ import type { Endpoints } from './endpoints';
 import type { GroveError, SessionOptions, WatchListener } from './session';
 import type { TlsOptions } from './tls';
 
-/** What the client's methods take and answer, where it is more than a field or two. */
+/** Option and result types of the client's methods. */
 
 export interface ConnectOptions extends Partial<Omit<SessionOptions, 'endpoints'>> {
-  /** host:port of replicas; any of them will do. */
+  /** The `host:port` addresses of one or more replicas. */
   readonly endpoints: Endpoints;
-  /** Rejects `connect` where no session could be made in this time. Default 10 s. */
+  /** Time limit for opening and authenticating the session, in milliseconds. Default: 10,000. */
   readonly connectTimeoutMs?: number;
   /** Aborts `connect`, which rejects with the signal's reason. It has no effect after `connect` has resolved. */
   readonly signal?: AbortSignal;
-  /** Left out: plain text. */
+  /** TLS settings. Default: plaintext. */
   readonly tls?: TlsOptions;
-  /** gRPC's own credentials, instead of `tls`. */
+  /** grpc-js channel credentials, as an alternative to `tls`. */
   readonly credentials?: ChannelCredentials;
-  /** Identities that the session gets before anything else is done; one that is refused rejects `connect` (AUTHFAILED). */
+  /** Credentials to authenticate with before `connect` resolves. If one is rejected, `connect` fails with AUTHFAILED. Default: none. */
   readonly auth?: readonly Auth[];
 }
 
 export interface AuthOptions {
   /** `password`, `bearer` or `digest`. */
   readonly scheme: string;
-  /** `user:password`, or the token. */
+  /** `user:password`, or the bearer token. */
   readonly credential: string | Uint8Array;
 }
 
-/** A token that is renewed: the function is asked at the start, and again before each token expires. */
+/** A source of bearer tokens that the client renews automatically. */
 export interface TokenSource {
   readonly scheme: 'bearer';
   readonly credential: () => string | Promise<string>;
@@ -41,7 +41,7 @@ export function isTokenSource(auth: Auth): auth is TokenSource {
   return typeof auth.credential === 'function';
 }
 
-/** What is to be sent now. */
+/** Resolves token sources and returns the credentials in wire format. */
 export function credentialsOf(auth: readonly Auth[] = []): Promise<Credential[]> {
   return Promise.all(
     auth.map(async (each) => ({
@@ -56,83 +56,91 @@ export function credentialBytes(credential: string | Uint8Array): Uint8Array {
 }
 
 export interface FreshnessOptions {
-  /** Default: local. */
+  /** `local` reads the connected replica's state; `linearizable` reflects every write acknowledged before the call. Default: `local`. */
   readonly consistency?: 'local' | 'linearizable';
-  /** Answered from a state at least as new as this zxid. */
+  /** Read from a state at least as new as this zxid. Default: 0. */
   readonly minZxid?: number;
 }
 
 export interface ReadOptions extends FreshnessOptions {
-  /** Sets a one-shot watch. It is called once, or never where the session ends before. */
+  /** Sets a one-shot watch. The listener is called once for the next change, unless the session ends first. */
   readonly watch?: WatchListener;
 }
 
 export interface ChildrenOptions extends ReadOptions {
-  /** The most children of a page; a page can be shorter. Default 1,000. */
+  /** The maximum number of children per page. A page may contain fewer. Default: 1,000. */
   readonly pageSize?: number;
-  /** Each child with its data; needs READ on the child, else its Stat is null. */
+  /** Include each child's data and Stat. A child without READ permission has a null Stat. Default: false. */
   readonly withData?: boolean;
-  /** Each child with its Stat; needs READ on the child, else it is null. */
+  /** Include each child's Stat, which is null without READ permission on the child. Default: false. */
   readonly withStat?: boolean;
 }
 
 export interface ChildrenPage {
   readonly children: readonly Child[];
-  /** Of the parent. */
+  /** The Stat of the parent. */
   readonly stat: Stat;
-  /** The state that this page was read from. */
+  /** The zxid of the state that this page was read from. */
   readonly zxid: number;
 }
 
-/** At most one of `ephemeral`, `container` and `ttlMs`. */
+/** Options for {@link GroveClient.create}. At most one of `ephemeral`, `container` and `ttlMs` may be set. */
 export interface CreateOptions {
-  /** It goes with this session. */
+  /** Delete the znode when this session ends. Default: false. */
   readonly ephemeral?: boolean;
-  /** The server appends the parent's count of creations, ten digits. */
+  /** Append the parent's ten-digit creation counter to the name. Default: false. */
   readonly sequential?: boolean;
-  /** It goes some time after its last child went. */
+  /** Delete the znode automatically some time after its last child is deleted. Default: false. */
   readonly container?: boolean;
-  /** It goes when it was not modified for so long and has no children: 1 to 2^40 − 1. */
+  /** Delete the znode if it has no children and has not been modified for this many milliseconds (1 to 2^40 − 1). Default: no TTL. */
   readonly ttlMs?: number;
-  /** Who may do what; left out or empty: everybody everything. */
+  /** The znode's ACL. If omitted or empty, `world:anyone` has all permissions. */
   readonly acl?: readonly Acl[];
-  /** Missing parents are made too: persistent, without data, with the same list. */
+  /** Also create missing parents, as empty persistent znodes with the same ACL. Default: false. */
   readonly parents?: boolean;
 }
 
 export interface VersionOption {
-  /** The version that the znode must have; left out or −1: any. */
+  /** The expected version. The operation fails with BADVERSION if it differs. Default: −1 (any version). */
   readonly version?: number;
 }
 
 export interface DeleteOptions extends VersionOption {
-  /** With all below it, in one zxid; BADARGUMENTS above `maxSubtreeDeletions` of `serverInfo`. */
+  /**
+   * Also delete all descendants, atomically. Fails with BADARGUMENTS if the subtree exceeds the server's `maxSubtreeDeletions`. Default:
+   * false.
+   */
   readonly subtree?: boolean;
 }
 
-/** Limits that are left out are none. */
+/** The limits of a quota. An omitted limit is unlimited. */
 export type QuotaLimits = Partial<Quota>;
 
-/** A watch that stays until `remove`. */
+/** A handle to a persistent watch. */
 export interface WatchHandle {
   remove(): Promise<void>;
 }
 
 export interface AddWatchOptions {
   readonly recursive?: boolean;
-  /** Only these types of events; left out: all that the watch reports. */
+  /** The event types to report. Default: all types that the watch supports. */
   readonly types?: readonly WatchEventType[];
-  /** Events carry the new data and Stat (`dataAbsent` where an event told late comes too late for them). */
+  /**
+   * Include the new data and Stat in events. A replayed event has `dataAbsent` set if the server no longer retains them. Default: false.
+   */
   readonly withData?: boolean;
-  /** Events carry the data before the change. */
+  /** Include the previous data in events. Default: false. */
   readonly withPreviousData?: boolean;
-  /** Changes were missed and the watch is gone (COMPACTED): read the state anew and watch again. */
+  /** Called with COMPACTED if the watch missed events and was removed. Read the current state and add the watch again. */
   readonly onLost?: (error: GroveError) => void;
 }
 
 export interface RemoveWatchesOptions {
-  /** Which of them; default: any. */
+  /** The type of watches to remove. Default: `any`. */
   readonly type?: WatcherType;
-  /** Where no replica is connected, forget them here instead of waiting: no replica that comes later is told of them. */
+  /**
+   * If the client is disconnected, remove the watches locally instead of waiting for a connection. They are then not restored after
+   * reconnecting. Default: false.
+   */
   readonly local?: boolean;
 }

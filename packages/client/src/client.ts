@@ -75,10 +75,10 @@ function multiOperation(parts: readonly MultiPartInput[]): Made<'multi'> {
   return { type: 'multi', parts: partsOf(parts) };
 }
 
-/** Of operations that have none of them. */
+/** Shared placeholder for operations without read options. */
 const noOptions: ReadOptions = {};
 
-// What callers get of the operations that are called most.
+// Result mappers for the most frequent operations, shared to avoid an allocation per call.
 const whole: Outcome<'getChildren', { readonly result: ResultOf<'getChildren'>; readonly zxid: number }> = {
   of: (result, zxid) => ({ result, zxid }),
 };
@@ -105,7 +105,10 @@ const done: Outcome<OperationType, { readonly zxid: number }> = { of: (_result, 
 
 type Made<Type extends OperationType> = Extract<Operation, { readonly type: Type }>;
 
-/** What settles the promise that was made last. A function for each promise to take them costs as much as the rest of a request. */
+/**
+ * Holds `resolve` and `reject` of the most recently created promise. Allocating an executor closure per promise would cost as much as the
+ * rest of the request.
+ */
 const settlers = { resolve: (_value: unknown): void => undefined, reject: (_error: Error): void => undefined };
 const takeSettlers = (resolve: (value: never) => void, reject: (error: Error) => void): void => {
   settlers.resolve = resolve as (value: unknown) => void;
@@ -113,14 +116,17 @@ const takeSettlers = (resolve: (value: never) => void, reject: (error: Error) =>
 };
 
 /**
- * A session. Operations may be called without waiting for one another: they take effect in the order of the calls, and
- * each is done once however often the connection is lost. They reject with a GroveError.
+ * A client with one session, created by {@link connect}.
+ *
+ * Operations can be pipelined: they take effect in call order, and each write is applied exactly once, even across reconnects. They reject
+ * with a {@link GroveError}, or with a TypeError for an argument of the wrong type. Besides the errors listed for each method, any
+ * operation can fail with BADARGUMENTS, THROTTLEDOP, SESSIONEXPIRED or CONNECTIONLOSS, and a write with OUTCOMEUNKNOWN.
  */
 export class GroveClient {
-  /** What streams outside of the session have to prove again. */
+  /** Accepted credentials. Watch streams have no session and must authenticate with them again. */
   private readonly proven: Auth[] = [];
   private stopRenewal: (() => void) | null = null;
-  /** Watches that stay and were asked for, by kind and path, while the server has not answered. */
+  /** The number of addWatch requests in flight, by mode and path. */
   private readonly adding = new Map<string, number>();
 
   constructor(
@@ -137,7 +143,7 @@ export class GroveClient {
     return this.core.id;
   }
 
-  /** The negotiated timeout. */
+  /** The negotiated session timeout, in milliseconds. */
   get sessionTimeoutMs(): number {
     return this.core.timeoutMs;
   }
@@ -147,22 +153,22 @@ export class GroveClient {
     return this.core.giveUpAfterMs;
   }
 
-  /** The endpoint in use, or null. */
+  /** The address of the connected replica, or null while disconnected. */
   get endpoint(): string | null {
     return this.core.endpoint;
   }
 
-  /** The last zxid seen in any answer or event. */
+  /** The highest zxid received in any response or event. */
   get lastZxid(): number {
     return this.core.lastZxidSeen;
   }
 
-  /** Id and secret, for unary calls that belong to this session. */
+  /** The session ID and secret, for making unary calls within this session. */
   get credentials(): { readonly sessionId: number; readonly sessionSecret: Uint8Array } {
     return this.core.credentials;
   }
 
-  /** Calls `listener` at every change of state; the answer takes it away. */
+  /** Calls `listener` on every state change. Returns a function that removes the listener. */
   onState(listener: StateListener): () => void {
     checkFunction(listener, 'the listener');
     return this.core.onState(listener);
@@ -179,7 +185,12 @@ export class GroveClient {
     return () => this.core.accessListeners.delete(listener);
   }
 
-  /** Makes a znode. A string is stored as UTF-8; null is no data at all, which ZooKeeper's clients read as null. Answers its path (with the digits of a sequential one) and Stat. */
+  /**
+   * Creates a znode and returns its path (including the suffix of a sequential znode), its Stat and the zxid. A string is stored as UTF-8.
+   * `null` stores null data, which is distinct from empty data.
+   * @throws {@link GroveError} NODEEXISTS, NONODE (missing parent), NOAUTH, INVALIDACL, NOCHILDRENFOREPHEMERALS, QUOTAEXCEEDED or
+   * DATATOOLARGE.
+   */
   create(
     path: string,
     data: DataInput | null,
@@ -188,7 +199,10 @@ export class GroveClient {
     return this.call(() => createOperation(path, data, options), path, noOptions, created);
   }
 
-  /** `deleted`: how many znodes are gone. */
+  /**
+   * Deletes a znode or, with `subtree`, a znode and its descendants. Returns the number of znodes deleted and the zxid.
+   * @throws {@link GroveError} NONODE, NOTEMPTY, BADVERSION or NOAUTH.
+   */
   delete(path: string, options: DeleteOptions = {}): Promise<{ readonly deleted: number; readonly zxid: number }> {
     const operation = (): DeleteOperation => ({
       type: 'delete',
@@ -203,12 +217,18 @@ export class GroveClient {
     return this.call(() => ({ type: 'setData', path, ...dataOf(path, data), version: versionOf(options) }), path, noOptions, changed);
   }
 
-  /** The Stat, or null where the znode does not exist; the watch is set in both cases. */
+  /**
+   * Returns the znode's Stat, or null if it does not exist. A watch is set in either case.
+   * @throws {@link GroveError} NOAUTH.
+   */
   exists(path: string, options: ReadOptions = {}): Promise<Stat | null> {
     return this.call({ type: 'exists', path, watch: typeof options.watch === 'function' }, path, options, found);
   }
 
-  /** `noData`: the znode has none at all, which is not the same as empty data; `data` is empty then. */
+  /**
+   * Returns the znode's data and Stat. If its data is null, `data` is empty and `noData` is true.
+   * @throws {@link GroveError} NONODE or NOAUTH.
+   */
   getData(
     path: string,
     options: ReadOptions = noOptions,
@@ -216,7 +236,10 @@ export class GroveClient {
     return this.call({ type: 'getData', path, watch: typeof options.watch === 'function' }, path, options, read);
   }
 
-  /** Names (not paths), unsorted. */
+  /**
+   * Returns the unsorted names (not paths) of the znode's children, and the znode's Stat.
+   * @throws {@link GroveError} NONODE, NOAUTH, or LISTTOOLONG (use {@link GroveClient.getChildrenPages}).
+   */
   getChildren(
     path: string,
     options: ReadOptions = noOptions,
@@ -225,9 +248,9 @@ export class GroveClient {
   }
 
   /**
-   * The children page by page, for lists of any length. Children that exist from the first page to the last come exactly
-   * once, also when the session moves to another replica meanwhile; those created meanwhile may be missing. A watch is
-   * set with the first page.
+   * Iterates over a znode's children in pages. Children that exist throughout the iteration are returned exactly once, even if the session
+   * moves to another replica. Children created during the iteration may be missing. A watch is set with the first page.
+   * @throws {@link GroveError} NONODE or NOAUTH.
    */
   async *getChildrenPages(path: string, options: ChildrenOptions = {}): AsyncGenerator<ChildrenPage, void, undefined> {
     checkReadOptions(options);
@@ -242,7 +265,7 @@ export class GroveClient {
           watch: isFirst && typeof watch === 'function',
           pageSize: options.pageSize ?? PAGE_SIZE,
           ...(pageToken !== undefined && { pageToken }),
-          // Without its Stat a child that may not be read looks like one without data.
+          // Without the Stat, an unreadable child would look like a child with empty data.
           ...(withData && { withData }),
           ...((withData || options.withStat === true) && { withStat: true }),
         }),
@@ -251,36 +274,48 @@ export class GroveClient {
         whole,
         'generator',
       );
-      // A copy: the token outlives the frame that it came in.
+      // Copy the token, because it outlives the frame that contains it.
       pageToken = result.nextPageToken === undefined ? undefined : new Uint8Array(result.nextPageToken);
       const children = result.entries ?? result.children.map((name): Child => ({ name, stat: null, data: NO_DATA }));
       yield { children, stat: result.stat, zxid };
     } while (pageToken !== undefined);
   }
 
-  /** The children one by one; see `getChildrenPages`. */
+  /** Iterates over a znode's children individually, with the guarantees and errors of {@link GroveClient.getChildrenPages}. */
   async *children(path: string, options: ChildrenOptions = {}): AsyncGenerator<Child, void, undefined> {
     for await (const page of this.getChildrenPages(path, options)) yield* page.children;
   }
 
-  /** How many znodes are below the path, at any depth. */
+  /**
+   * Returns the number of descendants of a znode.
+   * @throws {@link GroveError} NONODE or NOAUTH.
+   */
   getAllChildrenNumber(path: string, options: FreshnessOptions = {}): Promise<{ readonly count: number; readonly zxid: number }> {
     return this.call({ type: 'getAllChildrenNumber', path }, path, options, {
       of: ({ count }, zxid) => ({ count, zxid }),
     });
   }
 
-  /** Paths of this session's ephemerals that start with the text, unsorted. */
+  /**
+   * Returns the unsorted paths of this session's ephemeral znodes that start with `prefix` (default: all).
+   * @throws {@link GroveError} LISTTOOLONG.
+   */
   getEphemerals(prefix = '', options: FreshnessOptions = {}): Promise<{ readonly paths: readonly string[]; readonly zxid: number }> {
     return this.call({ type: 'getEphemerals', prefix }, prefix, options, { of: ({ paths }, zxid) => ({ paths, zxid }) });
   }
 
-  /** Replaces the list. `version`: the aversion that the znode must have. */
+  /**
+   * Replaces the znode's ACL. The `version` option is compared with the Stat's `aversion`.
+   * @throws {@link GroveError} NONODE, NOAUTH, INVALIDACL or BADVERSION.
+   */
   setAcl(path: string, acl: readonly Acl[], options: VersionOption = {}): Promise<{ readonly stat: Stat; readonly zxid: number }> {
     return this.call(() => ({ type: 'setAcl', path, acl, aversion: versionOf(options) }), path, noOptions, changed);
   }
 
-  /** Without ADMIN the hashes in ids of the scheme digest are hidden. */
+  /**
+   * Returns the znode's ACL and Stat. Without ADMIN permission, the hashes in `digest` IDs are masked.
+   * @throws {@link GroveError} NONODE or NOAUTH.
+   */
   getAcl(
     path: string,
     options: FreshnessOptions = {},
@@ -289,9 +324,9 @@ export class GroveClient {
   }
 
   /**
-   * Adds an identity to the session, for as long as it lives, over moves to other replicas too. A refused one rejects
-   * with AUTHFAILED, and the server ends the connection. A token counts until it expires, and replaces the one before; a function is
-   * asked for the next one in time.
+   * Authenticates and adds the identity to the session. The identity lasts for the session's lifetime, including after reconnects. A bearer
+   * token replaces the previous token and is valid until it expires; pass a function to have it renewed automatically.
+   * @throws {@link GroveError} AUTHFAILED if the credential is rejected; the server then closes the connection.
    */
   addAuth(scheme: string, credential: Auth['credential']): Promise<void> {
     if (typeof credential !== 'function') return this.prove({ scheme, credential }, () => this.remember({ scheme, credential }));
@@ -334,7 +369,7 @@ export class GroveClient {
     }).finally(stop);
   }
 
-  /** A renewed token may carry other groups. */
+  /** Reports an access change if the renewed token carries different identities, such as other groups. */
   private async replaceToken(credential: string): Promise<void> {
     const renewal = { scheme: 'bearer', credential };
     if (this.core.accessListeners.size === 0) return this.prove(renewal);
@@ -350,12 +385,15 @@ export class GroveClient {
     this.core.reportAccessChange();
   }
 
-  /** The identities that this session is judged by. */
+  /** Returns the identities used to authorize this session. */
   whoAmI(options: FreshnessOptions = {}): Promise<readonly Identity[]> {
     return this.call({ type: 'whoAmI' }, '', options, { of: ({ identities }) => identities });
   }
 
-  /** Limits a subtree, its root included; replaces the limits there are. */
+  /**
+   * Sets the quota of a subtree, including its root, replacing any previous limits.
+   * @throws {@link GroveError} NONODE, NOAUTH, or BADARGUMENTS if an ancestor or descendant has a quota.
+   */
   setQuota(path: string, limits: QuotaLimits): Promise<{ readonly zxid: number }> {
     return this.call(() => quotaOperation(path, limits), path, noOptions, done);
   }
@@ -364,17 +402,23 @@ export class GroveClient {
     return this.call({ type: 'removeQuota', path }, path, noOptions, done);
   }
 
-  /** The quotas on the path, above and below it, with what is used of them; `/`: all. */
+  /**
+   * Returns the quotas on `path`, its ancestors and its descendants, with their usage. The default, `/`, lists all quotas.
+   * @throws {@link GroveError} NOAUTH.
+   */
   listQuotas(path = '/', options: FreshnessOptions = {}): Promise<readonly QuotaUse[]> {
     return this.call({ type: 'listQuotas', path }, path, options, { of: ({ quotas }) => quotas });
   }
 
-  /** All or nothing. Where it fails it rejects with a MultiError, which has the result of each part. */
+  /**
+   * Executes several operations atomically and returns one result per part.
+   * @throws {@link MultiError} if a part fails. Nothing is applied in that case.
+   */
   multi(parts: readonly MultiPartInput[]): Promise<{ readonly results: readonly MultiPartResult[]; readonly zxid: number }> {
     return this.call(() => multiOperation(parts), '', noOptions, { of: ({ results }, zxid) => ({ results, zxid }) });
   }
 
-  /** Several reads of one state. It does not fail where a part does: each has its own code. */
+  /** Executes several reads against the same state. A failed read does not reject the call; check the `code` of each result. */
   multiRead(
     parts: readonly ReadPart[],
     options: FreshnessOptions = {},
@@ -384,12 +428,15 @@ export class GroveClient {
     });
   }
 
-  /** Resolves when the replica has caught up with everything that had been acknowledged anywhere before the call. */
+  /** Resolves once the connected replica has applied every write that was acknowledged before the call. */
   sync(path = '/'): Promise<{ readonly zxid: number }> {
     return this.call({ type: 'sync', path }, path, noOptions, done);
   }
 
-  /** Sets a watch that stays, over moves to other replicas too: every change is told once, in order. */
+  /**
+   * Adds a persistent watch. The listener receives every change once and in order, including across reconnects. If the server no longer
+   * retains missed events, the watch is removed and `onLost` is called.
+   */
   async addWatch(path: string, listener: WatchListener, options: AddWatchOptions = {}): Promise<WatchHandle> {
     checkFunction(listener, 'the listener');
     checkOptions(options, addWatchTypes);
@@ -414,19 +461,22 @@ export class GroveClient {
     }
     return {
       remove: async () => {
-        // The server has one of a kind on a path: it stays for another one, which may be on its way.
+        // The server keeps one watch per mode and path. Leave it if another listener uses it or is being added.
         if (!this.core.watches.removePersistent(path, isRecursive, persistent) || this.adding.has(place)) return;
         try {
           await this.removeWatches(path, { type: mode });
         } catch (error) {
-          // The connection was lost meanwhile, and the watch was not set again.
+          // NOWATCHER is expected if the client reconnected in the meantime and did not restore the watch.
           if (!(error instanceof GroveError && error.code === ErrorCode.NOWATCHER)) throw error;
         }
       },
     };
   }
 
-  /** Removes this session's watches on the path, all or those of a type. NOWATCHER where there is none. */
+  /**
+   * Removes this session's watches on a path.
+   * @throws {@link GroveError} NOWATCHER if there is no matching watch.
+   */
   async removeWatches(path: string, options: RemoveWatchesOptions = {}): Promise<void> {
     checkOptions(options, removeWatchesTypes);
     const { type = 'any' } = options;
@@ -439,7 +489,7 @@ export class GroveClient {
     await this.call(() => ({ type: 'removeWatches', path, ...watcherType }), path, noOptions, removed, 'generator');
   }
 
-  /** Whether the server has a watch of this session on the path. */
+  /** Returns whether the server has a watch of the given type (default: `any`) for this session on the path. */
   checkWatches(path: string, type: WatcherType = 'any'): Promise<boolean> {
     return this.call(() => ({ type: 'checkWatches', path, ...(type !== 'any' && { watcherType: type }) }), path, noOptions, {
       of: () => true,
@@ -447,12 +497,15 @@ export class GroveClient {
     });
   }
 
-  /** The changes of a znode as an async iterable that goes on by its cursor when a replica is lost; not bound to the session. */
+  /** Returns a {@link WatchStream} that uses this client's endpoints and credentials. The stream is independent of the session. */
   watchStream(path: string, options: Omit<WatchStreamOptions, 'endpoints' | 'credentials' | 'tls'> = {}): WatchStream {
     return watchStream(path, { ...this.streamOptions, auth: this.proven, ...options });
   }
 
-  /** Ends the session: its ephemerals are deleted. Where no replica answers in `timeoutMs` the session is left to expire. */
+  /**
+   * Closes the session, which deletes its ephemeral znodes. If no replica responds within `timeoutMs` (default: 5,000), the session is left
+   * to expire. Never rejects.
+   */
   close(timeoutMs = 5_000): Promise<void> {
     return new Promise((resolve) => {
       const timer = setTimeout(() => this.core.abandon(), Math.min(timeoutMs, TIMER_MS_MAX));
@@ -464,16 +517,17 @@ export class GroveClient {
   }
 
   /**
-   * The fast way, for load generators: an encoded operation (`encodeOperation` of @grove/wire) and a callback, without a
-   * promise. The answer is valid within the callback alone. Watches asked for this way are not set again after a move.
+   * Low-overhead API for load generators: submits an operation encoded with `encodeOperation` from @grove/wire. The response is valid only
+   * during the callback. Watches set this way are not restored after a reconnect.
+   * @internal
    */
   submit(type: OperationType, operation: Uint8Array, callback: RequestCallback): void {
     this.core.submit(type, isWrite(type), operation, 0, 0, callback);
   }
 
   /**
-   * Sends an operation, made by `operation` (what that throws rejects). The promise is settled by the answer itself: with another promise behind
-   * it, a method's caller would go on later than those of the others (`received-order.ts`), and each costs as much as the answer's decoding.
+   * Sends an operation. If `operation` is a function that throws, the promise rejects. Public methods should return this promise directly:
+   * chaining another would reorder continuations (see `received-order.ts`) and cost as much as decoding the response.
    */
   private call<Type extends OperationType, Value>(
     operation: Made<Type> | (() => Made<Type>),
@@ -501,7 +555,7 @@ export class GroveClient {
     return promise;
   }
 
-  /** The server has set the watch now: the listener is there before the next item of the frame is read. */
+  /** Registers the listener synchronously, because the next item in the frame may be its event. */
   private setOneShot(type: OperationType, path: string, code: number, listener: WatchListener): void {
     if (type === 'exists' && code === ErrorCode.NONODE) this.core.watches.addOneShot('exists', path, listener);
     else if (code !== 0) return;
@@ -510,7 +564,11 @@ export class GroveClient {
   }
 }
 
-/** Opens a session at one of the replicas. Rejects with a GroveError (CONNECTIONLOSS) that says what each attempt met. */
+/**
+ * Connects to one of the replicas, opens a session and authenticates it.
+ * @throws {@link GroveError} CONNECTIONLOSS if that does not complete within `connectTimeoutMs`, or AUTHFAILED if a credential is rejected.
+ * @throws TypeError if an option or endpoint is malformed.
+ */
 export async function connect(options: ConnectOptions): Promise<GroveClient> {
   checkOptions(options, connectTypes);
   const endpoints = parseEndpoints(options.endpoints);
@@ -540,7 +598,7 @@ function startSession(core: SessionCore, connectTimeoutMs: number): Promise<void
   return new Promise<void>((resolve, reject) => {
     const timer = setTimeout(() => core.abandon(), connectTimeoutMs);
     const stop = core.onState((state) => {
-      // SUSPENDED: this process was held up while it connected; the session is about to be confirmed, or not.
+      // SUSPENDED means that this process was paused while connecting. Wait for the next state.
       if (state === 'CONNECTING' || state === 'SUSPENDED') return;
       stop();
       clearTimeout(timer);
@@ -567,7 +625,7 @@ async function authenticate(client: GroveClient, auth: readonly Auth[], timeoutM
   try {
     await Promise.race([Promise.all(auth.map(({ scheme, credential }) => client.addAuth(scheme, credential))), deadline]);
   } catch (error) {
-    // A session without what it was to have is of no use, and must not stay behind.
+    // Close the session rather than leak it without its credentials.
     await client.close(1_000);
     throw error;
   } finally {

@@ -1,20 +1,20 @@
 import type { MultiPart, OperationResult } from '@grove/wire';
 import { isSmallPart } from './session/small-parts';
 
-/** What a znode's data can be given as: a text, which is stored as UTF-8, or bytes in whatever view or buffer they are. */
+/** Znode data as accepted by the client: a string (stored as UTF-8), a Buffer, a typed array or an ArrayBuffer. */
 export type DataInput = string | ArrayBufferView | ArrayBufferLike;
 
 export type WithDataInput<Part> = Part extends { readonly data: Uint8Array }
   ? Omit<Part, 'data'> & { readonly data: DataInput | null }
   : Part;
 
-/** A part of a `multi`, whose data may be all that `create` takes. */
+/** A part of a {@link GroveClient.multi}. Its `data` may be any {@link DataInput} or null. */
 export type MultiPartInput = WithDataInput<MultiPart>;
 
 const NO_DATA = Buffer.alloc(0);
 
 function isBuffer(value: unknown): value is ArrayBufferLike {
-  // Not `instanceof`: it may come from another realm.
+  // `instanceof` would fail for a buffer from another realm.
   const tag = Object.prototype.toString.call(value);
   return tag === '[object ArrayBuffer]' || tag === '[object SharedArrayBuffer]';
 }
@@ -25,7 +25,10 @@ function nameOf(value: unknown): string {
   return typeof value === 'object' ? 'an object' : `a ${typeof value}`;
 }
 
-/** The bytes to send, not copied. `what`: for the TypeError where it is neither text nor bytes. */
+/**
+ * Converts data to bytes without copying. Throws a TypeError, which names the argument as `what`, for an unsupported type.
+ * @internal
+ */
 export function bytesOf(data: DataInput, what: string): Uint8Array {
   if (typeof data === 'string') return Buffer.from(data, 'utf8');
   if (data instanceof Uint8Array) return data;
@@ -36,7 +39,7 @@ export function bytesOf(data: DataInput, what: string): Uint8Array {
   );
 }
 
-/** The fields that carry a znode's data; null is none at all, which is not the same as empty data. */
+/** Returns the wire fields for znode data. Null data is distinct from empty data. */
 export function dataOf(path: string, data: DataInput | null): { readonly data: Uint8Array; readonly noData?: true } {
   return data === null ? { data: NO_DATA, noData: true } : { data: bytesOf(data, `the data of ${path}`) };
 }
@@ -48,13 +51,13 @@ export function partsOf(parts: readonly MultiPartInput[]): readonly MultiPart[] 
   });
 }
 
-/** Replaces a small view of a large message by a copy, so that whoever keeps it keeps no more. */
+/** Copies a small view of a large message, so that retaining the data does not retain the message. */
 function detach(holder: { data: Uint8Array }): void {
   const { data } = holder;
   if (isSmallPart(data)) holder.data = data.length === 0 ? NO_DATA : Buffer.from(data);
 }
 
-/** A result that was decoded for one caller alone: it is changed in place. */
+/** Detaches all data in a result, in place. The result must not be shared. */
 export function detachResult(result: OperationResult): void {
   if (result.type === 'getData') detach(result);
   else if (result.type === 'getChildren') result.entries?.forEach(detach);

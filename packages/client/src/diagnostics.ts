@@ -16,16 +16,22 @@ import { ANSWER_MS, ask } from './unary';
 
 export interface SessionsFilter {
   readonly sessionId?: number;
-  /** Only those that own an ephemeral znode at or below this path. */
+  /** Return only sessions that own an ephemeral znode at or below this path. Default: all sessions. */
   readonly owningBelow?: string;
 }
 
-/** How a replica is by its own judgement. `endpoint`: host:port. Rejects with a GroveError: NOAUTH where a superuser is set, and this is none. */
+/**
+ * Runs the health checks of the replica at `endpoint` (`host:port`). Default timeout: 3,000 ms.
+ * @throws {@link GroveError} NOAUTH if a superuser is configured and the caller is not one, CONNECTIONLOSS or OPERATIONTIMEOUT.
+ */
 export function examine(endpoint: string, options: MembershipOptions = {}): Promise<Examination> {
   return authenticatedCall(endpoint, methods.examine, encodeExamineRequest, decodeExamination, options);
 }
 
-/** The sessions of the cluster with what this replica knows of them. `timeoutMs` is for each part of the list. Rejects as `examine` does. */
+/**
+ * Lists the cluster's sessions, with connection details for those connected to `endpoint`. `timeoutMs` (default: 3,000) applies to each
+ * page. Fails like {@link examine}.
+ */
 export async function listSessions(
   endpoint: string,
   { sessionId = 0, owningBelow = '' }: SessionsFilter = {},
@@ -47,7 +53,10 @@ export async function listSessions(
   }
 }
 
-/** Who asks for most at this replica, and for what, in the last minute or half of it; `limit`: of clients, and of paths. Rejects as `examine` does. */
+/**
+ * Lists the busiest clients and paths on a replica over the last 30 to 60 seconds, up to `limit` (default: 20) of each. Fails like {@link
+ * examine}.
+ */
 export function listTraffic(endpoint: string, limit = 20, options: MembershipOptions = {}): Promise<Traffic> {
   return authenticatedCall(endpoint, methods.listTraffic, (call) => encodeNumberedRequest(limit, call), decodeTraffic, options);
 }

@@ -1,4 +1,4 @@
-/** `host:port` of replicas: a list, or one string with commas between them. */
+/** Replica addresses as `host:port`, in an array or a comma-separated string. */
 export type Endpoints = string | readonly string[];
 
 /** gRPC's own target syntax, which may contain commas. */

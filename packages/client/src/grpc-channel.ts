@@ -5,12 +5,12 @@ import { parseEndpoint } from './endpoints';
 import { GroveError } from './session/grove-error';
 import { sentName } from './tls';
 
-/** The server sends frames of half a megabyte and single answers of a little over one; more is a list that should be paged. */
+/** Server frames are about 0.5 MiB and single responses slightly over 1 MiB. Anything much larger is a list that should be paginated. */
 export const RECEIVE_BYTES_MAX = 16 * 1024 * 1024;
 
 export const KEEPALIVE_MS = 20_000;
 export const KEEPALIVE_TIMEOUT_MS = 5_000;
-/** A whole frame fits, instead of the 64 KiB that HTTP/2 begins with. */
+/** Large enough for an entire frame, unlike HTTP/2's default window of 64 KiB. */
 export const RECEIVE_WINDOW_BYTES = 4 * 1024 * 1024;
 
 const channelOptions: ClientOptions = {
@@ -18,14 +18,14 @@ const channelOptions: ClientOptions = {
   'grpc.max_send_message_length': -1,
   'grpc.keepalive_time_ms': KEEPALIVE_MS,
   'grpc.keepalive_timeout_ms': KEEPALIVE_TIMEOUT_MS,
-  // A connection of its own, and no backoff inherited from an earlier one to the same address.
+  // Use a dedicated connection, which does not inherit the backoff of earlier connections to the same address.
   'grpc.use_local_subchannel_pool': 1,
-  // Replicas are near; a proxy for the way out is not the way to them.
+  // Ignore HTTP proxy variables: replicas are on the internal network.
   'grpc.enable_http_proxy': 0,
   'grpc-node.flow_control_window': RECEIVE_WINDOW_BYTES,
 };
 
-/** A channel to one replica. Throws a TypeError for a malformed address, before dialling. */
+/** Opens a channel to one replica. Throws a TypeError for a malformed address, before dialing. */
 export function openChannel(address: string, channelCredentials: ChannelCredentials | undefined): Client {
   const endpoint = parseEndpoint(address);
   const name = sentName(endpoint, channelCredentials);
@@ -33,10 +33,10 @@ export function openChannel(address: string, channelCredentials: ChannelCredenti
   return new Client(endpoint, channelCredentials ?? grpcCredentials.createInsecure(), options);
 }
 
-/** Messages stay bytes: packages/wire has the codec. */
+/** Pass-through serializer. Messages are encoded by packages/wire. */
 export const identity = (bytes: Buffer): Buffer => bytes;
 
-/** The same memory as a Buffer, which is what grpc-js wants. */
+/** Wraps the bytes in a Buffer, as grpc-js requires, without copying. */
 export function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
@@ -56,20 +56,20 @@ export const methods = {
   examine: '/grove.v1.DiagnosticsService/Examine',
 } as const;
 
-/** grpc-js wraps the cause of a failed connection in its own words; the cause alone is of use. */
+/** Extracts the underlying cause from a grpc-js connection error message. */
 export function reasonOf(details: string): string {
   const cause = /Last error: (?:Error: )?(.*?)\.? Resolution note:/s.exec(details)?.[1];
   return (cause === undefined || cause === '' ? details : cause).trim();
 }
 
-/** The server's message has the code's name and the path in front, for clients that know only gRPC's codes; a GroveError puts them there itself. */
+/** Strips the error name and path that the server prepends for generic gRPC clients. GroveError adds them itself. */
 function wordsOf({ reason, path, message }: { readonly reason: string; readonly path: string; readonly message: string }): string {
   const front = path === '' ? reason : `${reason}: ${path}`;
   if (message === front) return '';
   return message.startsWith(`${front}: `) ? message.slice(front.length + 2) : message;
 }
 
-/** What a failed call means: the ErrorInfo that Grove attaches, else what gRPC itself says. */
+/** Converts a gRPC error, using the attached ErrorInfo if there is one and the gRPC status otherwise. */
 export function toGroveError(error: ServiceError, path: string): GroveError {
   const attached = error.metadata instanceof Metadata ? error.metadata.get('grpc-status-details-bin')[0] : undefined;
   const details = attached instanceof Uint8Array ? decodeStatusDetails(attached) : null;

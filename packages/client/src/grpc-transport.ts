@@ -6,9 +6,15 @@ import type { ClientConnection, ClientTransport, ConnectionEvents } from './sess
 import { SessionStream, hostAndPort } from './session-stream';
 import { tlsSettingsOf } from './tls';
 
-/** Session streams, each on a connection of its own. */
+/**
+ * Opens Session streams, each on a dedicated connection.
+ * @internal
+ */
 export class GrpcTransport implements ClientTransport {
-  /** A token that the session has not confirmed yet. New streams carry it: the old one may have expired while there was no connection. */
+  /**
+   * A renewed token that the server has not acknowledged yet. New streams send it, because the old token may have expired while
+   * disconnected.
+   */
   token: string | null = null;
 
   constructor(private readonly credentials: ChannelCredentials | undefined) {}
@@ -22,7 +28,10 @@ export class GrpcTransport implements ClientTransport {
       : new SessionStream(endpoint, place, tls, events, metadata);
   }
 
-  /** By grpc-js, for credentials and endpoints that it alone understands. Its backoff never holds the next attempt back: that has another channel. */
+  /**
+   * Opens the stream with grpc-js, for credentials and endpoints that only it supports. Each attempt uses a new channel, so grpc-js backoff
+   * never delays it.
+   */
   private openByChannel(endpoint: string, events: ConnectionEvents, fields: readonly HeaderField[]): ClientConnection {
     const metadata = new Metadata();
     for (const { name, value } of fields) metadata.set(name, value);
@@ -47,7 +56,7 @@ export class GrpcTransport implements ClientTransport {
       close: () => {
         if (isOver) return;
         isOver = true;
-        // What was written before goes out first; a stream that does not end by itself goes with its channel.
+        // Earlier writes are sent first. Closing the channel also terminates a stream that does not end by itself.
         call.cancel();
         channel.close();
       },

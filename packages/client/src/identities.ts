@@ -2,25 +2,25 @@ import { createHash } from 'node:crypto';
 import { Right } from '@grove/wire';
 import type { Acl, Identity } from '@grove/wire';
 
-/** Identities and lists that nearly every program needs. */
+/** Common identities and ACLs. */
 
-/** Everybody. */
+/** The identity `world:anyone`, which matches every caller. */
 export const anyone: Identity = { scheme: 'world', id: 'anyone' };
 
-/** In a list: all identities that the caller has (the server puts them in its place). */
+/** An ACL placeholder that the server replaces with the caller's authenticated identities. */
 export const caller: Identity = { scheme: 'auth', id: '' };
 
-/** Whoever proves `user:password` by addAuth: the user and the base64 of SHA-1 of both, as in ZooKeeper. */
+/** Returns the `digest` identity of a user. As in ZooKeeper, its ID is the user name and the base64-encoded SHA-1 of `user:password`. */
 export function digestIdentity(user: string, password: string): Identity {
   const hash = createHash('sha1').update(`${user}:${password}`, 'utf8').digest('base64');
   return { scheme: 'digest', id: `${user}:${hash}` };
 }
 
-/** Everybody everything: what a znode has where nothing else is said. */
+/** Grants all permissions to everyone. This is the default ACL. */
 export const openAcl: readonly Acl[] = [{ rights: Right.all, identity: anyone }];
 
-/** Everybody may read, nobody anything else. */
+/** Grants only READ, to everyone. */
 export const readOnlyAcl: readonly Acl[] = [{ rights: Right.read, identity: anyone }];
 
-/** The caller everything, others nothing. */
+/** Grants all permissions to the caller and none to others. */
 export const ownAcl: readonly Acl[] = [{ rights: Right.all, identity: caller }];

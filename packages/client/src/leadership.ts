@@ -4,8 +4,10 @@ import { methods } from './grpc-channel';
 import type { MembershipOptions } from './membership';
 
 /**
- * Lets another replica lead, and answers which one does. `endpoint`: of the leader; `to`: 0 for the one that is least behind. Rejects with a GroveError: NOAUTH where a
- * superuser is set, and this is none.
+ * Transfers leadership to replica `to` (default: 0, the most up-to-date voter) and returns the new leader's ID. `endpoint` must be the
+ * current leader. Default timeout: 3,000 ms.
+ * @throws {@link GroveError} BADARGUMENTS if `endpoint` is not the leader, NOAUTH if a superuser is configured and the caller is not one,
+ * or OPERATIONTIMEOUT.
  */
 export function transferLeadership(endpoint: string, to = 0, options: MembershipOptions = {}): Promise<number> {
   return authenticatedCall(endpoint, methods.transferLeadership, (call) => encodeNumberedRequest(to, call), decodeNewLeader, options);

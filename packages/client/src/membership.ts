@@ -16,23 +16,29 @@ import { ANSWER_MS as UNARY_TIMEOUT_MS } from './unary';
 import type { UnaryOptions } from './unary';
 
 export interface MembershipOptions extends UnaryOptions {
-  /** Proofs of identities: to change the members takes the superuser's, where the connection has none. */
+  /**
+   * Credentials for the call. Changing the membership requires a superuser's, unless the connection already has that identity. Default:
+   * none.
+   */
   readonly auth?: readonly Auth[];
 }
 
 const TIMEOUT_MS = 20_000;
-/** A connection stands within so much, or another replica is tried. */
+/** Time allowed for connecting before the next replica is tried. */
 const CONNECT_MS = 3_000;
-/** As is a question answered: a replica that has no leader says so before. */
+/** Time allowed for a read. A replica without a leader reports that sooner. */
 const ANSWER_MS = 3_000;
-/** By these codes a replica says that it has done nothing, and another may. */
+/** Errors after which nothing has changed, so the call can be retried on another replica. */
 const NOTHING_DONE: ReadonlySet<number> = new Set([ErrorCode.CONNECTIONLOSS, ErrorCode.OPERATIONTIMEOUT]);
-/** Another change, or the promotion of a learner, is committed soon. */
+/** Retry delay while another change or a learner promotion is being committed. */
 const PAUSE_MS = 100;
-/** Below this feature level a replica may be of a version that passes over what it does not know. */
+/** Below this feature level, a replica may run a version that silently ignores the newer request fields. */
 const LEVEL_OF_OBSERVERS = 2;
 
-/** The members, as new as any that were told before the call. `endpoints`: host:port of replicas, tried in turn. Rejects with a GroveError. */
+/**
+ * Returns the cluster's members, using a linearizable read. Tries the endpoints in order. Default timeout: 20,000 ms.
+ * @throws {@link GroveError} CONNECTIONLOSS or OPERATIONTIMEOUT if no replica responds.
+ */
 export async function listMembers(endpoints: Endpoints, options: MembershipOptions = {}): Promise<Membership> {
   const deadlineMs = Date.now() + (options.timeoutMs ?? TIMEOUT_MS);
   const request = asBuffer(encodeListMembersRequest({ ...(await callOf(options, TIMEOUT_MS)), linearizable: true }));
@@ -40,9 +46,10 @@ export async function listMembers(endpoints: Endpoints, options: MembershipOptio
 }
 
 /**
- * Changes the members; while another change is under way it waits for that. Rejects with the GroveError of the change: OUTCOMEUNKNOWN where the
- * connection was lost with the answer, then the members tell what became of it. One with a version is done once at most. With `dryRun` nothing is
- * done, and the answer has a `dryRun`.
+ * Changes the cluster's membership and returns the result, waiting for any change in progress. A change with `version` is applied at most
+ * once. With `dryRun`, the change is only evaluated. Requires a superuser. Default timeout: 20,000 ms.
+ * @throws {@link GroveError} NOAUTH, BADARGUMENTS, BADVERSION, NEWCONFIGNOQUORUM, RECONFIGINPROGRESS, or OUTCOMEUNKNOWN if the response was
+ * lost; call {@link listMembers} to find out whether the change was applied.
  */
 export async function changeMembers(endpoints: Endpoints, change: MembershipChange, options: MembershipOptions = {}): Promise<Membership> {
   const deadlineMs = Date.now() + (options.timeoutMs ?? TIMEOUT_MS);
@@ -50,7 +57,7 @@ export async function changeMembers(endpoints: Endpoints, change: MembershipChan
   const request = asBuffer(encodeMembershipChange(change, call));
   const question = asBuffer(encodeListMembersRequest({ ...call, linearizable: true }));
   return onOne(endpoints, options, deadlineMs, async (channel, soonMs) => {
-    // One that cannot answer this is not asked for what may then have happened or not.
+    // Read first: sending the change to an unresponsive replica would leave its outcome unknown.
     const { featureLevel } = await read(channel, question, soonMs);
     if (isExtended(change) && featureLevel < LEVEL_OF_OBSERVERS) throw new GroveError(ErrorCode.BADARGUMENTS, '', TOO_LOW);
     for (;;) {
@@ -86,8 +93,8 @@ export async function callOf(options: MembershipOptions, defaultTimeoutMs = UNAR
 }
 
 /**
- * One that cannot be reached, or says that it serves nobody or has no leader, has done nothing: the next one is asked. `soonMs`: until when a
- * question is to be answered where there is another to ask.
+ * Runs `work` against each endpoint in order until one succeeds or fails with a non-retryable error. `readDeadlineMs` leaves time for the
+ * remaining endpoints.
  */
 async function onOne<T>(
   endpoints: Endpoints,
@@ -114,7 +121,7 @@ async function onOne<T>(
   throw last;
 }
 
-/** Rejects as soon as the endpoint refuses: waiting for it to come up is for those who have no other. */
+/** Waits for the channel to connect. Rejects on the first failure so that the next endpoint can be tried. */
 function connected(channel: Client, endpoint: string, deadlineMs: number): Promise<void> {
   const at = channel.getChannel();
   return new Promise((resolve, reject) => {
@@ -129,7 +136,7 @@ function connected(channel: Client, endpoint: string, deadlineMs: number): Promi
   });
 }
 
-/** The members as they are. Without an answer nothing has happened. */
+/** Reads the membership. A read has no side effects, so an unknown outcome is reported as a retryable timeout. */
 async function read(channel: Client, request: Buffer, deadlineMs: number): Promise<Membership> {
   try {
     return await send(channel, methods.listMembers, request, deadlineMs);
@@ -158,7 +165,7 @@ function send(channel: Client, method: string, request: Buffer, deadlineMs: numb
   });
 }
 
-/** A connection that broke behind the request, or a deadline, says nothing of what became of it; a replica that answers does. */
+/** Maps a lost connection or timeout to OUTCOMEUNKNOWN, unless the replica itself returned that error. */
 function failureOf(error: ServiceError): GroveError {
   const failure = toGroveError(error, '');
   const isAnswer = error.metadata.get('grpc-status-details-bin').length > 0;

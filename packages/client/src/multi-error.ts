@@ -2,7 +2,7 @@ import { ErrorCode } from '@grove/wire';
 import type { MultiPartResult } from '@grove/wire';
 import { GroveError } from './session';
 
-/** A multi that failed whole: the error of the part that made it fail, and the result of each part. */
+/** The error of a failed {@link GroveClient.multi}. Its `code` is that of the failing part. No part was applied. */
 export class MultiError extends GroveError {
   constructor(
     error: GroveError,

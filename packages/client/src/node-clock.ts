@@ -9,7 +9,7 @@ export const nodeClock: ClientClock = {
   defer: (fire) => {
     setImmediate(fire);
   },
-  // Ticks run when no microtask is left, however many of them those before have made.
+  // A nextTick callback queued from a microtask runs only after the microtask queue has drained.
   afterContinuations: (fire) => {
     void settled.then(() => process.nextTick(fire));
   },

@@ -6,15 +6,15 @@ import { MultiError } from './multi-error';
 import { GroveError, PendingRequest } from './session';
 import type { Answer, AnswerTaker } from './session';
 
-/** What a caller gets of an answer. */
+/** Maps a response to the value returned to the caller. */
 export interface Outcome<Type extends OperationType, Value> {
-  /** Called before anything behind the answer in its frame is read: an event may follow at once. */
+  /** Called synchronously, before the next item in the frame, which may be a related event. */
   of(result: ResultOf<Type>, zxid: number): Value;
-  /** A failure that tells the caller what was asked. */
+  /** An error code that resolves to a value instead of rejecting, such as NONODE for `exists`. */
   readonly unless?: { readonly code: number; readonly value: Value };
 }
 
-/** A request whose answer settles a promise. */
+/** A request whose response settles a promise. */
 export class PromisedRequest<Type extends OperationType, Value> extends PendingRequest {
   constructor(
     type: Type,
@@ -25,7 +25,7 @@ export class PromisedRequest<Type extends OperationType, Value> extends PendingR
     private readonly outcome: Outcome<Type, Value>,
     private readonly resolve: (value: Value) => void,
     private readonly reject: (error: Error) => void,
-    /** Called with the answer's code, before the promise is settled. */
+    /** Called with the response code before the promise is settled. */
     private readonly whenAnswered: ((code: number) => void) | null,
   ) {
     super(type, isWrite, options.consistency === 'linearizable' ? 2 : 0, options.minZxid ?? 0, taker);
