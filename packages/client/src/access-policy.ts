@@ -30,7 +30,7 @@ export async function readPolicy(client: GroveClient): Promise<{ readonly policy
     (mark) => mark.rights === rights && mark.identity.scheme === identity?.scheme && mark.identity.id === identity.id,
   );
   if (acl.length !== 1 || !isMarked || ofList.czxid !== stat.czxid)
-    throw new GroveError(ErrorCode.NONODE, POLICY_PATH, 'this znode is no access policy');
+    throw new GroveError(ErrorCode.NONODE, POLICY_PATH, 'this znode is not an access policy');
   const policy = decodePolicy(data);
   if (typeof policy === 'string') throw new GroveError(ErrorCode.MARSHALLINGERROR, POLICY_PATH, policy);
   return { policy, version: stat.version };
@@ -60,10 +60,10 @@ export async function changePolicy(client: GroveClient, change: (policy: AccessP
  */
 export async function newUser(name: string, password: string, { sasl = false } = {}): Promise<AccessUser> {
   if (password === '' || Buffer.byteLength(password) > PASSWORD_BYTES_MAX) {
-    throw new GroveError(ErrorCode.BADARGUMENTS, '', `a password has 1 to ${PASSWORD_BYTES_MAX} bytes`);
+    throw new GroveError(ErrorCode.BADARGUMENTS, '', `the password must be 1 to ${PASSWORD_BYTES_MAX} bytes long`);
   }
   if (sasl && !/^[ -~]+$/.test(password)) {
-    throw new GroveError(ErrorCode.BADARGUMENTS, '', 'a password for SASL is ASCII: clients encode other characters differently');
+    throw new GroveError(ErrorCode.BADARGUMENTS, '', 'a SASL password must be printable ASCII, because clients encode other characters inconsistently');
   }
   const { ln, p } = PASSWORD_COST;
   const salt = randomBytes(16);

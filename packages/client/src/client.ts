@@ -51,7 +51,7 @@ function createOperation(path: string, data: DataInput | null, options: CreateOp
   if ((options as unknown) !== 0) checkOptions(options, createTypes);
   const { ephemeral = false, container = false, ttlMs } = options;
   if (Number(ephemeral) + Number(container) + Number(ttlMs !== undefined) > 1) {
-    throw new GroveError(ErrorCode.BADARGUMENTS, path, 'a znode is ephemeral, a container or has a time to live, not two of them');
+    throw new GroveError(ErrorCode.BADARGUMENTS, path, 'ephemeral, container and ttlMs are mutually exclusive; set at most one');
   }
   return {
     type: 'create',
@@ -331,7 +331,7 @@ export class GroveClient {
   addAuth(scheme: string, credential: Auth['credential']): Promise<void> {
     if (typeof credential !== 'function') return this.prove({ scheme, credential }, () => this.remember({ scheme, credential }));
     if (scheme === 'bearer') return this.followTokens({ scheme, credential });
-    return Promise.reject(new GroveError(ErrorCode.BADARGUMENTS, '', 'only the scheme bearer takes a function'));
+    return Promise.reject(new GroveError(ErrorCode.BADARGUMENTS, '', 'a credential function is supported only for the bearer scheme'));
   }
 
   private prove({ scheme, credential }: AuthOptions, onProved: () => void = () => undefined): Promise<void> {
@@ -446,7 +446,7 @@ export class GroveClient {
     const persistent: PersistentListener = {
       options: asked,
       onEvent: listener,
-      onLost: (code) => options.onLost?.(new GroveError(code, path, 'changes were missed; read the state anew and watch again')),
+      onLost: (code) => options.onLost?.(new GroveError(code, path, 'the watch missed events; read the current state and watch again')),
     };
     const mode = isRecursive ? 'persistentRecursive' : 'persistent';
     const place = `${mode} ${path}`;
@@ -608,7 +608,7 @@ function startSession(core: SessionCore, connectTimeoutMs: number): Promise<void
           new GroveError(
             ErrorCode.CONNECTIONLOSS,
             '',
-            `no session within ${connectTimeoutMs} ms (last: ${core.lastConnectionFailure || 'no answer'})`,
+            `could not open a session within ${connectTimeoutMs} ms (last error: ${core.lastConnectionFailure || 'no response'})`,
           ),
         );
     });

@@ -10,7 +10,7 @@ const ADDRESS = /^(?!\d+$)(?:\[[0-9a-fA-F:.]+(?:%[\w.-]+)?\]|[\p{L}\p{N}_.-]+)(?
 export function parseEndpoints(endpoints: Endpoints): string[] {
   const given: unknown = typeof endpoints === 'string' ? [endpoints] : endpoints;
   if (typeof given !== 'object' || given === null || !(Symbol.iterator in given)) {
-    throw new TypeError("endpoints is neither a string nor a list; pass 'host:port,host:port'");
+    throw new TypeError("endpoints must be a string or an array, such as 'host:port,host:port'");
   }
   return [...(given as Iterable<unknown>)].flatMap((entry) => {
     if (typeof entry !== 'string') throw new TypeError(`an endpoint has type ${typeof entry}; pass 'host:port'`);

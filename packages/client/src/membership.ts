@@ -64,7 +64,7 @@ export async function changeMembers(endpoints: Endpoints, change: MembershipChan
       try {
         const membership = await send(channel, methods.changeMembers, request, deadlineMs);
         if (change.dryRun !== true || membership.dryRun !== undefined) return membership;
-        throw new GroveError(ErrorCode.UNIMPLEMENTED, '', "the replica's version knows no dry run: nothing was done");
+        throw new GroveError(ErrorCode.UNIMPLEMENTED, '', "this replica's version does not support dry runs; nothing was changed");
       } catch (error) {
         const isInProgress = error instanceof GroveError && error.code === ErrorCode.RECONFIGINPROGRESS;
         if (!isInProgress || Date.now() + PAUSE_MS >= deadlineMs) throw error;
@@ -74,7 +74,7 @@ export async function changeMembers(endpoints: Endpoints, change: MembershipChan
   });
 }
 
-const TOO_LOW = `observers, and voters that are replaced, take feature level ${LEVEL_OF_OBSERVERS}: grove member raise, once all replicas run a version that has it`;
+const TOO_LOW = `observers and voter replacement require feature level ${LEVEL_OF_OBSERVERS}; upgrade all replicas, then run grove member raise`;
 
 function isExtended({ observing = [], promoting = [], replacing = [] }: MembershipChange): boolean {
   return observing.length + promoting.length + replacing.length > 0;
@@ -158,7 +158,7 @@ function send(channel: Client, method: string, request: Buffer, deadlineMs: numb
       (error, response) => {
         const membership = response === undefined ? null : decodeMembership(response);
         if (error !== null) reject(failureOf(error));
-        else if (membership === null) reject(new GroveError(ErrorCode.MARSHALLINGERROR, '', 'an answer that cannot be read'));
+        else if (membership === null) reject(new GroveError(ErrorCode.MARSHALLINGERROR, '', 'the response could not be decoded'));
         else resolve(membership);
       },
     );

@@ -87,7 +87,7 @@ export function checkReadOptions(options: unknown): void {
 export function checkPart(part: { readonly type: string; readonly kind?: string; readonly ephemeral?: unknown }): void {
   checkOptions(part, partTypes);
   if (part.ephemeral === true && part.kind !== 'ephemeral')
-    throw new TypeError("a part of a multi takes kind: 'ephemeral', not ephemeral: true");
+    throw new TypeError("in a multi part, use kind: 'ephemeral' instead of ephemeral: true");
 }
 
 export function checkReadParts<Part>(parts: readonly Part[]): readonly Part[] {

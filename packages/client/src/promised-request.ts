@@ -40,7 +40,7 @@ export class PromisedRequest<Type extends OperationType, Value> extends PendingR
     }
     const result = answer.resultToKeep();
     if (result === null || result.type !== this.type) {
-      this.reject(new GroveError(ErrorCode.MARSHALLINGERROR, this.path, 'the answer cannot be read'));
+      this.reject(new GroveError(ErrorCode.MARSHALLINGERROR, this.path, 'the response could not be decoded'));
       return;
     }
     if (!answer.isKept) detachResult(result);
