@@ -1,10 +1,10 @@
 import type { MessageEvents, MessageFault } from './message-reader';
 import type { UnfinishedShare } from './unfinished';
 
-/** Memory that is taken for a body, over what has come of it. */
+/** The buffer grows to this multiple of the bytes received so far. */
 const AHEAD = 2;
 
-/** Puts a body together that is one message, to the end of its stream, as HTTP has them: nothing says before how long it will be. */
+/** Reassembles a plain HTTP body: a single message of unknown length that ends with the stream. */
 export class BodyReader {
   readonly isWithinMessage = false;
   private body = Buffer.alloc(0);
@@ -17,7 +17,7 @@ export class BodyReader {
     private readonly unfinished: UnfinishedShare,
   ) {}
 
-  /** @throws ProtocolError where too much has not come whole, much of it of this connection */
+  /** @throws ProtocolError if the reassembly budget is exhausted and this connection holds a large share of it */
   take(part: Buffer): void {
     if (this.isOver) return;
     const length = this.length + part.length;
@@ -31,7 +31,7 @@ export class BodyReader {
     }
   }
 
-  /** That was all: hands it on, were it nothing. */
+  /** Delivers the body at the end of the stream, even if it is empty. */
   end(): void {
     if (this.isOver) return;
     const message = this.body.subarray(0, this.length);
@@ -39,14 +39,14 @@ export class BodyReader {
     this.events.onMessage(message, false);
   }
 
-  /** Forgets what has come, and reads no more. */
+  /** Discards the partial body and ignores further data. */
   drop(): void {
     this.unfinished.release(this.body.length);
     this.body = Buffer.alloc(0);
     this.isOver = true;
   }
 
-  /** False: there is none. */
+  /** Grows the buffer. Returns false if the reassembly budget is exhausted. */
   private makeRoom(length: number): boolean {
     if (length <= this.body.length) return true;
     const bytes = Math.min(this.bytesMax, AHEAD * length);

@@ -1,7 +1,10 @@
-/** A client that had more calls broken off is told anew that they are over, which costs a frame. */
+/** Number of streams to remember. Data on an older reset stream only costs another RST_STREAM frame. */
 const REMEMBERED_MAX = 1_000;
 
-/** Calls that were broken off here, the newest: the other side may send to them until it has heard so, which is no error (RFC 9113, section 5.1). */
+/**
+ * Streams that this side reset recently. The peer may keep sending on them until it receives the RST_STREAM, which is not an error (RFC
+ * 9113, section 5.1).
+ */
 export class BrokenStreams {
   private readonly streams = new Set<number>();
 

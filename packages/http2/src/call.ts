@@ -2,41 +2,50 @@ import type { HeaderField, Headers } from './header-fields';
 import type { MessageFault } from './message-reader';
 import type { ErrorCode } from './protocol-error';
 
-/** What a call tells its owner. Behind `onEnd` of both halves, and behind `onLost`, nothing comes any more. */
+/** Events of a call. None are delivered after both directions have ended, or after `onLost`. */
 export interface CallEvents {
-  /** The answer's header fields, or its trailers; a client's alone. */
+  /** Receives the response headers or trailers. Client only. */
   onHeaders?(headers: Headers): void;
-  /** The next message, whole. It may lie in memory that it shares with what came with it. */
+  /** Receives a complete message. The buffer may share memory with other data from the same read. */
   onMessage(message: Buffer): void;
-  /** The next message, compressed. Without this, one of these breaks the call off. */
+  /** Receives a compressed message. If this is not set, a compressed message resets the stream. */
   onCompressed?(message: Buffer): void;
-  /** A message of so many bytes is not taken, and nothing behind it is read. Without this, one of these breaks the call off. */
+  /**
+   * Reports a rejected message of `bytes` bytes; no further messages are read. If this is not set, a rejected message resets the stream.
+   */
   onFault?(fault: MessageFault, bytes: number): void;
-  /** The other side will send no more. */
+  /** The peer has half-closed the stream. */
   onEnd(): void;
-  /** The other side has broken the call off, or the connection is gone. */
+  /** The peer reset the stream, or the connection closed. */
   onLost(): void;
 }
 
-/** One call, which is one stream of HTTP/2: messages as bytes in both directions. */
+/** A call on one HTTP/2 stream, with raw byte messages in both directions. */
 export interface ByteCall {
-  /** A server's answer begins. */
+  /** Sends the headers that start a request or response. */
   sendHeaders(fields: readonly HeaderField[]): void;
-  /** `bytes` belong to the call until `written`, which comes when they have left the process, or never will, in the order of the messages. */
+  /**
+   * Sends a length-prefixed message. `bytes` must not be modified until `written` runs, which happens in message order once the bytes have
+   * left the process or been discarded.
+   */
   sendMessage(bytes: Uint8Array, written?: () => void): void;
-  /** The same without a prefix, as HTTP has bodies; some bytes. */
+  /** Like `sendMessage`, but without a length prefix, for plain HTTP bodies. `bytes` must not be empty. */
   sendBytes(bytes: Buffer, written?: () => void): void;
   /** Writes to the socket now, unless other calls of the connection could share that write. */
   flushIfAlone?(): void;
-  /** What comes is no messages with prefixes but one without, to the end of the other half. To be called before any of it has come. */
+  /** Treats the incoming data as one plain HTTP body instead of length-prefixed messages. Must be called before any data arrives. */
   takeBody(): void;
   /**
-   * Ends this half behind what was sent, a server's with trailers (which are all of the answer where it has not begun); `sent` when that is on its way. A server's end is that of the call:
-   * a client that has not closed its half is told to send no more (RFC 9113, section 8.1).
+   * Half-closes the stream after the queued data. A server passes trailers, which form the entire response if no headers were sent. `sent`
+   * runs once the final frame is on its way.
+   * On a server this ends the call: a client that has not half-closed is told to stop sending (RFC 9113, section 8.1).
    */
   end(trailers?: readonly HeaderField[], sent?: () => void): void;
-  /** Nothing more of the connection is read until what this answers is called: for an owner who cannot take the next message yet. What came in one piece with a message still comes. */
+  /**
+   * Applies backpressure: pauses reading from the connection until the returned function is called. Messages in the data being processed
+   * are still delivered.
+   */
   hold(): () => void;
-  /** Breaks the call off, with CANCEL where no other code is given; what waits for a window is dropped. */
+  /** Resets the stream with `code` (default CANCEL) and drops any data blocked by flow control. */
   cancel(code?: ErrorCode): void;
 }

@@ -28,56 +28,65 @@ import { SendLimits, SendQueue } from './send-queue';
 import { UnfinishedShare, type Unfinished } from './unfinished';
 
 export interface ConnectionOptions {
-  /** What the other side may send, in each call and in all, before it was read. At least 65,535. */
+  /** Flow-control window, per stream and for the connection, in bytes. At least 65,535. */
   readonly receiveWindowBytes: number;
-  /** The largest message that is taken. */
+  /** Maximum size of a received message, in bytes. */
   readonly messageBytesMax: number;
-  /** Of a message that has not come whole: memory that is taken for it at once; above, as it comes (`message-reader.ts`). */
+  /**
+   * Maximum memory allocated up front for a partially received message, in bytes. Larger buffers grow as data arrives (see
+   * `message-reader.ts`).
+   */
   readonly promisedBytesMax: number;
-  /** What such messages, and blocks of header fields, take of all connections that are given the same; where it is not given, what they like. */
+  /**
+   * Memory budget for partial messages and header blocks, shared by all connections that are given the same object. Unlimited by default.
+   */
   readonly unfinished?: Unfinished;
-  /** The largest frame that is taken, 16,384 to 16,777,215; where it is not given, the largest there is: a message is seldom cut, and each frame costs. */
+  /** Maximum size of a received frame, from 16,384 to 16,777,215 bytes. Defaults to the largest, so that messages are rarely split. */
   readonly frameBytesMax?: number;
-  /** Calls that the other side may have open at a time; 0 at a client. */
+  /** Maximum number of concurrent calls from the peer. 0 on a client. */
   readonly callsMax: number;
-  /** Time between pings, and how long an answer may take until the connection is given up. */
+  /** Interval between keepalive pings. The connection closes if nothing arrives within `keepaliveTimeoutMs` of a ping. */
   readonly keepaliveMs: number;
   readonly keepaliveTimeoutMs: number;
-  /** What reads of strangers share; where it is not given, all that comes is read at once. */
+  /** Shares read time fairly among untrusted connections. By default, all input is processed immediately. */
   readonly turns?: ReadingTurns;
   /** Receives exceptions thrown while input is handled; the connection then closes with INTERNAL_ERROR. Without it, they propagate. */
   readonly onException?: (error: unknown) => void;
 }
 
 export interface ConnectionEvents {
-  /** The other side calls; at a server. `isCut`: it sent more header fields than are taken, and some are left out. */
+  /** Handles an incoming call on a server. `isCut` is true if the headers exceeded the size limit and were truncated. */
   onCall(call: ByteCall, headers: Headers, isCut: boolean): CallEvents;
-  /** The connection is gone; comes once, behind the `onLost` of its calls. */
+  /** Called once when the connection closes, after `onLost` of its calls. */
   onClosed(reason: string): void;
 }
 
-/** As large as HTTP/2 has frames. */
+/** The largest frame that HTTP/2 allows. */
 const FRAME_BYTES_MAX = 2 ** 24 - 1;
-/** While so much has not left for the socket, a server reads no more: each frame can cause an answer. */
+/** A server stops reading while more than this is waiting for the socket, because every received frame can trigger a response. */
 const UNSENT_BYTES_MAX = 4 * 1024 * 1024;
-/** While so much waits for windows, which the other side opens as it reads, a server takes no more calls. */
+/** A server refuses new calls while more than this is blocked by flow control or waiting for the socket. */
 const WAITING_BYTES_MAX = 64 * 1024 * 1024;
-/** Calls that the other side may break off at once before they are answered, itself or by an error, and how many more a second: each is work that its bound of calls does not count. */
+/**
+ * Token bucket (burst and refill rate) for streams that the peer resets or causes to be reset. Such streams cost work but do not count
+ * toward the concurrent call limit.
+ */
 const RESETS_MAX = 10_000;
 const RESETS_PER_SECOND = 1_000;
 const PING_BYTES = 8;
-/** Of the ping behind which a client has heard that no further calls are taken. */
+/** Payload of the PING that follows the first GOAWAY. Its ACK shows that the client has received the GOAWAY. */
 const FAREWELL = Buffer.from('farewell', 'latin1');
-/** How long its answer is waited for. */
+/** Maximum time to wait for that PING's ACK. */
 const FAREWELL_MS = 1_000;
-/** The head and the data of one frame: most reads bring no more, and need no look at the time. */
+/** Parser steps that run without checking the clock. Two cover one frame's header and data, which is all that most reads contain. */
 const STEPS_WITHOUT_CLOCK = 2;
 const PRIORITY_BYTES = 5;
 const noBytes = Buffer.alloc(0);
 
 /**
- * One side of an HTTP/2 connection (RFC 9113) that carries gRPC calls, messages as bytes. It speaks to any implementation, and does the little that such calls need: no priorities,
- * no pushes, no fields that are remembered. What is received is handed on at once, so windows are given back as it comes.
+ * One end of an HTTP/2 connection (RFC 9113) that carries gRPC calls as raw byte messages. It interoperates with any implementation, but
+ * omits priorities, server push and the HPACK dynamic table for sent headers. Received data is delivered immediately, so flow-control
+ * windows are replenished as data arrives.
  */
 export class Connection implements FrameEvents, Reader, CallOwner {
   readonly outbox: Outbox;
@@ -87,30 +96,30 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   private readonly limits = new SendLimits();
   private readonly reader: FrameReader;
   private readonly decoder = new HeaderDecoder();
-  /** A block of header fields that goes on in CONTINUATION frames. */
+  /** A header block that is waiting for CONTINUATION frames. */
   private block: HeaderBlock | null = null;
   private prefaceLeft: Buffer;
-  /** What came and could not be read at once; the socket is paused meanwhile. */
+  /** Received bytes that have not been processed yet. The socket is paused until they are. */
   private unread: Buffer | null = null;
-  /** Why nothing is read: so many owners of calls want to be asked again first; what was sent has to leave. */
+  /** Reasons for pausing reads: active `hold` calls, a full socket buffer, or waiting for the read scheduler. */
   private holds = 0;
   private isHeldBack = false;
   private isWaitingForTurn = false;
-  /** Windows were opened; what they make room for is sent when what came is read: it would be tried for each of very many frames. */
+  /** True if a send window has grown. Blocked data is sent once after the read, not after each of possibly many frames. */
   private hasOpened = false;
   private resets = RESETS_MAX;
   private resetsMs = performance.now();
-  /** Received, and not yet given back to the other side. */
+  /** Bytes received but not yet credited back with a WINDOW_UPDATE. */
   private unreturnedBytes = 0;
   private lastCall: number;
   private isClosed = false;
-  /** A server's end: the client was told, then has heard it. */
+  /** Graceful shutdown state of a server: 'told' after the first GOAWAY, 'heard' once the client has acknowledged it. */
   private leaving: 'no' | 'told' | 'heard' = 'no';
   private farewellTimer: NodeJS.Timeout | null = null;
   private readonly whenDrained: (() => void)[] = [];
   private readonly keepalive: Keepalive;
 
-  /** `socket`: connected, or about to be; it is the connection's own from now on. */
+  /** Takes ownership of `socket`, which must be connected or connecting. */
   constructor(
     private readonly socket: Duplex,
     private readonly role: 'client' | 'server',
@@ -139,7 +148,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     );
   }
 
-  /** A client's call of `path`, `/package.Service/Method`. */
+  /** Starts a call on a client. `path` has the form `/package.Service/Method`. */
   call(path: string, authority: string, scheme: 'http' | 'https', events: CallEvents, metadata: readonly HeaderField[] = []): ByteCall {
     this.lastCall += 2;
     const call = this.open(this.lastCall, events);
@@ -159,14 +168,14 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     return this.calls.size === 1;
   }
 
-  /** Gives what was sent to the socket now, and not behind the callback that runs. */
+  /** Writes buffered output to the socket now, instead of after the current callback. */
   flush(): void {
     this.outbox.flush();
   }
 
   /**
-   * A server's: tells the client to call elsewhere, takes what it had sent before it heard that, and ends with the last of those calls (RFC 9113, section 6.8).
-   * `drained` when no call is left and none will come.
+   * Starts a graceful shutdown on a server (RFC 9113, section 6.8): sends GOAWAY, accepts the calls that the client sent before receiving
+   * it, and closes after the last call. `drained` runs once no calls remain and no more can start.
    */
   drain(drained?: () => void): void {
     if (drained !== undefined) this.whenDrained.push(drained);
@@ -179,7 +188,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     this.farewellTimer.unref();
   }
 
-  /** All that it had called before has come: a call with a higher number is the client's to make elsewhere. */
+  /** Every call sent before the first GOAWAY has now arrived. The client must retry later streams elsewhere. */
   private onFarewellHeard(): void {
     if (this.leaving !== 'told' || this.isClosed) return;
     this.leaving = 'heard';
@@ -192,7 +201,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     for (const drained of this.whenDrained.splice(0)) drained();
   }
 
-  /** Cuts the connection; `onClosed` has been called when it returns. */
+  /** Closes the connection immediately. `onClosed` runs before this returns. */
   destroy(): void {
     this.closed('it was given up');
   }
@@ -237,10 +246,10 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     else if (type === frameType.priority) this.onPriority(stream, payload);
   }
 
-  /** Nobody here has a use for it (RFC 9113, section 5.3.2). */
+  /** Validates a PRIORITY frame and otherwise ignores it (RFC 9113, section 5.3.2). */
   private onPriority(stream: number, payload: Buffer): void {
     if (stream === 0) throw new ProtocolError(errorCode.protocolError, 'a priority of no stream');
-    // It may be of a stream that is not open yet, which cannot be broken off.
+    // The frame may refer to an idle stream, which cannot be reset.
     if (payload.length !== PRIORITY_BYTES && stream <= this.lastCall) this.refuseOrBreakOff(stream, errorCode.frameSizeError);
   }
 
@@ -254,7 +263,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     else this.waitForTurn();
   }
 
-  /** Reads what came, as far as nothing stands against it. */
+  /** Processes buffered input until reading is paused or the time slice ends. */
   readOn(): void {
     this.isWaitingForTurn = false;
     if (this.isClosed) return;
@@ -284,7 +293,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     this.options.onException(error);
   }
 
-  /** Lets the socket tell of more where there is nothing to be read first. */
+  /** Resumes the socket if reading is not paused and no buffered input remains. */
   private goOn(): void {
     if (this.isClosed) return;
     if (this.holds > 0 || this.isHeldBack) this.socket.pause();
@@ -301,7 +310,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     else turns.later(this);
   }
 
-  /** Reads nothing more until what it answers is called. */
+  /** Pauses reading until the returned function is called. */
   readonly hold = (): (() => void) => {
     this.holds += 1;
     let isHeld = true;
@@ -313,7 +322,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     };
   };
 
-  /** Reads no more until what waits has left: who does not read is not read. */
+  /** Applies backpressure to a peer that is not reading: stops reading from it until the socket drains. */
   private holdBack(): void {
     this.outbox.flush();
     if (this.isClosed || this.isHeldBack || !this.socket.writableNeedDrain) return;
@@ -347,7 +356,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     return smallFrame(frameType.settings, 0, 0, payload);
   }
 
-  /** Gives half of a window back at a time. Answers what is not given back of what was received. */
+  /** Sends a WINDOW_UPDATE once half of the window is used. Returns the number of bytes not yet credited back. */
   private received(stream: number, unreturned: number): number {
     if (unreturned * 2 < this.options.receiveWindowBytes) return unreturned;
     this.outbox.push(numberFrame(frameType.windowUpdate, stream, unreturned));
@@ -373,7 +382,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
 
   private endIfDrained(): void {
     if (this.leaving !== 'heard' || this.calls.size > 0 || this.isClosed) return;
-    // Answers to what still comes would be written behind the end, which breaks the socket off with all that has not left.
+    // Close the outbox first: a write after `end` would destroy the socket and lose its unsent data.
     this.outbox.flush();
     this.outbox.close();
     this.socket.end();
@@ -396,7 +405,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     this.forget(call.stream);
   };
 
-  /** An error of one stream ends that alone (RFC 9113, section 5.4.2). */
+  /** Resets one stream. A stream error does not affect the connection (RFC 9113, section 5.4.2). */
   private breakOff(call: OpenCall, code: ErrorCode): void {
     call.breakOff(code);
     if (this.role === 'server') this.countReset();
@@ -408,14 +417,14 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     else this.breakOff(call, code);
   }
 
-  /** The same of a stream that is no call, or not any more. */
+  /** Resets a stream that has no open call. */
   private refuse(stream: number, code: ErrorCode): void {
     this.outbox.push(numberFrame(frameType.rstStream, stream, code));
     this.broken.add(stream);
     if (this.role === 'server') this.countReset();
   }
 
-  /** Only header fields open a stream. */
+  /** Rejects a frame on stream 0 or on an idle stream. Only HEADERS can open a stream. */
   private refuseIdle(stream: number, what: string): void {
     if (stream === 0 || stream > this.lastCall) throw new ProtocolError(errorCode.protocolError, `${what} of no stream`);
   }
@@ -533,7 +542,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
       throw new ProtocolError(errorCode.frameSizeError, 'settings that are cut off');
     if (isAck) return;
     for (let at = 0; at < payload.length; at += 6) this.onSetting(payload.readUInt16BE(at), payload.readUInt32BE(at + 2));
-    // The other side goes by its new windows from the answer on: what they make room for comes behind it.
+    // The peer applies its new window size once it receives the ACK, so send the ACK before any newly unblocked data.
     this.outbox.push(smallFrame(frameType.settings, flag.ack, 0, noBytes));
     this.hasOpened = true;
   }
@@ -576,7 +585,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     this.closed(reason);
   }
 
-  /** `last`: the highest stream that is, or may yet be, taken. */
+  /** Sends GOAWAY. `last` is the highest stream ID that was or may still be processed. */
   private sayGoodbye(code: ErrorCode, last = this.role === 'server' ? this.lastCall : 0): void {
     const payload = Buffer.alloc(8);
     payload.writeUInt32BE(last, 0);
@@ -604,7 +613,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
       try {
         call.events.onLost();
       } catch (error) {
-        // The other calls must still release what they hold.
+        // The remaining calls must still release their resources.
         this.report(error);
       }
     }
@@ -618,7 +627,7 @@ function fourBytes(payload: Buffer): number {
   return payload.readUInt32BE(0);
 }
 
-/** Some frames are about the connection alone. */
+/** Rejects a connection-level frame that has a stream ID. */
 function refuseStream(stream: number, what: string): void {
   if (stream !== 0) throw new ProtocolError(errorCode.protocolError, `${what} of a stream`);
 }

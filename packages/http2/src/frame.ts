@@ -1,6 +1,6 @@
 import { errorCode, ProtocolError } from './protocol-error';
 
-/** Types of frames (RFC 9113, section 6). */
+/** Frame types (RFC 9113, section 6). */
 export const frameType = {
   data: 0x0,
   headers: 0x1,
@@ -16,7 +16,7 @@ export const frameType = {
 
 export const flag = { ack: 0x1, endStream: 0x1, endHeaders: 0x4, padded: 0x8, priority: 0x20 } as const;
 
-/** Parameters of SETTINGS (RFC 9113, section 6.5.2). */
+/** SETTINGS parameters (RFC 9113, section 6.5.2). */
 export const setting = {
   headerTableSize: 0x1,
   enablePush: 0x2,
@@ -27,16 +27,16 @@ export const setting = {
 } as const;
 
 export const FRAME_HEAD_BYTES = 9;
-/** What a client sends before its first frame. */
+/** The client connection preface, sent before the first frame. */
 export const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 'latin1');
-/** A window and a frame before anything was agreed. */
+/** Default window and frame sizes, in effect until SETTINGS changes them. */
 export const INITIAL_WINDOW_BYTES = 65_535;
 export const INITIAL_FRAME_BYTES_MAX = 16_384;
 export const WINDOW_BYTES_MAX = 2 ** 31 - 1;
-/** Frames other than DATA are small: longer ones are refused before they are gathered. */
+/** Size limit for frames other than DATA. Larger ones are rejected before they are buffered. */
 const CONTROL_FRAME_BYTES_MAX = 65_536;
 
-/** Writes the nine bytes before a frame's payload. */
+/** Writes the 9-byte frame header. */
 export function writeFrameHead(into: Buffer, at: number, length: number, type: number, flags: number, stream: number): void {
   into[at] = length >>> 16;
   into[at + 1] = length >>> 8;
@@ -46,7 +46,7 @@ export function writeFrameHead(into: Buffer, at: number, length: number, type: n
   into.writeUInt32BE(stream, at + 5);
 }
 
-/** A frame with a small payload, in memory of its own. */
+/** Builds a frame in a new buffer, copying the payload. */
 export function smallFrame(type: number, flags: number, stream: number, payload: Uint8Array): Buffer {
   const frame = Buffer.allocUnsafe(FRAME_HEAD_BYTES + payload.length);
   writeFrameHead(frame, 0, payload.length, type, flags, stream);
@@ -54,7 +54,7 @@ export function smallFrame(type: number, flags: number, stream: number, payload:
   return frame;
 }
 
-/** A frame whose payload is one number of four bytes: RST_STREAM, WINDOW_UPDATE. */
+/** Builds a frame whose payload is one 32-bit integer: RST_STREAM or WINDOW_UPDATE. */
 export function numberFrame(type: number, stream: number, value: number): Buffer {
   const payload = Buffer.allocUnsafe(4);
   payload.writeUInt32BE(value, 0);
@@ -62,38 +62,41 @@ export function numberFrame(type: number, stream: number, value: number): Buffer
 }
 
 export interface FrameEvents {
-  /** A DATA frame begins; `bytes`: its length with padding, which is what the windows count. */
+  /** A DATA frame begins. `bytes` is its length including padding, which is what flow control counts. */
   onDataHead(stream: number, bytes: number): void;
-  /** Some bytes of its data, as they came; `isEnd`: the last of the stream. They may be empty. */
+  /** Receives part of a DATA frame, possibly empty. `isEnd` marks the last part of the stream. */
   onData(stream: number, part: Buffer, isEnd: boolean): void;
-  /** Any other frame, whole. */
+  /** Receives a complete frame of any other type. */
   onFrame(type: number, flags: number, stream: number, payload: Buffer): void;
 }
 
 const noBytes = Buffer.alloc(0);
 
 /**
- * Cuts a connection's bytes into frames. The data of DATA frames are handed on piece by piece, in the memory they came in; other frames are
- * put together first.
+ * Splits a connection's bytes into frames. Unpadded DATA payloads are passed on in pieces, without copying. Other frames are reassembled
+ * first.
  */
 export class FrameReader {
-  /** The bytes of a head, or of a frame, that is put together; null: none is. A frame's have memory for all of it: it may come in very small pieces. */
+  /** Buffer for a partial frame header or frame, or null. It is allocated at full size, because a frame may arrive in many small pieces. */
   private held: Buffer | null = null;
   private heldBytes = 0;
-  /** The frame that is put together has been told of already. */
+  /** True if `onDataHead` has already been called for the buffered frame. */
   private isTold = false;
-  /** Of the DATA frame that is passed through; -1: none is. */
+  /** Bytes remaining in the current DATA frame, or -1 outside one. */
   private dataLeft = -1;
   private dataStream = 0;
   private dataEnds = false;
 
   constructor(
     private readonly events: FrameEvents,
-    /** As told to the other side (SETTINGS_MAX_FRAME_SIZE). */
+    /** The advertised SETTINGS_MAX_FRAME_SIZE. */
     private readonly frameBytesMax: number,
   ) {}
 
-  /** Takes the next bytes of the connection, while it `mayGoOn`. Answers how many it took. @throws ProtocolError */
+  /**
+   * Parses input while `shouldContinue` returns true. Returns the number of bytes consumed.
+   * @throws ProtocolError
+   */
   take(chunk: Buffer, mayGoOn: () => boolean): number {
     let at = 0;
     while (at < chunk.length && mayGoOn()) {
@@ -110,7 +113,7 @@ export class FrameReader {
     return at;
   }
 
-  /** Reads the frame at the start of `bytes`, or holds them where they are not all of it. Answers what was used. */
+  /** Parses the frame at the start of `bytes`, or buffers it if it is incomplete. Returns the number of bytes consumed. */
   private frameIn(bytes: Buffer): number {
     if (bytes.length < FRAME_HEAD_BYTES) return this.hold(Buffer.allocUnsafe(FRAME_HEAD_BYTES), bytes);
     const length = lengthOf(bytes);
@@ -170,7 +173,10 @@ function lengthOf(head: Buffer): number {
   return ((head[0] ?? 0) << 16) | ((head[1] ?? 0) << 8) | (head[2] ?? 0);
 }
 
-/** The payload of a padded DATA or HEADERS frame without its padding (RFC 9113, section 6.1). @throws ProtocolError */
+/**
+ * Strips the padding from a DATA or HEADERS payload (RFC 9113, section 6.1).
+ * @throws ProtocolError
+ */
 export function withoutPadding(payload: Buffer): Buffer {
   const padding = payload[0];
   if (padding === undefined || padding >= payload.length) throw new ProtocolError(errorCode.protocolError, 'more padding than payload');

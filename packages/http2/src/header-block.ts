@@ -1,12 +1,15 @@
 import { errorCode, ProtocolError } from './protocol-error';
 import type { UnfinishedShare } from './unfinished';
 
-/** Far above what is taken of a call's fields: one that has more is refused alone, which takes the whole block, for the tables of both sides must stay the same. */
+/**
+ * Far above the header size limit of a call. To reject only that call, the entire block must still be decoded, so that both HPACK tables
+ * stay in sync.
+ */
 const BLOCK_BYTES_MAX = 1024 * 1024;
-/** As many as that has where they are as long as HTTP/2 has them at least. */
+/** `BLOCK_BYTES_MAX` divided by 16 KiB, the smallest frame size limit in HTTP/2. */
 const CONTINUATIONS_MAX = 64;
 
-/** A block of header fields that goes on in CONTINUATION frames (RFC 9113, section 6.10). */
+/** A header block that spans CONTINUATION frames (RFC 9113, section 6.10). */
 export class HeaderBlock {
   private readonly parts: Buffer[] = [];
   private bytes = 0;
@@ -20,14 +23,16 @@ export class HeaderBlock {
     this.keep(first);
   }
 
-  /** @throws ProtocolError where it is too long: who does not read it to its end cannot read the next one */
+  /**
+   * @throws ProtocolError if the block is too large. This is a connection error, because later blocks cannot be decoded without this one.
+   */
   add(payload: Buffer): void {
-    // Empty ones would otherwise never end it.
+    // Reject empty frames, which could otherwise extend the block forever.
     if (this.bytes + payload.length > BLOCK_BYTES_MAX || this.parts.length > CONTINUATIONS_MAX || payload.length === 0) throw tooMany();
     this.keep(payload);
   }
 
-  /** All of it; it is kept no longer. */
+  /** Returns the complete block and releases its share of the budget. */
   take(): Buffer {
     this.drop();
     return Buffer.concat(this.parts);
@@ -41,7 +46,7 @@ export class HeaderBlock {
   private keep(part: Buffer): void {
     if (!this.unfinished.take(part.length)) throw tooMany();
     this.bytes += part.length;
-    // Its own memory: what it lies in may be reused before the rest comes.
+    // Copy the part, because the source buffer may be reused before the rest arrives.
     this.parts.push(Buffer.from(part));
   }
 }

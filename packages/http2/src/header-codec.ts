@@ -2,20 +2,23 @@ import { indexOfField, indexOfName, staticTable, type HeaderField, type Headers 
 import { decodeHuffman } from './huffman';
 import { errorCode, ProtocolError } from './protocol-error';
 
-/** What a table of fields may hold where nothing else is agreed (RFC 7541, section 4.2): each field counts its letters and 32. */
+/** Default size of the HPACK dynamic table (RFC 7541, section 4.2). An entry counts as its name and value lengths plus 32. */
 export const TABLE_BYTES_MAX = 4_096;
 const ENTRY_BYTES = 32;
 const COLON = 0x3a;
 const capitals = /[A-Z]/;
-/** All fields of one block, counted alike; the other side is told (SETTINGS_MAX_HEADER_LIST_SIZE). */
+/** Limit for all fields of one block, measured like table entries. Advertised as SETTINGS_MAX_HEADER_LIST_SIZE. */
 export const LIST_BYTES_MAX = 65_536;
 
-/** A table of no bytes, as the first word of a block: whoever has told of a smaller one waits for such a word (RFC 7541, section 4.2). */
+/**
+ * A dynamic table size update to 0, sent at the start of each block. A peer that has lowered the table size requires such an update (RFC
+ * 7541, section 4.2).
+ */
 const NO_TABLE = Buffer.of(0x20);
 
 /**
- * One block of fields, each as a literal that is not remembered (RFC 7541, section 6.2.2), without Huffman's code: whoever reads it needs no table, and
- * a call has a handful. Fields that the static table holds whole are one byte.
+ * Encodes a header block as literals without indexing (RFC 7541, section 6.2.2) or Huffman coding, since a call has only a few headers. A
+ * field that matches a static table entry takes one byte.
  */
 export function encodeHeaders(fields: readonly HeaderField[]): Buffer {
   const parts: Buffer[] = [NO_TABLE];
@@ -38,7 +41,7 @@ function encodeString(text: string): Buffer {
   return Buffer.concat([encodeInteger(bytes.length, 7, 0), bytes]);
 }
 
-/** An integer with a prefix of so many bits (RFC 7541, section 5.1); `above`: the bits above the prefix. */
+/** Encodes a prefixed integer (RFC 7541, section 5.1). `above` holds the bits above the prefix. */
 function encodeInteger(value: number, prefixBits: number, above: number): Buffer {
   const most = (1 << prefixBits) - 1;
   if (value < most) return Buffer.of(above | value);
@@ -49,20 +52,23 @@ function encodeInteger(value: number, prefixBits: number, above: number): Buffer
   return Buffer.from(bytes);
 }
 
-/** Reads the blocks of one connection in their order: fields may refer to those of blocks before (RFC 7541). */
+/** HPACK decoder for one connection (RFC 7541). Blocks must be decoded in order, because they can refer to fields of earlier blocks. */
 export class HeaderDecoder {
-  /** The newest first. */
+  /** The dynamic table, newest entry first. */
   private readonly table: HeaderField[] = [];
   private tableBytes = 0;
   private tableBytesMax = TABLE_BYTES_MAX;
-  /** Of the last block: it had more fields than are taken, and what is above the bound was left out. */
+  /** True if the last block exceeded the size limit and its excess fields were dropped. */
   isCut = false;
-  /** Of the last block: names or an order that HTTP/2 does not have (RFC 9113, sections 8.2.1 and 8.3). */
+  /** True if the last block had invalid field names or field order (RFC 9113, sections 8.2.1 and 8.3). */
   isMalformed = false;
-  /** Of the last block: fields whose names begin with a colon. */
+  /** Number of pseudo-header fields in the last block. */
   pseudoFields = 0;
 
-  /** All of the block is read whatever it holds: later ones refer to it. @throws ProtocolError */
+  /**
+   * Always decodes the entire block, because later blocks may refer to it.
+   * @throws ProtocolError
+   */
   decode(block: Buffer): Headers {
     const headers = new Map<string, string>();
     const reader = new BlockReader(block);
@@ -88,7 +94,7 @@ export class HeaderDecoder {
     return headers;
   }
 
-  /** Null: it was a change of the table's size. */
+  /** Decodes one field. Returns null for a dynamic table size update. */
   private field(reader: BlockReader, isBehindFields: boolean): HeaderField | null {
     const first = reader.peek();
     if ((first & 0x80) !== 0) return this.entry(reader.integer(7));
@@ -140,13 +146,13 @@ export class HeaderDecoder {
   }
 }
 
-/** Fields that tables hold lately: what ten thousand connections of one kind of client remember is one memory. */
+/** Interns recently indexed fields, so that thousands of connections from similar clients share one copy of each. */
 const known = new Map<string, HeaderField>();
 const KNOWN_MAX = 1_000;
 const KNOWN_LETTERS_MAX = 256;
 
 function shared(name: string, value: string): HeaderField {
-  // Its length tells where the name ends, whatever it holds.
+  // The length prefix makes the key unambiguous for any name.
   const key = `${name.length} ${name}${value}`;
   const field = known.get(key) ?? { name, value };
   if (key.length > KNOWN_LETTERS_MAX) return field;

@@ -1,4 +1,4 @@
-/** Fields by their names in small letters; values of one name are joined with commas (RFC 9110, section 5.3). */
+/** Header values by lowercase name. Repeated fields are joined with commas (RFC 9110, section 5.3). */
 export type Headers = ReadonlyMap<string, string>;
 
 export interface HeaderField {
@@ -80,12 +80,12 @@ staticTable.forEach(({ name, value }, i) => {
   if (value !== '') indexes.set(`${name} ${value}`, i + 1);
 });
 
-/** The index of a field that the static table holds whole; 0: it does not. */
+/** Returns the static table index of an exact name and value match, or 0. */
 export function indexOfField({ name, value }: HeaderField): number {
   return value === '' ? 0 : (indexes.get(`${name} ${value}`) ?? 0);
 }
 
-/** The index of the first field of that name in the static table; 0: there is none. */
+/** Returns the first static table index with this name, or 0. */
 export function indexOfName(name: string): number {
   return indexes.get(name) ?? 0;
 }

@@ -1,8 +1,8 @@
 import { errorCode, ProtocolError } from './protocol-error';
 
 /**
- * Bits of the code of each byte (RFC 7541, appendix B). The code is canonical: codes of one length follow one another in the order of their
- * bytes, and the first of a length is the one behind the last shorter code, with a zero more for each bit. So the lengths are all that is needed.
+ * Huffman code length of each byte, in bits (RFC 7541, appendix B). The code is canonical, so the lengths determine the codes: codes of
+ * equal length are consecutive in byte order, and the first code of each length is the last shorter code plus one, padded with zeros.
  */
 const codeBits: readonly number[] = [
   13, 23, 28, 28, 28, 28, 28, 28, 28, 24, 30, 28, 28, 30, 28, 28, 28, 28, 28, 28, 28, 28, 30, 28, 28, 28, 28, 28, 28, 28, 28, 28, 6, 10, 10,
@@ -14,10 +14,10 @@ const codeBits: readonly number[] = [
   24, 20, 21, 22, 21, 21, 23, 22, 22, 25, 25, 24, 24, 26, 23, 26, 27, 26, 26, 27, 27, 27, 27, 27, 28, 27, 27, 27, 27, 27, 26,
 ];
 const CODE_BITS_MAX = 30;
-/** The end of string: thirty ones. It pads the last byte and stands nowhere else. */
+/** The last byte is padded with a prefix of the EOS code (30 one bits), which must not appear anywhere else. */
 const PADDING_BITS_MAX = 7;
 
-/** For each number of bits: its first code, the number of its codes, and where their bytes begin in `bytesByCode`. */
+/** Indexed by code length: the first code, the number of codes, and their offset in `bytesByCode`. */
 const firstCode: number[] = [];
 const codeCount: number[] = [];
 const codeStart: number[] = [];
@@ -33,7 +33,10 @@ for (let bits = 0, code = 0; bits <= CODE_BITS_MAX; bits += 1) {
   code = (code + count) << 1;
 }
 
-/** The text of a string that was coded with Huffman's code; each byte is a character. @throws ProtocolError */
+/**
+ * Decodes a Huffman-coded string as Latin-1.
+ * @throws ProtocolError
+ */
 export function decodeHuffman(coded: Uint8Array): string {
   const text: number[] = [];
   let code = 0;

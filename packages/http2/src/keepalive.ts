@@ -1,6 +1,6 @@
-/** Asks the other side for a sign of life now and then, and gives it up when nothing comes. */
+/** Pings the peer periodically and reports it as lost if nothing is received in time. */
 export class Keepalive {
-  /** Something came since the last ping, or the last look at what had come. */
+  /** True if any data has arrived since the timeout was last started. */
   hasHeard = false;
   private readonly interval: NodeJS.Timeout;
   private pongTimer: NodeJS.Timeout | null = null;
@@ -29,7 +29,7 @@ export class Keepalive {
     this.onPong();
   }
 
-  /** Whatever comes is a sign of life: the ping may stand behind much that is being read. */
+  /** Any received data extends the timeout, because the ping's ACK may be queued behind a lot of data. */
   private waitForPong(): void {
     this.hasHeard = false;
     this.pongTimer = setTimeout(() => {

@@ -1,30 +1,29 @@
 import type { UnfinishedShare } from './unfinished';
 
-/** A byte that says whether the message is compressed, and four of its length, before each message (gRPC over HTTP/2, "Length-Prefixed-Message"). */
+/** Each message is preceded by a 1-byte compressed flag and a 4-byte length (gRPC over HTTP/2, "Length-Prefixed-Message"). */
 export const MESSAGE_PREFIX_BYTES = 5;
 
-/** Memory that is taken for a message, over what has come of it. */
+/** The buffer grows to this multiple of the bytes received so far. */
 const AHEAD = 4;
 
-/** Why a message is not taken: it is none of gRPC's, it ends too early, it is longer than is allowed, or there is no memory for it now. */
+/** Why a message was rejected: invalid gRPC framing, truncated, over the size limit, or no reassembly memory available. */
 export type MessageFault = 'malformed' | 'cut off' | 'too long' | 'no room';
 
-/** What a reader tells of. */
 export interface MessageEvents {
   onMessage(message: Buffer, isCompressed: boolean): void;
-  /** One of so many bytes is not taken; nothing that comes behind it is read. */
+  /** Reports a rejected message of `bytes` bytes. No further messages are read. */
   onFault(fault: MessageFault, bytes: number): void;
 }
 
 /**
- * Puts a stream's messages together. One that came in one piece is handed on in the memory it came in, any other is copied, into memory of
- * its own length; above `promisedBytesMax`, no more than a few times what has come of it.
+ * Reassembles the gRPC messages of a stream. A message that arrives in one piece is delivered without copying. Any other is copied into a
+ * buffer of its exact length. Above `preallocatedBytesMax`, that buffer grows in proportion to the bytes received.
  */
 export class MessageReader {
-  /** The bytes of a prefix that came in pieces; null: none is gathered. */
+  /** Buffer for a partially received prefix, or null. */
   private prefix: Buffer | null = null;
   private prefixBytes = 0;
-  /** The message that is put together; null: none is. */
+  /** Buffer for a partially received message, or null. */
   private message: Buffer | null = null;
   private length = 0;
   private filled = 0;
@@ -38,12 +37,12 @@ export class MessageReader {
     private readonly unfinished: UnfinishedShare,
   ) {}
 
-  /** A message has begun and is not whole. */
+  /** True if a message has been partially received. */
   get isWithinMessage(): boolean {
     return this.message !== null || this.prefix !== null;
   }
 
-  /** Forgets what has not come whole, and reads no more. */
+  /** Discards any partial message and ignores further data. */
   drop(): void {
     if (this.message !== null) this.unfinished.release(this.message.length);
     this.prefix = null;
@@ -51,7 +50,7 @@ export class MessageReader {
     this.isOver = true;
   }
 
-  /** @throws ProtocolError where too much has not come whole, much of it of this connection */
+  /** @throws ProtocolError if the reassembly budget is exhausted and this connection holds a large share of it */
   take(part: Buffer): void {
     let at = 0;
     while (at < part.length && !this.isOver) {
@@ -105,7 +104,7 @@ export class MessageReader {
     return end;
   }
 
-  /** Null: there is no room. */
+  /** Returns a larger buffer, or null if the reassembly budget is exhausted. */
   private grown(message: Buffer, bytes: number): Buffer | null {
     const length = Math.min(this.length, AHEAD * bytes);
     if (!this.unfinished.take(length - message.length)) return null;
@@ -115,7 +114,7 @@ export class MessageReader {
     return larger;
   }
 
-  /** Answers that all of `part` is used. */
+  /** Rejects the message. Returns `part.length`, so that the caller skips the remaining input. */
   private refuse(fault: MessageFault, bytes: number, part: Buffer): number {
     this.drop();
     this.events.onFault(fault, bytes);

@@ -19,7 +19,7 @@ import {
   type Machine,
 } from './log-store.testkit';
 
-/** What a volume holds. */
+/** Expected contents of a data directory. */
 interface Content {
   readonly start: LogPosition;
   readonly blocks: readonly Block[];
@@ -39,7 +39,7 @@ const LOG = blocksAfter(LOG_ORIGIN, 1, 6);
 const CUT_AT = LOG[3] ?? never();
 const BEFORE_CUT = LOG[2] ?? never();
 const OTHER = blocksAfter(endOf(BEFORE_CUT), 3, 1, 90);
-/** What the log holds when a snapshot of another history takes its place. */
+/** Blocks in the log at the moment a snapshot of a different history replaces it. */
 const BEHIND = blocksAfter(endOf(BEFORE_CUT), 3, 2, 50);
 const SNAPSHOT: LogPosition = { index: BEFORE_CUT.lastIndex, term: 3, chain: 12345 };
 const AFTER_SNAPSHOT = blocksAfter(SNAPSHOT, 3, 520);
@@ -48,7 +48,7 @@ function never(): never {
   throw new Error('no such block');
 }
 
-/** Every kind of write, in an order that a follower could see. */
+/** Every kind of write, in an order that is possible on a follower. */
 const stepsWith = (last: readonly Block[], compactedTo: number): readonly Step[] => [
   {
     name: 'first configuration',
@@ -86,7 +86,7 @@ const stepsWith = (last: readonly Block[], compactedTo: number): readonly Step[]
     run: (store, done) => store.persist(null, OTHER[0]?.firstIndex ?? 0, [], done),
     after: (c) => ({ ...c, blocks: c.blocks.slice(0, 1) }),
   },
-  // Past the snapshot: what of it stayed behind a reset would be taken for what follows the snapshot.
+  // These blocks lie past the snapshot index. If the reset left them behind, they would be mistaken for the snapshot's successors.
   {
     name: 'append what a reset must drop',
     run: (store, done) => store.persist(null, null, BEHIND, done),
@@ -121,7 +121,7 @@ const FIRST: Content = {
 };
 interface Script {
   readonly steps: readonly Step[];
-  /** What is there before the first step, and after each. */
+  /** Expected contents before the first step and after each step. */
   readonly contents: readonly Content[];
 }
 
@@ -132,11 +132,11 @@ function script(steps: readonly Step[]): Script {
   };
 }
 
-/** Its last compaction deletes in more than one slice. */
+/** A script whose last compaction needs more than one deletion batch. */
 const LONG = script(stepsWith(AFTER_SNAPSHOT, 515));
 const SHORT = script(stepsWith(AFTER_SNAPSHOT.slice(0, 5), 2));
 
-/** Runs the steps until `turns` callbacks have run; each step waits for the one before unless `pipelined`. */
+/** Runs the steps until `turns` callbacks have run. Each step waits for the previous one unless `pipelined` is set. */
 function runFor(
   { steps }: Script,
   turns: number,
@@ -164,10 +164,10 @@ function runFor(
 
 const KEEPS = ['none', 'all', 1] as const;
 const WITNESS_KEEPS = ['none', 'all'] as const;
-/** Of the witness and of the journal. */
+/** Crash outcomes for the tail marker and the journal. */
 const OTHER_KEEPS = WITNESS_KEEPS.flatMap((witness) => WITNESS_KEEPS.map((journal) => [witness, journal] as const));
 
-/** With the journal the scripts are short: the long one's deletions in slices do not concern it. */
+/** The journaled cases use the short script, because batched deletion does not involve the journal. */
 test.each([
   ['one after the other', false, false],
   ['all at once', true, false],
@@ -187,7 +187,7 @@ test.each([
           const at = `turn ${turn}, keep ${keep}/${witnessKeep}/${journalKeep}, asked ${asked}, answered ${answered}`;
           const opened = open(machine);
           expectOneOf(opened, script.contents.slice(answered, asked + 1), at);
-          // It goes on from there.
+          // The recovered log accepts new writes.
           const more = blocksAfter(opened.store.logEnd, opened.hardState.term, 1, 7);
           finish(machine, (done) => opened.store.persist(null, null, more, done));
           crash(machine, 'none', 'none', 'none');
@@ -256,7 +256,7 @@ function expectOneOf(opened: Formed, candidates: readonly Content[], at: string)
     known: true,
     damage: null,
   });
-  // The witness may be ahead of the log with a vote that nobody has heard of yet.
+  // The tail marker may be ahead of the log by a vote that was not acknowledged yet.
   expect(candidates.map((content) => content.hardState)).toContainEqual(opened.hardState);
   expect(candidates.map((content) => content.hasInitialConfig)).toContain(opened.initialConfig !== null);
   expect({ at, hasStartConfig: opened.startConfig !== null }).toEqual({ at, hasStartConfig: found?.hasStartConfig });
@@ -303,7 +303,8 @@ test.each([
       const again = open(machine);
       expectOneOf(again, SHORT.contents.slice(answered, answered + 2), `write ${nth}`);
     }
-    // Each kind of write had its turn; the first configuration and compactions write no witness, and not all is small enough for the journal.
+    // Check that each kind of write failed. The initial configuration and compactions do not write the tail marker, and some batches are
+    // too large for the journal.
     expect(stoppedAt.size).toBeGreaterThanOrEqual(SHORT.steps.length - (journaled ? 6 : 3));
   },
 );
@@ -351,7 +352,7 @@ test.each([
           expect(again).toMatchObject({ kind: 'formed', incarnation: 'new', replaced: replacing, blocks: [], damaged: false });
           if (keep === 1 && witnessKeep === 'all') return;
         } else if (again.kind !== 'formed') {
-          // What was in use is never called empty.
+          // A previously used data directory is never reported as empty.
           expect(again.kind).toBe(replacing ? 'termLost' : 'empty');
         } else expect(again).toMatchObject({ incarnation: 'new', replaced: replacing });
       }
@@ -388,7 +389,7 @@ test.each([
       for (let n = 0; n < 30; n++) {
         const next = store.hardState.term + (random() < 0.2 ? 1 : 0);
         const hard = next > store.hardState.term || next === 0 ? { term: Math.max(1, next), votedFor: random() < 0.5 ? 1 : null } : null;
-        // Cuts only what was never acknowledged, as consensus does with what is not committed: here nothing of earlier turns.
+        // Like Raft, truncate only unacknowledged blocks, so never those of earlier iterations.
         const added = blocksAfter(store.logEnd, Math.max(1, next), 1 + Math.floor(random() * 3), n);
         const from = store.blockCount;
         store.persist(hard, null, added, () => {

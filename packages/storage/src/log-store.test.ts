@@ -121,7 +121,7 @@ test('S18 compaction keeps the start and the blocks behind it, over a crash too'
   const opened = open(machine);
   expect(opened).toMatchObject({ logStart: middle, damaged: false });
   expect(opened.blocks).toEqual(rest);
-  // The deletions were not synced; the next open does them.
+  // The deletions were not synced, so the next open repeats them.
   expect(machine.kv.dump().filter((row) => row.key[0] === BLOCKS_START[0]).length).toBe(rest.length);
   const end = opened.store.logEnd;
   finish(machine, (done) => opened.store.compactTo(end, done));
@@ -201,7 +201,7 @@ test.each([
   machine.queue.runAll();
   expect(machine.kv.writes).toBe(writes);
   expect(heard).not.toContain('late');
-  // What was acknowledged is there, without a hole.
+  // All acknowledged blocks survive, without gaps.
   machine.kv.crash('none');
   machine.witness.crash('none');
   expect(open(machine)).toMatchObject({ damaged: false, blocks: blocks.slice(0, nth - 1) });
@@ -223,7 +223,7 @@ test('S54 a failed write that no call waits for is told all the same', () => {
   const heard: string[] = [];
   const { store } = open(machine, (error) => heard.push(error.message));
   machine.queue.runAll();
-  // The append is answered; the witness goes along without fsync, and nobody waits for it.
+  // The append succeeds; only the unsynced background write of the tail marker fails.
   machine.witness.failWrite(1, new Error('EIO'));
   store.persist(null, null, blocksAfter(LOG_ORIGIN, 1, 1), (error) => heard.push(error?.message ?? 'ok'));
   machine.queue.runAll();
@@ -239,7 +239,7 @@ test.each([false, true])('an orderly end writes what was asked for, and takes no
   const { store } = open(machine, (error) => failures.push(error.message));
   const heard: string[] = [];
   const [first, second, third] = blocksAfter(LOG_ORIGIN, 1, 3).map((block) => [block]) as [Block[], Block[], Block[]];
-  // One is under way, one waits for it, and the end comes behind both.
+  // Close with one write in flight and one queued.
   store.persist(null, null, first, () => heard.push('first'));
   store.persist(null, null, second, () => heard.push('second'));
   store.close((error) => heard.push(error?.message ?? 'closed'));
@@ -335,7 +335,7 @@ describe('what was lost is seen', () => {
     const opened = tryOpen(other);
     expect(opened).toMatchObject({ kind: 'termLost', reason: expect.stringContaining('log is gone') as string });
 
-    // Nor with the witness gone too, as long as anything is there: records without the identity, blocks alone.
+    // This holds without the tail marker too, as long as any records or blocks remain.
     const unwritten = formedMachine();
     unwritten.witness.lose();
     unwritten.kv.dropRange(LogKey.identity, Uint8Array.of(...LogKey.identity, 0));

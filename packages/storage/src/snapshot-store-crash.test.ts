@@ -24,7 +24,7 @@ function open(machine: Machine): SnapshotStore {
   return opened;
 }
 
-/** Takes an own snapshot; `done` when it is acknowledged. */
+/** Takes a local snapshot and calls `done` once it is acknowledged. */
 function take(store: SnapshotStore, index: number, done: Done): void {
   const writer = store.begin(metaAt(index), digestOf(index));
   if (writer === null) throw new Error('already there');
@@ -40,7 +40,7 @@ function take(store: SnapshotStore, index: number, done: Done): void {
   next(0);
 }
 
-/** Installs one in chunks, as it comes from a leader. */
+/** Installs a snapshot chunk by chunk, as if received from a leader. */
 function receive(store: SnapshotStore, index: number, done: Done): void {
   const next = (chunk: number): void => {
     if (chunk === CHUNKS) return store.finishReceive(index, (error) => done(error));
@@ -53,7 +53,7 @@ function receive(store: SnapshotStore, index: number, done: Done): void {
   next(0);
 }
 
-/** One chunk as it comes from a leader; `spoilt` on its way. */
+/** Delivers one chunk as if from a leader, optionally corrupted in transit. */
 function chunkOf(store: SnapshotStore, index: number, chunk: number, spoilt: boolean, done: (ok: boolean) => void): void {
   const data = sealChunk(index, chunk, digestOf(index), payload(index, chunk)).slice();
   if (spoilt) data[data.length - 5] = (data[data.length - 5] ?? 0) ^ 1;
@@ -69,21 +69,21 @@ function expectOk(ok: boolean, expected: boolean): void {
 
 interface Step {
   readonly run: (store: SnapshotStore, done: Done) => void;
-  /** The newest that is there afterwards. */
+  /** Index of the newest snapshot after this step. */
   readonly newest: number;
-  /** Not there any more. */
+  /** Index of a snapshot that must be gone after this step. */
   readonly gone?: number;
 }
 
-/** Every kind of operation, in an order that a replica could see. */
+/** Every kind of operation, in an order that is possible on a replica. */
 const STEPS: readonly Step[] = [
   { newest: 10, run: (store, done) => take(store, 10, done) },
   { newest: 20, run: (store, done) => take(store, 20, done) },
-  // From here on retention removes the oldest.
+  // From here on, pruning removes the oldest snapshot.
   { newest: 30, run: (store, done) => receive(store, 30, done) },
   { newest: 40, run: (store, done) => take(store, 40, done) },
   { newest: 50, run: (store, done) => receive(store, 50, done) },
-  // A chunk that came spoilt ends the receipt.
+  // A corrupted chunk aborts the transfer.
   {
     newest: 50,
     run: (store, done) =>
@@ -95,7 +95,7 @@ const STEPS: readonly Step[] = [
         });
       }),
   },
-  // A receipt that another one takes the place of.
+  // A transfer that is superseded by another.
   {
     newest: 70,
     run: (store, done) =>
@@ -104,7 +104,7 @@ const STEPS: readonly Step[] = [
         receive(store, 70, done);
       }),
   },
-  // An own one that is given up half way.
+  // A local snapshot that is aborted halfway.
   {
     newest: 70,
     run: (store, done) => {
@@ -119,7 +119,7 @@ const STEPS: readonly Step[] = [
   { newest: 50, gone: 70, run: (store, done) => store.discard(70, done) },
 ];
 
-/** As far as two whole ones are there and nothing else. */
+/** The steps that leave exactly two complete snapshots. */
 const TAKEN = STEPS.slice(0, 5);
 
 /** Runs the steps until `turns` callbacks have run. */
@@ -140,7 +140,7 @@ function runFor(turns: number, steps = STEPS): { readonly machine: Machine; read
   return { machine, acknowledged, ran };
 }
 
-/** What every listed snapshot holds is what its number says; answers the numbers of those that are whole. */
+/** Checks the contents of every listed snapshot and returns the indexes of the intact ones. */
 function wholeOnes(machine: Machine, store: SnapshotStore, at: string): number[] {
   return store.list().flatMap(({ meta, digest, chunks }) => {
     let valid = false;
@@ -174,13 +174,13 @@ test('S04 S14 power lost after every callback of taking, installing, giving up, 
       const store = open(machine);
       const at = `turn ${turn}, keep ${keep}, ${acknowledged} acknowledged`;
       const whole = wholeOnes(machine, store, at);
-      // None of those that are listed is half.
+      // Every listed snapshot is complete.
       expect({ at, listed: store.list().map(({ meta }) => meta.index) }).toEqual({ at, listed: whole });
       const before = STEPS[acknowledged - 1]?.newest ?? 0;
       const newest = Math.min(before, STEPS[acknowledged]?.newest ?? before);
       expect({ at, newest: (whole[0] ?? 0) >= newest }).toEqual({ at, newest: true });
       for (const { gone } of STEPS.slice(0, acknowledged)) expect(whole).not.toContain(gone);
-      // Two are kept, a third until it is removed; what is left over after a crash does not stay.
+      // Two snapshots are retained, plus a third until it is pruned. Leftovers from the crash are deleted.
       expect(whole.length).toBeLessThanOrEqual(3);
       finish(machine, (done) => take(store, 90, done));
       machine.kv.crash('none');
@@ -194,7 +194,7 @@ test('power lost after every callback of the start that follows a power loss: wh
   for (let turn = 0; turn <= turns; turn++) {
     for (let openTurn = 0; ; openTurn++) {
       const { machine, acknowledged } = runFor(turn);
-      // All that was written: with less it is what an earlier turn left.
+      // Keep all writes; keeping fewer is equivalent to an earlier crash point.
       machine.kv.crash('all');
       SnapshotStore.open(machine.kv, { kept: 2, onError: () => undefined }, () => undefined);
       let ran = 0;
@@ -222,7 +222,7 @@ test('S14 S23 every byte and every length of every row of the snapshots gone bad
         const machine = makeMachine();
         const ops = rows.map((other) => ({ type: 'put' as const, key: other.key, value: other === row ? value : other.value }));
         finish(machine, (done) => machine.kv.batch(ops, true, done));
-        // Of two one is bad: the other is whole still, and never pushed out.
+        // One of the two snapshots is corrupted. The other stays intact and is never pruned.
         expect(wholeOnes(machine, open(machine), `byte ${offset}`)).toHaveLength(1);
       }
     }
@@ -267,7 +267,7 @@ test('S08 whichever write fails of taking, installing and pruning: its caller is
         step.run(store, (error) => (answer = error));
         machine.queue.runAll();
       } catch (error) {
-        // The steps throw what a chunk's callback tells.
+        // The steps throw any error passed to a chunk callback.
         answer = error as Error;
       }
       if (answer !== undefined && !tell(answer)) acknowledged += 1;
@@ -279,7 +279,7 @@ test('S08 whichever write fails of taking, installing and pruning: its caller is
     const again = open(machine);
     const whole = wholeOnes(machine, again, `write ${nth}`);
     expect(again.list().map(({ meta }) => meta.index)).toEqual(whole);
-    // The step that failed may have been done all the same.
+    // The failed step may still have taken effect.
     expect(STEPS.slice(Math.max(0, acknowledged - 1), acknowledged + 1).map(({ newest }) => newest)).toContain(
       whole[0] ?? STEPS[0]?.newest,
     );

@@ -57,7 +57,7 @@ function receive(machine: Machine, store: SnapshotStore, index: number, chunk: n
   return result;
 }
 
-/** The stored chunks of a snapshot that another replica took. */
+/** Returns the stored chunks of a snapshot taken by another replica. */
 function chunksOfPeer(index: number, chunks = 3): Uint8Array[] {
   const machine = makeMachine();
   const store = open(machine);
@@ -131,7 +131,7 @@ test('S14 snapshots that went bad do not push out the last valid ones', () => {
   const store = open(machine);
   for (const index of [10, 20]) take(machine, store, index);
   machine.kv.flipByte(chunkKey({ lastIndex: 20, source: 'own' }, 1), 15);
-  // A new life: nothing counts as proven before it was read.
+  // After a restart, no snapshot counts as verified until it has been read.
   const again = open(machine);
   take(machine, again, 30);
   expect(indexes(again)).toEqual([30, 10]);
@@ -179,7 +179,7 @@ test('S04 a received snapshot counts only when every chunk is there, and a trans
   expect(store.partial).toBeNull();
   expect(indexes(store)).toEqual([100]);
   expect(openChunk(read(machine, store, 100, 2) ?? never(), 100, 2)).toMatchObject({ ok: true, payload: payload(100, 2) });
-  // The same once more is only acknowledged.
+  // A duplicate chunk is acknowledged and ignored.
   expect(receive(machine, store, 100, 0, chunks[0] ?? never())).toBe(true);
   expect(finishReceive(machine, store, 100)).toBe(100);
 });
@@ -213,13 +213,13 @@ test('S05 S19 a newer transfer drops the older one; a bad chunk makes it begin a
   expect(receive(machine, store, 200, 1, bad)).toBe(false);
   expect(store.partial).toBeNull();
   expect(machine.kv.size).toBe(0);
-  // A later state can be equal to an earlier one: its chunks are still those of another transfer.
+  // A later snapshot can have the same digest, but its chunks still belong to a different transfer.
   const equal = sealChunk(200, 2, 'digest-100', payload(200, 2));
   receive(machine, store, 100, 0, older[0] ?? never());
   receive(machine, store, 100, 1, older[1] ?? never());
   expect(receive(machine, store, 200, 2, equal)).toBe(false);
   expect(store.partial).toMatchObject({ meta: { index: 100 }, nextChunk: 2 });
-  // A chunk of another snapshot under this one's name.
+  // A chunk of one snapshot, sent as part of another.
   expect(receive(machine, store, 200, 0, older[0] ?? never())).toBe(false);
   for (let n = 0; n < 3; n++) expect(receive(machine, store, 200, n, newer[n] ?? never())).toBe(true);
   expect(finishReceive(machine, store, 200)).toBe(200);

@@ -14,7 +14,7 @@ function unexpected(error: Error | null): void {
   if (error !== null) throw error;
 }
 
-/** A formed volume whose stretches end after a few blocks. */
+/** A formatted data directory whose log segments hold only a few blocks each. */
 class Volume {
   readonly machine;
   readonly stretches = new Map<number, MemoryKeyValueStore>();
@@ -30,7 +30,7 @@ class Volume {
     this.machine.queue.runAll();
   }
 
-  /** After a loss of power. */
+  /** Simulates a power loss and reopens the log. */
   restart(): Formed {
     const { kv, witness, journal, queue } = this.machine;
     this.life += 1;
@@ -74,7 +74,7 @@ class Volume {
     const { stretches, later, random } = this;
     const read: StretchFolder['read'] = (number, done) =>
       later(() => {
-        // Closing a RocksDB syncs nothing.
+        // Closing RocksDB does not sync.
         const stretch = stretches.get(number);
         if (stretch !== undefined) stretch.close = (closed) => later(() => closed(null));
         done(null, stretch ?? null);

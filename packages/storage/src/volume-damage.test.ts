@@ -2,15 +2,18 @@ import { endOf, LOG_ORIGIN } from './block-codec';
 import { blockKey, BLOCKS_START } from './log-keys';
 import { blocksAfter, finish, formedMachine, makeMachine, tryOpen, type Machine } from './log-store.testkit';
 
-/** A page of a disk that came back as nothing. */
+/** Size of a simulated disk page that reads back blank. */
 const PAGE_BYTES = 16;
 
 const FIRST = blocksAfter(LOG_ORIGIN, 1, 6);
-/** What a leader in between wrote in the place of the first ones' end, and the next one took away: block by block as long as what stays. */
+/**
+ * Blocks that an intermediate leader wrote over the end of `FIRST` and the next leader truncated. They have the same lengths as the final
+ * blocks.
+ */
 const BETWEEN = blocksAfter(endOf(FIRST[1] ?? never()), 2, 5, 70);
 const BLOCKS = blocksAfter(endOf(FIRST[1] ?? never()), 3, 5, 40);
 
-/** A volume with a history: appended, voted, cut, compacted. What it must come back as is what was synced last. */
+/** Returns a data directory after appends, a vote, a truncation and a compaction. It must reopen in its last synced state. */
 function written(): Machine {
   const { store, ...machine } = formedMachine();
   finish(machine, (done) => store.persist(null, null, FIRST, done));
@@ -29,7 +32,7 @@ const INTACT = written();
 const ROWS = INTACT.kv.dump();
 const WITNESS = INTACT.witness.content() ?? never();
 
-/** The same volume anew, without writing its history again. */
+/** Returns a fresh copy of that data directory without replaying its history. */
 function volume(): Machine {
   const machine = makeMachine();
   finish(machine, (done) =>
@@ -45,7 +48,10 @@ function volume(): Machine {
 
 const isBlock = (key: Uint8Array): boolean => key[0] === BLOCKS_START[0];
 
-/** Opens what was damaged and judges it: the very state, a prefix that says it is damaged, or a refusal with a reason. */
+/**
+ * Opens a corrupted data directory and checks that the outcome is the original state, a prefix marked as corrupted, or a refusal with a
+ * reason.
+ */
 function judge(machine: Machine, at: string): 'whole' | 'damaged' | 'refused' {
   const opened = tryOpen(machine);
   if (opened.kind === 'empty') throw new Error(`${at}: a volume in use is called empty`);
@@ -60,7 +66,7 @@ function judge(machine: Machine, at: string): 'whole' | 'damaged' | 'refused' {
   });
   const chains = opened.blocks.map((block) => block.chain);
   if (opened.damaged) {
-    // A block of its own earlier history may have come back: the leader's take its place before this replica votes.
+    // A block from an earlier history may reappear. The leader's blocks replace it before this replica votes.
     const histories = [BLOCKS, BETWEEN, FIRST.slice(2)].map((blocks) => blocks.slice(0, chains.length).map((block) => block.chain));
     expect(histories).toContainEqual(chains);
     expect(opened.damage).not.toBe('');
@@ -74,7 +80,7 @@ function put(machine: Machine, key: Uint8Array, value: Uint8Array): void {
   finish(machine, (done) => machine.kv.batch([{ type: 'put', key, value }], true, done));
 }
 
-/** Every way in which one value goes bad. */
+/** Yields every corrupted variant of a value. */
 function* damages(value: Uint8Array): Generator<{ readonly name: string; readonly value: Uint8Array }> {
   for (let at = 0; at < value.length; at++) {
     const copy = value.slice();
@@ -99,7 +105,7 @@ test('S23 every byte, every length and every page of every row gone bad: the ver
       const machine = volume();
       put(machine, row.key, value);
       const verdict = judge(machine, `row ${Buffer.from(row.key).toString('latin1')}, ${name}`);
-      // A block has no second place: whatever is wrong with one is seen.
+      // Blocks have no second copy, so any corruption of a block is reported.
       if (isBlock(row.key)) expect(verdict).toBe('damaged');
       seen.set(verdict, (seen.get(verdict) ?? 0) + 1);
     }
@@ -120,7 +126,7 @@ test('S23 any two rows in the place of each other: a misdirected write is seen',
     for (const other of ROWS) {
       if (one === other) continue;
       const machine = volume();
-      // The one is written over the other; with both the other way round, swapped.
+      // First overwrite one row with the other, then swap them.
       put(machine, one.key, other.value);
       const over = judge(machine, `${Buffer.from(one.key).toString('latin1')} over`);
       const swapped = volume();
