@@ -137,14 +137,14 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     if (more > 0) this.outbox.push(numberFrame(frameType.windowUpdate, 0, more));
     socket.on('data', (chunk: Buffer) => this.take(chunk));
     socket.on('error', (error) => this.closed(error.message));
-    socket.on('end', () => this.closed('the other side has closed it'));
-    socket.on('close', () => this.closed('it was closed'));
+    socket.on('end', () => this.closed('connection closed by the peer'));
+    socket.on('close', () => this.closed('connection closed'));
     const { keepaliveMs, keepaliveTimeoutMs } = options;
     this.keepalive = new Keepalive(
       keepaliveMs,
       keepaliveTimeoutMs,
       () => this.outbox.push(smallFrame(frameType.ping, 0, 0, Buffer.alloc(PING_BYTES))),
-      () => this.closed('a ping was not answered'),
+      () => this.closed('keepalive ping timed out'),
     );
   }
 
@@ -203,14 +203,14 @@ export class Connection implements FrameEvents, Reader, CallOwner {
 
   /** Closes the connection immediately. `onClosed` runs before this returns. */
   destroy(): void {
-    this.closed('it was given up');
+    this.closed('connection closed locally');
   }
 
   onDataHead(stream: number, bytes: number): void {
     this.refuseWithinBlock();
     this.refuseIdle(stream, 'data');
     if (this.unreturnedBytes + bytes > this.options.receiveWindowBytes)
-      throw new ProtocolError(errorCode.flowControlError, 'more than the window');
+      throw new ProtocolError(errorCode.flowControlError, 'flow-control window exceeded');
     this.unreturnedBytes = this.received(0, this.unreturnedBytes + bytes);
     const call = this.calls.get(stream);
     if (call === undefined) return;
@@ -242,13 +242,13 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     else if (type === frameType.settings) this.onSettings(flags, stream, payload);
     else if (type === frameType.rstStream) this.onReset(stream, payload);
     else if (type === frameType.goaway) this.onGoaway(stream, payload);
-    else if (type === frameType.pushPromise) throw new ProtocolError(errorCode.protocolError, 'a push, which nobody asked for');
+    else if (type === frameType.pushPromise) throw new ProtocolError(errorCode.protocolError, 'unexpected PUSH_PROMISE frame');
     else if (type === frameType.priority) this.onPriority(stream, payload);
   }
 
   /** Validates a PRIORITY frame and otherwise ignores it (RFC 9113, section 5.3.2). */
   private onPriority(stream: number, payload: Buffer): void {
-    if (stream === 0) throw new ProtocolError(errorCode.protocolError, 'a priority of no stream');
+    if (stream === 0) throw new ProtocolError(errorCode.protocolError, 'PRIORITY frame on stream 0');
     // The frame may refer to an idle stream, which cannot be reset.
     if (payload.length !== PRIORITY_BYTES && stream <= this.lastCall) this.refuseOrBreakOff(stream, errorCode.frameSizeError);
   }
@@ -280,7 +280,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
         this.fail(error.code, error.message);
       } else {
         this.report(error);
-        this.fail(errorCode.internalError, 'an internal error');
+        this.fail(errorCode.internalError, 'internal error');
       }
     }
     this.sendOpened();
@@ -335,7 +335,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
 
   private takePreface(chunk: Buffer): Buffer {
     const length = Math.min(chunk.length, this.prefaceLeft.length);
-    if (chunk.compare(this.prefaceLeft, 0, length, 0, length) !== 0) throw new ProtocolError(errorCode.protocolError, 'this is not HTTP/2');
+    if (chunk.compare(this.prefaceLeft, 0, length, 0, length) !== 0) throw new ProtocolError(errorCode.protocolError, 'invalid HTTP/2 connection preface');
     this.prefaceLeft = this.prefaceLeft.subarray(length);
     return chunk.subarray(length);
   }
@@ -426,18 +426,18 @@ export class Connection implements FrameEvents, Reader, CallOwner {
 
   /** Rejects a frame on stream 0 or on an idle stream. Only HEADERS can open a stream. */
   private refuseIdle(stream: number, what: string): void {
-    if (stream === 0 || stream > this.lastCall) throw new ProtocolError(errorCode.protocolError, `${what} of no stream`);
+    if (stream === 0 || stream > this.lastCall) throw new ProtocolError(errorCode.protocolError, `${what} frame on a stream that was never opened`);
   }
 
   private refuseWithinBlock(): void {
-    if (this.block !== null) throw new ProtocolError(errorCode.protocolError, 'a block of header fields is interrupted');
+    if (this.block !== null) throw new ProtocolError(errorCode.protocolError, 'header block interrupted by another frame');
   }
 
   private beginBlock(flags: number, stream: number, payload: Buffer): void {
-    if (stream === 0) throw new ProtocolError(errorCode.protocolError, 'header fields of no stream');
+    if (stream === 0) throw new ProtocolError(errorCode.protocolError, 'HEADERS frame on stream 0');
     let bytes = (flags & flag.padded) === 0 ? payload : withoutPadding(payload);
     if ((flags & flag.priority) !== 0) {
-      if (bytes.length < PRIORITY_BYTES) throw new ProtocolError(errorCode.frameSizeError, 'a priority that is cut off');
+      if (bytes.length < PRIORITY_BYTES) throw new ProtocolError(errorCode.frameSizeError, 'truncated priority field in HEADERS frame');
       bytes = bytes.subarray(PRIORITY_BYTES);
     }
     const isEnd = (flags & flag.endStream) !== 0;
@@ -447,7 +447,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
 
   private continueBlock(flags: number, stream: number, payload: Buffer): void {
     const { block } = this;
-    if (block?.stream !== stream) throw new ProtocolError(errorCode.protocolError, 'the rest of no block of header fields');
+    if (block?.stream !== stream) throw new ProtocolError(errorCode.protocolError, 'unexpected CONTINUATION frame');
     block.add(payload);
     if ((flags & flag.endHeaders) === 0) return;
     this.block = null;
@@ -474,9 +474,9 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     const { decoder } = this;
     if (stream <= this.lastCall) {
       if (this.role === 'client' || this.broken.has(stream)) return;
-      throw new ProtocolError(errorCode.streamClosed, `header fields of stream ${stream}, which is over`);
+      throw new ProtocolError(errorCode.streamClosed, `HEADERS frame on closed stream ${stream}`);
     }
-    if (this.role === 'client' || stream % 2 === 0) throw new ProtocolError(errorCode.protocolError, `a stream ${stream}`);
+    if (this.role === 'client' || stream % 2 === 0) throw new ProtocolError(errorCode.protocolError, `the peer may not open stream ${stream}`);
     this.lastCall = stream;
     if (this.leaving === 'heard' || this.calls.size >= this.options.callsMax || this.unsentBytes > WAITING_BYTES_MAX) {
       this.outbox.push(numberFrame(frameType.rstStream, stream, errorCode.refusedStream));
@@ -498,7 +498,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
 
   private onReset(stream: number, payload: Buffer): void {
     fourBytes(payload);
-    this.refuseIdle(stream, 'an end');
+    this.refuseIdle(stream, 'RST_STREAM');
     const call = this.forget(stream);
     if (call === undefined) return;
     if (this.role === 'server') this.countReset();
@@ -509,7 +509,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     const nowMs = performance.now();
     this.resets = Math.min(RESETS_MAX, this.resets + ((nowMs - this.resetsMs) * RESETS_PER_SECOND) / 1_000) - 1;
     this.resetsMs = nowMs;
-    if (this.resets < 0) throw new ProtocolError(errorCode.enhanceYourCalm, 'too many calls were broken off');
+    if (this.resets < 0) throw new ProtocolError(errorCode.enhanceYourCalm, 'too many stream resets');
   }
 
   private onWindowUpdate(stream: number, bytes: number): void {
@@ -522,10 +522,10 @@ export class Connection implements FrameEvents, Reader, CallOwner {
       else this.breakOff(call, errorCode.flowControlError);
       return;
     }
-    if (bytes === 0) throw new ProtocolError(errorCode.protocolError, 'a window that grows by nothing');
+    if (bytes === 0) throw new ProtocolError(errorCode.protocolError, 'WINDOW_UPDATE with an increment of 0');
     this.limits.windowBytes += bytes;
     if (this.limits.windowBytes > WINDOW_BYTES_MAX)
-      throw new ProtocolError(errorCode.flowControlError, "the connection's window grew too large");
+      throw new ProtocolError(errorCode.flowControlError, 'connection flow-control window overflow');
     this.hasOpened = true;
   }
 
@@ -539,7 +539,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     refuseStream(stream, 'settings');
     const isAck = (flags & flag.ack) !== 0;
     if (payload.length % 6 !== 0 || (isAck && payload.length > 0))
-      throw new ProtocolError(errorCode.frameSizeError, 'settings that are cut off');
+      throw new ProtocolError(errorCode.frameSizeError, 'invalid SETTINGS frame length');
     if (isAck) return;
     for (let at = 0; at < payload.length; at += 6) this.onSetting(payload.readUInt16BE(at), payload.readUInt32BE(at + 2));
     // The peer applies its new window size once it receives the ACK, so send the ACK before any newly unblocked data.
@@ -549,20 +549,20 @@ export class Connection implements FrameEvents, Reader, CallOwner {
 
   private onSetting(id: number, value: number): void {
     if (id === setting.initialWindowSize) {
-      if (value > WINDOW_BYTES_MAX) throw new ProtocolError(errorCode.flowControlError, 'a window that is too large');
+      if (value > WINDOW_BYTES_MAX) throw new ProtocolError(errorCode.flowControlError, 'SETTINGS_INITIAL_WINDOW_SIZE is too large');
       this.limits.callWindowBytes = value;
     } else if (id === setting.maxFrameSize) {
       if (value < INITIAL_FRAME_BYTES_MAX || value > FRAME_BYTES_MAX)
-        throw new ProtocolError(errorCode.protocolError, `frames of ${value} bytes`);
+        throw new ProtocolError(errorCode.protocolError, `invalid SETTINGS_MAX_FRAME_SIZE: ${value}`);
       this.limits.frameBytesMax = value;
     } else if (id === setting.enablePush && value > 1) {
-      throw new ProtocolError(errorCode.protocolError, `pushes ${value}`);
+      throw new ProtocolError(errorCode.protocolError, `invalid SETTINGS_ENABLE_PUSH: ${value}`);
     }
   }
 
   private onPing(flags: number, stream: number, payload: Buffer): void {
     refuseStream(stream, 'a ping');
-    if (payload.length !== PING_BYTES) throw new ProtocolError(errorCode.frameSizeError, 'a ping of another length');
+    if (payload.length !== PING_BYTES) throw new ProtocolError(errorCode.frameSizeError, 'invalid PING frame length');
     if ((flags & flag.ack) !== 0) {
       this.keepalive.onPong();
       if (payload.equals(FAREWELL)) this.onFarewellHeard();
@@ -573,7 +573,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
 
   private onGoaway(stream: number, payload: Buffer): void {
     refuseStream(stream, 'a farewell');
-    if (payload.length < 8) throw new ProtocolError(errorCode.frameSizeError, 'a farewell that is cut off');
+    if (payload.length < 8) throw new ProtocolError(errorCode.frameSizeError, 'truncated GOAWAY frame');
     if (this.role === 'server') return;
     const last = payload.readUInt32BE(0) & WINDOW_BYTES_MAX;
     for (const each of [...this.calls.keys()]) if (each > last) this.forget(each)?.events.onLost();
@@ -623,13 +623,13 @@ export class Connection implements FrameEvents, Reader, CallOwner {
 }
 
 function fourBytes(payload: Buffer): number {
-  if (payload.length !== 4) throw new ProtocolError(errorCode.frameSizeError, 'a number of another length');
+  if (payload.length !== 4) throw new ProtocolError(errorCode.frameSizeError, 'invalid frame length: expected 4 bytes');
   return payload.readUInt32BE(0);
 }
 
 /** Rejects a connection-level frame that has a stream ID. */
 function refuseStream(stream: number, what: string): void {
-  if (stream !== 0) throw new ProtocolError(errorCode.protocolError, `${what} of a stream`);
+  if (stream !== 0) throw new ProtocolError(errorCode.protocolError, `${what} frame with a non-zero stream ID`);
 }
 
 const nobody: CallEvents = { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };

@@ -120,7 +120,7 @@ export class FrameReader {
     const type = bytes[3] ?? 0;
     const flags = bytes[4] ?? 0;
     const stream = bytes.readUInt32BE(5) & 0x7fffffff;
-    if (length > this.frameBytesMax) throw new ProtocolError(errorCode.frameSizeError, `a frame of ${length} bytes`);
+    if (length > this.frameBytesMax) throw new ProtocolError(errorCode.frameSizeError, `frame is too large: ${length} bytes`);
     if (type === frameType.data && (flags & flag.padded) === 0) {
       this.release();
       this.events.onDataHead(stream, length);
@@ -131,7 +131,7 @@ export class FrameReader {
       return FRAME_HEAD_BYTES;
     }
     if (type !== frameType.data && length > CONTROL_FRAME_BYTES_MAX)
-      throw new ProtocolError(errorCode.enhanceYourCalm, `a frame of type ${type} with ${length} bytes`);
+      throw new ProtocolError(errorCode.enhanceYourCalm, `frame of type ${type} is too large: ${length} bytes`);
     const end = FRAME_HEAD_BYTES + length;
     if (type === frameType.data && !this.isTold) this.events.onDataHead(stream, length);
     if (bytes.length < end) {
@@ -179,6 +179,6 @@ function lengthOf(head: Buffer): number {
  */
 export function withoutPadding(payload: Buffer): Buffer {
   const padding = payload[0];
-  if (padding === undefined || padding >= payload.length) throw new ProtocolError(errorCode.protocolError, 'more padding than payload');
+  if (padding === undefined || padding >= payload.length) throw new ProtocolError(errorCode.protocolError, 'padding exceeds the frame payload');
   return payload.subarray(1, payload.length - padding);
 }

@@ -99,7 +99,7 @@ export class HeaderDecoder {
     const first = reader.peek();
     if ((first & 0x80) !== 0) return this.entry(reader.integer(7));
     if ((first & 0xe0) === 0x20) {
-      if (isBehindFields) throw new ProtocolError(errorCode.compressionError, 'a change of the table behind a field');
+      if (isBehindFields) throw new ProtocolError(errorCode.compressionError, 'HPACK table size update after a header field');
       this.resize(reader.integer(5));
       return null;
     }
@@ -121,7 +121,7 @@ export class HeaderDecoder {
 
   private entry(index: number): HeaderField {
     const field = index <= staticTable.length ? staticTable[index - 1] : this.table[index - 1 - staticTable.length];
-    if (field === undefined) throw new ProtocolError(errorCode.compressionError, `no header field ${index}`);
+    if (field === undefined) throw new ProtocolError(errorCode.compressionError, `invalid HPACK index ${index}`);
     return field;
   }
 
@@ -132,7 +132,7 @@ export class HeaderDecoder {
   }
 
   private resize(bytesMax: number): void {
-    if (bytesMax > TABLE_BYTES_MAX) throw new ProtocolError(errorCode.compressionError, `a table of ${bytesMax} bytes`);
+    if (bytesMax > TABLE_BYTES_MAX) throw new ProtocolError(errorCode.compressionError, `HPACK table size is too large: ${bytesMax} bytes`);
     this.tableBytesMax = bytesMax;
     this.shrink();
   }
@@ -187,7 +187,7 @@ class BlockReader {
       value += (byte & 127) << shift;
       if (byte < 128) return value;
     }
-    throw new ProtocolError(errorCode.compressionError, 'a number that is too large');
+    throw new ProtocolError(errorCode.compressionError, 'HPACK integer is too large');
   }
 
   string(): string {
@@ -214,5 +214,5 @@ class BlockReader {
 }
 
 function truncated(): ProtocolError {
-  return new ProtocolError(errorCode.compressionError, 'a block of header fields that is cut off');
+  return new ProtocolError(errorCode.compressionError, 'truncated header block');
 }

@@ -55,10 +55,10 @@ export function decodeHuffman(coded: Uint8Array): string {
         bits = 0;
         isOnes = true;
       } else if (bits >= CODE_BITS_MAX) {
-        throw new ProtocolError(errorCode.compressionError, 'no code of a character');
+        throw new ProtocolError(errorCode.compressionError, 'invalid Huffman code');
       }
     }
   }
-  if (bits > PADDING_BITS_MAX || !isOnes) throw new ProtocolError(errorCode.compressionError, 'a string that ends within a character');
+  if (bits > PADDING_BITS_MAX || !isOnes) throw new ProtocolError(errorCode.compressionError, 'invalid Huffman padding');
   return Buffer.from(text).toString('latin1');
 }

@@ -174,7 +174,7 @@ test.each([
   ['one after the other, with a journal', false, true],
   ['all at once, with a journal', true, true],
 ])(
-  'S01 S02 S12 S16 S17 power lost after every callback, operations %s: what was acknowledged is there, whole, and no damage is imagined',
+  'S01 S02 S12 S16 S17 power loss after any callback, with operations %s, keeps acknowledged writes intact and reports no corruption',
   (_, pipelined, journaled) => {
     const script = journaled ? SHORT : LONG;
     const turns = runFor(script, Infinity, pipelined, journaled).ran;
@@ -203,7 +203,7 @@ test.each([
 test.each([
   ['', false],
   [', with a journal', true],
-])('power lost after every callback of the start that follows a power loss%s: that start comes again to the same', (_, journaled) => {
+])('power loss after any callback of crash recovery%s leads to the same recovered state', (_, journaled) => {
   const turns = runFor(SHORT, Infinity, true, journaled).ran;
   for (let turn = 0; turn <= turns; turn++) {
     for (const keep of ['none', 'all'] as const) {
@@ -225,7 +225,7 @@ test.each([
   ['', false],
   [', with a journal', true],
 ])(
-  'S23 power lost after every callback of the start that finds damage%s: it is never forgotten, and nothing behind it comes back',
+  'S23 power loss during a startup that detects corruption%s neither clears the corruption flag nor restores later blocks',
   (_, journaled) => {
     for (const keep of ['none', 'all'] as const) {
       for (const witnessKeep of WITNESS_KEEPS) {
@@ -272,7 +272,7 @@ test.each([
   ['the log behind a journal', true, (machine: Machine, nth: number) => machine.kv.failWrite(nth, new Error('ENOSPC'))],
   ['the journal', true, (machine: Machine, nth: number) => machine.journal?.failWrite(nth, new Error('ENOSPC'))],
 ])(
-  'S08 whichever write of %s fails in whichever step: its caller is told, nothing is acknowledged after it, and the volume is sound',
+  'S08 a failed write to %s at any step is reported to the caller, stops acknowledgements and leaves the data intact',
   (_, journaled, fail) => {
     const stoppedAt = new Set<string>();
     for (let nth = 1; ; nth++) {
@@ -309,7 +309,7 @@ test.each([
   },
 );
 
-test('what a killed replica left in its journal is not put on top of what a version without the journal wrote since', () => {
+test('a journal left by a killed replica is not replayed over writes of a version without a journal', () => {
   const { store, ...machine } = formedMachine(undefined, true);
   finish(machine, (done) => store.persist(null, null, LOG, done));
   crash(machine, 'none', 'none', 'none');
@@ -322,7 +322,7 @@ test('what a killed replica left in its journal is not put on top of what a vers
   expect(sameBlocks(again.blocks, [...without.blocks, ...more])).toBe(true);
 });
 
-test('with the fsync left out acknowledged writes are lost, and the witness proves it', () => {
+test('skipping fsync loses acknowledged writes, and the tail marker detects the loss', () => {
   const { store, ...machine } = formedMachine();
   machine.kv.skipSync = true;
   finish(machine, (done) => store.persist(null, null, LOG, done));
@@ -336,7 +336,7 @@ test.each([
   ['a volume whose term was lost', true, false],
   ['a new volume with a journal', false, true],
   ['a volume with a journal whose term was lost', true, true],
-])('formatting %s, power lost after every callback: done, or to be done again', (_, replacing, journaled) => {
+])('formatting %s either completes or can be repeated after a power loss at any callback', (_, replacing, journaled) => {
   for (let turn = 0; ; turn++) {
     for (const keep of KEEPS) {
       for (const witnessKeep of WITNESS_KEEPS) {
@@ -370,7 +370,7 @@ function withoutIdentity(journaled: boolean): Machine {
 test.each([
   ['', false],
   [', with a journal', true],
-])('many lives with random crashes%s keep every acknowledged block and never forget a vote', (_, journaled) => {
+])('repeated random crashes%s lose no acknowledged block and no vote', (_, journaled) => {
   for (let seed = 1; seed <= 12; seed++) {
     const random = seededRandom(seed);
     const machine = makeMachine(random, journaled);

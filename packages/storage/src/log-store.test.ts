@@ -4,7 +4,7 @@ import { blockKey, BLOCKS_END, BLOCKS_START, LogKey } from './log-keys';
 import { blocksAfter, CLUSTER, CONFIG, finish, formedMachine, LINEAGE, makeMachine, open, tryOpen } from './log-store.testkit';
 import { LogStore, type OpenedLog } from './log-store';
 
-test('a formatted volume comes back with its identity, and each boot is counted', () => {
+test('a formatted data directory keeps its identity and counts each boot', () => {
   const machine = formedMachine();
   finish(machine, (done) => machine.store.saveInitialConfig(CONFIG, LINEAGE, done));
   expect(machine.store.boots).toBe(1);
@@ -28,7 +28,7 @@ test('a formatted volume comes back with its identity, and each boot is counted'
   }
 });
 
-test('a volume of another cluster or another format version is refused', () => {
+test('refuses a data directory of another cluster or format version', () => {
   const machine = formedMachine();
   machine.kv.reopen();
   let opened: OpenedLog | null = null;
@@ -37,7 +37,7 @@ test('a volume of another cluster or another format version is refused', () => {
   expect(opened).toEqual({ kind: 'refused', reason: expect.stringContaining('belongs to cluster test') as string });
 });
 
-test('blocks and hard state come back as they were given, and are read in pieces', () => {
+test('blocks and hard state survive a restart, and blocks can be read in batches', () => {
   const machine = formedMachine();
   const blocks = blocksAfter(LOG_ORIGIN, 1, 12);
   finish(machine, (done) => machine.store.persist(null, null, blocks, done));
@@ -58,7 +58,7 @@ test('blocks and hard state come back as they were given, and are read in pieces
   expect(answers).toEqual([[second.firstIndex], [second.firstIndex, third.firstIndex], [], [], blocks.map((block) => block.firstIndex)]);
 });
 
-test('what is asked for during an fsync goes into the next one together, answered in order', () => {
+test('writes queued during an fsync share the next one and complete in order', () => {
   const machine = formedMachine();
   const blocks = blocksAfter(LOG_ORIGIN, 1, 10);
   const answered: number[] = [];
@@ -70,7 +70,7 @@ test('what is asked for during an fsync goes into the next one together, answere
   expect(open(machine).blocks).toEqual(blocks);
 });
 
-test('S07 a truncation at each block end leaves exactly the blocks before it, and none of the old ones comes back', () => {
+test('S07 truncating at any block boundary keeps exactly the earlier blocks, also after a restart', () => {
   const blocks = blocksAfter(LOG_ORIGIN, 1, 9);
   for (let keep = 0; keep <= blocks.length; keep++) {
     const machine = formedMachine();
@@ -92,7 +92,7 @@ function fail(): never {
   throw new Error('no such block');
 }
 
-test('S10 a block that does not follow the last, a cut inside a block, a term that goes back: nothing is written', () => {
+test('S10 rejects a non-contiguous block, a truncation inside a block and a decreasing term without writing', () => {
   const machine = formedMachine();
   const [first, second, third] = blocksAfter(LOG_ORIGIN, 1, 3);
   if (first === undefined || second === undefined || third === undefined) throw new Error('there are 3');
@@ -107,7 +107,7 @@ test('S10 a block that does not follow the last, a cut inside a block, a term th
   expect(() => store.persist(null, null, blocksAfter(endOf(third), 2, 1), none)).toThrow('recorded term');
 });
 
-test('S18 compaction keeps the start and the blocks behind it, over a crash too', () => {
+test('S18 compaction preserves the new start and later blocks across a crash', () => {
   const machine = formedMachine();
   const blocks = blocksAfter(LOG_ORIGIN, 1, 1200);
   finish(machine, (done) => machine.store.persist(null, null, blocks, done));
@@ -128,7 +128,7 @@ test('S18 compaction keeps the start and the blocks behind it, over a crash too'
   expect(open(machine)).toMatchObject({ logStart: end, blocks: [], damaged: false });
 });
 
-test('writes during a long compaction do not wait for it', () => {
+test('a long compaction does not block writes', () => {
   const machine = formedMachine();
   const blocks = blocksAfter(LOG_ORIGIN, 1, 3000);
   finish(machine, (done) => machine.store.persist(null, null, blocks, done));
@@ -139,7 +139,7 @@ test('writes during a long compaction do not wait for it', () => {
   expect(order).toEqual(['persisted', 'compacted']);
 });
 
-test('after a reset the log starts at the snapshot and goes on from there', () => {
+test('after a reset the log continues from the snapshot position', () => {
   const machine = formedMachine();
   finish(machine, (done) => machine.store.persist(null, null, blocksAfter(LOG_ORIGIN, 1, 5), done));
   const position = { index: 500, term: 1, chain: 0x80000001 };
@@ -153,7 +153,7 @@ test('after a reset the log starts at the snapshot and goes on from there', () =
   expect(opened.blocks).toEqual(next);
 });
 
-test('a read that meets a cut or a compaction answers what is still right', () => {
+test('a read that races with truncation or compaction returns only blocks that are still valid', () => {
   const machine = formedMachine();
   const blocks = blocksAfter(LOG_ORIGIN, 1, 6);
   finish(machine, (done) => machine.store.persist(null, null, blocks, done));
@@ -171,7 +171,7 @@ test('a read that meets a cut or a compaction answers what is still right', () =
   expect(loaded).toEqual([2, 2, 0, 0]);
 });
 
-test('the witness is written at most once for an fsync', () => {
+test('writes the tail marker at most once per fsync', () => {
   const machine = formedMachine();
   const before = { writes: machine.witness.writes, syncs: machine.witness.syncs, logSyncs: machine.kv.syncs };
   let end = LOG_ORIGIN;
@@ -188,7 +188,7 @@ test('the witness is written at most once for an fsync', () => {
 test.each([
   ['an append', 1],
   ['the one after it', 2],
-])('S08 S09 S54 when the disk fails at %s every caller hears it once and nothing is written afterwards', (_, nth) => {
+])('S08 S09 S54 a disk failure at %s is reported once to every caller and stops all writes', (_, nth) => {
   const machine = formedMachine();
   const blocks = blocksAfter(LOG_ORIGIN, 1, 6);
   const heard: string[] = [];
@@ -207,7 +207,7 @@ test.each([
   expect(open(machine)).toMatchObject({ damaged: false, blocks: blocks.slice(0, nth - 1) });
 });
 
-test('S08 a witness that cannot be written stops the vote from being acknowledged', () => {
+test('S08 a vote is not acknowledged if the tail marker write fails', () => {
   const machine = formedMachine();
   const heard: string[] = [];
   machine.witness.failWrite(1, new Error('ENOSPC'));
@@ -216,7 +216,7 @@ test('S08 a witness that cannot be written stops the vote from being acknowledge
   expect(heard).toEqual(['ENOSPC']);
 });
 
-test('S54 a failed write that no call waits for is told all the same', () => {
+test('S54 reports a failed background write', () => {
   const machine = formedMachine();
   machine.kv.crash('all');
   machine.witness.crash('all');
@@ -230,7 +230,7 @@ test('S54 a failed write that no call waits for is told all the same', () => {
   expect(heard).toEqual(['ok', 'EIO']);
 });
 
-test.each([false, true])('an orderly end writes what was asked for, and takes nothing more (with a journal: %s)', (journaled) => {
+test.each([false, true])('graceful shutdown finishes queued writes and ignores later ones (journal: %s)', (journaled) => {
   const machine = formedMachine(undefined, journaled);
   const failures: string[] = [];
   machine.kv.crash('all');
@@ -248,7 +248,7 @@ test.each([false, true])('an orderly end writes what was asked for, and takes no
   expect([heard, failures]).toEqual([['first', 'second', 'closed'], []]);
 });
 
-test('S24 a hanging disk acknowledges nothing until it moves again', () => {
+test('S24 acknowledges nothing while the disk hangs', () => {
   const machine = formedMachine();
   const heard: string[] = [];
   machine.kv.hang();
@@ -260,7 +260,7 @@ test('S24 a hanging disk acknowledges nothing until it moves again', () => {
   expect(heard).toEqual(['ok']);
 });
 
-describe('what was lost is seen', () => {
+describe('data loss detection', () => {
   function filled() {
     const machine = formedMachine();
     const blocks = blocksAfter(LOG_ORIGIN, 1, 10);
@@ -268,7 +268,7 @@ describe('what was lost is seen', () => {
     return { machine, blocks };
   }
 
-  test('S53 records that vanish from the middle of the write-ahead log are a damage, the whole before them is kept', () => {
+  test('S53 detects records missing from the middle of the write-ahead log and keeps the intact prefix', () => {
     const { machine, blocks } = filled();
     machine.kv.dropBatches(3, 2);
     const opened = open(machine);
@@ -282,7 +282,7 @@ describe('what was lost is seen', () => {
     expect(stored.length).toBe(5);
   });
 
-  test('S53 a lost tail that had been synced is a damage, though the chain is whole', () => {
+  test('S53 detects the loss of a synced tail even though the checksum chain is intact', () => {
     for (let lost = 1; lost <= 10; lost++) {
       const { machine, blocks } = filled();
       machine.kv.loseTail(lost);
@@ -292,7 +292,7 @@ describe('what was lost is seen', () => {
     }
   });
 
-  test('S53 so is what came after a cut: its end is witnessed on the disk before anyone may rely on it', () => {
+  test('S53 detects the loss of blocks written with a truncation, because the tail marker is synced before the acknowledgement', () => {
     const { machine, blocks } = filled();
     const cut = blocks[6] ?? fail();
     const after = blocksAfter(endOf(blocks[5] ?? fail()), 2, 2, 60);
@@ -302,7 +302,7 @@ describe('what was lost is seen', () => {
     expect(open(machine)).toMatchObject({ damaged: true, hardState: { term: 2, votedFor: null } });
   });
 
-  test('S02 a vote that the log lost is in the witness', () => {
+  test('S02 recovers a lost vote from the tail marker', () => {
     const machine = formedMachine();
     finish(machine, (done) => machine.store.persist({ term: 7, votedFor: 2 }, null, [], done));
     machine.witness.crash('none');
@@ -310,7 +310,7 @@ describe('what was lost is seen', () => {
     expect(open(machine).hardState).toEqual({ term: 7, votedFor: 2 });
   });
 
-  test('S23 a damaged log stays damaged over restarts until it is marked as repaired', () => {
+  test('S23 a log stays marked as corrupted across restarts until it is marked as repaired', () => {
     const { machine, blocks } = filled();
     machine.kv.loseTail(2);
     expect(open(machine).damaged).toBe(true);
@@ -325,7 +325,7 @@ describe('what was lost is seen', () => {
     expect(open(machine)).toMatchObject({ damaged: false, damage: null, blocks });
   });
 
-  test('S13 a lost witness is a damage, a lost log is never an empty volume', () => {
+  test('S13 a lost tail marker counts as corruption, and a lost log is never reported as empty', () => {
     const { machine } = filled();
     machine.witness.lose();
     expect(open(machine)).toMatchObject({ damaged: true, damage: expect.stringContaining('witness') as string });
@@ -347,7 +347,7 @@ describe('what was lost is seen', () => {
     expect(tryOpen(bare).kind).toBe('termLost');
   });
 
-  test('a volume that lost its term goes on as another one, and says so', () => {
+  test('a data directory that lost its term continues with a new incarnation and is marked as replaced', () => {
     const { machine } = filled();
     machine.kv.dropRange(new Uint8Array(0), BLOCKS_START);
     machine.kv.dropRange(BLOCKS_END, Uint8Array.of(0xff));
@@ -364,7 +364,7 @@ describe('what was lost is seen', () => {
     });
   });
 
-  test('the log of one volume with the witness of another is neither of them', () => {
+  test('a log paired with the tail marker of another data directory keeps neither identity', () => {
     const { machine } = filled();
     const foreign = makeMachine();
     const empty = tryOpen(foreign);
@@ -374,7 +374,7 @@ describe('what was lost is seen', () => {
     expect(tryOpen(machine)).toMatchObject({ kind: 'termLost', reason: expect.stringContaining('volume other') as string });
   });
 
-  test('S23 every bit of every row: what is not reported has not changed', () => {
+  test('S23 flipping any bit of any row is reported or leaves the state unchanged', () => {
     const original = filled();
     const rows = original.machine.kv.dump();
     const seen = new Set<string>();
@@ -395,7 +395,7 @@ describe('what was lost is seen', () => {
     expect([...seen].sort()).toEqual(['formed', 'termLost']);
   });
 
-  test('S23 every byte of the witness: the log is then not proven', () => {
+  test('S23 corrupting any byte of the tail marker fails log verification', () => {
     const content = filled().machine.witness.content() ?? new Uint8Array(0);
     for (let offset = 0; offset < content.length; offset++) {
       const { machine, blocks } = filled();
@@ -406,7 +406,7 @@ describe('what was lost is seen', () => {
     }
   });
 
-  test('S23 any row that vanishes is reported or does not matter', () => {
+  test('S23 losing any row is reported or harmless', () => {
     for (const row of filled().machine.kv.dump()) {
       const { machine, blocks } = filled();
       const past = new Uint8Array(row.key.length + 1);
@@ -419,7 +419,7 @@ describe('what was lost is seen', () => {
     }
   });
 
-  test('a block that went bad under a running store is an error, not an answer', () => {
+  test('reading a block that was corrupted after startup fails with an error', () => {
     const { machine, blocks } = filled();
     machine.kv.flipByte(blockKey(blocks[3]?.firstIndex ?? 0), 41);
     const heard: string[] = [];

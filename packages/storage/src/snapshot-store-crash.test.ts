@@ -164,7 +164,7 @@ function wholeOnes(machine: Machine, store: SnapshotStore, at: string): number[]
   });
 }
 
-test('S04 S14 power lost after every callback of taking, installing, giving up, removing and pruning: what was acknowledged is there, whole, and no half one is', () => {
+test('S04 S14 power loss at any callback of any operation keeps acknowledged snapshots intact and exposes no partial one', () => {
   const turns = runFor(Infinity).ran;
   expect(turns).toBeGreaterThan(30);
   for (let turn = 0; turn <= turns; turn++) {
@@ -189,7 +189,7 @@ test('S04 S14 power lost after every callback of taking, installing, giving up, 
   }
 });
 
-test('power lost after every callback of the start that follows a power loss: what was whole is whole, and nothing half appears', () => {
+test('power loss at any callback of crash recovery keeps intact snapshots and exposes no partial one', () => {
   const turns = runFor(Infinity).ran;
   for (let turn = 0; turn <= turns; turn++) {
     for (let openTurn = 0; ; openTurn++) {
@@ -211,7 +211,7 @@ test('power lost after every callback of the start that follows a power loss: wh
   }
 });
 
-test('S14 S23 every byte and every length of every row of the snapshots gone bad: a whole one is what it was, another is not used', () => {
+test('S14 S23 corrupting any byte or length of any row never yields a snapshot with different contents', () => {
   const { machine: intact } = runFor(Infinity, TAKEN);
   const rows = intact.kv.dump();
   for (const row of rows) {
@@ -229,7 +229,7 @@ test('S14 S23 every byte and every length of every row of the snapshots gone bad
   }
 });
 
-test('S23 any two rows of the snapshots in the place of each other: never another state', () => {
+test('S23 swapping any two rows never yields a different state', () => {
   const { machine: intact } = runFor(Infinity, TAKEN);
   const rows = intact.kv.dump();
   for (const one of rows) {
@@ -243,7 +243,7 @@ test('S23 any two rows of the snapshots in the place of each other: never anothe
   }
 });
 
-test('S08 whichever write fails of taking, installing and pruning: its caller is told, nothing is acknowledged after it, what was stays whole', () => {
+test('S08 any failed write is reported to the caller, stops acknowledgements and leaves existing snapshots intact', () => {
   const writes = runFor(Infinity).machine.kv.writes;
   const stoppedAt = new Set<number>();
   for (let nth = 1; nth <= writes; nth++) {

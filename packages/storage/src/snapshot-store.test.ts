@@ -65,7 +65,7 @@ function chunksOfPeer(index: number, chunks = 3): Uint8Array[] {
   return Array.from({ length: chunks }, (_, n) => read(machine, store, index, n) ?? new Uint8Array(0));
 }
 
-test('a snapshot is there when it is finished, durably, and reads back', () => {
+test('a finished snapshot is durable and can be read back', () => {
   const machine = makeMachine();
   const store = open(machine);
   expect(store.newest).toBeNull();
@@ -85,7 +85,7 @@ test('a snapshot is there when it is finished, durably, and reads back', () => {
   expect(read(machine, again, 11, 0)).toBeNull();
 });
 
-test('S05 power lost at every step of taking a snapshot: it is whole or it is not there, and nothing of it is left', () => {
+test('S05 power loss at any step of taking a snapshot leaves a complete snapshot or nothing', () => {
   for (let turn = 0; ; turn++) {
     let answered = false;
     for (const keep of ['none', 'all', 1, 2] as const) {
@@ -112,7 +112,7 @@ test('S05 power lost at every step of taking a snapshot: it is whole or it is no
   }
 });
 
-test('the newest are kept, and an aborted one leaves nothing', () => {
+test('retains the newest snapshots, and an aborted snapshot leaves nothing behind', () => {
   const machine = makeMachine();
   const store = open(machine);
   for (const index of [10, 20, 30, 40]) take(machine, store, index);
@@ -126,7 +126,7 @@ test('the newest are kept, and an aborted one leaves nothing', () => {
   expect(machine.kv.size).toBe(8);
 });
 
-test('S14 snapshots that went bad do not push out the last valid ones', () => {
+test('S14 corrupted snapshots do not displace the last valid ones', () => {
   const machine = makeMachine();
   const store = open(machine);
   for (const index of [10, 20]) take(machine, store, index);
@@ -138,7 +138,7 @@ test('S14 snapshots that went bad do not push out the last valid ones', () => {
   expect(indexes(open(machine))).toEqual([30, 10]);
 });
 
-test('S23 a chunk or metadata that went bad is seen, whatever its byte', () => {
+test('S23 detects corruption in any byte of a chunk or of the metadata', () => {
   const machine = makeMachine();
   take(machine, open(machine), 10, 1);
   for (const row of machine.kv.dump()) {
@@ -159,7 +159,7 @@ test('S23 a chunk or metadata that went bad is seen, whatever its byte', () => {
   expect(machine.kv.size).toBe(0);
 });
 
-test('S04 a received snapshot counts only when every chunk is there, and a transfer goes on after a crash', () => {
+test('S04 a received snapshot counts only once all chunks have arrived, and a transfer resumes after a crash', () => {
   const chunks = chunksOfPeer(100);
   const machine = makeMachine();
   let store = open(machine);
@@ -198,7 +198,7 @@ function never(): never {
   throw new Error('no such chunk');
 }
 
-test('S05 S19 a newer transfer drops the older one; a bad chunk makes it begin anew', () => {
+test('S05 S19 a newer transfer replaces an older one, and a corrupted chunk restarts the transfer', () => {
   const older = chunksOfPeer(100);
   const newer = chunksOfPeer(200);
   const machine = makeMachine();
@@ -225,7 +225,7 @@ test('S05 S19 a newer transfer drops the older one; a bad chunk makes it begin a
   expect(finishReceive(machine, store, 200)).toBe(200);
 });
 
-test('S05 power lost at every step of a transfer: it can always be carried on, and nothing is left behind', () => {
+test('S05 a transfer can resume after a power loss at any step and leaves no garbage', () => {
   const older = chunksOfPeer(100);
   const newer = chunksOfPeer(200);
   const random = seededRandom(5);
@@ -252,7 +252,7 @@ test('S05 power lost at every step of a transfer: it can always be carried on, a
   }
 });
 
-test('S08 a disk that fails while older snapshots are removed is reported', () => {
+test('S08 reports a disk failure during pruning', () => {
   const machine = makeMachine();
   const heard: string[] = [];
   let store: SnapshotStore | null = null;

@@ -99,7 +99,7 @@ class Volume {
 const contentOf = (start: LogPosition, blocks: readonly Block[]): string => [start, ...blocks].map(({ chain }) => chain).join();
 
 test.each([false, true])(
-  'power lost at random moments of appends, cuts, compactions and resets keeps all that was acknowledged (journal: %s)',
+  'random power loss during appends, truncations, compactions and resets keeps all acknowledged writes (journal: %s)',
   (journaled) => {
     for (let seed = 1; seed <= 8; seed++) {
       const random = seededRandom(seed);
@@ -150,7 +150,7 @@ test.each([false, true])(
   },
 );
 
-test.each([false, true])('blocks are read across stretches, and a compaction alone removes the stretches (journal: %s)', (journaled) => {
+test.each([false, true])('reads blocks across segments, and compaction deletes segments without further writes (journal: %s)', (journaled) => {
   const volume = new Volume(undefined, { journaled });
   const { store } = volume.restart();
   const blocks = volume.append(store, 40);
@@ -168,7 +168,7 @@ test.each([
   ['one in the middle', (number: number) => number === 3],
   ['the newest', (number: number) => number > 5],
   ['all', () => true],
-])('lost stretches are damage, and the log can be repaired: %s', (_, isLost) => {
+])('lost segments count as corruption, and the log can be repaired: %s', (_, isLost) => {
   const volume = new Volume();
   const before = volume.restart().store;
   volume.append(before, 40);
@@ -184,13 +184,13 @@ test.each([
 test.each([
   [1, 'formed'],
   [LEVEL, 'refused'],
-])('a volume of level %i is %s for a version without stretches', (level, kind) => {
+])('a data directory at level %i opens as %s in a version without segments', (level, kind) => {
   const volume = new Volume(undefined, { level });
   const blocks = volume.append(volume.restart().store, 40);
   expect(tryOpen(volume.machine)).toMatchObject(kind === 'formed' ? { kind, damaged: false, blocks } : { kind });
 });
 
-test('without room for another stretch the newest one goes on', () => {
+test('keeps writing to the newest segment if there is no space for another', () => {
   const volume = new Volume();
   const { store } = volume.restart();
   volume.hasRoom = false;
@@ -201,7 +201,7 @@ test('without room for another stretch the newest one goes on', () => {
   expect(volume.restart()).toMatchObject({ damaged: false, blocks });
 });
 
-test('a newest stretch without its records is damage, not a lost volume, and none of its blocks comes back', () => {
+test('a newest segment without metadata counts as corruption, not as a lost identity, and its blocks never reappear', () => {
   const volume = new Volume();
   const before = volume.restart().store;
   volume.append(before, 40);

@@ -98,7 +98,7 @@ function* damages(value: Uint8Array): Generator<{ readonly name: string; readonl
   yield { name: 'longer', value: longer };
 }
 
-test('S23 every byte, every length and every page of every row gone bad: the very state, or damage, or a refusal', () => {
+test('S23 corrupting any byte, length or page of any row yields the original state, reported corruption or a refusal', () => {
   const seen = new Map<string, number>();
   for (const row of ROWS) {
     for (const { name, value } of damages(row.value)) {
@@ -113,7 +113,7 @@ test('S23 every byte, every length and every page of every row gone bad: the ver
   expect([...seen.keys()].sort()).toEqual(['damaged', 'refused', 'whole']);
 });
 
-test('S23 every byte, every length and every page of the witness gone bad: damage, or a refusal, never a state of its own', () => {
+test('S23 corrupting any byte, length or page of the tail marker yields reported corruption or a refusal', () => {
   for (const { name, value } of damages(WITNESS)) {
     const machine = volume();
     machine.witness.replace(value);
@@ -121,7 +121,7 @@ test('S23 every byte, every length and every page of the witness gone bad: damag
   }
 });
 
-test('S23 any two rows in the place of each other: a misdirected write is seen', () => {
+test('S23 detects a misdirected write between any two rows', () => {
   for (const one of ROWS) {
     for (const other of ROWS) {
       if (one === other) continue;
@@ -138,7 +138,7 @@ test('S23 any two rows in the place of each other: a misdirected write is seen',
   }
 });
 
-test('S23 any run of blocks lost from anywhere is a damage', () => {
+test('S23 detects the loss of any range of blocks', () => {
   for (let from = 0; from < BLOCKS.length; from++) {
     for (let count = 1; from + count <= BLOCKS.length; count++) {
       const machine = volume();
@@ -150,7 +150,7 @@ test('S23 any run of blocks lost from anywhere is a damage', () => {
   }
 });
 
-test('S23 an older copy of any row, or of the witness, is never taken for the newest', () => {
+test('S23 a stale copy of any row or of the tail marker is never accepted as current', () => {
   const { store, ...machine } = formedMachine();
   const old: { rows: typeof ROWS; witness: Uint8Array }[] = [];
   const keep = (): void => {

@@ -38,7 +38,7 @@ function start() {
   return { queue, file, writer, errors, passTime, written, due };
 }
 
-test('ends that nobody waits for are written once, a little later, the newest of them', () => {
+test('coalesces unsynced updates into one delayed write of the latest value', () => {
   const { queue, file, writer, passTime, written, due } = start();
   for (let index = 1; index <= 50; index++) {
     writer.update({ lastIndex: index }, null);
@@ -53,7 +53,7 @@ test('ends that nobody waits for are written once, a little later, the newest of
   expect([file.writes, written()]).toEqual([2, 51]);
 });
 
-test('S02 a vote does not wait for that moment, and takes along what did', () => {
+test('S02 writes a vote immediately, together with any pending updates', () => {
   const { queue, file, writer, passTime, written } = start();
   writer.update({ lastIndex: 7 }, null);
   let isOnDisk = false;
@@ -64,7 +64,7 @@ test('S02 a vote does not wait for that moment, and takes along what did', () =>
   expect(file.writes).toBe(1);
 });
 
-test('what changes while a write is under way is written behind it: at once where somebody waits, else later', () => {
+test('an update during a write follows immediately if it is synced, and after a delay otherwise', () => {
   const { queue, file, writer, passTime, written } = start();
   writer.update({ lastIndex: 1 }, () => undefined);
   writer.update({ lastIndex: 2 }, null);
@@ -80,7 +80,7 @@ test('what changes while a write is under way is written behind it: at once wher
   expect(written()).toBe(5);
 });
 
-test('S54 after an error nothing is written any more', () => {
+test('S54 stops writing after an error', () => {
   const { file, writer, errors, passTime, written } = start();
   file.failWrite(1, new Error('EIO'));
   writer.update({ lastIndex: 1 }, null);

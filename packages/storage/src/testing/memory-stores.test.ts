@@ -16,7 +16,7 @@ function make(random = (): number => 0.5) {
 
 const held = (store: MemoryKeyValueStore): number[] => store.dump().map((row) => row.key[0] ?? -1);
 
-test('nothing is called back within the call, and writes are carried out in their order', () => {
+test('callbacks are asynchronous and writes execute in order', () => {
   const { queue, store } = make();
   const seen: string[] = [];
   store.batch([put(2), put(1)], false, () => seen.push('batch'));
@@ -37,7 +37,7 @@ test.each([
   [1, [1, 3]],
   [2, [1, 3, 4]],
   ['all', [1, 3, 4, 5]],
-] as const)('a crash that keeps %s of what was not synced leaves a prefix', (keep, expected) => {
+] as const)('a crash that keeps %s of the unsynced batches leaves a prefix', (keep, expected) => {
   const { queue, store } = make();
   store.batch([put(1), put(2)], true, none);
   store.batch([put(3), remove(2)], false, none);
@@ -52,7 +52,7 @@ test.each([
   expect(held(store)).toEqual([...expected]);
 });
 
-test('a synced batch makes the ones before it durable; with the sync skipped it does not', () => {
+test('a synced batch makes earlier batches durable unless skipSync is set', () => {
   for (const skipped of [false, true]) {
     const { queue, store } = make();
     store.skipSync = skipped;
@@ -64,7 +64,7 @@ test('a synced batch makes the ones before it durable; with the sync skipped it 
   }
 });
 
-test('planted faults: an error, a hang, a flipped bit, lost batches', () => {
+test('injects errors, hangs, bit flips and lost batches', () => {
   const { queue, store } = make();
   const seen: (string | null)[] = [];
   for (let n = 1; n <= 5; n++) store.batch([put(n)], true, (error) => seen.push(error?.message ?? null));
@@ -87,7 +87,7 @@ test('planted faults: an error, a hang, a flipped bit, lost batches', () => {
   expect(seen.at(-1)).toBe('late');
 });
 
-test('a crash leaves the witness at its synced content or a later one', () => {
+test('after a crash the tail marker has its last synced content or a later one', () => {
   const survivors = new Set<number | undefined>();
   for (let step = 0; step < 4; step++) {
     const { queue, witness } = make(() => step / 4);
@@ -102,7 +102,7 @@ test('a crash leaves the witness at its synced content or a later one', () => {
   expect([...survivors].sort()).toEqual([1, 2, 3, 4]);
 });
 
-test('kill -9 keeps what was written, and a power loss after it can still take it', () => {
+test('unsynced writes survive kill -9 but not a later power loss', () => {
   const { queue, store, witness } = make(() => 0.9);
   store.batch([put(1)], false, none);
   witness.write(Uint8Array.of(1), false, none);
