@@ -3,7 +3,7 @@
 const { existsSync } = require('node:fs');
 const { join } = require('node:path');
 
-/** Built in a checkout, or bundled in the package that people install. */
+/** The compiled CLI in a checkout, or the bundle in the published package. */
 const programs = [join(__dirname, '..', 'dist', 'main.js'), join(__dirname, '..', '..', '..', 'dist', 'grove', 'cli', 'dist', 'main.js')];
 const program = programs.find((file) => existsSync(file));
 if (program !== undefined) {

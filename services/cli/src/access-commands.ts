@@ -4,7 +4,7 @@ import { applyPolicy, closeAccess, initAccess, removePolicy, setAnonymous, showP
 import { addToRole, deny, grant, removeFromRole, revoke } from './verbs/access-rules';
 import { addUser, removeUser, setPassword } from './verbs/access-users';
 
-/** The declarations of `grove access …`. */
+/** Declares `grove access` and its subcommands. */
 
 const whoForm = `
 WHO is one of:
@@ -49,7 +49,6 @@ const passwordFile = [
 ] as const;
 const SASL = "the user may also log in by SASL DIGEST-MD5 on ZooKeeper's port, which stores a weak hash beside the strong one";
 
-/** `verb` wraps a verb as all others are. */
 export function addAccessCommands(
   parent: Command,
   verb: (work: (context: Context, ...args: never[]) => Promise<unknown>) => (...args: unknown[]) => Promise<void>,

@@ -2,9 +2,9 @@ import { Right } from '@grove/client';
 import type { Acl } from '@grove/client';
 import { usage } from './failure';
 
-/** Access control lists as text, in the form of ZooKeeper's command line: `scheme:id:rights`, with commas between. */
+/** Parses and formats ACLs in the syntax of ZooKeeper's CLI: comma-separated `scheme:id:permissions` entries. */
 
-/** In the order in which they are written. */
+/** Permission letters, in output order. */
 const letters = [
   ['c', Right.create],
   ['d', Right.delete],
@@ -21,7 +21,10 @@ export function formatAcl(acl: Acl): string {
   return `${acl.identity.scheme}:${acl.identity.id}:${formatRights(acl.rights)}`;
 }
 
-/** A subject of a certificate has commas and an address colons: an entry ends where rights are followed by a comma. */
+/**
+ * An ID can contain commas (certificate subjects) and colons (IPv6 addresses), so an entry ends only at permission letters followed by a
+ * comma.
+ */
 export function parseAcl(text: string): Acl[] {
   const list: Acl[] = [];
   let rest = text;

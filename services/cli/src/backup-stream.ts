@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { usage } from './failure';
 import type { Terminal } from './terminal';
 
-/** A destination of a backup that is written in place and cannot be rewound: standard output, a FIFO or a character device. */
+/** A backup destination that cannot be rewound: standard output, a FIFO or a character device. */
 export interface BackupStream {
   write(piece: Uint8Array): Promise<void>;
   close(): Promise<void>;

@@ -22,7 +22,7 @@ interface ConsoleCommandOptions {
   readonly open?: boolean;
 }
 
-/** The declaration of `grove console`. `verb` wraps a verb as all others are. */
+/** Declares `grove console`. */
 export function addConsoleCommand(
   program: Command,
   verb: (work: (context: Context, ...args: never[]) => Promise<unknown>) => (...args: unknown[]) => Promise<void>,

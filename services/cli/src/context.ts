@@ -11,33 +11,33 @@ import { pemOfFile, textOfFile } from './text-file';
 
 export const defaultEndpoints = '127.0.0.1:7411,127.0.0.1:7412,127.0.0.1:7413';
 
-/** Options of every verb. */
+/** Options shared by all subcommands. */
 export interface GlobalOptions {
   readonly endpoints: string;
   readonly output: OutputFormat;
   readonly json?: boolean;
-  /** Seconds without a usable replica after which the command gives up. */
+  /** Seconds to wait for a usable replica before failing. */
   readonly timeout: number;
-  /** `scheme:credential` each. */
+  /** Each entry is `scheme:credential`. */
   readonly auth: readonly string[];
   /** File with one `scheme:credential` per line. */
   readonly authFile?: string;
   readonly tokenFile?: string;
   readonly readOnly?: boolean;
   readonly tls?: boolean;
-  /** Files in PEM. */
+  /** Paths of PEM files. */
   readonly tlsCa?: string;
   readonly tlsCert?: string;
   readonly tlsKey?: string;
   readonly tlsServerName?: string;
 }
 
-/** What a verb works with. */
+/** The parsed global options and the terminal, passed to every subcommand. */
 export interface Context {
   readonly endpoints: readonly string[];
   readonly output: OutputFormat;
   readonly timeoutMs: number;
-  /** What every connection is made with: `tls` where it was asked for. */
+  /** Options for every connection. `tls` is set if any TLS option was given. */
   readonly connection: { readonly tls?: TlsOptions };
   readonly auth: readonly (AuthOptions | { readonly scheme: 'bearer'; readonly credential: () => string })[];
   readonly allowReadOnly: boolean;
@@ -57,7 +57,7 @@ export function parseEndpoints(text: string): string[] {
   return endpoints;
 }
 
-/** `digest:user:password`. A failure does not say the password again. */
+/** Parses `scheme:credential`, such as `digest:user:password`. Error messages never include the credential. */
 export function parseAuth(text: string, option = '--auth'): AuthOptions {
   const [, scheme, credential] = /^([a-z0-9]+):(.+)$/s.exec(text) ?? [];
   if (scheme === undefined || credential === undefined)
@@ -69,7 +69,7 @@ export function parseAuth(text: string, option = '--auth'): AuthOptions {
   return { scheme, credential };
 }
 
-/** `option`: for the error. */
+/** Reads the file given to a command-line option. `option` names the option in errors. */
 export function bytesOfFile(option: string, file: string): Uint8Array {
   try {
     return readFileSync(file);
@@ -82,7 +82,7 @@ function pemOf(option: string, file: string): Uint8Array {
   return pemOfFile(bytesOfFile(option, file), `${option}: ${file}`);
 }
 
-/** The file is read again for each new token, and once now, so that a wrong name is told first. */
+/** The file is reread whenever a token is needed, so tokens can rotate. It is also read now, to report a bad path early. */
 function tokenOf({ tokenFile }: GlobalOptions): Context['auth'] {
   if (tokenFile === undefined) return [];
   const credential = (): string => textOfFile(bytesOfFile('--token-file', tokenFile), `--token-file: ${tokenFile}`).trim();
@@ -126,10 +126,10 @@ export function newContext(options: GlobalOptions, terminal: Terminal): Context 
   };
 }
 
-/** Connecting takes no longer where a replica answers. */
+/** Delay before a progress message. Connecting to a healthy replica takes less time. */
 const QUIET_MS = 1_000;
 
-/** A path as the user must give it; the server judges the rest. */
+/** Checks the leading and trailing slash of a znode path. The server validates the rest. */
 export function checkPath(path: string): string {
   if (!path.startsWith('/')) throw usage(`"${path}" is no path: a path starts with /`);
   if (path.length > 1 && path.endsWith('/')) throw usage(`"${path}" ends with /; leave that out`);
@@ -137,8 +137,8 @@ export function checkPath(path: string): string {
 }
 
 /**
- * Runs `work` in a session of its own, and closes it. Ctrl-C ends it early, unless the work itself sees to that
- * (`onInterrupt: 'work'`).
+ * Runs `work` in a new session and then closes the session. Ctrl-C aborts the work, unless `onInterrupt` is 'work', in which case `work`
+ * handles it.
  */
 export async function withClient<T>(
   context: Context,
@@ -173,7 +173,7 @@ function openSession(context: Context, onInterrupt: 'stop' | 'work'): Promise<Gr
   });
   return (onInterrupt === 'work' ? connecting : unlessInterrupted(context.terminal, connecting))
     .catch((error: unknown) => {
-      // It may come yet, and nobody wants it any more.
+      // Close the session if it still opens after the interruption.
       connecting.then(
         (late) => late.close(0),
         () => undefined,
@@ -186,7 +186,7 @@ function openSession(context: Context, onInterrupt: 'stop' | 'work'): Promise<Gr
     });
 }
 
-/** Ctrl-C ends the waiting, and with the process the work. */
+/** Rejects with Interrupted on Ctrl-C. `work` is not canceled; it stops when the process exits. */
 export function unlessInterrupted<T>(terminal: Pick<Terminal, 'interrupted'>, work: Promise<T>): Promise<T> {
   const interrupted = terminal.interrupted.then(() => {
     throw new Interrupted();
@@ -195,7 +195,7 @@ export function unlessInterrupted<T>(terminal: Pick<Terminal, 'interrupted'>, wo
   return Promise.race([work, interrupted]);
 }
 
-/** Ctrl-C before the command was done. */
+/** Ctrl-C was pressed before the command finished. */
 export class Interrupted extends Failure {
   constructor() {
     super('interrupted');

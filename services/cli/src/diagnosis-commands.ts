@@ -6,7 +6,7 @@ import { FENCING_WARNING, closeSession } from './verbs/session-close';
 import { sessions } from './verbs/sessions';
 import { top } from './verbs/top';
 
-/** The declarations of `grove check` and `grove sessions`. */
+/** Declares `grove check`, `sessions`, `session`, `leader` and `top`. */
 
 const superuserForm = `
 Where the replicas have a superuser it alone may ask: --auth digest:USER:PASSWORD, or its certificate.`;
@@ -67,7 +67,6 @@ Examples:
   grove leader                      who leads
   grove leader transfer 2           replica 2 takes over`;
 
-/** `verb` wraps a verb as all others are. */
 export function addDiagnosisCommands(
   program: Command,
   verb: (work: (context: Context, ...args: never[]) => Promise<unknown>) => (...args: unknown[]) => Promise<void>,

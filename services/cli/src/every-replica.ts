@@ -5,12 +5,12 @@ import type { AskedReplica, Silence } from '@grove/console';
 import type { Context } from './context';
 import { explain } from './failure';
 
-/** Each replica has so long to answer. */
+/** Response timeout per replica. */
 export const ANSWER_MS = 2_000;
-/** Replicas that work answer within it: then the members are asked that no endpoint has led to. */
+/** Healthy replicas respond within this time. After it, members that no endpoint has reached are probed directly. */
 const MOST_ANSWER_MS = 300;
 
-/** What a question to a replica is sent with. */
+/** Returns the options for a diagnostic request to one replica. */
 export function questionOptions({ auth, connection, timeoutMs }: Context): MembershipOptions {
   return { timeoutMs: Math.min(ANSWER_MS, timeoutMs), auth, ...connection };
 }
@@ -39,7 +39,10 @@ function silenceOf(error: unknown, timeoutMs = ANSWER_MS): Silence {
   return { kind: code === ErrorCode.UNIMPLEMENTED ? 'old' : 'down', reason };
 }
 
-/** Asks all at once: every endpoint, and every member of the cluster that none of them leads to. By their numbers; those without one last. */
+/**
+ * Probes every endpoint in parallel, and every member that no endpoint reaches. The result is sorted by replica ID, with unidentified
+ * endpoints last.
+ */
 export async function askEveryReplica(context: Context): Promise<readonly AskedReplica[]> {
   const answered: AskedReplica[] = [];
   const ask = async (endpoint: string, known: number | null): Promise<void> => {
@@ -67,7 +70,7 @@ export async function askEveryReplica(context: Context): Promise<readonly AskedR
   return eachOnce(answered.map((each) => (each.replica === null ? { ...each, replica: others.get(each.endpoint) ?? null } : each)));
 }
 
-/** One that was reached in several ways counts once, by the best answer. */
+/** Keeps only the most complete response of a replica that was reached at several addresses. */
 function eachOnce(asked: readonly AskedReplica[]): AskedReplica[] {
   const best = new Map<number | string, AskedReplica>();
   const worth = ({ status, examination }: AskedReplica): number => Number(status !== null) + Number(examination !== null);

@@ -1,8 +1,8 @@
 import { ErrorCode, GroveError } from '@grove/client';
 
-/** Something the caller can understand and act on, said in one line. */
+/** An expected error with a one-line message for the user. */
 export class Failure extends Error {
-  /** 1: the operation failed; 2: the command was not used rightly. */
+  /** `exitCode` is 1 if the operation failed, and 2 for a usage error. */
   constructor(
     message: string,
     readonly exitCode: 1 | 2 = 1,
@@ -15,7 +15,7 @@ export function usage(message: string): Failure {
   return new Failure(message, 2);
 }
 
-/** What to do about it, where the name alone does not say. */
+/** Hints appended to server errors. */
 const hints: ReadonlyMap<number, string> = new Map([
   [ErrorCode.NONODE, 'it, or its parent, does not exist; `grove ls` shows what does'],
   [ErrorCode.NODEEXISTS, 'it exists already; `grove set` changes its data'],
@@ -40,7 +40,7 @@ const hints: ReadonlyMap<number, string> = new Map([
   [ErrorCode.COMPACTED, 'the server no longer has the changes since then; read the state anew'],
 ]);
 
-/** The one line for stderr. */
+/** Formats an error as one line for stderr. */
 export function explain(error: unknown): string {
   if (error instanceof Failure) return error.message;
   if (error instanceof GroveError) {

@@ -1,21 +1,18 @@
 import type { Stat } from '@grove/client';
 
 /**
- * In a folder: the data of the znode that the folder is. No znode can have this name, for characters beyond U+FFFF are refused. So it is never taken
- * for a child, no name needs an escape, and versions that do not know it refuse such a folder before they write anything.
+ * The file in an exported directory that holds the data of the directory's own znode. Znode names cannot contain characters beyond U+FFFF,
+ * so this name never collides with a child and no name needs escaping. Older versions reject such a directory before they write anything.
  */
 export const DATA_FILE = '\u{1F4C4}data';
 
 /**
- * How folders and files are told apart in the tree, without anything beside it:
- *
- * - a znode with data is a file;
- * - a znode without data is a folder, where its data was never set (version 0);
- * - a znode without data whose data was set (version above 0) and that has no children is an empty file. `import` makes
- *   it by a create and a setData in one multi.
- *
- * So folders made by hand (`grove create /a`) are folders, and a file that somebody empties stays a file. A znode with
- * both data and children is a folder with its data in a file `DATA_FILE`.
+ * Maps a znode to a file or a directory using only its stat:
+ * - A znode with data and no children is a file.
+ * - A znode whose data was never set (empty, version 0) is a directory.
+ * - A childless znode with empty data and a version above 0 is an empty file. `import` creates it with a create and a setData in one multi.
+ * - A znode with both data and children is a directory whose data is stored in `DATA_FILE`.
+ * As a result, `grove create /a` makes a directory, and a file stays a file after it is emptied.
  */
 export function kindOf(stat: Stat): 'folder' | 'file' | 'both' {
   if (stat.numChildren > 0) return stat.dataLength > 0 ? 'both' : 'folder';

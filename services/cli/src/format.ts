@@ -10,7 +10,7 @@ export function json(value: unknown): string {
   return `${JSON.stringify(value, null, 2)}\n`;
 }
 
-/** Bytes for people. */
+/** Formats a size in bytes or megabytes. */
 export function megabytes(bytes: number): string {
   return bytes < 100_000 ? `${bytes} bytes` : `${(bytes / 1_000_000).toFixed(1)} MB`;
 }
@@ -19,7 +19,7 @@ export function seconds(value: number): string {
   return `${value.toFixed(1)} s`;
 }
 
-/** The fields of a Stat under ZooKeeper's names, where it has them. */
+/** Formats a Stat, using ZooKeeper's field names if they exist. */
 export function statTable(stat: Stat): Table {
   return table([
     ['czxid', String(stat.czxid)],
@@ -38,7 +38,7 @@ export function statTable(stat: Stat): Table {
   ]);
 }
 
-/** Data in JSON: as text where it is text, else in base64. */
+/** Encodes data for JSON output: as text if it is valid UTF-8, otherwise as base64. */
 export function jsonData(data: Uint8Array): { readonly data: string; readonly encoding: 'utf8' | 'base64' } {
   const buffer = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
   const text = buffer.toString('utf8');

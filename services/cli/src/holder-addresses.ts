@@ -3,10 +3,10 @@ import { askEveryReplica } from './every-replica';
 import type { Place } from './lock-queue';
 import { knownSessions } from './session-owners';
 
-/** Where those are who hold or wait: their sessions' clients. Asked again only when somebody has come. */
+/** Caches the client addresses of a lock's holders and waiters. Queries the replicas only when a new session appears. */
 export class HolderAddresses {
   private known: ReadonlyMap<number, string> = new Map();
-  /** Nobody tells this caller: there is a superuser, or the replicas are of an older version. */
+  /** True if sessions cannot be listed, because the caller is not the superuser or the replicas are too old. */
   private isUntold = false;
 
   constructor(
@@ -14,7 +14,7 @@ export class HolderAddresses {
     private readonly path: string,
   ) {}
 
-  /** By the ids of their sessions. Whatever fails, the list of holders is worth more than their addresses. */
+  /** Returns the addresses by session ID. Never rejects, because addresses are optional in the output. */
   async of(queue: readonly Place[]): Promise<ReadonlyMap<number, string>> {
     const isNew = queue.some(({ sessionId }) => sessionId !== null && !this.known.has(sessionId));
     if (!isNew || this.isUntold) return this.known;

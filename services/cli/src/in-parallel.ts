@@ -1,4 +1,7 @@
-/** Does `work` for each item, at most `limit` at a time. After the first failure nothing new is begun; it is thrown when all has ended. */
+/**
+ * Runs `work` for each item with at most `limit` in flight. After the first failure, starts no new work and throws that error once the
+ * running work has finished.
+ */
 export async function inParallel<T>(items: Iterable<T>, limit: number, work: (item: T) => Promise<void>): Promise<void> {
   const iterator = items[Symbol.iterator]();
   let failure: { readonly error: unknown } | null = null;

@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { currentSession } from './job-processes';
 
 /**
- * Remembers the last line of its input. At the end of the input, terminates the processes named in that line, and the other processes of the
- * job, which may have started since: see `ownSession` and `sharedSession`.
+ * The watchdog script. It remembers the last line of its input. At EOF, it terminates the processes listed in that line and any processes
+ * that the job has started since (see `ownSession` and `sharedSession`).
  */
 const SCRIPT = `
 grace=$1 session=$2 marks=$3 count=$4
@@ -26,7 +26,7 @@ kill -s KILL -- $targets $(marked)`;
 
 /** A separate process that terminates a job if this process dies without doing so, for example by SIGKILL. */
 export interface JobWatchdog {
-  /** Replaces the arguments for `kill`. */
+  /** Replaces the PIDs to terminate. A negative value is a process group. */
   watch(targets: readonly number[]): void;
   dismiss(): void;
 }

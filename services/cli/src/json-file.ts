@@ -3,7 +3,7 @@ import type { ValueNode } from '@humanwhocodes/momoa';
 import { usage } from './failure';
 import { textOfFile } from './text-file';
 
-/** The value in a JSON file. `what`: for the error, which says where the text stops being JSON. */
+/** Parses a JSON file. Errors name the file as `what` and give the position of the syntax error. */
 export function jsonOfFile(bytes: Uint8Array, what: string): unknown {
   const text = textOfFile(bytes, what);
   if (text.trim() === '') throw usage(`${what} is empty`);
@@ -33,7 +33,7 @@ function refuseDuplicateKeys(node: ValueNode, text: string, what: string): void 
   }
 }
 
-/** JavaScript's own parser names no line. */
+/** Returns the line and column of a syntax error, which JSON.parse does not report. */
 function placeOf(text: string): string | null {
   try {
     parse(text);

@@ -5,7 +5,7 @@ import { megabytes } from './format';
 import { Progress } from './screen/progress';
 import type { Terminal } from './terminal';
 
-/** Loaded by those who ask for it: the other verbs need no state machine, and begin sooner without it. */
+/** Loaded lazily, because it includes the state machine and would slow the startup of other subcommands. */
 export const backupPackage = (): Promise<typeof Backup> => import('@grove/backup');
 
 export interface LoadedBackup {
@@ -13,7 +13,7 @@ export interface LoadedBackup {
   readonly state: Backup.SavedState;
 }
 
-/** Loads a backup, every byte proved. Ctrl-C ends it. */
+/** Loads a backup and verifies all of its content. Ctrl-C aborts it. */
 export async function loadBackup(terminal: Pick<Terminal, 'progress' | 'interrupted'>, file: string): Promise<LoadedBackup> {
   if (file === '-') throw usage('a backup cannot be read from standard input: save it to a file first');
   const { SavedState, openBackup } = await backupPackage();

@@ -1,4 +1,4 @@
 import type * as RecipesPackage from '@grove/recipes';
 
-/** Loaded by those who ask for it: the other verbs begin sooner without it. */
+/** Loaded lazily so that other subcommands start faster. */
 export const recipesPackage = (): Promise<typeof RecipesPackage> => import('@grove/recipes');

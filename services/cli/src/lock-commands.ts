@@ -4,7 +4,7 @@ import type { Context } from './context';
 import { holders } from './verbs/holders';
 import { elect, lock } from './verbs/lock';
 
-/** The declarations of `grove lock`, `grove elect` and `grove holders`. */
+/** Declares `grove lock`, `grove elect` and `grove holders`. */
 
 const commandForm = `
   COMMAND finds these in its environment:
@@ -54,7 +54,6 @@ function seconds(text: string): number {
   return number;
 }
 
-/** `verb` wraps a verb as all others are. */
 export function addLockCommands(
   program: Command,
   verb: (work: (context: Context, ...args: never[]) => Promise<unknown>) => (...args: unknown[]) => Promise<void>,

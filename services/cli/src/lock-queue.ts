@@ -2,24 +2,24 @@ import { ErrorCode, GroveError } from '@grove/client';
 import type { Child, GroveClient } from '@grove/client';
 import { LockQueue } from '@grove/lock-rules';
 
-/** The names of the kinds in the output of `--json`. */
+/** Lock kinds as named in `--json` output. */
 const KIND_NAMES = { exclusive: 'exclusive', write: 'exclusive', read: 'shared', semaphore: 'permit' } as const;
 
-/** Somebody who holds a lock, a permit or leadership, or waits for it. */
+/** A holder or waiter of a lock, semaphore or election. */
 export interface Place {
   readonly znode: string;
   readonly holds: boolean;
   readonly kind: (typeof KIND_NAMES)[keyof typeof KIND_NAMES];
-  /** What it says of itself; empty: nothing, or the caller may not read it. */
+  /** The lock node's data. Empty if it has none or the caller may not read it. */
   readonly name: string;
-  /** Null, as the two below: the caller may not read the znode. */
+  /** The fencing token. This field and the next two are null if the caller may not read the znode. */
   readonly token: number | null;
-  /** When it queued up, by the cluster's clock. */
+  /** When the client joined the queue, by the cluster's clock. */
   readonly sinceMs: number | null;
   readonly sessionId: number | null;
 }
 
-/** Everybody below the path in the order of their places: who holds first. Without the znode there is nobody. */
+/** Returns the holders and waiters in queue order, or an empty list if the path does not exist. */
 export async function readQueue(client: GroveClient, path: string): Promise<readonly Place[]> {
   const children = new Map<string, Child>();
   try {
@@ -47,7 +47,7 @@ export async function readQueue(client: GroveClient, path: string): Promise<read
   });
 }
 
-/** For a terminal: others write their names, and control characters in them could do anything there. */
+/** Returns the name for display. Other clients choose it, so control characters are replaced. */
 export function shownName({ name }: Place): string {
   return name === '' ? '-' : name.replace(/\p{Cc}/gu, '?');
 }

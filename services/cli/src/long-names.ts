@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { resolve } from 'node:path';
 
 /**
- * Export of znodes whose name or path is too long for the file system. Such a znode is written as `📄long-HASH`, and the file `📄long-HASH.path` beside
- * it holds its path relative to their directory. No znode can have these names; see `DATA_FILE`.
+ * Supports exporting znodes whose name or path is too long for the file system. Such a znode is written as `📄long-HASH`, and the sibling
+ * file `📄long-HASH.path` holds its path relative to that directory. These are not valid znode names; see `DATA_FILE`.
  */
 
 const PREFIX = '\u{1F4C4}long-';
@@ -12,7 +12,7 @@ const ALIAS = new RegExp(`^${PREFIX}[0-9a-f]{32}$`, 'u');
 
 const NAME_BYTES_MAX = 255;
 const PATH_BYTES_MAX = process.platform === 'linux' ? 4095 : 1023;
-/** Room below every exported directory for the files that export adds. */
+/** Path length reserved below every exported directory for the files that export adds. */
 const RESERVED_BYTES = Buffer.byteLength(`/${aliasOf('')}${PATH_FILE_SUFFIX}`);
 
 /** The hash also detects a path file that was truncated or edited. */

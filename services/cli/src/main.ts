@@ -4,10 +4,10 @@ import { run } from './program';
 import { exitOnOutputError, outputFlushed } from './standard-output';
 import { processTerminal } from './terminal';
 
-/** The `grove` command. */
+/** Entry point of the `grove` command. */
 export function main(): void {
   process.stdout.on('error', exitOnOutputError);
-  // A note that cannot be written must not kill `grove lock`, whose job would run on without the lock.
+  // A failed write to stderr must not kill `grove lock`, because its job would keep running without the lock.
   process.stderr.on('error', () => undefined);
   closeHungUpTerminalAtExit();
   void run(process.argv.slice(2), process.env, processTerminal()).then(async (code) => {

@@ -2,13 +2,13 @@ import { inParallel } from '../in-parallel';
 import { parentOf, ROUND } from './side';
 import type { Side } from './side';
 
-/** Parents being compared at a time. */
+/** Number of parents compared in parallel. */
 const PARENTS_AT_A_TIME = 256;
-/** Parents being raised at a time: the writes of one are large. */
+/** Number of counters raised in parallel. It is low because each write is large. */
 const WRITES_AT_A_TIME = 2;
 const TELL_EVERY_MS = 5_000;
 
-/** How far the second is behind the first; 0 where it is ahead. */
+/** Returns how far the target's counter is behind the source's, or 0 if it is ahead. Counters wrap around. */
 export function lagOf(source: number, target: number): number {
   const lag = (source - target + ROUND) % ROUND;
   return lag < ROUND / 2 ? lag : 0;
@@ -21,16 +21,16 @@ export interface CountersOptions {
 }
 
 /**
- * Brings the counters of sequential names in the copy up to the source's: a copy of a queue whose next name came before those that
- * are there would be served in a wrong order, or by nobody. A counter is raised by children that one write makes and deletes: nobody sees
- * them, and nothing stays where the copy is broken off.
+ * Raises the target's sequence counters to match the source's. Otherwise, new items in a copied queue would sort before the existing ones
+ * and be processed out of order or never. A counter is raised by creating and deleting children in one multi, so they are never visible and
+ * an aborted copy leaves none behind.
  */
 export class Counters {
   private parents = new Set<string>();
 
   constructor(private readonly options: CountersOptions) {}
 
-  /** The source made or deleted children there, or has. */
+  /** Marks a parent whose counter may have advanced in the source. */
   add(parent: string): void {
     this.parents.add(parent);
   }
@@ -40,8 +40,8 @@ export class Counters {
   }
 
   /**
-   * `pending`: parents of changes that the copy does not have yet. Their children will count by themselves, so these parents wait for the next
-   * time.
+   * Raises the counters of all marked parents. `pending` returns the parents with changes that have not been copied yet. Copying those
+   * changes advances their counters, so they are deferred to the next call.
    */
   async raise(pending: () => ReadonlySet<string> = () => new Set()): Promise<void> {
     const parents = [...this.parents];
@@ -54,7 +54,7 @@ export class Counters {
       if (from === null || to === null) return;
       if (lagOf(from, to) > 0) found.push({ path, lag: lagOf(from, to) });
     });
-    // What a count had in it was told to the watch before the answer.
+    // Any change that a counter reflects was delivered to the watch before the counter's response.
     const waiting = pending();
     const behind = found.filter(({ path }) => !waiting.has(path));
     for (const { path } of found) if (waiting.has(path)) this.parents.add(path);

@@ -7,31 +7,31 @@ import { Lost, parentOf } from './side';
 import type { OpenSide, Side } from './side';
 import { Tally } from './tally';
 
-/** Sessions in a row that were lost before the copy was in step: something is wrong that a next one will not mend. */
+/** Give up after this many consecutive session losses without catching up. */
 const LOSSES_MAX = 10;
-/** Of a server that tells no changes: how often everything is compared until nothing was different. */
+/** Maximum number of extra comparison rounds if the source does not support recursive watches. */
 const ROUNDS_WITHOUT_WATCH = 5;
-/** How long the last look at the source may take. */
+/** Timeout for the final catch-up after Ctrl-C. */
 const END_MS = 10_000;
 
 export interface FollowOptions {
   readonly openSource: OpenSide;
   readonly openTarget: OpenSide;
-  /** Every znode's list, instead of its own. */
+  /** If set, replaces the ACL of every copied znode. */
   readonly acl: readonly Acl[] | null;
   readonly deletes: boolean;
-  /** End when the copy is in step. */
+  /** Stop as soon as the target has caught up. */
   readonly once: boolean;
   readonly interrupted: Promise<void>;
   readonly note: (line: string) => void;
   readonly progress: (tally: Tally, isFollowing: boolean) => void;
-  /** The copy has everything that the source had at this zxid. */
+  /** Called when the target has everything that the source had at this zxid. */
   readonly inStep: (zxid: string, tally: Tally) => void;
 }
 
 /**
- * Copies and follows until it is interrupted (`once`: until the copy is in step); answers the zxid of the source that it was in step at last. A
- * session that is lost, on either end, is replaced and everything compared again: what changed meanwhile was told to nobody.
+ * Copies the source and follows its changes until interrupted or, with `once`, until the target has caught up. Returns the source zxid that
+ * the target reached. If a session on either side is lost, events may have been missed, so it reconnects and compares everything again.
  */
 export async function follow(options: FollowOptions): Promise<{ readonly zxid: string; readonly tally: Tally }> {
   const tally = new Tally(options.deletes);
@@ -63,11 +63,11 @@ export async function follow(options: FollowOptions): Promise<{ readonly zxid: s
   }
 }
 
-/** The wish to end. */
+/** A stop request from Ctrl-C. */
 class End {
   isWanted = false;
   private readonly interrupted: Promise<never>;
-  /** Called once at the wish. */
+  /** Called once when the stop is requested. */
   onWanted: () => void = () => undefined;
 
   constructor(interrupted: Promise<void>) {
@@ -84,7 +84,7 @@ class End {
   }
 }
 
-/** One session on each end. */
+/** One mirroring attempt, with one session on each side. */
 class FollowSession {
   private source: Side | null = null;
   private target: Side | null = null;
@@ -102,7 +102,7 @@ class FollowSession {
     private readonly end: End,
   ) {}
 
-  /** Answers the zxid of the source that the copy has reached. */
+  /** Runs the initial copy. Returns the source zxid that the target has reached. */
   async catchUp(): Promise<string> {
     const { options, tally } = this;
     const onLost = (lost: Lost): void => {
@@ -117,7 +117,7 @@ class FollowSession {
       counters.childChanged(path);
       this.wake();
     };
-    // The watch comes first: no change falls between the walk and it.
+    // Set the watch before walking the tree, so that no change is missed.
     const canFollow = await source.watch(onChange, onLost);
     if (!canFollow && !options.once) {
       throw new Failure(`following needs ZooKeeper 3.6 or newer, and this server has no watches on whole trees; --once copies without it`);
@@ -136,7 +136,7 @@ class FollowSession {
     return this.catchUpChanges(source);
   }
 
-  /** Until the wish to end; answers the zxid that the copy has reached then. */
+  /** Copies changes until a stop is requested. Returns the source zxid that the target has reached by then. */
   async followToEnd(): Promise<string> {
     this.isFollowing = true;
     for (;;) {
@@ -164,7 +164,7 @@ class FollowSession {
 
   private async open(openSide: OpenSide): Promise<Side> {
     const side = await openSide();
-    // The command was ended meanwhile.
+    // The command was stopped while the session was opening.
     if (this.isClosed) {
       await side.close();
       throw new Lost('closed');
@@ -172,7 +172,7 @@ class FollowSession {
     return side;
   }
 
-  /** What the watch told before the answer to `sync`, nothing behind it. */
+  /** Copies the changes that the watch delivered before the response to `sync`, and returns that response's zxid. */
   private async catchUpChanges(source: Side): Promise<string> {
     const zxid = await source.sync();
     await this.takeChanges();

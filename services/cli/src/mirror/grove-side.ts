@@ -9,7 +9,7 @@ import type { OpenSide, Outcome, Side, Znode } from './side';
 
 const NO_DATA = new Uint8Array(0);
 
-/** Sessions in Grove. */
+/** Returns a function that opens a Grove session as one side of a mirror. */
 export function groveSides(context: Context, root: string): OpenSide {
   return async () => {
     const client = await connect({
@@ -25,7 +25,7 @@ export function groveSides(context: Context, root: string): OpenSide {
   };
 }
 
-/** One in the session of a client, which it closes. */
+/** A mirror side backed by a Grove client, which it owns and closes. */
 export class GroveSide implements Side {
   readonly name = 'Grove';
   readonly authOption = '--auth';
@@ -51,7 +51,7 @@ export class GroveSide implements Side {
       const children = stat.numChildren === 0 ? [] : await patiently(() => this.childrenOf(path), this.client);
       if (stat.kind === 'unknown') throw new Failure(`${absolute} is of a kind that this version does not know`);
       const mark = `${stat.czxid} ${stat.mzxid} ${aclStat.aversion}`;
-      // A copy: what the client answers is a piece of a frame, which would stay as long as it.
+      // Copy the data: the client returns a slice of a frame, which would otherwise stay in memory.
       return {
         kind: stat.kind,
         ttlMs: stat.ttlMs,

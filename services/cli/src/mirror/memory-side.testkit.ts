@@ -12,17 +12,17 @@ interface Stored {
   zxid: number;
 }
 
-/** A tree in memory, as ZooKeeper's or Grove's: what it says is told in the next turn. The root is ''. */
+/** An in-memory tree that fakes ZooKeeper or Grove. Responses arrive in the next event loop iteration. The root is ''. */
 export class MemoryTree {
   readonly znodes = new Map<string, Stored>();
   readonly writes: string[] = [];
-  /** How many children each has had. */
+  /** Sequence counters: the number of children ever created, by parent. */
   readonly counts = new Map<string, number>();
-  /** What was raised, by path. */
+  /** Log of counter raises. */
   readonly raised: string[] = [];
   hasWatches = true;
   opened = 0;
-  /** 0: nobody may. */
+  /** Maximum increase per raise. 0 simulates denied permission. */
   raisesAtOnce = 1_000;
   zxid = 0;
   /** Called before each read, with its path. */
@@ -54,7 +54,7 @@ export class MemoryTree {
     Object.assign(this.at(path), { acl, zxid: ++this.zxid });
   }
 
-  /** With all below it, children first. */
+  /** Deletes a subtree, children first. */
   delete(path: string): void {
     for (const name of this.childrenOf(path)) this.delete(`${path}/${name}`);
     this.znodes.delete(path);
@@ -67,7 +67,7 @@ export class MemoryTree {
     return [...this.znodes.keys()].filter((each) => each !== '' && parentOf(each) === path).map((each) => each.slice(path.length + 1));
   }
 
-  /** What it says: data by path, kinds and lists where they are not the usual ones. */
+  /** The data by path, annotated with the kind and ACL if they are not the defaults. */
   get contents(): Record<string, string> {
     return Object.fromEntries(
       [...this.znodes]
@@ -86,7 +86,7 @@ export class MemoryTree {
     return Promise.resolve(side);
   };
 
-  /** Every session is lost. */
+  /** Simulates the loss of all sessions. */
   lose(): void {
     for (const side of this.sessions) side.lose();
     this.sessions.clear();
