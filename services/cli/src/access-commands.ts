@@ -8,46 +8,52 @@ import { addUser, removeUser, setPassword } from './verbs/access-users';
 
 const whoForm = `
 WHO is one of:
-  user:NAME                 a user of this cluster, by password or SASL
-  role:NAME                 the members of a role; those of "admin" may do everything
-  oidc:NAME, group:NAME     the bearer of a token of --token-issuer, and its groups
-  k8s:NAMESPACE/ACCOUNT     a Kubernetes service account; k8s:NAMESPACE/* for all of a namespace
+  user:NAME                 a cluster user, authenticated by password or SASL
+  role:NAME                 the members of a role; the role "admin" has full access
+  oidc:NAME, group:NAME     the subject or a group of a bearer token from --token-issuer
+  k8s:NAMESPACE/ACCOUNT     a Kubernetes service account; k8s:NAMESPACE/* matches a whole namespace
   x509:SUBJECT, spiffe://…  a client certificate
-  ip:BLOCK/BITS, digest:USER:HASH
-  auth:                     everybody who has logged in
-  world:anyone              everybody
-RIGHTS are read, write, create, delete and admin (change a znode's list), with commas between, or all.
-A rule holds for its path and everything below it. A denial wins over every grant, and what no rule grants is refused.
-The znode's own list must allow an operation too.`;
+  ip:BLOCK/BITS             clients in an IP address range
+  digest:USER:HASH          a ZooKeeper digest identity
+  auth:                     any authenticated client
+  world:anyone              any client
+
+RIGHTS is "all", or a comma-separated list of read, write, create, delete and admin (change a znode's ACL).
+
+A rule applies to its path and all descendants. A deny rule overrides every grant, and anything not granted
+is denied. The znode's own ACL must also allow the operation.`;
 
 const accessForm = `${whoForm}
+
 Examples:
-  grove --auth digest:super:SECRET access init alice     prints the password of the first administrator
+  grove --auth digest:super:SECRET access init alice     create the first administrator and print the password
   export GROVE_AUTH=password:alice:PASSWORD
   grove access user add billing-app
   grove access role add billing user:billing-app group:billing
   grove access grant /billing role:billing all
   grove access deny /billing/keys group:interns
-  grove access close                                     from now on only the rules let anybody in`;
+  grove access close                                     allow only what the rules grant`;
 
 const initForm = `
-It takes the superuser of the replicas' settings, who can also get you back in if you lock yourself out. Without --closed everybody
-keeps the access they have, until "grove access close".
+Requires the superuser that is configured on the replicas. The superuser can also restore access if you lock
+yourself out. Without --closed, all clients keep their current access until you run "grove access close".
+
 Examples:
   grove --auth digest:super:SECRET access init alice
   grove --auth digest:super:SECRET access init group:platform --closed`;
 
 const applyForm = `
-The file has the form that "grove access show --json" prints. Users stay as they are.
+The file uses the format that "grove access show --json" prints. Users are not changed.
+
   {"anonymous": false,
    "roles": [{"name": "admin", "members": ["user:alice"]}],
    "rules": [{"path": "/config", "who": "auth:", "allow": ["read"]}]}`;
 
 const passwordFile = [
   '--password-file <file>',
-  'take the password from this file, or - for stdin; by default one is made and printed',
+  'read the password from a file, or - for stdin (default: generate and print one)',
 ] as const;
-const SASL = "the user may also log in by SASL DIGEST-MD5 on ZooKeeper's port, which stores a weak hash beside the strong one";
+const SASL = 'also allow SASL DIGEST-MD5 on the ZooKeeper port; stores an additional, weaker password hash';
 
 export function addAccessCommands(
   parent: Command,
@@ -55,39 +61,39 @@ export function addAccessCommands(
 ): void {
   const access = parent
     .command('access')
-    .description('say who may do what below a path: users, roles and rules')
+    .description('manage the access policy: users, roles and path rules')
     .addHelpText('after', accessForm);
   const add = (to: Command, form: string, description: string, work: Parameters<typeof verb>[0]): Command =>
     to.command(form).description(description).action(verb(work));
-  add(access, 'init [administrator]', 'make the policy and its first administrator: a new user (default: admin), or any WHO', initAccess)
-    .option('--closed', 'let nobody else in')
+  add(access, 'init [administrator]', 'create the access policy and its first administrator: a new user (default: admin) or any WHO', initAccess)
+    .option('--closed', 'deny access to everyone except the administrator')
     .option(...passwordFile)
     .addHelpText('after', initForm);
-  add(access, 'show', 'print users, roles and rules', showPolicy);
-  add(access, 'grant <path> <who> <rights>', 'allow rights on a path and below it', grant).addHelpText('after', whoForm);
-  add(access, 'deny <path> <who> [rights]', 'refuse rights (default: all), whatever other rules grant', deny).addHelpText('after', whoForm);
-  add(access, 'revoke <path> <who> [rights]', 'take back what was granted or denied at this path (default: all)', revoke);
-  add(access, 'close', 'refuse anonymous callers, and take back the grant on / to everybody', closeAccess);
-  add(access, 'anonymous', 'serve callers that have not logged in, or refuse them', setAnonymous).addArgument(
+  add(access, 'show', 'show users, roles and rules', showPolicy);
+  add(access, 'grant <path> <who> <rights>', 'grant permissions on a subtree', grant).addHelpText('after', whoForm);
+  add(access, 'deny <path> <who> [rights]', 'deny permissions (default: all) on a subtree, overriding any grant', deny).addHelpText('after', whoForm);
+  add(access, 'revoke <path> <who> [rights]', 'remove granted or denied permissions (default: all) at a path', revoke);
+  add(access, 'close', 'reject anonymous clients and revoke the grant to world:anyone on /', closeAccess);
+  add(access, 'anonymous', 'allow or reject unauthenticated clients', setAnonymous).addArgument(
     new Argument('<served>').choices(['on', 'off']),
   );
-  add(access, 'apply <file>', 'replace roles and rules by those of a JSON file, or - for stdin, in one write', applyPolicy).addHelpText(
+  add(access, 'apply <file>', 'atomically replace all roles and rules from a JSON file, or - for stdin', applyPolicy).addHelpText(
     'after',
     applyForm,
   );
-  add(access, 'remove', 'delete the policy with all its users: the tree is open again', removePolicy).option('--force', 'really do it');
+  add(access, 'remove', 'delete the access policy and all users, leaving only znode ACLs in effect', removePolicy).option('--force', 'confirm the deletion');
 
-  const user = access.command('user').description('users with passwords');
-  add(user, 'add <name>', 'make a user', addUser)
+  const user = access.command('user').description('manage password users');
+  add(user, 'add <name>', 'create a user', addUser)
     .option(...passwordFile)
     .option('--sasl', SASL);
-  add(user, 'password <name>', 'give a user a new password; its sessions go on', setPassword)
+  add(user, 'password <name>', "change a user's password; existing sessions stay connected", setPassword)
     .option(...passwordFile)
     .option('--sasl', SASL)
-    .option('--no-sasl', 'no longer by SASL');
-  add(user, 'remove <name>', 'remove a user from roles and rules, and disconnect its sessions', removeUser);
+    .option('--no-sasl', 'disable SASL authentication for the user');
+  add(user, 'remove <name>', 'delete a user, remove it from roles and rules, and disconnect its sessions', removeUser);
 
-  const role = access.command('role').description('named sets of identities');
-  add(role, 'add <name> [who...]', 'make a role, or add members to it', addToRole).addHelpText('after', whoForm);
-  add(role, 'remove <name> [who...]', 'take members out; without any, remove the role and its rules', removeFromRole);
+  const role = access.command('role').description('manage roles (named sets of identities)');
+  add(role, 'add <name> [who...]', 'create a role or add members to it', addToRole).addHelpText('after', whoForm);
+  add(role, 'remove <name> [who...]', 'remove members from a role; if none are given, delete the role and its rules', removeFromRole);
 }

@@ -39,5 +39,5 @@ export function parseAcl(text: string): Acl[] {
     if (rest === '' && whole.endsWith(',')) break;
     if (rest === '') return list;
   }
-  throw usage(`"${text}" is no access control list: SCHEME:ID:RIGHTS,... with rights of c d r w a (world:anyone:r,auth::cdrwa)`);
+  throw usage(`invalid ACL "${text}"; expected SCHEME:ID:RIGHTS,... where RIGHTS is any of the letters cdrwa (for example world:anyone:r,auth::cdrwa)`);
 }

@@ -49,10 +49,10 @@ export function parseEndpoints(text: string): string[] {
     .split(',')
     .map((endpoint) => endpoint.trim())
     .filter((endpoint) => endpoint !== '');
-  if (endpoints.length === 0) throw usage('--endpoints needs at least one host:port');
+  if (endpoints.length === 0) throw usage('--endpoints requires at least one host:port');
   for (const endpoint of endpoints) {
     const port = Number(/^(?:\[[0-9a-fA-F:.]+\]|[^:[\]\s]+):(\d{1,5})$/.exec(endpoint)?.[1] ?? 0);
-    if (port < 1 || port > 65_535) throw usage(`"${endpoint}" is no host:port (for example 127.0.0.1:7411)`);
+    if (port < 1 || port > 65_535) throw usage(`invalid endpoint "${endpoint}"; expected host:port (for example 127.0.0.1:7411)`);
   }
   return endpoints;
 }
@@ -62,10 +62,10 @@ export function parseAuth(text: string, option = '--auth'): AuthOptions {
   const [, scheme, credential] = /^([a-z0-9]+):(.+)$/s.exec(text) ?? [];
   if (scheme === undefined || credential === undefined)
     throw usage(
-      `${option} needs a scheme and its credential (digest:USER:PASSWORD). In GROVE_AUTH a space separates credentials: for a password with spaces, use --auth-file`,
+      `${option} requires SCHEME:CREDENTIAL (for example digest:USER:PASSWORD). GROVE_AUTH separates credentials with spaces, so use --auth-file for a password that contains spaces`,
     );
   if ((scheme === 'digest' || scheme === 'password') && !/^[^:]+:/.test(credential))
-    throw usage(`${option} ${scheme}: needs USER:PASSWORD behind it`);
+    throw usage(`${option} ${scheme}: must be followed by USER:PASSWORD`);
   return { scheme, credential };
 }
 
@@ -104,7 +104,7 @@ function tlsOf(options: GlobalOptions): TlsOptions | null {
   const { tlsCa, tlsCert, tlsKey, tlsServerName } = options;
   const isWanted = options.tls === true || [tlsCa, tlsCert, tlsKey, tlsServerName].some((each) => each !== undefined);
   if (!isWanted) return null;
-  if ((tlsCert === undefined) !== (tlsKey === undefined)) throw usage('--tls-cert and --tls-key belong together');
+  if ((tlsCert === undefined) !== (tlsKey === undefined)) throw usage('--tls-cert and --tls-key must be used together');
   return {
     ...(tlsCa !== undefined && { ca: pemOf('--tls-ca', tlsCa) }),
     ...(tlsCert !== undefined && { cert: pemOf('--tls-cert', tlsCert) }),
@@ -131,8 +131,8 @@ const QUIET_MS = 1_000;
 
 /** Checks the leading and trailing slash of a znode path. The server validates the rest. */
 export function checkPath(path: string): string {
-  if (!path.startsWith('/')) throw usage(`"${path}" is no path: a path starts with /`);
-  if (path.length > 1 && path.endsWith('/')) throw usage(`"${path}" ends with /; leave that out`);
+  if (!path.startsWith('/')) throw usage(`invalid path "${path}": a path must start with /`);
+  if (path.length > 1 && path.endsWith('/')) throw usage(`invalid path "${path}": a path must not end with /`);
   return path;
 }
 
@@ -147,7 +147,7 @@ export async function withClient<T>(
 ): Promise<T> {
   const client = await openSession(context, onInterrupt);
   const stop = client.onState((state) => {
-    if (state === 'SUSPENDED') context.terminal.progress('no replica answers; trying on …');
+    if (state === 'SUSPENDED') context.terminal.progress('no replica is reachable; retrying …');
     else if (state === 'CONNECTED' || state === 'CONNECTED_READ_ONLY') context.terminal.progress('');
   });
   try {
@@ -159,7 +159,7 @@ export async function withClient<T>(
 }
 
 function openSession(context: Context, onInterrupt: 'stop' | 'work'): Promise<GroveClient> {
-  const patience = setTimeout(() => context.terminal.progress('no replica answers yet; trying on …'), QUIET_MS);
+  const patience = setTimeout(() => context.terminal.progress('no replica has responded yet; retrying …'), QUIET_MS);
   const connecting = connect({
     endpoints: context.endpoints,
     shuffleEndpoints: false,

@@ -34,7 +34,7 @@ export async function askReplica(context: Context, endpoint: string, known: numb
 function silenceOf(error: unknown, timeoutMs = ANSWER_MS): Silence {
   const code = error instanceof GroveError ? error.code : 0;
   const reason = error instanceof GroveError ? error.message.replace(/^[A-Z]+: /, '') : explain(error);
-  if (code === ErrorCode.OPERATIONTIMEOUT) return { kind: 'hangs', reason: `no answer within ${timeoutMs / 1_000} s` };
+  if (code === ErrorCode.OPERATIONTIMEOUT) return { kind: 'hangs', reason: `no response within ${timeoutMs / 1_000} s` };
   if (code === ErrorCode.NOAUTH || code === ErrorCode.AUTHFAILED) return { kind: 'refuses', reason };
   return { kind: code === ErrorCode.UNIMPLEMENTED ? 'old' : 'down', reason };
 }
@@ -52,7 +52,7 @@ export async function askEveryReplica(context: Context): Promise<readonly AskedR
   const first = endpoints.map((endpoint) => ask(endpoint, null));
   const hasAnswered = first.map(async (each) => {
     await each;
-    if (answered.every(({ examination }) => examination === null)) throw new Error('nobody yet');
+    if (answered.every(({ examination }) => examination === null)) throw new Error('no response yet');
   });
   await Promise.race([
     Promise.all(first),

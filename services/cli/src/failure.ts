@@ -17,27 +17,27 @@ export function usage(message: string): Failure {
 
 /** Hints appended to server errors. */
 const hints: ReadonlyMap<number, string> = new Map([
-  [ErrorCode.NONODE, 'it, or its parent, does not exist; `grove ls` shows what does'],
-  [ErrorCode.NODEEXISTS, 'it exists already; `grove set` changes its data'],
+  [ErrorCode.NONODE, 'the znode or its parent does not exist; list znodes with `grove ls`'],
+  [ErrorCode.NODEEXISTS, 'the znode already exists; use `grove set` to change its data'],
   [
     ErrorCode.NOAUTH,
-    'the caller lacks the right; `grove getAcl` and `grove access show` tell who has it, `grove whoami` who you are, --auth proves more',
+    'permission denied; check your identity with `grove whoami` and the permissions with `grove getAcl` and `grove access show`, or authenticate with --auth',
   ],
   [ErrorCode.AUTHFAILED, 'authenticate with --auth password:USER:PASSWORD, --auth-file, --token-file or --auth digest:USER:PASSWORD'],
-  [ErrorCode.INVALIDACL, 'a list needs at least one SCHEME:ID:RIGHTS that the server knows; auth:: needs --auth'],
-  [ErrorCode.QUOTAEXCEEDED, 'a quota above it is full; `grove quota list` shows which'],
-  [ErrorCode.NOTREADONLY, 'the replica has no leader at the moment and only answers reads'],
-  [ErrorCode.NOTEMPTY, 'it has children; `grove deleteall` deletes them too'],
-  [ErrorCode.BADVERSION, 'it has changed meanwhile; `grove stat` shows its version'],
+  [ErrorCode.INVALIDACL, 'an ACL needs at least one SCHEME:ID:RIGHTS entry with a scheme that the server supports; auth:: requires --auth'],
+  [ErrorCode.QUOTAEXCEEDED, 'a quota on this subtree is exhausted; see `grove quota list`'],
+  [ErrorCode.NOTREADONLY, 'the replica currently has no leader and serves only reads'],
+  [ErrorCode.NOTEMPTY, 'the znode has children; use `grove deleteall` to delete the subtree'],
+  [ErrorCode.BADVERSION, 'the version does not match; `grove stat` shows the current version'],
   [ErrorCode.NOCHILDRENFOREPHEMERALS, 'the parent is ephemeral and cannot have children'],
-  [ErrorCode.BADARGUMENTS, 'a path is absolute, without empty, "." or ".." parts and control characters; /zookeeper cannot be deleted'],
-  [ErrorCode.CONNECTIONLOSS, 'is a replica running there? --endpoints or GROVE_ENDPOINTS say where to look, `grove start` starts three'],
-  [ErrorCode.OUTCOMEUNKNOWN, 'the session ended while the write was on its way: look whether it happened before trying again'],
-  [ErrorCode.SESSIONEXPIRED, 'the cluster has not heard this session in time; try again'],
-  [ErrorCode.DATATOOLARGE, 'the server has a limit for data, 1 MiB unless it was set otherwise'],
-  [ErrorCode.LISTTOOLONG, 'it has too many children for one answer'],
-  [ErrorCode.THROTTLEDOP, 'the server has too much to do; try again in a moment'],
-  [ErrorCode.COMPACTED, 'the server no longer has the changes since then; read the state anew'],
+  [ErrorCode.BADARGUMENTS, 'a path must be absolute, without control characters or empty, "." or ".." segments; /zookeeper cannot be deleted'],
+  [ErrorCode.CONNECTIONLOSS, 'check that a replica is running at --endpoints (GROVE_ENDPOINTS), or start a local cluster with `grove start`'],
+  [ErrorCode.OUTCOMEUNKNOWN, 'the session ended while the write was in flight; check whether the write was applied before you retry'],
+  [ErrorCode.SESSIONEXPIRED, 'the cluster received no heartbeat within the session timeout; try again'],
+  [ErrorCode.DATATOOLARGE, "the data exceeds the server's size limit, which is 1 MiB by default"],
+  [ErrorCode.LISTTOOLONG, 'the znode has too many children for one response'],
+  [ErrorCode.THROTTLEDOP, 'the server is overloaded; try again shortly'],
+  [ErrorCode.COMPACTED, 'the server no longer has the requested history; read the current state again'],
 ]);
 
 /** Formats an error as one line for stderr. */

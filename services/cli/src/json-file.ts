@@ -11,7 +11,7 @@ export function jsonOfFile(bytes: Uint8Array, what: string): unknown {
   try {
     value = JSON.parse(text);
   } catch (error) {
-    throw usage(`${what} is no JSON: ${placeOf(text) ?? (error instanceof Error ? error.message : String(error))}`);
+    throw usage(`${what} is not valid JSON: ${placeOf(text) ?? (error instanceof Error ? error.message : String(error))}`);
   }
   refuseDuplicateKeys(parse(text).body, text, what);
   return value;

@@ -15,7 +15,7 @@ export interface LoadedBackup {
 
 /** Loads a backup and verifies all of its content. Ctrl-C aborts it. */
 export async function loadBackup(terminal: Pick<Terminal, 'progress' | 'interrupted'>, file: string): Promise<LoadedBackup> {
-  if (file === '-') throw usage('a backup cannot be read from standard input: save it to a file first');
+  if (file === '-') throw usage('a backup cannot be read from standard input; save it to a file first');
   const { SavedState, openBackup } = await backupPackage();
   const backup = await openBackup(file);
   const progress = new Progress(terminal, `reading ${file}:`, { total: backup.bytes, amount: megabytes });

@@ -72,7 +72,7 @@ export class Counters {
         if (raised === 'missing') return;
         if (raised === 'refused') {
           note(
-            `the counter of sequential names of ${path || 'the root'} of the copy stays ${left} behind the source's: the caller may not make and delete children there`,
+            `the sequence counter of ${path || 'the root'} in the target remains ${left} behind the source: no permission to create and delete children there`,
           );
           return;
         }
@@ -80,7 +80,7 @@ export class Counters {
         done += raised;
         if (performance.now() - toldAtMs < TELL_EVERY_MS) continue;
         toldAtMs = performance.now();
-        note(`raising the counters of sequential names: ${done} of ${all}`);
+        note(`raising sequence counters: ${done} of ${all}`);
       }
     });
   }

@@ -48,15 +48,15 @@ export async function follow(options: FollowOptions): Promise<{ readonly zxid: s
     } catch (error) {
       if (error instanceof Interrupted || (end.isWanted && error instanceof Lost)) {
         if (zxid === null) throw new Interrupted();
-        throw new Failure(`ended without a last look at the source: the copy was in step at zxid ${zxid}, what changed since is not known`);
+        throw new Failure(`stopped before the final catch-up: the target was in sync at zxid ${zxid}, and later changes may be missing`);
       }
       if (!(error instanceof Lost)) throw error;
       if (++losses > LOSSES_MAX) {
         throw new Failure(
-          `${error.message}, ${losses} times in a row. A znode larger than the server's limit (jute.maxbuffer) ends sessions like that`,
+          `${error.message}, ${losses} times in a row. One possible cause is a znode larger than the server's limit (jute.maxbuffer)`,
         );
       }
-      options.note(`${error.message}; connecting again, then everything is compared once more`);
+      options.note(`${error.message}; reconnecting and comparing all znodes again`);
     } finally {
       await session.close();
     }
@@ -120,7 +120,7 @@ class FollowSession {
     // Set the watch before walking the tree, so that no change is missed.
     const canFollow = await source.watch(onChange, onLost);
     if (!canFollow && !options.once) {
-      throw new Failure(`following needs ZooKeeper 3.6 or newer, and this server has no watches on whole trees; --once copies without it`);
+      throw new Failure(`following changes requires recursive watches (ZooKeeper 3.6 or later), which this server does not support; use --once for a one-time copy`);
     }
     await source.sync();
     const mirror = (this.mirror = new Mirror({
@@ -152,7 +152,7 @@ class FollowSession {
       await this.counters?.raise(pending);
       this.options.progress(this.tally, true);
     }
-    const late = new Promise<never>((_, reject) => setTimeout(() => reject(new Lost('no answer')), END_MS).unref());
+    const late = new Promise<never>((_, reject) => setTimeout(() => reject(new Lost('no response')), END_MS).unref());
     late.catch(() => undefined);
     return Promise.race([this.source === null ? late : this.catchUpChanges(this.source), late]);
   }
@@ -193,6 +193,6 @@ class FollowSession {
       await mirror.compareAll();
       if (tally.written + tally.deleted === before) return;
     }
-    this.options.note('the source changes faster than it can be compared, and tells no changes: the copy is behind it');
+    this.options.note('the source changes faster than it can be compared and does not support recursive watches, so the target may be out of date');
   }
 }

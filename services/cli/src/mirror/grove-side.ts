@@ -37,7 +37,7 @@ export class GroveSide implements Side {
     private readonly root: string,
   ) {
     this.stopListening = client.onState((state) => {
-      if (state === 'EXPIRED' || state === 'CLOSED') this.onLost(new Lost(`the session in Grove is ${state.toLowerCase()}`));
+      if (state === 'EXPIRED' || state === 'CLOSED') this.onLost(new Lost(`the Grove session is ${state.toLowerCase()}`));
     });
   }
 
@@ -49,7 +49,7 @@ export class GroveSide implements Side {
         patiently(() => this.client.getAcl(absolute), this.client),
       ]);
       const children = stat.numChildren === 0 ? [] : await patiently(() => this.childrenOf(path), this.client);
-      if (stat.kind === 'unknown') throw new Failure(`${absolute} is of a kind that this version does not know`);
+      if (stat.kind === 'unknown') throw new Failure(`${absolute} has a znode kind that this version does not support`);
       const mark = `${stat.czxid} ${stat.mzxid} ${aclStat.aversion}`;
       // Copy the data: the client returns a slice of a frame, which would otherwise stay in memory.
       return {
