@@ -1,15 +1,14 @@
 import { notThere } from './not-there';
 
 /**
- * Bytes of all lengths in slabs of 1 MiB: names and data of a million znodes are a few hundred buffers for the garbage
- * collector instead of two million objects.
+ * A slab allocator for paths and data. With 1 MiB slabs, a million znodes are a few hundred buffers for the garbage collector instead of
+ * two million objects.
  *
- * A slab holds blocks of one size class: steps of 16 bytes up to 512, then four steps for each doubling up to 128 KiB,
- * so that at most a fifth of a block is lost. Larger values have a slab of their own. A slab whose last block is freed goes back
- * to a pool for any class: a change of the usual length does not leave memory behind. What deletions leave between other blocks comes back when those are moved
- * together (`beginMoving`): the arena knows no owner, so whoever has the references does it.
+ * Each slab holds blocks of one size class. Classes grow in steps of 16 bytes up to 512, then in four steps per doubling up to 128 KiB, so
+ * at most a fifth of a block is wasted. Larger values get a dedicated slab. An empty slab returns to a pool shared by all classes.
+ * Fragmented slabs are reclaimed by compaction (`beginCompaction`), which the owner of the references must drive.
  *
- * A reference is an unsigned 32-bit number: slab number × 65,536 + offset in units of 16 bytes; 0 is "no bytes".
+ * A reference is an unsigned 32-bit number: slab number × 65,536 + offset in 16-byte units. Reference 0 is the empty value.
  */
 
 const SLAB_BYTES = 1 << 20;
@@ -21,30 +20,31 @@ const SMALL_CLASSES = SMALL_BYTES_MAX >>> UNIT_BITS;
 const CLASS_COUNT = SMALL_CLASSES + 8 * 4 + 1;
 const SLABS_MAX = 65_535;
 /**
- * Empty slabs kept for the next need; more are left to the garbage collector, which comes late: until then memory that is filled again would be needed twice.
+ * Maximum number of empty slabs kept for reuse. The garbage collector frees slabs late, so without a pool, refilling the tree would
+ * temporarily need twice the memory.
  */
 const POOLED_SLABS_MAX = 128;
-/** A slab is emptied where so much of it is free, and where its class has some of them. */
+/** A slab is evacuated if at most this fraction is in use and its size class has enough such slabs. */
 const EMPTIED_USE_MAX = 3 / 4;
 const EMPTIED_SLABS_MIN = 4;
-/** At a time: what is moved may lie twice until the last block of a slab has gone. */
+/** Limit per compaction pass. Moved data takes twice the space until its old slab is empty. */
 const EMPTIED_SLABS_MAX = 64;
-/** Below this a loop is faster than a view and `set`. */
+/** Below this size, a loop is faster than `subarray` and `set`. */
 const LOOP_COPY_BYTES_MAX = 160;
 
 class Slab {
   used = 0;
-  /** Offset of the first free block that was used before, linked through the blocks' first word; −1: none. */
+  /** Offset of the first block on the free list, or -1. Free blocks are linked through their first word. */
   freeHead = -1;
-  /** Offset of the first byte that was never used. */
+  /** Offset of the first byte that has never been allocated. */
   fresh = 0;
   sizeClass = 0;
-  /** 0: the whole slab is one value. */
+  /** Block size, or 0 if the slab holds a single large value. */
   blockBytes = 0;
   next: Slab | null = null;
   previous: Slab | null = null;
   listed = false;
-  /** Its blocks are being moved elsewhere; no new ones come. */
+  /** True while compaction moves blocks out of this slab. It accepts no new blocks. */
   isEmptied = false;
   readonly words: Int32Array;
 
@@ -86,22 +86,22 @@ export function copyBytes(source: Uint8Array, start: number, end: number, target
   }
 }
 
-/** A shorter source has too few values to pay for a view of it. */
+/** For a shorter source, creating a DataView costs more than it saves. */
 const VIEWED_BYTES_MIN = 1024;
 
 export class ByteArena {
   private readonly slabs: (Slab | undefined)[] = [undefined];
   private readonly freeNumbers: number[] = [];
   private readonly pool: Slab[] = [];
-  /** For each class the slabs that have room. */
+  /** For each size class, a list of the slabs that have free blocks. */
   private readonly roomy: (Slab | null)[] = new Array<Slab | null>(CLASS_COUNT).fill(null);
-  /** What was copied from last: a block of the log or a chunk of a snapshot has many values. */
+  /** The most recent copy source. Its view is cached because a log block or snapshot chunk contains many values. */
   private source: Uint8Array | null = null;
   private sourceView: DataView = new DataView(new ArrayBuffer(0));
-  /** Bytes of all slabs, used or not. */
+  /** Total size of all slabs, including unused space. */
   reservedBytes = 0;
 
-  /** Bytes of the blocks in use. A step for each slab, and none for each write: to be asked now and then. */
+  /** Total size of the allocated blocks. Iterates over all slabs, so avoid calling it on the hot path. */
   get usedBytes(): number {
     let bytes = 0;
     for (const slab of this.slabs) {
@@ -112,16 +112,18 @@ export class ByteArena {
     return bytes;
   }
 
-  /** Bytes of empty slabs, which any need can have. */
+  /** Total size of the empty slabs in the pool. */
   get pooledBytes(): number {
     return this.pool.length * SLAB_BYTES;
   }
 
-  /** Chooses slabs that are to be emptied. False: there are none worth it. From then on `moved` finds their blocks another place, until `endMoving`. */
+  /**
+   * Selects the slabs to evacuate, and returns false if there are none. Until `endCompaction`, `relocate` moves blocks out of these slabs.
+   */
   beginMoving(): boolean {
     const sparse = new Map<number, Slab[]>();
     for (const slab of this.slabs) {
-      // One that was never full is being filled.
+      // Skip slabs that are still being filled for the first time.
       if (slab === undefined || !slab.listed || slab.fresh + slab.blockBytes <= SLAB_BYTES) continue;
       if (slab.used * slab.blockBytes > SLAB_BYTES * EMPTIED_USE_MAX) continue;
       const ofClass = sparse.get(slab.sizeClass);
@@ -137,7 +139,7 @@ export class ByteArena {
     return chosen.length > 0;
   }
 
-  /** The reference of these bytes from now on: another one where their slab is to be emptied. */
+  /** Moves a block if its slab is being evacuated. Returns the block's current reference. */
   moved(reference: number, length: number): number {
     if (reference === 0 || length > CLASSED_BYTES_MAX || !this.slabOf(reference).isEmptied) return reference;
     const from = this.offsetOf(reference);
@@ -147,7 +149,7 @@ export class ByteArena {
     return to;
   }
 
-  /** What was not moved stays where it is. */
+  /** Ends a compaction pass. Blocks that were not relocated stay in place. */
   endMoving(): void {
     for (const slab of this.slabs) {
       if (slab?.isEmptied !== true) continue;
@@ -156,12 +158,12 @@ export class ByteArena {
     }
   }
 
-  /** How many more slabs can be numbered: a value above 128 KiB takes one by itself. */
+  /** Number of slab numbers still available. Each value above 128 KiB uses one. */
   get slabsLeft(): number {
     return SLABS_MAX + 1 - this.slabs.length + this.freeNumbers.length;
   }
 
-  /** Copies bytes in. The caller keeps reference and length, and frees with both. */
+  /** Copies bytes into the arena and returns their reference. The caller must keep the length too, because `free` needs both. */
   store(source: Uint8Array, start: number, end: number): number {
     const length = end - start;
     if (length === 0) {
@@ -172,7 +174,7 @@ export class ByteArena {
     return reference;
   }
 
-  /** By words that need not be aligned, which takes a third of the time of a loop over bytes. */
+  /** Copies by unaligned words, which is three times as fast as a byte loop. */
   private copyIn(reference: number, source: Uint8Array, start: number, end: number): void {
     const { bytes, words } = this.slabOf(reference);
     const offset = this.offsetOf(reference);
@@ -184,7 +186,7 @@ export class ByteArena {
       this.source = source;
       this.sourceView = new DataView(source.buffer, source.byteOffset, source.length);
     }
-    // The last unit may have up to 15 bytes that follow in the source: they stay within the block, and nobody looks at them.
+    // This may copy up to 15 extra bytes from the source. They stay within the block and are never read.
     const view = this.sourceView;
     for (let from = start, to = offset >>> 2; from < end; from += 16, to += 4) {
       const a = view.getInt32(from, true);
@@ -198,7 +200,7 @@ export class ByteArena {
     }
   }
 
-  /** Frees the old bytes and stores the new ones, in the same block where they fit its class. */
+  /** Replaces a value, reusing its block if the size class is unchanged. */
   replace(reference: number, oldLength: number, source: Uint8Array, start: number, end: number): number {
     const length = end - start;
     if (
@@ -215,12 +217,12 @@ export class ByteArena {
     return this.store(source, start, end);
   }
 
-  /** The slab's bytes; the block begins at `offsetOf(reference)`. Valid until the block is freed. */
+  /** Returns the slab that contains the block, which starts at `offsetOf(reference)`. Valid until the block is freed. */
   bytesOf(reference: number): Uint8Array {
     return this.slabOf(reference).bytes;
   }
 
-  /** The same memory as words; the block begins at word `offsetOf(reference) >>> 2`. */
+  /** Like `bytesOf`, as 32-bit words. The block starts at word `offsetOf(reference) >>> 2`. */
   wordsOf(reference: number): Int32Array {
     return this.slabOf(reference).words;
   }
@@ -232,7 +234,7 @@ export class ByteArena {
   equals(reference: number, length: number, other: Uint8Array, start: number): boolean {
     const bytes = this.bytesOf(reference);
     const offset = this.offsetOf(reference);
-    // From the end: paths differ there first.
+    // Compare backwards, because paths usually differ near the end.
     for (let i = length - 1; i >= 0; i -= 1) {
       if (bytes[offset + i] !== other[start + i]) {
         return false;
@@ -320,7 +322,7 @@ export class ByteArena {
     return slab;
   }
 
-  /** It is empty, and in no list. */
+  /** Pools or releases a slab, which must be empty and unlisted. */
   private retire(slab: Slab): void {
     if (this.pool.length < POOLED_SLABS_MAX) {
       this.pool.push(slab);

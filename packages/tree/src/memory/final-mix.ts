@@ -1,7 +1,7 @@
-// As in utf8: a sandboxed global is slow.
+// Cached because global lookups are slow in Jest's sandbox.
 const { imul } = Math;
 
-/** Every bit of the result depends on every bit of the argument (the finalizer of MurmurHash3). */
+/** The MurmurHash3 finalizer: every output bit depends on every input bit. */
 export function finalMix(value: number): number {
   let mixed = value ^ (value >>> 16);
   mixed = imul(mixed, 0x85ebca6b);

@@ -1,6 +1,6 @@
 /**
- * What to throw where a number stands for nothing. The text is made here and not where it is thrown: a compiler that puts several such places into one function
- * makes the number's text once for all of them, before any of them is met, a million times for nothing.
+ * Builds the error for an invalid row, bucket or reference. It is a separate function because V8 may otherwise hoist the number-to-string
+ * conversion out of several inlined `throw` sites and onto the hot path.
  */
 export function notThere(what: string, number: number): RangeError {
   return new RangeError(`${what} ${number} is not there`);

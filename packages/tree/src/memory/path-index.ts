@@ -3,9 +3,9 @@ import { notThere } from './not-there';
 import { Field, type ZnodeColumns } from './znode-columns';
 
 /**
- * From path to row: linear hashing (Litwin 1980). Buckets are chains through the rows' `nextInBucket`; when there are
- * more rows than buckets one more bucket is made by splitting one old bucket. So growth costs every insertion the
- * same small step, nothing is ever copied, and a deletion leaves no tombstone. The bucket heads lie in chunks.
+ * Maps paths to rows with linear hashing (Litwin 1980). Buckets are chains linked through `nextInBucket`, and their heads are stored in
+ * chunks. When rows outnumber buckets, one bucket is split. Growth therefore costs a small constant per insertion, the table is never
+ * copied, and deletions leave no tombstones.
  */
 
 const CHUNK_BITS = 14;
@@ -13,7 +13,7 @@ const CHUNK_MASK = (1 << CHUNK_BITS) - 1;
 
 export class PathIndex {
   private readonly heads: Int32Array[] = [new Int32Array(1 << CHUNK_BITS)];
-  /** Buckets = 2^level + split; those below `split` are divided by one bit more already. */
+  /** There are 2^level + split buckets. Buckets below `split` already use one more hash bit. */
   private levelMask = 1023;
   private buckets = 1024;
   private count = 0;
@@ -27,7 +27,7 @@ export class PathIndex {
     return this.heads.length * (4 << CHUNK_BITS);
   }
 
-  /** The row of the path bytes[start, end) whose index hash is given; 0 where there is none. */
+  /** Returns the row for the path bytes[start, end) with the given hash, or 0 if there is none. */
   find(bytes: Uint8Array, start: number, end: number, hash: number): number {
     const bucket = this.bucketOf(hash);
     let row = this.headsOf(bucket)[bucket & CHUNK_MASK] ?? 0;
@@ -45,12 +45,12 @@ export class PathIndex {
     return 0;
   }
 
-  /** Adds a row whose path and hash are set; the path must not be there yet. */
+  /** Inserts a row whose path and hash are set. The path must not be in the index already. */
   insert(row: number): void {
     this.insertAll(row, row + 1);
   }
 
-  /** The same for the rows [start, end). */
+  /** Inserts the rows [start, end). */
   insertAll(start: number, end: number): void {
     for (let row = start; row < end; row += 1) {
       const words = this.columns.words(row);
@@ -66,7 +66,10 @@ export class PathIndex {
     }
   }
 
-  /** As many buckets as there will be rows: later insertions split none. Cheap while there are few rows, for they are divided anew. */
+  /**
+   * Preallocates buckets for `count` rows so that later insertions need no splits. Rehashes all existing rows, so call it while there are
+   * few.
+   */
   reserve(count: number): void {
     if (count <= this.buckets) {
       return;

@@ -1,13 +1,13 @@
 import { finalMix } from './final-mix';
 
 /**
- * One pass over a path's UTF-8 bytes: is it allowed (ZooKeeper's rules for paths), where does the parent's path end, and the hashes of
- * the path and of the parent's. No string is made.
+ * Scans a path's UTF-8 bytes in one pass, without creating a string. The scan validates the path by ZooKeeper's rules, finds the end of the
+ * parent path, and hashes both the path and its parent.
  *
- * Characters beyond U+FFFF are refused: ZooKeeper sees them as two surrogates, which it forbids.
+ * Characters above U+FFFF are rejected, because ZooKeeper sees them as surrogate pairs, which it forbids.
  */
 
-// As in digest: a sandboxed global is slow.
+// Cached because global lookups are slow in Jest's sandbox.
 const { imul } = Math;
 
 const SLASH = 0x2f;
@@ -18,23 +18,24 @@ const FIRST_FACTOR = 0x01000193;
 const SECOND_FACTOR = 0x27d4eb2f;
 
 export class PathScan {
-  /** Hash for the index. */
+  /** Hash used by the path index. */
   hash = 0;
-  /** An independent hash; both together stand for the path in the digest. */
+  /** A second, independent hash. The two hashes together represent the path in the digest. */
   hashSecond = 0;
-  /** Index hash of the parent's path; meaningless where the parent is the root. */
+  /** Index hash of the parent path. Meaningless if the parent is the root. */
   parentHash = 0;
-  /** Position of the last slash: the parent's path is [start, parentEnd); empty where the parent is the root. */
+  /** Position of the last slash. The parent path is [start, parentEnd), which is empty if the parent is the root. */
   parentEnd = 0;
 
   private first = 0;
   private second = 0;
-  /** The hashes as they were in front of the last slash. */
+  /** Hash state just before the last slash. */
   private parentFirst = FIRST_BASIS;
   private parentSecond = SECOND_BASIS;
 
   /**
-   * False where the path is not allowed. With `sequential` the last component may be empty, `.` or `..`, because digits follow.
+   * Returns false if the path is invalid. With `sequential`, the last component may be empty, `.` or `..`, because a sequence number will
+   * be appended.
    */
   scan(bytes: Uint8Array, start: number, end: number, sequential: boolean): boolean {
     if (end <= start || bytes[start] !== SLASH) {
@@ -44,14 +45,14 @@ export class PathScan {
   }
 
   /**
-   * As `scan`, of a path that begins with the `parentLength` bytes of the parent of the last path that was scanned (and allowed), and goes on with
-   * a slash: only what follows is looked at. Who calls has compared the bytes.
+   * Like `scan`, but skips the parent path. The caller must have checked that the path starts with the parent of the last successfully
+   * scanned path (`parentLength` bytes), followed by a slash.
    */
   scanSibling(bytes: Uint8Array, start: number, end: number, parentLength: number): boolean {
     return this.scanFrom(start + parentLength, bytes, start, end, this.parentFirst, this.parentSecond, false);
   }
 
-  /** From the slash at `from` on, with the hashes of what is before it. */
+  /** Scans from the slash at `from`, given the hash state of the preceding bytes. */
   private scanFrom(
     from: number,
     bytes: Uint8Array,
@@ -82,7 +83,7 @@ export class PathScan {
         if (next < 0) {
           return false;
         }
-        // All but the character's last byte are hashed here.
+        // Hash all bytes of the character except the last.
         for (; i < next - 1; i += 1) {
           const part = bytes[i] ?? 0;
           first = imul(first ^ part, FIRST_FACTOR);
@@ -110,7 +111,7 @@ export class PathScan {
     return true;
   }
 
-  /** Goes on from the scanned path over further bytes (the digits of a sequential name). */
+  /** Extends the hashes of the scanned path with more bytes, such as a sequence number. */
   extend(bytes: Uint8Array, start: number, end: number): void {
     for (let i = start; i < end; i += 1) {
       const byte = bytes[i] ?? 0;
@@ -122,13 +123,13 @@ export class PathScan {
   }
 }
 
-/** Empty, `.` or `..`. */
+/** Returns true for an empty component, `.` or `..`. */
 function isBadComponent(bytes: Uint8Array, start: number, end: number): boolean {
   const length = end - start;
   return length === 0 || (length <= 2 && bytes[start] === DOT && (length === 1 || bytes[start + 1] === DOT));
 }
 
-/** The end of an allowed character of two or three bytes that begins at i; −1 where it is not allowed or no UTF-8. */
+/** Returns the end of the two- or three-byte character at `i`, or -1 if it is forbidden or not valid UTF-8. */
 function skipAllowedCharacter(bytes: Uint8Array, i: number, end: number): number {
   const lead = bytes[i] ?? 0;
   if (lead >= 0xc2 && lead < 0xe0 && i + 2 <= end) {

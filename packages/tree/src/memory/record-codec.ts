@@ -2,8 +2,8 @@ import { copyBytes } from './byte-arena';
 import { writeVarint } from './varint';
 
 /**
- * Records of fields in a fixed order, without tags: of snapshots, page tokens and results. Numbers are varints, int32 are four bytes
- * little-endian, strings and bytes have a varint length.
+ * Untagged records with a fixed field order, used for snapshots, page tokens and results. Numbers are varints, int32 values are four bytes
+ * little-endian, and strings and byte arrays have a varint length prefix.
  */
 
 const SAFE_INTEGER_MAX = Number.MAX_SAFE_INTEGER;
@@ -21,7 +21,7 @@ export class RecordWriter {
     this.bytes[this.length++] = value;
   }
 
-  /** A non-negative safe integer. */
+  /** Writes a non-negative safe integer. */
   varint(value: number): void {
     this.reserve(10);
     this.length = writeVarint(this.bytes, this.length, value);
@@ -34,7 +34,7 @@ export class RecordWriter {
     }
   }
 
-  /** source[start, end) with its length before it. */
+  /** Writes source[start, end) with a length prefix. */
   blob(source: Uint8Array, start: number, end: number): void {
     this.varint(end - start);
     this.reserve(end - start);
@@ -42,14 +42,14 @@ export class RecordWriter {
     this.length += end - start;
   }
 
-  /** source[0, length) as it is. */
+  /** Writes source[0, length) without a length prefix. */
   raw(source: Uint8Array, length: number): void {
     this.reserve(length);
     copyBytes(source, 0, length, this.bytes, this.length);
     this.length += length;
   }
 
-  /** A copy of what was written; the writer starts anew. */
+  /** Returns a copy of the written bytes and resets the writer. */
   take(): Uint8Array {
     const taken = this.bytes.slice(0, this.length);
     this.length = 0;
@@ -65,21 +65,21 @@ export class RecordWriter {
   }
 }
 
-/** Of the four bytes of a word, up to the first that ends a varint; 5 where none does. */
+/** Returns the length of the varint that starts in `word`, or 5 if it does not end within these four bytes. */
 const bytesToLast = (word: number): number =>
   (word & 0x80) === 0 ? 1 : (word & 0x8000) === 0 ? 2 : (word & 0x800000) === 0 ? 3 : word >= 0 ? 4 : 5;
 
 const sevenBitsOf = (word: number, bytes: number): number =>
   ((word & 0x7f) | ((word >> 1) & 0x3f80) | ((word >> 2) & 0x1fc000) | ((word >> 3) & 0xfe00000)) & ((1 << (7 * bytes)) - 1);
 
-/** Reads what RecordWriter wrote; throws an Error where the bytes end too early. */
+/** Reads the output of RecordWriter. Throws if the input is truncated. */
 export class RecordReader {
   position = 0;
-  /** Of the last `blob`: bytes[blobStart, blobEnd). */
+  /** Range in `bytes` of the last value read by `blob`. */
   blobStart = 0;
   blobEnd = 0;
 
-  /** The same memory as `bytes`. */
+  /** A view of `bytes`. */
   readonly view: DataView;
   private readonly end: number;
 
@@ -108,7 +108,10 @@ export class RecordReader {
     return first;
   }
 
-  /** Fills target[start, end) with numbers of up to 49 bits in one go: a million znodes have six million. Longer ones take the usual way. */
+  /**
+   * Reads varints into target[start, end) in bulk, with a fast path for values of up to 49 bits. Loading a million znodes reads six million
+   * of them.
+   */
   varints(target: Float64Array, start: number, end: number): void {
     const { view } = this;
     const last = this.end - 8;
@@ -143,7 +146,7 @@ export class RecordReader {
       }
       factor *= 0x80;
     }
-    // Not `value > …`: enough bytes of nothing make a factor without end, and a number that is none.
+    // The negated comparison also rejects NaN, which results when a long run of zero groups overflows `factor`.
     if (!(value <= SAFE_INTEGER_MAX)) {
       throw new Error(`snapshot number ${value} is above 2^53`);
     }
@@ -159,7 +162,7 @@ export class RecordReader {
     return this.view.getInt32(position, true);
   }
 
-  /** A view of so many bytes. */
+  /** Returns a view of the next `length` bytes. */
   take(length: number): Uint8Array {
     const start = this.position;
     if (start + length > this.end) {
@@ -180,7 +183,7 @@ export class RecordReader {
   }
 }
 
-/** As in `not-there.ts`: no text is made before it is needed. */
+/** A separate function keeps message formatting off the hot path (see `not-there.ts`). */
 function endsInside(chunk: Uint8Array, what: string, position: number, length: number): Error {
   return new Error(`snapshot chunk of ${chunk.length} bytes ends inside a ${what} of ${length} bytes at ${position}`);
 }

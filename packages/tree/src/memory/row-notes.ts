@@ -1,11 +1,14 @@
 const SLOTS = 1 << 16;
 
-/** A number for each of the rows used lately, of something that follows from the row's path. Local, and never needed: it saves a look-up. */
+/**
+ * A direct-mapped cache of one number per recently used row, for values derived from the row's path. It is not replicated and only saves
+ * lookups.
+ */
 export class RowNotes {
-  /** Row and note, by the row's low bits. */
+  /** Pairs of row and value, indexed by the low bits of the row. */
   private readonly slots = new Int32Array(2 * SLOTS);
 
-  /** −1 for none. */
+  /** Returns the cached value, or -1. */
   get(row: number): number {
     const at = 2 * (row & (SLOTS - 1));
     return this.slots[at] === row ? (this.slots[at + 1] ?? -1) : -1;
@@ -17,7 +20,7 @@ export class RowNotes {
     this.slots[at + 1] = note;
   }
 
-  /** The row may get another path. */
+  /** Invalidates the entry, because the row may be reused for another path. */
   forget(row: number): void {
     this.set(row, -1);
   }

@@ -1,14 +1,14 @@
 import { Field, NumberField, type ZnodeColumns } from './znode-columns';
 
-// As in digest: a sandboxed global is slow.
+// Cached because global lookups are slow in Jest's sandbox.
 const { floor } = Math;
 
 /**
- * The order of siblings, newest first by (czxid, ordinal of creation within it). It shows in answers that are kept, in the ordinals
- * of a subtree's deletion and in page tokens, so every replica must have the same one, however it came by its state.
+ * Siblings are ordered newest first by (czxid, creation ordinal). The order is visible in stored responses, in the ordinals of a subtree
+ * deletion and in page tokens, so it must be the same on every replica, whether its state came from the log or from a snapshot.
  */
 
-/** Negative where `row` was created before `other`. Never 0 for two znodes. */
+/** Returns a negative number if `row` was created before `other`. Never returns 0 for two different znodes. */
 export function compareCreation(columns: ZnodeColumns, row: number, other: number): number {
   return (
     columns.getNumber(row, NumberField.czxid) - columns.getNumber(other, NumberField.czxid) ||
@@ -16,7 +16,7 @@ export function compareCreation(columns: ZnodeColumns, row: number, other: numbe
   );
 }
 
-/** Links the children of `parent` anew, in their order. */
+/** Relinks the children of `parent` in sibling order. */
 export function sortSiblings(columns: ZnodeColumns, parent: number): void {
   const rows: number[] = [];
   for (let child = columns.get(parent, Field.firstChild); child !== 0; child = columns.get(child, Field.nextSibling)) {
@@ -37,8 +37,9 @@ export function sortSiblings(columns: ZnodeColumns, parent: number): void {
 }
 
 /**
- * A parent can have a million children, and a sort that calls back is several times slower than one of plain numbers. So where czxid and
- * position fit into one number, these are sorted, and only runs of one czxid (a multi's) are compared one by one.
+ * Sorts rows by creation order. A parent can have a million children, and a comparator sort is several times slower than a numeric one. If
+ * czxid and array position fit in one number, these keys are sorted instead, and a comparator is needed only for runs with the same czxid
+ * (from a multi).
  */
 function oldestFirst(columns: ZnodeColumns, rows: number[]): number[] {
   const count = rows.length;
@@ -75,7 +76,7 @@ function oldestFirst(columns: ZnodeColumns, rows: number[]): number[] {
   return sorted;
 }
 
-/** Sorts from `start` on. */
+/** Sorts the rows from `start` to the end. */
 function sortRun(columns: ZnodeColumns, rows: number[], start: number): void {
   if (rows.length - start > 1) {
     rows

@@ -1,14 +1,14 @@
 import { decodeUtf8 } from '@grove/wire';
 
 /**
- * Paths and other short texts to and from UTF-8. Unlike `encodeUtf8` of packages/wire this keeps half of a pair of surrogates as its three bytes, which the
- * check of a path refuses: as U+FFFD it would be another path, and a valid one.
+ * UTF-8 conversion for paths and other short strings. Unlike `encodeUtf8` in packages/wire, this encodes a lone surrogate as three bytes,
+ * which path validation rejects. Replacing it with U+FFFD would produce a different, valid path.
  */
 
-// Taken out once: in a sandbox of its own, as a test runner makes, each look-up of a global costs more than the call.
+// Cached because global lookups are slow in Jest's sandbox.
 const { fromCharCode, fromCodePoint } = String;
 
-/** Writes the string at `position`; the target must have 3 bytes for each UTF-16 unit. Returns the end. */
+/** Writes the string at `position` and returns the end position. The target needs 3 bytes per UTF-16 code unit. */
 export function writeUtf8(text: string, target: Uint8Array, position: number): number {
   for (let i = 0; i < text.length; i += 1) {
     const unit = text.charCodeAt(i);
@@ -33,13 +33,12 @@ export function writeUtf8(text: string, target: Uint8Array, position: number): n
   return position;
 }
 
-/** The bytes of a string. */
 export function utf8Bytes(text: string): Uint8Array {
   const target = new Uint8Array(text.length * 3);
   return target.slice(0, writeUtf8(text, target, 0));
 }
 
-/** Reads bytes that are known to be well formed UTF-8 (stored paths are: see path-scan). */
+/** Decodes bytes that are known to be valid UTF-8, such as stored paths (see path-scan.ts). */
 export function readUtf8(source: Uint8Array, start: number, end: number): string {
   return decodeUtf8(source, start, end) ?? readLeniently(source, start, end);
 }
@@ -61,7 +60,7 @@ function readLeniently(source: Uint8Array, start: number, end: number): string {
       const first = (source[position++] ?? 0) & 0x3f;
       const second = (source[position++] ?? 0) & 0x3f;
       const code = ((lead & 0x07) << 18) | (first << 12) | (second << 6) | ((source[position++] ?? 0) & 0x3f);
-      // Only a snapshot that was written by another mind gets here.
+      // Only a corrupted or crafted snapshot can reach this.
       if (code > 0x10ffff) throw new Error(`text with the code point ${code.toString(16)} is no UTF-8`);
       text += fromCodePoint(code);
     }

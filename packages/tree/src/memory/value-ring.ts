@@ -1,19 +1,21 @@
 import type { ChangeValues } from '../types';
 
 const SEGMENT_WORDS = 64 * 1024;
-/** Lengths in bytes of Stat, data, data before; the latter two are `NONE` where there is no znode. */
+/**
+ * A record header holds the byte lengths of the Stat, the data and the previous data. The last two are `NONE` if the znode did not exist.
+ */
 const HEADER_WORDS = 3;
 const NONE = -1;
-/** The length of the data of a znode that has none at all. */
+/** Length marker for null data. */
 export const NO_DATA = -2;
 const NO_WORDS = new Int32Array(0);
-/** Above it a view and `set` are faster than a loop. */
+/** Above this size, `subarray` and `set` are faster than a loop. */
 const LOOP_COPY_WORDS_MAX = 96;
 
 interface Segment {
   readonly firstPosition: number;
   readonly words: Int32Array;
-  /** At which word each record begins, and behind the last where the next one would. */
+  /** Word offset of each record, followed by the offset for the next record. */
   readonly starts: number[];
 }
 
@@ -32,23 +34,23 @@ function copyWords(source: Int32Array, start: number, count: number, target: Int
 }
 
 /**
- * What changes of the tree made of znodes: the Stat and data after, the data before. By position of the history, for watchers that
- * asked for values; a bounded number of bytes, oldest gone first. Not replicated: it follows from the entries, and a replica that
- * starts from a snapshot has none of before. Kept and copied by words, as the arena has them: a loop over bytes was a fifth of a small write.
+ * A size-limited ring of the Stat, data and previous data of recent changes, indexed by history position, for watchers that request values.
+ * It is not replicated, so a replica that starts from a snapshot has no earlier values. Values are copied by words, because a byte loop
+ * took a fifth of the time of a small write.
  *
- * Segments that are full of what is gone are filled anew: buffers of such a size that come and go make V8 mark its whole heap.
+ * Evicted segments are reused, because repeatedly allocating buffers of this size makes V8 mark its entire heap.
  */
 export class ValueRing {
-  /** Of the next record. */
+  /** History position of the next record. */
   nextPosition = 0;
   heldBytes = 0;
   private segments: Segment[] = [];
-  /** A segment's memory to be filled anew; null for none. */
+  /** An evicted segment's buffer, kept for reuse. */
   private spare: Int32Array | null = null;
   private readonly segmentWords: number;
   private previous = new Int32Array(256);
   private previousLength = NONE;
-  /** What the memory limit leaves for the ring, and `nextPosition` when that was set. */
+  /** The size that the memory limit allows for the ring, and the value of `nextPosition` when it was set. */
   private allowedBytes = Infinity;
   private shrunkAt = 0;
 
@@ -60,7 +62,10 @@ export class ValueRing {
     return this.segments[0]?.firstPosition ?? this.nextPosition;
   }
 
-  /** Records of positions from this on were not kept (a multi that failed), those before it that are missing will not come. */
+  /**
+   * Aligns the ring with the history. Discards records from `position` on (left by a failed multi), or restarts the ring if earlier records
+   * are missing.
+   */
   settle(position: number): void {
     if (this.nextPosition === position) return;
     if (this.nextPosition < position) this.segments = [];
@@ -78,7 +83,7 @@ export class ValueRing {
     this.heldBytes = this.segments.reduce((sum, { words }) => sum + words.byteLength, 0);
   }
 
-  /** Keeps data that is about to be replaced, for the next record: `byteLength` bytes from the word `start` on, or `NO_DATA`. */
+  /** Saves data that is about to be replaced, for the next record. `start` is a word offset, and `byteLength` may be `NO_DATA`. */
   keepPrevious(words: Int32Array, start: number, byteLength: number): void {
     const count = wordsFor(byteLength);
     if (count > this.previous.length) this.previous = new Int32Array(count * 2);
@@ -86,7 +91,10 @@ export class ValueRing {
     this.previousLength = byteLength;
   }
 
-  /** `data` null: no znode. All begin at a word; lengths in bytes, or `NO_DATA`. Takes the kept previous data along. */
+  /**
+   * Appends a record, including any data saved by `keepPrevious`. `data` is null if the znode was deleted. Offsets are in words, and
+   * lengths are in bytes or `NO_DATA`.
+   */
   append(stat: Int32Array, statLength: number, data: Int32Array | null, dataStart: number, dataLength: number): void {
     const previousLength = this.previousLength;
     const statCount = wordsFor(statLength);
@@ -105,13 +113,13 @@ export class ValueRing {
     if (previousCount > 0) copyWords(this.previous, 0, previousCount, words, at);
     starts.push(at + previousCount);
     this.previousLength = NONE;
-    // A value of a megabyte once in a while shall not stay for good.
+    // Release the scratch buffer after an unusually large value.
     if (this.previous.length > SEGMENT_WORDS) this.previous = new Int32Array(256);
     this.nextPosition += 1;
     this.evict(1);
   }
 
-  /** Applies a lower bound than `maxBytes` until the next call. The newest segment stays if it was written since the previous call. */
+  /** Applies a lower limit than `maxBytes` until the next call. The newest segment is kept if it was written since the previous call. */
   shrink(allowedBytes: number): void {
     this.allowedBytes = allowedBytes;
     this.evict(this.shrunkAt === this.nextPosition ? 0 : 1);
@@ -126,7 +134,7 @@ export class ValueRing {
     }
   }
 
-  /** Null where it is not held, or not any more. Views that are valid until the next record. */
+  /** Returns the values at `position`, or null if they are not retained. The views are valid until the next append. */
   at(position: number): ChangeValues | null {
     if (position < this.oldestPosition || position >= this.nextPosition) return null;
     let low = 0;

@@ -1,9 +1,9 @@
-/** Numbers as protobuf writes them, seven bits a byte. */
+/** Protobuf varint encoding. */
 
-// Taken out once: in a sandbox of its own, as a test runner makes, each look-up of a global costs more than the call.
+// Cached because global lookups are slow in Jest's sandbox.
 const { floor } = Math;
 
-/** Bytes of a varint of a safe integer. */
+/** Returns the encoded size of a safe integer. */
 export function numberBytes(value: number): number {
   let count = 1;
   for (let rest = value; rest >= 0x80; rest = floor(rest / 0x80)) {
@@ -12,16 +12,16 @@ export function numberBytes(value: number): number {
   return count;
 }
 
-/** Bytes of a varint of a number below 2^31. */
+/** Returns the encoded size of a number below 2^31. */
 export function varintBytes(value: number): number {
   return value < 0x80 ? 1 : value < 0x4000 ? 2 : value < 0x200000 ? 3 : value < 0x10000000 ? 4 : 5;
 }
 
-/** A non-negative safe integer. */
+/** Writes a non-negative safe integer and returns the end position. */
 export function writeVarint(bytes: Uint8Array, position: number, value: number): number {
   let rest = value | 0;
   if (value > 0x7fffffff) {
-    // Every time stamp comes here: one division, and the rest in 32 bits.
+    // Every timestamp takes this path, so use one division and otherwise 32-bit arithmetic.
     bytes[position++] = rest | 0x80;
     bytes[position++] = (rest >> 7) | 0x80;
     bytes[position++] = (rest >> 14) | 0x80;
@@ -36,7 +36,7 @@ export function writeVarint(bytes: Uint8Array, position: number, value: number):
   return position;
 }
 
-/** Ten bytes where it is negative, as protobuf's int32 has it. */
+/** Writes a protobuf int32. A negative value takes ten bytes. */
 export function writeInt32(bytes: Uint8Array, position: number, value: number): number {
   if (value >= 0) {
     return writeVarint(bytes, position, value);

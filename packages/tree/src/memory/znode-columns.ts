@@ -1,14 +1,13 @@
 import { notThere } from './not-there';
 
 /**
- * The fixed-size part of every znode: records of 40 words in chunks of 4,096 rows, with an Int32Array and a Float64Array
- * over the same memory. A row number stays with its znode for life; freed rows are used again. Growing adds a chunk and
- * moves nothing.
+ * The fixed-size part of every znode, stored as a row of 40 words. Rows are grouped in chunks of 4,096, each with an Int32Array and a
+ * Float64Array view. A znode keeps its row number until it is deleted, and freed rows are reused. Growth adds a chunk and moves nothing.
  *
- * The words from `HASHED_START` on are the replicated content; those before are links, references and caches of this process.
+ * Words from `HASHED_START` on are replicated content. Earlier words are links, references and caches local to this process.
  */
 
-/** Word fields. Rows and references are 0 for "none". */
+/** 32-bit fields. A row number or reference of 0 means none. */
 export const Field = {
   pathRef: 0,
   dataRef: 1,
@@ -20,14 +19,14 @@ export const Field = {
   nextEphemeral: 6,
   previousEphemeral: 7,
   nextInBucket: 8,
-  /** The number of the last snapshot that need not look at this row any more (saved by it, or created after it began). */
+  /** ID of the last snapshot that can skip this row, because it has already written the row or began before the row was created. */
   snapshotMark: 9,
-  /** The lanes of this znode in the digest's sum. */
+  /** This znode's contribution to the two 32-bit lanes of the digest. */
   itemLow: 10,
   itemHigh: 11,
-  /** Znodes below this one: follows from the links, and is no content of its own. */
+  /** Number of descendants. Derived from the links, so it is not hashed. */
   descendants: 12,
-  /** Number of the access control list (acl-table); 0 is the open one. The digest gets the list's hash in its place. */
+  /** ID of the znode's ACL (see acl-table.ts), or 0 for the open ACL. The digest uses the ACL's hash instead of this ID. */
   acl: 13,
   kind: 16,
   pathLength: 17,
@@ -37,26 +36,26 @@ export const Field = {
   dataLow: 21,
   dataHigh: 22,
   version: 23,
-  /** Children ever created, wrapping at 2^31: ZooKeeper's stored cversion, and the number of the next sequential child. */
+  /** Number of children ever created, wrapping at 2^31. This is ZooKeeper's stored cversion and the next sequence number. */
   creations: 24,
   aversion: 25,
   childCount: 26,
-  /** Position of the creation among the changes of its zxid: with czxid it orders siblings and a session's ephemerals. */
+  /** Position of the creation among the changes of its zxid. Together with czxid, it orders siblings and a session's ephemeral znodes. */
   createOrdinal: 27,
 } as const;
 
 /**
- * Float64 fields: safe integers. `owner` is the session of an ephemeral znode and the time to live, in ms, of a TTL znode. `dataBelow`: bytes
- * of data of all znodes below this one, as `descendants` is their count; in words 14 and 15, for it is no content of its own either.
+ * Float64 fields, which hold safe integers. `owner` is the session ID of an ephemeral znode, or the TTL in ms of a TTL znode. `dataBelow`
+ * is the total data size of all descendants. It is derived, so it is stored in the unhashed words 14 and 15.
  */
 export const NumberField = { dataBelow: -7, czxid: 0, mzxid: 1, pzxid: 2, ctimeMs: 3, mtimeMs: 4, owner: 5 } as const;
 
-/** Values of `Field.kind`; 1 to 4 are those of grove.v1.NodeKind. */
+/** Values of `Field.kind`. Values 1 to 4 match grove.v1.NodeKind. */
 export const RowKind = { free: 0, persistent: 1, ephemeral: 2, container: 3, ttl: 4, placeholder: 255 } as const;
 
 /**
- * `Field.dataLow` of a row that has no data at all; of empty data it is 0. So the difference costs no room, the digest has it, and whoever
- * keeps a row's lanes keeps it too.
+ * Value of `Field.dataLow` for null data; empty data has 0. Encoding the difference in the data hash needs no extra field and includes it
+ * in the digest.
  */
 export const NO_DATA_LOW = 1;
 
@@ -73,17 +72,17 @@ export class ZnodeColumns {
   private readonly wordChunks: Int32Array[] = [];
   private readonly numberChunks: Float64Array[] = [];
   private freeRow = 0;
-  /** Grows with each change of a row, made, changed or released: what was derived from a row holds as long as it stays. */
+  /** Incremented whenever a row is allocated, changed or released. Values derived from a row are valid while it is unchanged. */
   revision = 0;
-  /** Rows below this have been used at some time; row 0 never is. */
+  /** One more than the highest row ever allocated. Row 0 is never used. */
   rowLimit = 1;
 
-  /** Bytes of all rows, used or not. */
+  /** Total size of all chunks, including unused rows. */
   get reservedBytes(): number {
     return this.wordChunks.length * CHUNK_ROWS * ROW_BYTES;
   }
 
-  /** The words of the row's chunk; the row's begin at `base(row)`. */
+  /** Returns the chunk that contains the row. The row starts at `base(row)`. */
   words(row: number): Int32Array {
     const chunk = this.wordChunks[row >>> CHUNK_BITS];
     if (chunk === undefined) {
@@ -124,14 +123,14 @@ export class ZnodeColumns {
     this.numbers(row)[(row & ROW_MASK) * NUMBER_STRIDE + NUMBERS_START + field] = value;
   }
 
-  /** Whether the row has no data at all, which is not the same as empty data. */
+  /** Returns true if the row has null data, as opposed to empty data. */
   hasNoData(row: number): boolean {
     const words = this.words(row);
     const base = this.base(row);
     return words[base + Field.dataLength] === 0 && words[base + Field.dataLow] === NO_DATA_LOW;
   }
 
-  /** A row with all fields 0. */
+  /** Allocates a zeroed row. */
   allocate(): number {
     this.revision += 1;
     const reused = this.freeRow;

@@ -6,12 +6,12 @@ import type { AclTable } from '../state/acl-table';
 import { CONFIG_ROW } from '../state/tree-state';
 import type { ZnodeStore } from '../state/znode-store';
 
-/** Rights on a znode, as bits of `Acl.rights`; ZooKeeper's numbers. */
+/** Permission bits of `Acl.rights`, with ZooKeeper's values. */
 export const Right = { read: 1, write: 2, create: 4, delete: 8, admin: 16, all: 31 } as const;
 
 /**
- * Bytes of lists that one entry of the log, or one read, looks at; each different list counts once for each right. A subtree of 10,000
- * znodes with a list of 256 addresses each would take seconds in one turn on every replica.
+ * Maximum ACL bytes that one log entry or read may evaluate. Each distinct ACL counts once per permission. Without this limit, a subtree of
+ * 10,000 znodes with 256 addresses per ACL would block every replica's event loop for seconds.
  */
 export const ACL_BYTES_ASKED_MAX = 2 * 1024 * 1024;
 
@@ -19,18 +19,19 @@ const NOBODY: readonly string[] = [];
 const RIGHT_BITS = 5;
 
 /**
- * Whether the caller of the entry or read at hand has a right by a znode's list; `rules` must allow it too. `begin` says who the caller is. Lists are not
- * inherited; a superuser has them all. The open list is one comparison, and a list that was looked at before is not looked at again.
+ * Checks znode ACLs for the caller of the current entry or read, as set by `begin`. The access policy (`rules`) must also allow the
+ * operation. ACLs are not inherited, and a superuser passes all of them. The open ACL costs one comparison, and other results are cached
+ * per operation.
  */
 export class AccessCheck {
-  /** `scheme:id`, of the caller's session, and of the connection and call beside it. */
+  /** The `scheme:id` identities of the caller's session (`session`), and of its connection and call (`caller`). */
   session: readonly string[] = NOBODY;
   caller: readonly string[] = NOBODY;
-  /** What `grants` was asked last of this caller: a subtree's znodes mostly share a list. */
+  /** The most recent `grants` query and its result. Znodes in a subtree usually share an ACL. */
   private askedAcl = 0;
   private askedRight = 0;
   private granted = false;
-  /** All that it was asked, by list and right; made with the second one. */
+  /** Earlier results, keyed by ACL and permission. Filled only from the second distinct query on. */
   private readonly known = new Map<number, boolean>();
   private bytesAsked = 0;
 
@@ -61,19 +62,19 @@ export class AccessCheck {
     }
   }
 
-  /** Too many different lists were to be looked at: from then on nobody has a right. Equal on all replicas. */
+  /** True once the ACL evaluation limit is exceeded, after which further checks fail. Deterministic across replicas. */
   get isExhausted(): boolean {
     return this.bytesAsked > ACL_BYTES_ASKED_MAX;
   }
 
-  /** One of the rights in `right` is enough. */
+  /** Returns true if the znode's ACL grants any of the permissions in `right`. */
   allows(row: number, right: number): boolean {
     const acl = this.columns.get(row, Field.acl);
-    // A configuration entry alone writes this znode: not even a superuser does.
+    // Only a configuration entry may write /zookeeper/config. Even a superuser may not.
     return acl === 0 || ((row !== CONFIG_ROW || (right & Right.read) !== 0) && this.grants(acl, right));
   }
 
-  /** The same for a list instead of a znode. */
+  /** Like `allows`, for an ACL ID instead of a row. */
   grants(acl: number, right: number): boolean {
     if (acl === 0) {
       return true;

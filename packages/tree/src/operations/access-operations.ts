@@ -17,10 +17,10 @@ const TAG_RIGHTS = 0x08;
 const TAG_FIRST = 0x0a;
 const TAG_SECOND = 0x12;
 const TAG_NO_RIGHTS = 0x18;
-/** What stands in the place of a digest's hash. */
+/** Replaces the password hash of a digest identity. */
 const MASK = 'x';
 
-/** setACL, getACL and whoAmI, with ZooKeeper 3.9.5's order of checks. */
+/** Implements setACL, getACL and whoAmI, with the same order of checks as ZooKeeper 3.9.5. */
 export class AccessOperations {
   private readonly request: AclRequest;
   private readonly out = new RecordWriter(1024);
@@ -35,7 +35,7 @@ export class AccessOperations {
     this.request = new AclRequest(store.acls, access, commands);
   }
 
-  /** Answers with a code; where it is 0, `commands.row` is the znode. Not a part of a multi. */
+  /** Returns an error code. On success, `commands.row` is the znode. Not allowed in a multi. */
   setAcl(buffer: Uint8Array, operation: Operation): number {
     const { store, commands } = this;
     const { columns } = store;
@@ -78,7 +78,7 @@ export class AccessOperations {
     return ErrorCode.OK;
   }
 
-  /** Writes the result to the encoder, or answers with another code than 0. */
+  /** Writes the result to the encoder, or returns a nonzero error code. */
   getAcl(buffer: Uint8Array, operation: Operation): number {
     const { encoder, commands } = this;
     if (!commands.isValidPath(buffer, operation.pathStart, operation.pathEnd, false)) {
@@ -108,7 +108,7 @@ export class AccessOperations {
     return ErrorCode.OK;
   }
 
-  /** The identities that the caller is judged by, each once, the session's first. A digest shows its user alone, as in ZooKeeper. */
+  /** Encodes the caller's distinct identities, the session's first. A digest identity shows only the user name, as in ZooKeeper. */
   whoAmI(): void {
     this.out.length = 0;
     for (const identity of this.access.principal.identities) {
@@ -120,12 +120,12 @@ export class AccessOperations {
     this.encoder.rawResult(OperationField.whoAmI, this.out.bytes, this.out.length);
   }
 
-  /** One Acl of a GetAclResponse. */
+  /** Writes one Acl of a GetAclResponse. */
   private putEntry(rights: number, identity: string): void {
     this.putIdentity(identity);
     const { part, out } = this;
     out.byte(TAG_FIRST);
-    // Tag and rights, tag and length of the identity; tag and value of `no_rights`.
+    // The length covers `rights`, the identity and, if needed, `no_rights`.
     out.varint(3 + varintBytes(part.length) + part.length + (rights === 0 ? 2 : 0));
     out.byte(TAG_RIGHTS);
     out.byte(rights);
@@ -138,7 +138,7 @@ export class AccessOperations {
     }
   }
 
-  /** An Identity in `part`. */
+  /** Encodes an Identity into `part`. */
   private putIdentity(identity: string): void {
     const colon = identity.indexOf(':');
     this.part.length = 0;
@@ -155,7 +155,7 @@ function putString(out: RecordWriter, tag: number, text: string): void {
   }
 }
 
-/** `digest:user:hash` becomes `digest:user` and `replacement`. */
+/** Turns `digest:user:hash` into `digest:user` followed by `replacement`. */
 function withoutSecret(identity: string, replacement: string): string {
   return identity.startsWith('digest:') ? identity.slice(0, identity.lastIndexOf(':')) + replacement : identity;
 }

@@ -17,11 +17,11 @@ const FIELD_SCHEME = 1;
 const FIELD_ID = 2;
 
 /**
- * Reads the access control list of a create or setACL as ZooKeeper's fixupACL does: repeated entries count once, `auth` becomes the
- * identities that the caller has proved, and what is left must be of a known scheme and its form.
+ * Parses the ACL of a create or setACL like ZooKeeper's fixupACL: duplicates are removed, `auth` expands to the caller's authenticated
+ * identities, and every other entry must have a known scheme and a valid ID.
  */
 export class AclRequest {
-  /** In words, where the list is not valid. */
+  /** Why the ACL is invalid. This text is part of the replicated response and must not change. */
   reason = '';
   private readonly decoder = new OperationDecoder();
   private bytes = new Uint8Array(1024);
@@ -32,11 +32,11 @@ export class AclRequest {
   constructor(
     private readonly acls: AclTable,
     private readonly access: AccessCheck,
-    /** Says what the replicated feature level is. */
+    /** Provides the replicated feature level. */
     private readonly state: { readonly featureLevel: number },
   ) {}
 
-  /** INVALIDACL, or 0: the list can then be taken. A list that is not there is the open one. */
+  /** Parses the ACL and returns OK or INVALIDACL. After OK, call `take` to store it. A missing ACL means the open ACL. */
   read(buffer: Uint8Array, operation: Operation): number {
     this.open = operation.aclField === 0;
     if (this.open) {
@@ -70,12 +70,12 @@ export class AclRequest {
     return ErrorCode.OK;
   }
 
-  /** The list just read, on this path, is what makes a znode the access policy. */
+  /** Returns true if the parsed ACL on this path marks the znode as the access policy. */
   marksPolicy(buffer: Uint8Array, { pathStart, pathEnd }: Pick<Operation, 'pathStart' | 'pathEnd'>): boolean {
     return !this.open && isPolicyPath(buffer, pathStart, pathEnd) && this.seen.size === 1 && this.seen.has(`${RIGHTS_ALL} ${ADMIN}`);
   }
 
-  /** The number of the list just read, with one user more. */
+  /** Returns the ID of the parsed ACL and increments its reference count. */
   take(): number {
     return this.open ? 0 : this.acls.intern(this.bytes, this.length);
   }
@@ -129,7 +129,7 @@ export class AclRequest {
     return this.add(rights, text);
   }
 
-  /** The id of `auth` does not matter, as in ZooKeeper. */
+  /** Expands an `auth` entry. Its ID is ignored, as in ZooKeeper. */
   private expand(rights: number): boolean {
     let found = false;
     for (const identities of [this.access.session, this.access.caller]) {

@@ -5,12 +5,12 @@ import { Field, NumberField, RowKind, type ZnodeColumns } from '../memory/znode-
 import type { RuleCheck, StatMask } from '../policy/rule-check';
 
 /**
- * Writes the fields of grove.v1.Answer, without id, into one buffer that all answers use in turn. Always from the
- * buffer's first byte on, so that views of the same length are made once, and so that the answer can be hashed and stored by words.
+ * Encodes grove.v1.Answer, without its `id`, into a shared buffer. Every response starts at offset 0, so views can be cached by length and
+ * the response can be hashed and stored by words.
  */
 
 const INITIAL_BYTES = 64 * 1024;
-/** A Stat has 13 fields: five 64-bit numbers of at most 8 bytes, four int32 of at most 10, and the rest, with tags 109 bytes. */
+/** A Stat has 13 fields and takes at most 109 bytes including tags: up to 8 bytes per 64-bit number and up to 10 per negative int32. */
 const STAT_BYTES_MAX = 120;
 const CACHED_VIEW_BYTES_MAX = 2048;
 const TAG_ZXID = 0x10;
@@ -18,10 +18,10 @@ const TAG_CODE = 0x18;
 const TAG_MESSAGE = 0x22;
 const TAG_NO_DATA = 0x18;
 
-/** Room that one very long list took is given back; what a gRPC message holds fits into less. */
+/** A buffer that grew beyond this size is released. Any response that fits in a gRPC message is smaller. */
 const KEPT_BYTES_MAX = 8 * 1024 * 1024;
 
-/** Up to here a copy word by word is faster than a view and `set`. */
+/** Up to this size, a word loop is faster than `subarray` and `set`. */
 const WORDWISE_BYTES_MAX = 240;
 
 export class AnswerEncoder {
@@ -32,7 +32,7 @@ export class AnswerEncoder {
   private readonly statWords = new Int32Array(STAT_BYTES_MAX / 4);
   private readonly stat = new Uint8Array(this.statWords.buffer);
   private statLength = 0;
-  /** Whose Stat `stat` is, and as of which revision of the rows: a write's is wanted twice, for its answer and for watchers. */
+  /** The row and row revision that `stat` was encoded from. A write needs its Stat twice: for the response and for watchers. */
   private statRow = 0;
   private statRevision = -1;
   words = new Int32Array(this.bytes.buffer);
@@ -44,10 +44,10 @@ export class AnswerEncoder {
     private readonly rules: RuleCheck,
   ) {}
 
-  /** The answer so far, as a view that is valid until the next `begin`. */
+  /** Returns the encoded response as a view that is valid until the next `begin`. */
   view(): Uint8Array {
     const length = this.length;
-    // The last word is hashed whole.
+    // Zero the padding, because the last word is hashed in full.
     this.bytes[length] = 0;
     this.bytes[length + 1] = 0;
     this.bytes[length + 2] = 0;
@@ -78,20 +78,20 @@ export class AnswerEncoder {
       this.length = writeInt32(this.bytes, this.length, code);
       if (message !== '') {
         this.bytes[this.length++] = TAG_MESSAGE;
-        // Messages are short and plain ASCII.
+        // Messages are ASCII and short enough for a one-byte length.
         this.bytes[this.length++] = message.length;
         this.length = writeUtf8(message, this.bytes, this.length);
       }
     }
   }
 
-  /** A row's Stat as the caller may see it, encoded: the first `encodedStatLength` bytes, until the next call of this encoder. */
+  /** Encodes a row's Stat as the caller may see it. The first `encodedStatLength` bytes are valid until the next call on this encoder. */
   encodedStat(row: number): Uint8Array {
     this.encodeStat(row);
     return this.stat;
   }
 
-  /** The true Stat by words, the last one filled up with whatever was there. */
+  /** Encodes the unmasked Stat as words. The padding in the last word is undefined. */
   encodedStatWords(row: number): Int32Array {
     this.encodeStatAs(row, null);
     return this.statWords;
@@ -101,25 +101,25 @@ export class AnswerEncoder {
     return this.statLength;
   }
 
-  /** A result of `field` without content. */
+  /** Writes an empty result in `field`. */
   emptyResult(field: number): void {
     this.fieldHeader(field, 0);
   }
 
-  /** ExistsResponse{stat}, which SetDataResponse{stat} equals. */
+  /** Writes ExistsResponse{stat}, or SetDataResponse{stat}, which has the same encoding. */
   statResult(field: number, row: number): void {
     this.encodeStat(row);
     this.fieldHeader(field, this.statLength + 2);
     this.putStat(1);
   }
 
-  /** DeleteResponse{deleted}, which GetAllChildrenNumberResponse{count} equals. */
+  /** Writes DeleteResponse{deleted}, or GetAllChildrenNumberResponse{count}, which has the same encoding. */
   numberResult(field: number, value: number): void {
     this.fieldHeader(field, value === 0 ? 0 : 1 + numberBytes(value));
     this.length = numberField(this.bytes, this.length, 0x08, value);
   }
 
-  /** CreateResponse{path, stat}. */
+  /** Writes CreateResponse{path, stat}. */
   createResult(field: number, row: number): void {
     this.encodeStat(row);
     const pathLength = this.columns.get(row, Field.pathLength);
@@ -133,7 +133,7 @@ export class AnswerEncoder {
     return this.columns.get(row, Field.dataLength);
   }
 
-  /** GetEphemeralsResponse{paths}; false, and nothing written, where they take more than `maxBytes`. */
+  /** Writes GetEphemeralsResponse{paths}. Returns false and writes nothing if the paths exceed `maxBytes`. */
   pathsResult(field: number, rows: readonly number[], maxBytes: number): boolean {
     let pathsLength = 0;
     for (const row of rows) {
@@ -150,7 +150,7 @@ export class AnswerEncoder {
     return true;
   }
 
-  /** GetDataResponse{data, stat, no_data}. */
+  /** Writes GetDataResponse{data, stat, no_data}. */
   dataResult(field: number, row: number): void {
     this.encodeStat(row);
     const dataLength = this.columns.get(row, Field.dataLength);
@@ -168,12 +168,12 @@ export class AnswerEncoder {
     }
   }
 
-  /** GetChildrenResponse{children, stat}; false, and nothing written, where the names take more than `maxBytes`. */
+  /** Writes GetChildrenResponse{children, stat}. Returns false and writes nothing if the names exceed `maxBytes`. */
   childrenResult(field: number, row: number, maxBytes: number): boolean {
     const { columns, rules } = this;
     const first = columns.get(row, Field.firstChild);
     const parentLength = columns.get(row, Field.pathLength);
-    // The root's own slash is the separator of its children.
+    // The root path already ends with the separator.
     const nameStart = parentLength === 1 ? 1 : parentLength + 1;
     let namesLength = 0;
     for (let child = rules.firstVisible(first); child !== 0; child = rules.nextVisible(child)) {
@@ -193,7 +193,7 @@ export class AnswerEncoder {
     return true;
   }
 
-  /** GetAclResponse{acl, stat}, of encoded fields `acl`. */
+  /** Writes GetAclResponse{acl, stat} from already encoded `acl` fields. */
   aclResult(field: number, acl: Uint8Array, length: number, row: number): void {
     this.encodeStat(row);
     this.fieldHeader(field, length + this.statLength + 2);
@@ -202,14 +202,14 @@ export class AnswerEncoder {
     this.putStat(2);
   }
 
-  /** A result whose message is content[0, length). */
+  /** Writes a result whose encoded message is content[0, length). */
   rawResult(field: number, content: Uint8Array, length: number): void {
     this.fieldHeader(field, length);
     copyBytes(content, 0, length, this.bytes, this.length);
     this.length += length;
   }
 
-  /** Wraps what a result method wrote since `begin…` into MultiPartResult; see multi-results. */
+  /** The underlying buffer. multi-results.ts copies each part's result from it. */
   get buffer(): Uint8Array {
     return this.bytes;
   }
@@ -245,7 +245,10 @@ export class AnswerEncoder {
     this.putWords(this.statWords, 0, this.statLength);
   }
 
-  /** A third of the time that a loop over bytes takes. Up to three bytes behind the end are written too; there is room, and what follows stands there later. */
+  /**
+   * Copies by words, which is three times as fast as a byte loop. May write up to three bytes past the end; space is reserved, and later
+   * fields overwrite them.
+   */
   private putWords(words: Int32Array, from: number, length: number): void {
     const { memory } = this;
     const end = this.length + length;
@@ -271,7 +274,7 @@ export class AnswerEncoder {
     const numbers = this.columns.numbers(row);
     const numberBase = this.columns.numberBase(row);
     const childCount = mask === null ? (words[base + Field.childCount] ?? 0) : mask.childCount;
-    // ZooKeeper's rule: every creation and every deletion of a child counts.
+    // As in ZooKeeper, cversion counts every creation and every deletion of a child.
     const cversion = mask === null ? (2 * (words[base + Field.creations] ?? 0) - childCount) | 0 : childCount;
     const stat = this.stat;
     let at = 0;

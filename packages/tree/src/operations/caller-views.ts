@@ -11,9 +11,9 @@ import type { OperationDecoder } from './operation-decoder';
 
 const NOBODY: readonly string[] = [];
 
-/** What the policy says of callers outside of an operation: for events, logins, and answers that are given again. */
+/** Evaluates the access policy outside of operations: for watch events, logins and replayed responses. */
 export class CallerViews implements CallersApi {
-  /** One change is shown to many watchers. */
+  /** The last path is cached in encoded form, because one change is checked for many watchers. */
   private path = '';
   private pathBytes = new Uint8Array(1024);
   private pathLength = 0;
@@ -46,7 +46,7 @@ export class CallerViews implements CallersApi {
     return hidesChildren ? Sight.someChildren : Sight.whole;
   }
 
-  /** The entry is a multi with a read that the rules now refuse to its caller. */
+  /** Returns true if the entry is a multi containing a read that the policy now denies to its caller. */
   readsHidden({ sessionId, caller, buffer, operationStart, operationEnd }: EntryView): boolean {
     const { decoder } = this;
     const grants = this.policy === null ? null : this.principalOf({ sessionId, identities: caller }).grants;

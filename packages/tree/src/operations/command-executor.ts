@@ -21,32 +21,32 @@ import { ZnodeDeletion } from './znode-deletion';
 
 const HIDES_TOO_MUCH = 'too many parts on paths with many rules below them';
 const VERSION_ANY = -1;
-/** ZooKeeper has no limit of its own but the size of a request, 1 MiB − 1. */
+/** ZooKeeper limits a path only by the request size, 1 MiB - 1. */
 const PATH_BYTES_MAX = 1024 * 1024 - 1;
 
 /**
- * The writes create, delete, setData, the checks and the reads of a multi, with ZooKeeper 3.9.5's order of checks. A method answers
- * with the operation's code; where it is 0, `row` is the znode that it made, changed or found.
+ * Executes create, delete, setData, and the checks and reads of a multi, with the same order of checks as ZooKeeper 3.9.5. Methods return
+ * an error code. On success, `row` is the znode that was created, changed or found.
  *
- * Everything is checked before anything is changed.
+ * All checks run before any state is changed.
  */
 export class CommandExecutor {
-  /** The row of the last operation that succeeded, but for delete. */
+  /** The row of the last successful operation other than a delete. */
   row = 0;
-  /** In words, where the code alone does not say enough. */
+  /** Error message that supplements the code. It is stored in replicated state and hashed, so existing messages must not change. */
   reason = '';
   zxid = 0;
   timeMs = 0;
-  /** Position of the next change within the zxid. */
+  /** Ordinal of the next change within the zxid. */
   ordinal = 0;
-  /** Set while the parts of a multi are applied: changes are noted there instead of in the history. */
+  /** Set while a multi is applied. Changes are then recorded here instead of in the history. */
   undo: UndoLog | null = null;
 
-  /** Null where nobody keeps values of changes. */
+  /** Null if the values of changes are not being recorded. */
   values: ValueRecorder | null = null;
 
   readonly scan = new PathScan();
-  /** Lost a child in this run of removals, and is to be hashed at its end; 0 for none. */
+  /** The parent to rehash at the end of the current batch of removals, or 0. */
   private changedParent = 0;
   readonly creation: ZnodeCreation;
   readonly deletion: ZnodeDeletion;
@@ -69,17 +69,17 @@ export class CommandExecutor {
     this.deletion = new ZnodeDeletion(this, store, access);
   }
 
-  /** The replicated one, as of the entry at hand. */
+  /** The replicated feature level as of the current entry. */
   get featureLevel(): number {
     return this.state.featureLevel;
   }
 
-  /** Whether the create or setData leaves its znode without data. Below the level of the feature it has empty data. */
+  /** Returns true if the create or setData stores null data. Below the required feature level, it stores empty data instead. */
   wantsNoData(operation: Operation): boolean {
     return operation.noData && this.state.featureLevel >= Feature.absentData;
   }
 
-  /** Why a create's or setData's data is refused; 0 where it is not. */
+  /** Validates the data of a create or setData and returns an error code. */
   dataFault(operation: Operation): number {
     const length = operation.dataEnd - operation.dataStart;
     if (length > 0 && this.wantsNoData(operation)) {
@@ -97,13 +97,13 @@ export class CommandExecutor {
     this.deletion.begin();
   }
 
-  /** A write other than multi and close, or any part of a multi. `session` is null for a caller without one. */
+  /** Executes any part of a multi, or a write other than multi and close. `session` is null if the caller has none. */
   execute(buffer: Uint8Array, operation: Operation, session: Session | null): number {
     if (this.access.rules.steps > HIDING_STEPS_MAX) return this.badArguments(HIDES_TOO_MUCH);
     return this.orExhausted(this.executeOne(buffer, operation, session));
   }
 
-  /** A right that is missing because too many lists were asked is told as that. */
+  /** Turns NOAUTH into BADARGUMENTS if it was caused by the ACL evaluation limit. */
   private orExhausted(code: number): number {
     return code === ErrorCode.NOAUTH && this.access.isExhausted
       ? this.badArguments('too many different access control lists for one operation')
@@ -131,7 +131,7 @@ export class CommandExecutor {
     }
   }
 
-  /** Links a prepared row under its parent, as a creation. */
+  /** Links a prepared row under its parent and records the creation. */
   attach(row: number, parent: number): void {
     const columns = this.store.columns;
     this.undo?.created(row, parent, this.ordinal);
@@ -144,8 +144,8 @@ export class CommandExecutor {
   }
 
   /**
-   * Deletes an existing row without children. One or more of these are a run, which `endRemovals` must end: a parent that loses many
-   * children in a row is hashed once.
+   * Deletes a childless row. Call `endRemovals` after a batch of removals, so that a parent that loses many consecutive children is
+   * rehashed only once.
    */
   remove(row: number): void {
     const columns = this.store.columns;
@@ -153,7 +153,7 @@ export class CommandExecutor {
     this.undo?.deleted(row, parent, this.ordinal);
     this.store.beginChange(row);
     if (row === this.changedParent) {
-      // Its item leaves the digest as it came in.
+      // The row is being removed, so its old hash leaves the digest and no rehash is needed.
       this.changedParent = 0;
     }
     if (parent !== this.changedParent) {
@@ -209,12 +209,12 @@ export class CommandExecutor {
     return ErrorCode.OK;
   }
 
-  /** The access policy in the data of a create or setData, or why it cannot be one. */
+  /** Parses the data of a create or setData as an access policy. Returns the policy or an error message. */
   policyIn(buffer: Uint8Array, { dataStart, dataEnd }: Operation): Policy | string {
     return this.undo === null ? Policy.of(buffer.subarray(dataStart, dataEnd), this.zxid) : POLICY_IN_MULTI;
   }
 
-  /** Sets an existing row's data. `noData`: none at all, where the bytes are none. */
+  /** Replaces an existing row's data. With `noData` and an empty range, stores null data. */
   replaceData(row: number, data: Uint8Array, dataStart: number, dataEnd: number, noData = false): void {
     const { columns, arena } = this.store;
     this.undo?.dataChanged(row, this.ordinal);
@@ -272,14 +272,14 @@ export class CommandExecutor {
       return ErrorCode.NOAUTH;
     }
     const parent = pathEnd - pathStart === 1 ? ROOT_ROW : this.parentRow(buffer, pathStart);
-    // Whether there is such a name is what READ on the parent lets one see.
+    // Learning whether a name exists requires READ on the parent.
     if (parent !== 0 && !this.access.allows(parent, Right.read)) {
       return ErrorCode.NOAUTH;
     }
     return this.store.index.find(buffer, pathStart, pathEnd, this.scan.hash) === 0 ? ErrorCode.OK : ErrorCode.NODEEXISTS;
   }
 
-  /** The checks of a getData, getChildren or exists within a multi or multiRead. */
+  /** Validates and authorizes a getData, getChildren or exists within a multi or multiRead. */
   readPart(buffer: Uint8Array, operation: Operation): number {
     if (this.access.rules.steps > HIDING_STEPS_MAX) return this.badArguments(HIDES_TOO_MUCH);
     return this.orExhausted(this.checkRead(buffer, operation));
@@ -314,12 +314,12 @@ export class CommandExecutor {
     return wanted === VERSION_ANY || wanted === version;
   }
 
-  /** The scan's results hold until the next call. */
+  /** Validates a path. The results in `scan` are valid until the next call. */
   isValidPath(bytes: Uint8Array, start: number, end: number, sequential: boolean): boolean {
     return end - start <= PATH_BYTES_MAX && this.scan.scan(bytes, start, end, sequential);
   }
 
-  /** The parent of the path that was scanned last; 0 where it does not exist. */
+  /** Returns the parent row of the most recently scanned path, or 0 if it does not exist. */
   parentRow(bytes: Uint8Array, pathStart: number): number {
     const scan = this.scan;
     return scan.parentEnd === pathStart ? ROOT_ROW : this.store.index.find(bytes, pathStart, scan.parentEnd, scan.parentHash);
@@ -351,12 +351,12 @@ export class CommandExecutor {
   }
 }
 
-/** What the rules must say for a read: the way to what a caller may read can be listed, and is known to exist. */
+/** Returns the policy permission that a read requires. Ancestors of a readable path may be listed and checked for existence. */
 export function rightToRead(field: number): number {
   return field === OperationField.exists || field === OperationField.getChildren ? VISIBLE : Right.read;
 }
 
-/** Wraps as an int32 and skips −1, which would mean "any" (ZooKeeper's master does the same, ZOOKEEPER-4743). */
+/** Increments a version with int32 wraparound, skipping -1, which means "any version" (see ZOOKEEPER-4743). */
 export function nextVersion(version: number): number {
   const next = (version + 1) | 0;
   return next === VERSION_ANY ? 0 : next;

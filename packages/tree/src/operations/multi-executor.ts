@@ -10,7 +10,7 @@ import { isRead } from './operation';
 import type { OperationAudit } from './operation-audit';
 import type { OperationDecoder } from './operation-decoder';
 
-/** A multi: all parts or none, under one zxid (P3). */
+/** Applies a multi atomically under one zxid (P3). */
 export class MultiExecutor {
   private readonly undo: UndoLog;
   private readonly results = new MultiResults();
@@ -24,7 +24,10 @@ export class MultiExecutor {
     this.undo = new UndoLog(state.store);
   }
 
-  /** Leaves the answer in the encoder. `keepsAnswer`: the session's, until it acknowledges it. */
+  /**
+   * Executes the multi and leaves the response in the encoder. `keepsAnswer` is true if the response is stored until the session
+   * acknowledges it.
+   */
   execute(zxid: number, buffer: Uint8Array, { parts, partCount }: OperationDecoder, session: Session | null, keepsAnswer: boolean): number {
     const { encoder, commands, undo, results, state } = this;
     if (partCount > state.options.maxMultiParts) {

@@ -5,7 +5,7 @@ import type { AnswerEncoder } from './answer-encoder';
 import type { Operation } from './operation';
 
 const INITIAL_BYTES = 16 * 1024;
-/** MultiPartResult's fields by operation. */
+/** Field numbers of MultiPartResult, by operation. */
 const MULTI_RESULT_FIELDS = new Map<number, number>([
   [OperationField.create, 2],
   [OperationField.delete, 3],
@@ -14,7 +14,7 @@ const MULTI_RESULT_FIELDS = new Map<number, number>([
   [OperationField.getChildren, 6],
   [OperationField.exists, 7],
 ]);
-/** MultiReadPartResult's fields by operation. */
+/** Field numbers of MultiReadPartResult, by operation. */
 const MULTI_READ_RESULT_FIELDS = new Map<number, number>([
   [OperationField.getData, 2],
   [OperationField.getChildren, 3],
@@ -22,14 +22,14 @@ const MULTI_READ_RESULT_FIELDS = new Map<number, number>([
 ]);
 const TAG_RESULTS = 0x0a;
 const TAG_CODE = 0x08;
-/** A part that is a code alone: a negative int32 takes ten bytes. */
+/** Size of a part result that holds only an error code. A negative int32 takes ten bytes. */
 export const CODE_PART_BYTES = 13;
 
-/** Gathers the encoded `results` of a MultiResponse or MultiReadResponse part by part, as each part leaves its znode. */
+/** Collects the encoded `results` of a MultiResponse or MultiReadResponse. Each result shows the znode as it was right after that part. */
 export class MultiResults {
   bytes = new Uint8Array(INITIAL_BYTES);
   length = 0;
-  /** Of the reads alone. */
+  /** Total size of the read results. */
   readBytes = 0;
 
   reset(): void {
@@ -37,7 +37,10 @@ export class MultiResults {
     this.readBytes = 0;
   }
 
-  /** A write or check that succeeded: `row` is the znode it made or changed, `deleted` what a delete removed. Uses the encoder's buffer. */
+  /**
+   * Adds the result of a successful write or check. `row` is the created or changed znode, and `deleted` is the number of znodes removed.
+   * Overwrites the encoder's buffer.
+   */
   succeeded(part: Operation, row: number, deleted: number, encoder: AnswerEncoder): void {
     const field = MULTI_RESULT_FIELDS.get(part.field) ?? 0;
     encoder.length = 0;
@@ -51,17 +54,17 @@ export class MultiResults {
     this.take(encoder);
   }
 
-  /** A read of `row` within a multi; false, and nothing kept, where all reads together would give more than `maxBytes`. */
+  /** Adds the result of a read in a multi. Returns false and adds nothing if the reads would exceed `maxBytes` in total. */
   read(part: Operation, row: number, encoder: AnswerEncoder, maxBytes: number): boolean {
     return this.putRead(MULTI_RESULT_FIELDS.get(part.field) ?? 0, part, row, encoder, maxBytes);
   }
 
-  /** A read of `row` within a multiRead, alike. */
+  /** Like `read`, for a multiRead. */
   multiRead(part: Operation, row: number, encoder: AnswerEncoder, maxBytes: number): boolean {
     return this.putRead(MULTI_READ_RESULT_FIELDS.get(part.field) ?? 0, part, row, encoder, maxBytes);
   }
 
-  /** A part that is its code alone. */
+  /** Adds a result that holds only a code. */
   code(code: number): void {
     this.ensure(CODE_PART_BYTES + 3);
     this.bytes[this.length++] = TAG_RESULTS;
@@ -74,7 +77,7 @@ export class MultiResults {
     this.length = writeInt32(this.bytes, this.length, code);
   }
 
-  /** Replaces everything by codes alone: 0 before the failing part, its code, RUNTIMEINCONSISTENCY behind it. */
+  /** Replaces all results with codes: OK before the failed part, `code` for that part, and RUNTIMEINCONSISTENCY after it. */
   failed(partCount: number, failedPart: number, code: number): void {
     this.reset();
     for (let part = 0; part < partCount; part += 1) {

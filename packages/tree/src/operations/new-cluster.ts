@@ -3,16 +3,16 @@ import type { TreeState } from '../state/tree-state';
 import type { SessionExecutor } from './session-executor';
 
 /**
- * Creations that the lost end of another cluster's history may have counted under one parent: the numbers of its sequential children are known to
- * clients, and some take them for fencing tokens.
+ * Sequence numbers to skip under each parent. The lost tail of the old cluster's history may have issued them, and some clients use them as
+ * fencing tokens.
  */
 const CREATIONS_LEFT_OUT = 1_000_000;
-/** A name's number is an int32. */
+/** Sequence numbers must fit in an int32. */
 const CREATIONS_MAX = 0x7fffffff - 10 * CREATIONS_LEFT_OUT;
 
 /**
- * Makes the state the beginning of another cluster's: sessions and what belongs to them end, the history begins anew, so that a cursor of the cluster
- * before is COMPACTED, and sequential names leave out numbers that it may have given. To be called at a zxid that it cannot have reached.
+ * Turns the state into the initial state of a new cluster. Closes all sessions, clears the history so that old cursors get COMPACTED, and
+ * skips sequence numbers that the old cluster may have issued. Must be called at a zxid that the old cluster cannot have reached.
  */
 export function beginNewCluster(state: TreeState, sessionEntries: SessionExecutor): void {
   for (const session of [...state.sessions.values()]) sessionEntries.end(session, true);

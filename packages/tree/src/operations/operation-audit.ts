@@ -9,12 +9,15 @@ for (const [name, field] of Object.entries({ ...OperationField, check: CHECK_FIE
   NAMES[field] = name;
 }
 
-/** Reports writes and refused reads as the tree has decoded them, so that the audit log cannot name another path than the one that changed. */
+/**
+ * Reports writes and denied reads to the auditor. It uses the tree's own decoded operation, so the audit log always names the path that was
+ * actually affected.
+ */
 export class OperationAudit {
   auditor: Auditor | null = null;
-  /** The entry at hand is to be reported. */
+  /** True if the current entry is audited. */
   isOn = false;
-  /** The paths that its sequential creates have made. */
+  /** The paths produced by the current entry's sequential creates. */
   private readonly madePaths = new Map<Operation, Uint8Array>();
   private readonly report: AuditedOperation;
 
@@ -36,12 +39,12 @@ export class OperationAudit {
     };
   }
 
-  /** A sequential create has made this row. */
+  /** Records the path produced by a sequential create. */
   made(operation: Operation, row: number): void {
     if (this.isOn) this.madePaths.set(operation, this.state.store.pathOf(row).slice());
   }
 
-  /** The writes of a multi that succeeded, or the part that made it fail. */
+  /** Reports the writes of a successful multi, or the part that made it fail. */
   multi(buffer: Uint8Array, executed: readonly Operation[], code: number, sessionId: number): void {
     const changes = (part: Operation): boolean => part.field >= OperationField.create && !isRead(part.field);
     for (const part of code === ErrorCode.OK ? executed.filter(changes) : executed.slice(-1)) this.write(buffer, part, code, sessionId);
@@ -52,7 +55,7 @@ export class OperationAudit {
   }
 
   failedRead(buffer: Uint8Array, operation: Operation, code: number, sessionId: number): void {
-    // Without an address the replica reads for itself.
+    // A caller without an address is an internal read by the replica.
     if (code === ErrorCode.NOAUTH && this.auditor !== null && this.access.principal.address !== '') {
       this.record(buffer, operation, code, sessionId, 0);
     }

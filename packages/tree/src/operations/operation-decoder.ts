@@ -3,12 +3,12 @@ import { Operation } from './operation';
 import { MULTI_PARTS, MULTI_READ_PARTS, SHAPES, Slot, type PartShape, type Shape } from './operation-shapes';
 
 /**
- * Reads operations as clients encoded them: the oneof field `operation` of grove.v1.Request, tag included
- * (proto/grove/v1/coordination.proto). Fields are views into the caller's buffer; unknown ones are skipped; nothing here throws.
+ * Decodes the `operation` oneof of grove.v1.Request, including its tag, as the client encoded it (proto/grove/v1/coordination.proto).
+ * Decoded fields refer to the caller's buffer. Unknown fields are skipped. The decoder never throws.
  */
 
 const SAFE_INTEGER_MAX = Number.MAX_SAFE_INTEGER;
-/** Parts beyond this many are given back before the next operation: a rare large one must not keep its memory. */
+/** Part objects beyond this count are released before the next operation, so that a rare large multi does not pin memory. */
 const PARTS_KEPT = 1024;
 const WIRE_VARINT = 0;
 const WIRE_FIXED64 = 1;
@@ -16,9 +16,9 @@ const WIRE_BYTES = 2;
 const WIRE_FIXED32 = 5;
 
 export class OperationDecoder {
-  /** The operation itself; of a multi or multiRead the field alone. */
+  /** The decoded operation. For a multi or multiRead, only `field` is set. */
   readonly operation = new Operation();
-  /** The parts of a multi or multiRead: [0, partCount). */
+  /** The parts of a multi or multiRead. Only the first `partCount` are valid. */
   readonly parts: Operation[] = [];
   partCount = 0;
 
@@ -26,11 +26,11 @@ export class OperationDecoder {
   private position = 0;
   private end = 0;
   private failed = false;
-  /** The low 32 bits, unsigned, and the high ones, of the last varint. */
+  /** The low and high 32 bits of the last varint, unsigned. */
   private low = 0;
   private high = 0;
 
-  /** Answers 0, MARSHALLINGERROR or UNIMPLEMENTED (an operation that this version does not know). */
+  /** Returns OK, MARSHALLINGERROR, or UNIMPLEMENTED for an operation that this version does not know. */
   decode(buffer: Uint8Array, start: number, end: number): number {
     const operation = this.operation;
     this.open(buffer, start, end);
@@ -58,7 +58,7 @@ export class OperationDecoder {
     return shape === undefined ? ErrorCode.UNIMPLEMENTED : this.fields(operation, shape);
   }
 
-  /** Reads the message buffer[start, end) field by field, for the small messages of session entries. */
+  /** Starts reading the message buffer[start, end) field by field. Used for small messages such as session entries. */
   open(buffer: Uint8Array, start: number, end: number): void {
     this.buffer = buffer;
     this.position = start;
@@ -66,7 +66,7 @@ export class OperationDecoder {
     this.failed = false;
   }
 
-  /** The next field's number, or 0 at the end; its value is then taken by `takeNumber`, `takeBytes` or `skip`. */
+  /** Returns the next field number, or 0 at the end. Consume its value with `takeNumber`, `takeBytes` or `skip`. */
   next(): number {
     if (this.position >= this.end || this.failed) {
       return 0;
@@ -75,7 +75,7 @@ export class OperationDecoder {
     return this.failed ? 0 : this.lastTag >>> 3;
   }
 
-  /** A varint as a safe integer; −1 where it is none (the message is then malformed). */
+  /** Reads a varint. If it is not a safe integer, returns -1 and marks the message as malformed. */
   takeNumber(): number {
     if ((this.lastTag & 7) !== WIRE_VARINT) {
       this.failed = true;
@@ -90,7 +90,7 @@ export class OperationDecoder {
     return value;
   }
 
-  /** A varint as an int64: a safe integer, or −2 for whatever is below −1. */
+  /** Reads an int64 varint. Any value below -1 is returned as -2. */
   takeSigned(): number {
     if ((this.lastTag & 7) !== WIRE_VARINT) {
       this.failed = true;
@@ -107,7 +107,7 @@ export class OperationDecoder {
     return value;
   }
 
-  /** A view of a length-delimited field. */
+  /** Returns a view of a length-delimited field. */
   takeBytes(): Uint8Array {
     if ((this.lastTag & 7) !== WIRE_BYTES) {
       this.failed = true;
@@ -119,7 +119,7 @@ export class OperationDecoder {
     return this.buffer.subarray(start, this.failed ? start : start + length);
   }
 
-  /** Appends the varints of a repeated field, packed or not. */
+  /** Appends the varints of a repeated field, packed or unpacked. */
   takeNumbers(into: number[]): void {
     if ((this.lastTag & 7) === WIRE_VARINT) {
       into.push(this.takeNumber());
@@ -274,7 +274,7 @@ export class OperationDecoder {
     return result;
   }
 
-  /** One MultiPart or MultiReadPart. Its oneof's last field counts, as in every protobuf decoder. */
+  /** Decodes one MultiPart or MultiReadPart. The last field of the oneof wins, as protobuf specifies. */
   private part(shapes: readonly (PartShape | undefined)[]): number {
     let part = this.parts[this.partCount];
     if (part === undefined) {
@@ -323,7 +323,7 @@ export class OperationDecoder {
     return this.low;
   }
 
-  /** A length that fits between here and the end. */
+  /** Reads a length prefix, which must fit in the remaining bytes. */
   private length(): number {
     this.varint();
     if (this.high !== 0 || this.low > this.end - this.position) {

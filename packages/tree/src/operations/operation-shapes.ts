@@ -1,9 +1,9 @@
 import { OperationField } from '@grove/wire';
 import { CHECK_FIELD, CHECK_NOT_EXISTS_FIELD } from './operation';
 
-/** The messages of operations, as far as the state machine reads them. */
+/** Field layouts of the operation messages, limited to the fields that the state machine reads. */
 
-/** Where a field's value goes. */
+/** The Operation property into which a field is decoded. */
 export const Slot = {
   none: 0,
   path: 1,
@@ -23,7 +23,7 @@ export const Slot = {
   noData: 15,
 } as const;
 
-/** The slots of a message, by field number. */
+/** The slots of a message, indexed by field number. */
 export type Shape = readonly number[];
 
 const CREATE_SHAPE: Shape = [0, Slot.path, Slot.data, Slot.kind, Slot.sequential, Slot.ttl, Slot.acl, Slot.parents, Slot.noData];
@@ -36,7 +36,7 @@ const SET_ACL_SHAPE: Shape = [0, Slot.path, Slot.acl, Slot.version];
 const SET_QUOTA_SHAPE: Shape = [0, Slot.path, Slot.data];
 const PATH_SHAPE: Shape = [0, Slot.path];
 
-/** Operations that are no lists of others. */
+/** Layouts of all operations except multi and multiRead. */
 export const SHAPES = new Map<number, Shape>([
   [OperationField.create, CREATE_SHAPE],
   [OperationField.delete, DELETE_SHAPE],
@@ -61,7 +61,7 @@ export interface PartShape {
   readonly shape: Shape;
 }
 
-/** Of MultiPart and MultiReadPart, by field number of their oneofs. */
+/** Layouts of MultiPart and MultiReadPart, indexed by oneof field number. */
 export const MULTI_PARTS: readonly (PartShape | undefined)[] = [
   undefined,
   { field: OperationField.create, shape: CREATE_SHAPE },

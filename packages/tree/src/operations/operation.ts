@@ -1,6 +1,6 @@
 import { OperationField } from '@grove/wire';
 
-/** The fields of the checks, which exist as parts of a multi alone. */
+/** Field numbers of the check operations, which exist only as parts of a multi. */
 export const CHECK_FIELD = 4;
 export const CHECK_NOT_EXISTS_FIELD = 5;
 
@@ -8,27 +8,27 @@ export function isRead(field: number): boolean {
   return field >= OperationField.exists;
 }
 
-/** One decoded operation, or one part of a multi or multiRead. Reused. */
+/** A decoded operation, or one part of a multi or multiRead. Instances are reused. */
 export class Operation {
   /** One of OperationField, CHECK_FIELD or CHECK_NOT_EXISTS_FIELD. */
   field = 0;
-  /** The operation's own message. */
+  /** Byte range of the operation's encoded message. */
   messageStart = 0;
   messageEnd = 0;
-  /** Of getEphemerals: the prefix. */
+  /** Byte range of the path, or of the prefix for getEphemerals. */
   pathStart = 0;
   pathEnd = 0;
-  /** Of setQuota: the message of the limits. */
+  /** Byte range of the data, or of the encoded limits for setQuota. */
   dataStart = 0;
   dataEnd = 0;
-  /** −1: any. Of setACL: the aversion. */
+  /** Expected version, or -1 for any. For setACL, this is the aversion. */
   version = -1;
   kind = 0;
   sequential = false;
   watch = false;
-  /** −1 where it is negative; above 2^53 not exact. */
+  /** -1 for any negative TTL. Inexact above 2^53. */
   ttlMs = 0;
-  /** The field number of the repeated Acl within the message; 0 where the message has none of them. */
+  /** Field number of the repeated Acl in the message, or 0 if the message has no ACL entries. */
   aclField = 0;
   parents = false;
   subtree = false;
@@ -37,7 +37,7 @@ export class Operation {
   pageTokenEnd = 0;
   withData = false;
   withStat = false;
-  /** No data at all is asked for, not empty data. */
+  /** True if the request asks for null data rather than empty data. */
   noData = false;
 
   reset(field: number): void {

@@ -8,11 +8,11 @@ import type { AnswerEncoder } from './answer-encoder';
 import type { Operation } from './operation';
 
 /**
- * Children by pages, and with their data and Stat.
+ * Lists children in pages, optionally with their data and Stat.
  *
- * Siblings are newest first, and a page's token names the last child given by (czxid, ordinal of creation): the next page has those
- * created before it. So whatever comes or goes meanwhile, a child that stays is given once, by any replica. The token's rows are hints of
- * the replica that made it, looked at first and trusted only where what they say fits; without them the list is walked from its start.
+ * Siblings are ordered newest first. A page token identifies the last child returned by (czxid, creation ordinal), and the next page holds
+ * the children created before it. A child that exists throughout is therefore returned exactly once, on any replica. The token also carries
+ * row numbers as hints, which are validated before use. If they are stale, the children are scanned from the start.
  */
 
 const TOKEN_VERSION = 1;
@@ -34,11 +34,11 @@ interface Token {
   readonly nextRow: number;
 }
 
-/** Builds the messages of GetChildrenResponse that are more than a list of names. */
+/** Encodes a GetChildrenResponse that is paginated or includes data or Stats. */
 export class PagedChildren {
   private readonly out = new RecordWriter(16 * 1024);
   private readonly token = new RecordWriter(64);
-  /** Children that the last page looked at. */
+  /** Number of children examined for the last page. */
   rows = 0;
 
   constructor(
@@ -46,7 +46,7 @@ export class PagedChildren {
     private readonly access: AccessCheck,
   ) {}
 
-  /** The message is then `bytes`[0, `length`). */
+  /** Encodes the response into `bytes`[0, `length`). Returns an error, or null on success. */
   encode(buffer: Uint8Array, operation: Operation, parent: number, encoder: AnswerEncoder): PageFault {
     const { out, store } = this;
     const { columns } = store;
@@ -69,14 +69,14 @@ export class PagedChildren {
       const before = out.length;
       this.rows += 1;
       this.putChild(operation, parent, child, encoder);
-      // One list never exhausts, so each page has a child.
+      // A single ACL never exceeds the evaluation limit, so every page has at least one child.
       const exhausted = this.access.isExhausted;
       if (out.length > bytesMax || exhausted) {
         if (paged && count > 0) {
           out.length = before;
           break;
         }
-        // The first of a page may be larger than a page, but not than a message.
+        // The first child may exceed the page size, but not the message size.
         if (out.length > LIST_BYTES_MAX || exhausted) {
           return 'tooLong';
         }
@@ -107,7 +107,7 @@ export class PagedChildren {
     const { out } = this;
     const { columns, arena } = this.store;
     const parentLength = columns.get(parent, Field.pathLength);
-    // The root's own slash is the separator of its children.
+    // The root path already ends with the separator.
     const skip = parentLength === 1 ? 1 : parentLength + 1;
     const pathRef = columns.get(child, Field.pathRef) >>> 0;
     const nameStart = arena.offsetOf(pathRef) + skip;
@@ -144,7 +144,7 @@ export class PagedChildren {
     }
   }
 
-  /** The newest child that was created before the token's; 0 for none. */
+  /** Returns the newest child created before the one in the token, or 0. */
   private firstAfter(token: Token, parent: number): number {
     const { columns } = this.store;
     const { lastRow, nextRow } = token;
@@ -157,7 +157,7 @@ export class PagedChildren {
         return nextRow;
       }
     }
-    // Nothing is older than what it is in: such a token, of a znode that was deleted and made again or of nobody, costs no walk.
+    // No child is older than its parent. Skip the scan if the parent was recreated or the token is bogus.
     if (columns.getNumber(parent, NumberField.czxid) > token.czxid) {
       return 0;
     }
@@ -192,7 +192,7 @@ export class PagedChildren {
 }
 
 function readToken(bytes: Uint8Array): Token | null {
-  // The reader of snapshots throws where bytes are missing; a client's must not.
+  // RecordReader throws on truncated input, but a malformed client token must not throw.
   try {
     const reader = new RecordReader(bytes);
     const version = reader.byte();
