@@ -3,5 +3,5 @@
  * conversion out of several inlined `throw` sites and onto the hot path.
  */
 export function notThere(what: string, number: number): RangeError {
-  return new RangeError(`${what} ${number} is not there`);
+  return new RangeError(`${what} ${number} does not exist`);
 }

@@ -61,7 +61,7 @@ function readLeniently(source: Uint8Array, start: number, end: number): string {
       const second = (source[position++] ?? 0) & 0x3f;
       const code = ((lead & 0x07) << 18) | (first << 12) | (second << 6) | ((source[position++] ?? 0) & 0x3f);
       // Only a corrupted or crafted snapshot can reach this.
-      if (code > 0x10ffff) throw new Error(`text with the code point ${code.toString(16)} is no UTF-8`);
+      if (code > 0x10ffff) throw new Error(`invalid UTF-8: code point ${code.toString(16)} is out of range`);
       text += fromCodePoint(code);
     }
   }
