@@ -1,6 +1,9 @@
 import { usage } from './failure';
 
-/** Validation of the fields of a part of `grove multi`. A field is rejected if ignoring it could give another result than its author expects. */
+/**
+ * Validates the fields of a `grove multi` operation. A field is rejected if ignoring it could produce a result that the user does not
+ * expect.
+ */
 
 const FLAGS = ['sequential', 'ephemeral', 'container', 'parents', 'subtree'];
 const COMMON_FIELDS = ['op', 'path', 'encoding'];

@@ -4,7 +4,7 @@ import { Failure } from './failure';
 
 const ASKED_MS_MAX = 1_000;
 
-/** Why no session could be had, where a replica that answers can tell more than that: it has no leader. */
+/** Replaces a connection error with a more specific one if a replica is reachable but has no leader. */
 export async function explainNoSession(context: Context, error: unknown): Promise<unknown> {
   if (!(error instanceof GroveError) || error.code !== ErrorCode.CONNECTIONLOSS) return error;
   const { endpoints, connection } = context;

@@ -3,7 +3,7 @@ import type { GroveClient } from '@grove/client';
 
 const THROTTLED_MS_MIN = 50;
 
-/** Retries `work` while an overloaded replica refuses it, for at most the client's `giveUpAfterMs` (`--timeout`). */
+/** Retries `work` after THROTTLEDOP, for at most the client's `giveUpAfterMs` (`--timeout`). */
 export async function patiently<T>(work: () => Promise<T>, client: Pick<GroveClient, 'giveUpAfterMs'>): Promise<T> {
   let deadlineMs: number | undefined;
   for (;;) {

@@ -8,7 +8,7 @@ const explanations: ReadonlyMap<number, string> = new Map([
   [ErrorCode.DATATOOLARGE, 'the policy would be larger than a znode (1 MiB); use roles and groups to shorten it'],
 ]);
 
-/** Runs `work`, and tells its errors as those of the policy and not of a znode. */
+/** Runs `work` in a session and translates znode errors into messages about the access policy. */
 export function withPolicy<T>(
   context: Context,
   work: (client: GroveClient) => Promise<T>,
@@ -22,7 +22,7 @@ export function withPolicy<T>(
   });
 }
 
-/** Replaces the parts of the policy that `change` answers. */
+/** Updates the policy with the fields that `change` returns. */
 export function editPolicy(context: Context, change: (policy: AccessPolicy) => Partial<AccessPolicy>): Promise<void> {
   return withPolicy(context, (client) => changePolicy(client, (policy) => ({ ...policy, ...change(policy) })));
 }

@@ -23,30 +23,30 @@ const PASSED_ON = [
 ] as const;
 
 const EXIT_POLL_MS = 50;
-/** How often the processes of a command at a terminal are listed while it runs. */
+/** How often to refresh the watchdog's process list for a command that runs at a terminal. */
 const TRACK_EVERY_MS = 1_000;
 /** Processes that outlive the command for less than this are not reported. */
 const QUIET_MS = 1_000;
 
 export interface CommandOptions {
-  /** On top of this process's own environment. */
+  /** Variables added to this process's environment. */
   readonly environment: Readonly<Record<string, string>>;
-  /** Ends the command: SIGTERM, and SIGKILL after `graceMs`. */
+  /** Aborting terminates the command: SIGTERM, then SIGKILL after `graceMs`. */
   readonly signal: AbortSignal;
   readonly graceMs: number;
   readonly note: (line: string) => void;
 }
 
 /**
- * Runs a command on this process's own streams and answers its exit code as a shell does: 128 and the number of the signal that ended it, 127
- * where there is no such command, 126 where it cannot be run. Signals that ask this process to end go to the command, which decides.
- * Resolves only after the processes that the command has started (except with setsid) have exited too.
+ * Runs a command with inherited stdio and forwards termination signals to it. Returns the exit code as a shell does: 128 + N after signal
+ * N, 127 if the command is not found, and 126 if it cannot be executed. Resolves only after the processes that the command started (except
+ * with setsid) have also exited.
  */
 export async function runCommand(command: readonly string[], options: CommandOptions): Promise<number> {
   const [file = '', ...args] = command;
   const { environment, signal, graceMs, note } = options;
-  // At a terminal the command stays in the foreground group, where it can read and gets Ctrl-C by itself. Elsewhere it has a session of its own,
-  // so that what a script has started ends with it.
+  // At a terminal, the command stays in the foreground process group so that it can read input and receive Ctrl-C. Otherwise it gets its
+  // own POSIX session, so that all processes started by a script can be terminated with it.
   const isAtTerminal = [process.stdin, process.stdout, process.stderr].some(({ isTTY }) => isTTY);
   let job: JobProcesses = { targets: () => [] };
   const kill = (name: NodeJS.Signals): void => job.targets().forEach((target) => sendSignal(target, name));
@@ -54,7 +54,7 @@ export async function runCommand(command: readonly string[], options: CommandOpt
   const passOn = (name: NodeJS.Signals): void => {
     if (name !== 'SIGINT' || !isAtTerminal || isInBackground()) kill(name);
   };
-  // While this process is suspended the lock expires, and the command would run on or resume beside the next holder.
+  // If this process were suspended, the lock would expire and the command could run concurrently with the next holder.
   const refuseToSuspend = (): void => {
     // Ctrl-Z has stopped the rest of the foreground process group.
     if (isAtTerminal) sendSignal(0, 'SIGCONT');
@@ -122,6 +122,6 @@ function sendSignal(target: number, name: NodeJS.Signals): void {
   try {
     process.kill(target, name);
   } catch {
-    // The process has exited meanwhile.
+    // The process has already exited.
   }
 }

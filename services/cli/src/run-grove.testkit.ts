@@ -7,7 +7,7 @@ import { FakeServer } from '../../../packages/client/src/testing/fake-server';
 import { run } from './program';
 import type { Terminal } from './terminal';
 
-/** What a command wrote, and how it ended. */
+/** The exit code and output of a command. */
 export interface Ran {
   readonly code: number;
   readonly out: string;
@@ -15,20 +15,20 @@ export interface Ran {
 }
 
 export interface RunOptions {
-  /** Left out: a terminal's, or /dev/null. */
+  /** If omitted, stdin behaves like a terminal or /dev/null. */
   readonly stdin?: string | Uint8Array;
   readonly endpoints?: string;
   readonly environment?: Readonly<Record<string, string>>;
   readonly interrupted?: Promise<void>;
-  /** A person looks at what is written: `colors` can be shown. */
+  /** Simulates an interactive terminal, with or without colors. */
   readonly person?: 'colors' | 'plain';
 }
 
-/** The command against a fake replica. */
+/** Runs the CLI against a fake replica. */
 export interface Grove {
   readonly server: FakeServer;
   readonly endpoint: string;
-  /** An empty folder of its own. */
+  /** An empty temporary directory. */
   readonly folder: string;
   run(args: readonly string[], options?: RunOptions): Promise<Ran>;
   connect(): Promise<GroveClient>;

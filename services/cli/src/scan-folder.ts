@@ -5,27 +5,27 @@ import { DATA_FILE } from './file-kind';
 import { PATH_FILE_SUFFIX, aliasOf, isAlias } from './long-names';
 import { textOfFile } from './text-file';
 
-/** A folder or file that becomes a znode. */
+/** A file or directory to import as a znode. */
 export interface ScannedEntry {
-  /** On disk. */
+  /** Path on disk. */
   readonly source: string;
-  /** Below the folder that was scanned, as a znode path: `/a/b`; empty for the folder itself. */
+  /** Znode path relative to the scanned directory, such as `/a/b`. Empty for the directory itself. */
   readonly path: string;
   readonly isFolder: boolean;
-  /** A file with the data of the folder that it lies in: `path` is the folder's. */
+  /** True for a `DATA_FILE`, which holds the data of its directory. `path` is then the directory's path. */
   readonly isOfFolder?: true;
-  /** Of a file, at the time of the scan. */
+  /** File size at the time of the scan. */
   readonly byteLength: number;
 }
 
 export interface Scan {
-  /** Folders before what is in them. */
+  /** Each directory precedes its contents. */
   readonly entries: readonly ScannedEntry[];
-  /** What has no place in the tree of znodes, and why. */
+  /** Skipped entries, each with the reason. */
   readonly skipped: readonly string[];
 }
 
-/** UTF-16 units that no znode's name may have, as the server has it: control characters, surrogates, private use, the last block. */
+/** Ranges of UTF-16 code units that the server rejects in znode names: control characters, surrogates, private use and specials. */
 const FORBIDDEN: readonly (readonly [number, number])[] = [
   [0x0000, 0x001f],
   [0x007f, 0x009f],
@@ -35,7 +35,7 @@ const FORBIDDEN: readonly (readonly [number, number])[] = [
 
 const DANGLING_LINK_CODES = ['ENOENT', 'ENOTDIR', 'ELOOP'];
 
-/** Why a name cannot be a znode's; null where it can. */
+/** Returns the reason why a name is not a valid znode name, or null if it is valid. */
 export function nameProblem(name: Buffer): string | null {
   const text = name.toString('utf8');
   if (!Buffer.from(text, 'utf8').equals(name)) return 'it is not UTF-8';
@@ -49,9 +49,8 @@ export function nameProblem(name: Buffer): string | null {
 }
 
 /**
- * Everything below a folder. Symbolic links are followed, to files and to folders; one that leads back to a folder it
- * lies in, or to nothing, is skipped, as are sockets, pipes and devices. Fails where a name cannot be a znode's:
- * before anything was written.
+ * Scans a directory recursively, following symbolic links. Skips cyclic and dangling links, sockets, pipes and devices. Throws on an
+ * invalid znode name, so the import fails before its first write.
  */
 export async function scanFolder(folder: string): Promise<Scan> {
   const entries: ScannedEntry[] = [{ source: folder, path: '', isFolder: true, byteLength: 0 }];
@@ -110,7 +109,7 @@ async function pathOfAlias(source: string, alias: string): Promise<string> {
   throw new Failure(`${file} is missing or was modified, so the znode's name is unknown. Nothing was imported; export it again`);
 }
 
-/** Null where there is something else. */
+/** Returns null unless the path is a regular file. */
 async function fileAt(path: string): Promise<{ readonly size: number } | null> {
   const found = await stat(path).catch(() => null);
   return found?.isFile() === true ? found : null;

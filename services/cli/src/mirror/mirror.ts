@@ -5,55 +5,55 @@ import { isHidden, isSameAcl, isSameData, parentOf } from './side';
 import type { Outcome, Side, Znode } from './side';
 import type { Tally } from './tally';
 
-/** Znodes being read and written at a time: fills what goes over the wire. */
+/** Number of znodes in flight, enough to saturate the connection. */
 const ZNODES_AT_A_TIME = 512;
-/** And fewer where they are large: so many bytes of data are held at a time, about. */
+/** Approximate limit on data in flight. It lowers the concurrency for large znodes. */
 const BYTES_AT_A_TIME = 64 * 1024 * 1024;
-/** How often a znode is looked at again because somebody else writes into the copy. */
+/** Maximum retries for a znode that another client keeps modifying in the target. */
 const TRIES = 20;
 
 export interface MirrorOptions {
   readonly source: Side;
   readonly target: Side;
-  /** Every znode's list, instead of its own. */
+  /** If set, replaces the ACL of every copied znode. */
   readonly acl: readonly Acl[] | null;
   readonly tally: Tally;
-  /** Is told of each znode that has had children. */
+  /** Receives every source znode that has ever had children. */
   readonly counters: Counters;
-  /** Called with every znode. */
+  /** Progress callback, called once per znode. */
   readonly advance: () => void;
 }
 
 interface Task {
   readonly path: string;
-  /** The target has none, as far as is known: its parent was made a moment ago. */
+  /** True if the parent was just created, so the znode is assumed not to exist in the target. */
   readonly isNew: boolean;
-  /** With all below it. */
+  /** True to include all descendants. */
   readonly isDeep: boolean;
-  /** How often it, or what is above it, was begun again. */
+  /** Number of retries of this znode or an ancestor. */
   readonly tries: number;
 }
 
 /**
- * Makes the target say what the source says, and writes only what differs. Each znode is read in the source and then in the target and written there;
- * what changes in the source meanwhile is told by its watch, and looked at again: whatever order those reads met, the last one
- * of a znode came after its last change.
+ * Makes the target match the source, writing only the differences. Each znode is read from the source, read from the target, and then
+ * written. A concurrent change in the source triggers the watch and another comparison, so the last read of a znode always follows its last
+ * change.
  */
 export class Mirror {
-  /** Data of large znodes makes fewer of them go at a time. */
+  /** Decaying maximum of recent data sizes, used to limit concurrency. */
   private recentBytes = 0;
   private readonly waiting: Task[] = [];
 
   constructor(private readonly options: MirrorOptions) {}
 
-  /** All of it, parents before their children. */
+  /** Compares the whole subtree, parents before children. */
   async compareAll(): Promise<void> {
     this.options.tally.beginRound();
     await this.work([{ path: '', isNew: false, isDeep: true, tries: 0 }]);
     await this.compare(this.options.tally.endRound());
   }
 
-  /** These znodes alone, shallow ones first: a child can only be made below its parent. */
+  /** Compares only the given znodes, shallowest first, because a child needs its parent. */
   async compare(paths: ReadonlySet<string>): Promise<void> {
     const byDepth = new Map<number, Task[]>();
     for (const path of paths) {
@@ -84,7 +84,7 @@ export class Mirror {
             }, reject);
         }
         if (active > 0) return;
-        // What was read before the failure is written by now: it must not come behind what a later session writes.
+        // Reject only after all writes in flight have finished, so that none can overwrite a write of a later session.
         const failed = failure;
         if (failed === null) resolve();
         else reject(failed.error instanceof Error ? failed.error : new Error(String(failed.error)));
@@ -116,7 +116,7 @@ export class Mirror {
       tally.gone(path, from !== null);
       return;
     }
-    // Of a session that works with the copy already.
+    // The znode belongs to a client that already uses the target.
     if (to?.kind === 'ephemeral') {
       tally.occupy(path);
       return;
@@ -134,7 +134,7 @@ export class Mirror {
     for (const name of inCopyAlone) this.waiting.push({ path: `${path}/${name}`, isNew: false, isDeep, tries });
   }
 
-  /** Somebody else has written into the copy: where the parent is missing, that one comes first. */
+  /** Retries after a concurrent write to the target. If the parent is missing, starts from the parent. */
   private again({ path, isDeep, tries }: Task, outcome: Outcome): void {
     if (tries >= TRIES) throw new Failure(`${path || 'the root'} of the copy is changed by somebody else again and again`);
     const at = outcome === 'missing' ? parentOf(path) : path;
@@ -145,7 +145,7 @@ export class Mirror {
     const { source, target, tally } = this.options;
     const acl = this.options.acl ?? from.acl;
     if (acl.some(isHidden)) {
-      // A list with such an entry would let nobody in.
+      // An ACL with a masked hash would match no client.
       throw new Failure(
         `${source.name} hides a part of the list of ${path || 'the root'}: whoever copies it needs the right a there (${source.authOption} digest:USER:PASSWORD), ` +
           'or --acl gives every znode another list',
@@ -159,7 +159,7 @@ export class Mirror {
     }
     const writes: Promise<Outcome>[] = [];
     if (!isSameData(from.data, to.data)) writes.push(target.setData(path, from.data));
-    // Behind the data: the new list may shut out the caller.
+    // Set the ACL after the data, because the new ACL may lock out the caller.
     if (!isSameAcl(acl, to.acl)) writes.push(target.setAcl(path, acl));
     if (writes.length === 0) return 'done';
     const outcomes = await Promise.all(writes);
@@ -167,10 +167,10 @@ export class Mirror {
     return outcomes.find((outcome) => outcome !== 'done') ?? 'done';
   }
 
-  /** A znode of the copy that the source does not have, with all below it; false where it stays. */
+  /** Deletes a target subtree that does not exist in the source. Returns false if the znode is kept. */
   private async remove(path: string, to: Znode): Promise<boolean> {
     const { target, tally } = this.options;
-    // An ephemeral is of a session that works with the copy already.
+    // An ephemeral znode belongs to a client that already uses the target.
     if (to.kind === 'ephemeral' || !tally.mayDelete(path)) return false;
     for (let tries = 0; tries < TRIES; tries++) {
       const outcome = await target.delete(path);

@@ -1,86 +1,95 @@
 import { randomBytes } from 'node:crypto';
 import type { Acl, NodeKind } from '@grove/client';
 
-/** A znode as far as it is copied. */
+/** The parts of a znode that are copied. */
 export interface Znode {
   readonly kind: NodeKind;
-  /** Of the kind `ttl`. */
+  /** Used only if `kind` is `ttl`. */
   readonly ttlMs: number;
-  /** Null: none at all, which is not the same as empty data. */
+  /** Null data is distinct from empty data. */
   readonly data: Uint8Array | null;
   readonly acl: readonly Acl[];
-  /** Another one after every change of the data or the list. */
+  /** An opaque value that changes whenever the data or the ACL changes. */
   readonly mark: string;
-  /** As `Side.count` answers it. */
+  /** The sequence counter; see `MirrorSide.count`. */
   readonly count: number;
-  /** Names. */
+  /** Child names. */
   readonly children: readonly string[];
 }
 
 /**
- * What a write met: `missing`: its parent, or itself, is not there; `exists` already, or is an ephemeral znode that took the data; `hasChildren`, where it was to be deleted. Somebody
- * else has written meanwhile: look again.
+ * The result of a write. Any value but `done` indicates a concurrent change, so the caller must read again.
+ * - `missing`: the znode or its parent does not exist.
+ * - `exists`: the znode already exists, or the data was written to an ephemeral znode.
+ * - `hasChildren`: the znode to delete is not empty.
  */
 export type Outcome = 'done' | 'missing' | 'exists' | 'hasChildren';
 
-/** The session is lost: what was on its way may have happened, and changes may have been missed. A new one has to compare. */
+/**
+ * The session was lost. Writes in flight may have been applied and events may have been missed, so a new session must compare everything.
+ */
 export class Lost extends Error {}
 
 /**
- * One end of a copy: a subtree of a ZooKeeper or of a Grove. Paths are relative to its root, which is ''. Operations may be called without
- * waiting for one another. They reject with `Lost`, or with an error for people.
+ * The source or target of a copy: a subtree in ZooKeeper or Grove. Paths are relative to the subtree's root, which is ''. Operations may
+ * run concurrently. They reject with SessionLostError or with an error for the user.
  */
 export interface Side {
-  /** For messages. */
+  /** The system's name, for messages. */
   readonly name: string;
-  /** How the caller proves to it who he is, for messages. */
+  /** The option that supplies credentials for this side, for messages. */
   readonly authOption: string;
-  /** Null where there is none. */
+  /** Returns null if the znode does not exist. */
   read(path: string): Promise<Znode | null>;
   create(path: string, znode: Znode): Promise<Outcome>;
   setData(path: string, data: Uint8Array | null): Promise<Outcome>;
   setAcl(path: string, acl: readonly Acl[]): Promise<Outcome>;
-  /** One without children. */
+  /** Deletes a znode that has no children. */
   delete(path: string): Promise<Outcome>;
-  /** How many children a znode has ever had, modulo `ROUND`: by it its next sequential one is named. Null where it is gone, or ephemeral. */
+  /**
+   * Returns the sequence counter: the number of children ever created, modulo `COUNTER_MODULUS`. Returns null if the znode is missing or
+   * ephemeral.
+   */
   count(path: string): Promise<number | null>;
   /**
-   * Raises that count by children that are made and deleted in one write, which nobody sees. Answers by how much: at most `by`. `refused`: the
-   * caller may not.
+   * Raises the sequence counter by creating and deleting children in one multi. Returns the increase, which is at most `by`, or `refused`
+   * if the caller lacks permission.
    */
   raise(path: string, by: number): Promise<number | 'missing' | 'refused'>;
-  /** The znodes above the root. */
+  /** Creates the missing ancestors of the root. */
   makeParents(): Promise<void>;
-  /** Calls `onChange` for each znode that was made, deleted or given data from now on; false where this server cannot. */
+  /** Calls `onChange` whenever a znode is created, deleted or has its data set. Returns false if the server has no recursive watches. */
   watch(onChange: (path: string) => void, onLost: (lost: Lost) => void): Promise<boolean>;
-  /** A zxid: what happened up to it has been told to the watch, and is seen by reads. */
+  /** Returns a zxid. All changes up to it have been delivered to the watch and are visible to reads. */
   sync(): Promise<string>;
-  /** A path that the server keeps for itself. */
+  /** Returns true for a path that the server reserves for itself. */
   isReserved(path: string): boolean;
   close(): Promise<void>;
 }
 
-/** The count goes round at 2^32, and what a Stat shows of it, where cversion is nearly twice as much, at 2^31. */
+/** The counter wraps at 2^32. The value derived from a Stat wraps at 2^31, because cversion is nearly twice the counter. */
 export const ROUND = 2 ** 31;
 
 export function countOf(stat: { readonly cversion: number; readonly numChildren: number }): number {
   return ((stat.cversion + stat.numChildren) >>> 0) / 2;
 }
 
-/** Children that one write makes and deletes: the message stays below half of the megabyte that ZooKeeper takes, and below Grove's 10,000 parts. */
+/**
+ * Limits for one counter-raising multi. They keep it under half of ZooKeeper's 1 MB request limit and under Grove's limit of 10,000 parts.
+ */
 const CHILDREN_MAX = 4_000;
 const MESSAGE_BYTES_MAX = 500_000;
-/** Of a pair of parts, beside its two paths. */
+/** Size of one create and delete pair, excluding the two paths. */
 const PAIR_BYTES = 80;
 
-/** Paths that nobody else has, for `raise`. */
+/** Returns unique paths of temporary children for `raise`. */
 export function passingChildren(parent: string, by: number): string[] {
   const prefix = `${parent === '/' ? '' : parent}/passing-${randomBytes(6).toString('hex')}-`;
   const most = Math.floor(MESSAGE_BYTES_MAX / (PAIR_BYTES + 2 * (Buffer.byteLength(prefix) + 4)));
   return Array.from({ length: Math.max(1, Math.min(by, CHILDREN_MAX, most)) }, (_, number) => `${prefix}${number}`);
 }
 
-/** Makes a new session of a side. */
+/** Opens a new session on one side. */
 export type OpenSide = () => Promise<Side>;
 
 export function absolutePath(root: string, path: string): string {
@@ -88,7 +97,7 @@ export function absolutePath(root: string, path: string): string {
   return path === '' ? '/' : path;
 }
 
-/** Null where it is not below the root. */
+/** Returns null if the path is outside the root. */
 export function relativePath(root: string, absolute: string): string | null {
   if (absolute === root) return '';
   if (root === '/') return absolute;
@@ -103,14 +112,14 @@ export function parentOf(path: string): string {
   return path.slice(0, Math.max(0, path.lastIndexOf('/')));
 }
 
-/** A server shows x for the hash to who may not administrate the znode. */
+/** Servers mask a digest hash as `x` for callers without the admin permission. */
 const HIDDEN = /:x$/;
 
 export function isHidden({ identity }: Acl): boolean {
   return identity.scheme === 'digest' && HIDDEN.test(identity.id);
 }
 
-/** Whether the lists say the same; of hashes that are hidden on the second one nothing is known but whose they are. */
+/** Compares two ACLs, ignoring order. If `other` has masked hashes, digest entries are compared by user name only. */
 export function isSameAcl(one: readonly Acl[], other: readonly Acl[]): boolean {
   const hides = other.some(isHidden);
   const text = (list: readonly Acl[]): string =>

@@ -1,36 +1,36 @@
-/** What is known of a copy, over all its sessions. */
+/** The state and statistics of a copy, kept across sessions. */
 export class Tally {
-  /** The znodes that the source had when it was looked at last and that the copy has from it. `round`: the last one that found it. */
+  /** Znodes that were copied and were still in the source at the last read. `round` is the last round that saw the znode. */
   private readonly known = new Map<string, { readonly bytes: number; readonly mark: string; round: number }>();
   private readonly passedOver = new Set<string>();
   private readonly left = new Set<string>();
   private readonly occupiedPaths = new Set<string>();
   private round = 0;
-  /** A round has seen all of the source. */
+  /** True after the first complete pass over the source. */
   private isWhole = false;
   bytes = 0;
-  /** Znodes made, and those that were given other data or another list. */
+  /** Number of znodes that were created or had their data or ACL updated. */
   written = 0;
   deleted = 0;
 
-  /** `deletes`: also what was never seen in the source. */
+  /** If `deletes` is true, znodes that were never seen in the source are also deleted from the target. */
   constructor(private readonly deletes: boolean) {}
 
   get znodes(): number {
     return this.known.size;
   }
 
-  /** Ephemerals in the source. */
+  /** Number of ephemeral znodes skipped in the source. */
   get ephemerals(): number {
     return this.passedOver.size;
   }
 
-  /** Found in the copy alone, and left there. */
+  /** Number of znodes that exist only in the target and were kept. */
   get leftAlone(): number {
     return this.left.size;
   }
 
-  /** Znodes of the source that were not copied, nor their subtrees, because the copy has an ephemeral znode of the same name. */
+  /** Source subtrees that were skipped because the target has an ephemeral znode at the same path. */
   get occupied(): readonly string[] {
     return [...this.occupiedPaths];
   }
@@ -40,14 +40,14 @@ export class Tally {
     this.occupiedPaths.add(path);
   }
 
-  /** The whole source is about to be looked at. */
+  /** Starts a complete pass over the source. */
   beginRound(): void {
     this.round++;
     this.passedOver.clear();
     this.occupiedPaths.clear();
   }
 
-  /** It was. Answers what earlier rounds found and this one did not. */
+  /** Ends the pass. Returns the paths that earlier passes found and this one did not. */
   endRound(): Set<string> {
     this.isWhole = true;
     return new Set([...this.known].filter(([, { round }]) => round !== this.round).map(([path]) => path));
@@ -62,8 +62,8 @@ export class Tally {
   }
 
   /**
-   * Whether the source says what it said when it was copied: then the copy is not looked at, and may differ by what was written into it since,
-   * by those who work with it already.
+   * Returns true if the source znode is unchanged since it was copied. The target is then not read, which preserves writes by clients that
+   * have already migrated.
    */
   isCopied(path: string, mark: string): boolean {
     const known = this.known.get(path);
@@ -72,7 +72,7 @@ export class Tally {
     return true;
   }
 
-  /** The source does not have it, or has an ephemeral there. */
+  /** Records that the source znode is missing or ephemeral. */
   gone(path: string, isEphemeral: boolean): void {
     this.bytes -= this.known.get(path)?.bytes ?? 0;
     this.known.delete(path);
@@ -82,8 +82,8 @@ export class Tally {
   }
 
   /**
-   * Whether what is in the copy alone goes: what this run saw in the source before. The rest may be of those who work with the
-   * copy already, and stays unless it was asked for.
+   * Returns true if a znode that exists only in the target may be deleted: this run saw it in the source, or `deletes` is set. Other znodes
+   * may belong to clients that have already migrated.
    */
   mayDelete(path: string): boolean {
     if (this.deletes || this.known.has(path)) return true;

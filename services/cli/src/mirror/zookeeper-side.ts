@@ -18,14 +18,14 @@ const OPEN_ACL: readonly ZooKeeperAcl[] = [{ rights: 31, scheme: 'world', id: 'a
 export interface ZooKeeperOptions {
   readonly address: ZooKeeperAddress;
   readonly auth: readonly AuthOptions[];
-  /** How to say who one is, for messages: `--from-auth`. */
+  /** The option that supplies credentials, such as `--from-auth`, for messages. */
   readonly authOption: string;
-  /** Give up where no server could be used for so long. */
+  /** Fail if no server is usable for this long. */
   readonly giveUpAfterMs: number;
   readonly note: (line: string) => void;
 }
 
-/** Sessions at one of the servers each, beginning with the one behind the last. */
+/** Returns a function that opens a ZooKeeper session. Each attempt uses the next server in the list. */
 export function zooKeeperSides(options: ZooKeeperOptions): OpenSide {
   const { servers, path } = options.address;
   let next = 0;
@@ -65,7 +65,7 @@ export function zooKeeperSides(options: ZooKeeperOptions): OpenSide {
   };
 }
 
-/** What is known of the servers, over all sessions. */
+/** Server capabilities and the last seen zxid, kept across sessions. */
 interface Servers {
   readonly hasWatches: boolean;
   noWatches(): void;
@@ -118,7 +118,7 @@ class ZooKeeperSide implements Side {
     return {
       ...kindOf(data.result.stat),
       data: data.result.data,
-      // ZooKeeper keeps bits that stand for no right.
+      // ZooKeeper stores undefined permission bits, so mask them.
       acl: acl.result.acl.map(({ rights, scheme, id }) => ({ rights: rights & Right.all, identity: { scheme, id } })),
       count: countOf(data.result.stat),
       mark: `${data.result.stat.czxid} ${data.result.stat.mzxid} ${acl.result.stat.aversion}`,
@@ -173,7 +173,7 @@ class ZooKeeperSide implements Side {
       { type: 'delete', path: child, version: -1 },
     ]);
     const { error, result } = await this.ask({ type: 'multi', parts });
-    // The parts behind the one that failed, and before it, have codes of their own.
+    // Parts before the failed one report 0, and parts after it report RUNTIMEINCONSISTENCY.
     const codes = result?.type === 'multi' ? result.results.map((part) => ('error' in part ? part.error : 0)) : [];
     const code = error !== 0 ? error : (codes.find((each) => each !== 0 && each !== ErrorCode.RUNTIMEINCONSISTENCY) ?? 0);
     if (code === 0) return children.length;
@@ -198,7 +198,7 @@ class ZooKeeperSide implements Side {
     };
     const { error } = await this.ask({ type: 'addWatch', path: this.root, mode: AddWatchMode.persistentRecursive });
     if (error === ErrorCode.UNIMPLEMENTED) {
-      // Such a server ends the session, too.
+      // Such a server also closes the session.
       this.servers.noWatches();
       throw new Lost(`${this.connection.server} is older than 3.6 and has no watches on whole trees`);
     }
@@ -258,10 +258,13 @@ function aclOf(list: readonly Acl[]): ZooKeeperAcl[] {
   return list.map(({ rights, identity: { scheme, id } }) => ({ rights, scheme, id }));
 }
 
-/** Of EphemeralType. ZooKeeper 3.8 shows 0 for containers and TTL znodes; a server that shows their owner must not make ephemerals of them. */
+/**
+ * Encodings from ZooKeeper's EphemeralType. ZooKeeper 3.8 reports owner 0 for containers and TTL znodes. If a server reports the raw value,
+ * they must not be mistaken for ephemerals.
+ */
 const CONTAINER = 1n << 63n;
 const EXTENDED_MASK = 0xffn << 56n;
-/** The feature 0 of the extended ones, in the two bytes behind the mask. */
+/** TTL is extended feature 0, stored in the two bytes after the mask. */
 const TTL = EXTENDED_MASK;
 const FEATURE_MASK = 0xffffffn << 40n;
 const TTL_MASK = (1n << 40n) - 1n;

@@ -9,47 +9,47 @@ import { walkTree } from '../walk-tree';
 import { isReserved } from '../zookeeper/address';
 import { counterOf } from './sequence-counter';
 
-/** `new`: the target must not exist. `missing`: what is there stays as it is. `force`: what is there and differs is overwritten. */
+/** `new`: the target must not exist. `missing`: existing znodes are kept. `force`: existing znodes that differ are overwritten. */
 export type RestoreMode = 'new' | 'missing' | 'force';
 
-/** One znode that is there already, and what of it is another than in the backup. */
+/** An existing znode, and whether its data and ACL differ from the backup. */
 export interface Difference {
   readonly path: string;
   readonly data: boolean;
   readonly acl: boolean;
 }
 
-/** What a restore is going to do. Paths are the backup's. */
+/** The changes that a restore will make. Paths refer to the backup. */
 export interface RestorePlan {
-  /** To be made: parents before their children. */
+  /** Znodes to create, parents before children. */
   readonly missing: readonly string[];
-  /** Bytes of their data. */
+  /** Total data size of the znodes to create. */
   readonly missingBytes: number;
   readonly different: readonly Difference[];
-  /** There already, and left as they are. */
+  /** Number of existing znodes that stay unchanged. */
   readonly kept: number;
   readonly ephemerals: number;
-  /** Targets that are not restored, with their subtrees, because an ephemeral znode has their name. Paths are the cluster's. */
+  /** Cluster paths whose subtrees are skipped because an ephemeral znode exists there. */
   readonly occupied: readonly string[];
-  /** Those whose counter of sequential names is to be as high as in the backup. */
+  /** Parents whose sequence counter must be raised to its value in the backup. */
   readonly parents: readonly string[];
-  /** Those whose counter begins anew; see sequence-counter.ts. */
+  /** Number of parents whose sequence counter is not restored; see sequence-counter.ts. */
   readonly countersGivenUp: number;
 }
 
-/** Znodes of the target being compared at a time. */
+/** Number of znodes compared in parallel. */
 const COMPARED_AT_A_TIME = 256;
 
 export interface Restoration {
   readonly state: SavedState;
-  /** In the backup. */
+  /** Root of the subtree in the backup. */
   readonly path: string;
-  /** In the cluster. */
+  /** Destination path in the cluster. */
   readonly target: string;
   readonly mode: RestoreMode;
 }
 
-/** Where a znode of the backup goes. One above the restored subtree goes back to its own place. */
+/** Maps a backup path to its cluster path. Ancestors of the restored subtree keep their paths. */
 export function targetOf({ path, target }: Pick<Restoration, 'path' | 'target'>, each: string): string {
   const relative = relativePath(path, each);
   return relative === null ? each : absolutePath(target, relative);
@@ -65,7 +65,7 @@ export function kindCheck({ state }: Restoration, path: string): TargetCheck {
         );
 }
 
-/** Compares the backup with what the cluster has. Changes nothing. */
+/** Compares the backup with the cluster. Writes nothing. */
 export async function planRestore(client: GroveClient, restoration: Restoration): Promise<RestorePlan> {
   const { state, path, target, mode } = restoration;
   const present = await presentBelow(client, target);
@@ -124,7 +124,7 @@ async function presentBelow(client: GroveClient, target: string): Promise<Readon
   return present;
 }
 
-/** A subtree that goes back to its place brings the znodes above it, where they are gone too. */
+/** Returns the missing ancestors of the target. They can be restored only if the subtree is restored to its original path. */
 async function missingAbove(client: GroveClient, { state, path, target }: Restoration): Promise<readonly SavedZnode[]> {
   const missing: SavedZnode[] = [];
   for (let end = target.indexOf('/', 1); end > 0; end = target.indexOf('/', end + 1)) {

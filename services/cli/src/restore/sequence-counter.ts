@@ -1,24 +1,24 @@
 import type { SavedState } from '@grove/backup';
 import { countOf } from '../mirror/side';
 
-/** As `create -s` names them. */
+/** Matches the suffix of a sequential znode. */
 const SEQUENTIAL_NAME = /\d{10}$/;
 
 /**
- * A counter is raised by making and deleting children, a million in about a minute. So much is done only where a child shows that the names matter: every
- * znode of a recovered cluster that ever had a child counts a million more.
+ * The largest gap that is restored for a parent without sequential children. Raising a counter takes about a minute per million, and
+ * cluster recovery adds a million to the counter of every znode that ever had a child.
  */
 const UNPROVED_MAX = 10_000;
 
-/** What a znode of a backup says of its next sequential child. */
+/** The sequence counter of a znode in a backup. */
 export interface SequenceCounter {
-  /** Children that it ever had: the next one's number. */
+  /** Number of children ever created, which is the next sequence number. */
   readonly count: number;
-  /** Those that a restore makes, which count again. */
+  /** Number of children that the restore creates. Each one advances the counter. */
   readonly restored: number;
-  /** One with a sequential name is left. */
+  /** True if the backup has a child with a sequential name. */
   readonly isProved: boolean;
-  /** Clients may have got numbers that a new znode would give again, and it is much work to keep it from that. */
+  /** True if the counter is too expensive to restore, so earlier sequence numbers may be reused. */
   readonly isGivenUp: boolean;
 }
 

@@ -12,10 +12,10 @@ import { kindCheck, targetOf } from './restore-plan';
 import type { Difference, Restoration, RestorePlan } from './restore-plan';
 import { counterOf } from './sequence-counter';
 
-/** A multi is applied in one turn on every replica: small ones let others in between. */
+/** A replica applies a multi in one event loop iteration, so small batches keep latency low for other clients. */
 const PARTS_MAX = 500;
 const BYTES_MAX = 256 * 1024;
-/** Of a part beside path and data: its list and the frame. */
+/** Estimated size of a part's ACL and framing, in addition to its path and data. */
 const PART_BYTES = 100;
 const MULTIS_AT_A_TIME = 8;
 const OVERWRITTEN_AT_A_TIME = 64;
@@ -27,12 +27,12 @@ interface Batch {
 
 export interface RestoreOptions {
   readonly connection: { readonly tls?: TlsOptions };
-  /** Called with the znodes that are done. */
+  /** Called with the number of znodes restored so far. */
   readonly onProgress: (done: number) => void;
   readonly note: (line: string) => void;
 }
 
-/** Does what the plan says. Where it is broken off, what is there stays: another run finds it. */
+/** Executes a restore plan. If it is interrupted, the znodes written so far remain, and another run can resume. */
 export async function writeRestored(
   client: GroveClient,
   restoration: Restoration,
@@ -47,7 +47,7 @@ export async function writeRestored(
   const endpoint = client.endpoint;
   const limits = endpoint === null ? null : await serverInfo(endpoint, connection).catch(() => null);
   const serverPartsMax = limits?.maxMultiParts ?? PARTS_MAX;
-  // A session's requests take effect in the order sent: parents are on their way before their children.
+  // A session's requests are applied in order, so pipelined batches still create parents before children.
   const again: string[] = [];
   await inParallel(batchesOf(restoration, plan.missing, serverPartsMax), MULTIS_AT_A_TIME, async ({ paths, parts }) => {
     try {
@@ -71,7 +71,10 @@ export async function writeRestored(
   await raiseCounters(client, restoration, plan.parents, note);
 }
 
-/** Somebody else made one of them, or deleted its parent; or the multi that makes its parent failed by that. */
+/**
+ * Returns true if another client created one of the znodes or deleted a parent, or if the batch that creates the parent failed for that
+ * reason.
+ */
 function isChangedMeanwhile(error: unknown): boolean {
   return error instanceof GroveError && (error.code === ErrorCode.NODEEXISTS || error.code === ErrorCode.NONODE);
 }
@@ -116,10 +119,12 @@ function createPart(restoration: Restoration, path: string): Extract<MultiPart, 
 }
 
 /**
- * Raises the counter of a new parent in the write that makes it, so that no client gets a number that was given before: by children that are made
- * and deleted. Those that follow from the backup count by themselves, unless they are sequential ones: then the next client must come behind all of them
- * from the beginning. Of one above the restored subtree none follow. What is too much for one write comes at the end; so does all of a container, which
- * might be deleted while it has no children left.
+ * Returns create and delete pairs that raise a new parent's sequence counter in the multi that creates it, so that no client gets a reused
+ * number.
+ * Children restored later advance the counter themselves and are subtracted. That does not apply if they are sequential, because a new
+ * child must sort after all of them from the start, or to ancestors of the restored subtree.
+ * Whatever does not fit in one multi is raised at the end of the restore. So is the whole counter of a container, which could be deleted
+ * once it has no children.
  */
 function passingParts(restoration: Restoration, path: string, serverPartsMax: number): MultiPart[] {
   const { state } = restoration;
@@ -134,7 +139,7 @@ function passingParts(restoration: Restoration, path: string, serverPartsMax: nu
   ]);
 }
 
-/** False where somebody else has made it. */
+/** Returns false if another client has created the znode. */
 async function createOne(client: GroveClient, restoration: Restoration, path: string, serverPartsMax: number): Promise<boolean> {
   try {
     await patiently(() => client.multi([createPart(restoration, path), ...passingParts(restoration, path, serverPartsMax)]), client);
@@ -150,11 +155,11 @@ async function overwrite(client: GroveClient, restoration: Restoration, { path, 
   const { state } = restoration;
   const target = targetOf(restoration, path);
   if (data) await overwriteData(client, target, state.data(path), kindCheck(restoration, path));
-  // Behind the data: the list may shut out the caller.
+  // Set the ACL after the data, because the ACL may lock out the caller.
   if (acl) await patiently(() => client.setAcl(target, state.acl(path)), client);
 }
 
-/** Of parents that were there already, and of those whose counters were too much for one write. */
+/** Raises the counters of parents that already existed or whose increase did not fit in one multi. */
 async function raiseCounters(
   client: GroveClient,
   restoration: Restoration,

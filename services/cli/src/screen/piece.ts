@@ -1,6 +1,6 @@
 export type Color = 'red' | 'green' | 'yellow' | 'cyan' | 'grey';
 
-/** Text that a person sees in a colour; for a program it is text. */
+/** Text that is colored at a terminal and plain otherwise. */
 export interface Colored {
   readonly text: string;
   readonly color: Color;

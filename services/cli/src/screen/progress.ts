@@ -1,28 +1,28 @@
 import type { Terminal } from '../terminal';
 
 const EVERY_MS = 200;
-/** Sooner nobody can say how fast it goes. */
+/** The rate is not meaningful before this much time has passed. */
 const RATE_AFTER_MS = 1_000;
 
 export interface ProgressOptions {
-  /** Left out: nobody knows, or not yet. */
+  /** Omit if the total is not known. */
   readonly total?: number;
-  /** How an amount is written; otherwise as a whole number. */
+  /** Formats an amount. Defaults to an integer with thousands separators. */
   readonly amount?: (value: number) => string;
 }
 
 type Amounts = Pick<Progress, 'done' | 'total' | 'amount'>;
 
-/** A line about long work that renews itself at a terminal: how much is done, how fast it goes and, where the end is known, the time left. */
+/** A progress line that updates in place at a terminal. It shows the amount done, the rate and, if the total is known, the time left. */
 export class Progress {
   done = 0;
-  /** Undefined: nobody knows. */
+  /** Undefined if not known. */
   total: number | undefined;
   readonly amount: (value: number) => string;
   private readonly startMs = performance.now();
   private toldMs = this.startMs;
 
-  /** `what`: stands before the amounts, `imported`. */
+  /** `what` is the label before the amounts, such as `imported`. */
   constructor(
     private readonly terminal: Pick<Terminal, 'progress'>,
     private readonly what: string,
