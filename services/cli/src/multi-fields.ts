@@ -34,7 +34,7 @@ export function checkFields(part: Readonly<Record<string, unknown>>, number: num
   }
   const version = part['version'] ?? -1;
   if (typeof version !== 'number' || !Number.isInteger(version) || version < -1 || version > VERSION_MAX) {
-    throw usage(`part ${number}: "version" must be a whole number from 0 to ${VERSION_MAX}, or -1 for any version`);
+    throw usage(`part ${number}: "version" must be an integer from 0 to ${VERSION_MAX}, or -1 for any version`);
   }
   const problem = dataProblem(typeof part['data'] === 'string' ? part['data'] : '', part['encoding'] ?? 'utf8');
   if (problem !== null) throw usage(`part ${number}: ${problem}`);

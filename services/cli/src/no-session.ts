@@ -19,7 +19,7 @@ export async function explainNoSession(context: Context, error: unknown): Promis
   const leaderless = answers.filter((answer) => answer?.leader === 0).map((answer) => answer?.endpoint);
   if (leaderless.length === 0) return error;
   return new Failure(
-    `no leader: ${leaderless.join(', ')} ${leaderless.length === 1 ? 'answers' : 'answer'}, but it takes a majority of the members to go on. Start the others. Until then --read-only reads what is there; ` +
-      'if the others are lost for ever, `grove-replica recover --help` says what to do',
+    `no leader: ${leaderless.join(', ')} ${leaderless.length === 1 ? 'is' : 'are'} up, but the cluster needs a quorum. Start the other replicas, or use --read-only for stale reads; ` +
+      'if the other replicas are permanently lost, see `grove-replica recover --help`',
   );
 }

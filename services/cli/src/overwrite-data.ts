@@ -7,7 +7,7 @@ export type TargetCheck = (path: string, stat: Stat) => Failure | null;
 
 export const refuseEphemeral: TargetCheck = (path, { kind }) =>
   kind === 'ephemeral'
-    ? new Failure(`${path} is ephemeral, so data written into it vanishes with its session. Delete it, then run the command again`)
+    ? new Failure(`${path} is ephemeral, so data written to it would be deleted with its session. Delete it, then run the command again`)
     : null;
 
 /**

@@ -3,9 +3,9 @@ import { withClient, type Context } from './context';
 import { Failure } from './failure';
 
 const explanations: ReadonlyMap<number, string> = new Map([
-  [ErrorCode.NONODE, 'this cluster has no access policy; `grove access init` makes one'],
-  [ErrorCode.NOAUTH, 'only administrators see and change the access policy; log in by --auth password:USER:PASSWORD or GROVE_AUTH'],
-  [ErrorCode.DATATOOLARGE, 'the policy would be larger than a znode (1 MiB); use roles and groups to shorten it'],
+  [ErrorCode.NONODE, 'this cluster has no access policy; create one with `grove access init`'],
+  [ErrorCode.NOAUTH, 'only administrators can view or change the access policy; authenticate with --auth password:USER:PASSWORD or GROVE_AUTH'],
+  [ErrorCode.DATATOOLARGE, 'the policy would exceed the znode size limit (1 MiB by default); use roles and groups to shorten it'],
 ]);
 
 /** Runs `work` in a session and translates znode errors into messages about the access policy. */

@@ -30,19 +30,19 @@ import { version } from './version';
 
 function wholeNumber(text: string): number {
   const number = Number(text);
-  if (!/^-?\d+$/.test(text) || !Number.isSafeInteger(number)) throw new InvalidArgumentError('It must be a whole number.');
+  if (!/^-?\d+$/.test(text) || !Number.isSafeInteger(number)) throw new InvalidArgumentError('Expected an integer.');
   return number;
 }
 
 function positiveNumber(text: string): number {
   const number = Number(text);
-  if (!(number > 0) || !Number.isFinite(number)) throw new InvalidArgumentError('It must be a number above 0.');
+  if (!(number > 0) || !Number.isFinite(number)) throw new InvalidArgumentError('Expected a positive number.');
   return number;
 }
 
 function positiveWholeNumber(text: string): number {
   const number = wholeNumber(text);
-  if (number < 1) throw new InvalidArgumentError('It must be above 0.');
+  if (number < 1) throw new InvalidArgumentError('Expected a positive integer.');
   return number;
 }
 
@@ -154,8 +154,8 @@ interface ExportOptions extends MirrorVerbOptions {
 }
 
 function checkCopy(second: string | undefined, options: { readonly force?: boolean }): void {
-  if (second !== undefined) throw usage('with a ZooKeeper there is one path more at most, that in Grove');
-  if (options.force === true) throw usage('--force is for folders: a copy of a ZooKeeper overwrites what differs');
+  if (second !== undefined) throw usage('with --from or --to, specify at most one path, which is the path in Grove');
+  if (options.force === true) throw usage('--force applies only to directories; a ZooKeeper copy always overwrites differences');
 }
 
 function checkBoth(
@@ -166,7 +166,7 @@ function checkBoth(
 ): readonly [string, string] {
   if (first === undefined || second === undefined) throw usage(`missing argument: ${form}`);
   if (options.once === true || options.delete === true || options.acl !== undefined) {
-    throw usage('--once, --delete and --acl are for copies of a ZooKeeper (--from, --to)');
+    throw usage('--once, --delete and --acl require --from or --to');
   }
   return [first, second];
 }
@@ -247,7 +247,7 @@ export async function run(
       ),
     )
     .addHelpText('after', examples)
-    .showHelpAfterError('(grove --help lists the verbs, grove VERB --help explains one)')
+    .showHelpAfterError('(run grove --help for a list of commands, or grove COMMAND --help for details)')
     .exitOverride()
     .configureOutput({ writeOut: (text) => terminal.out(text), writeErr: (text) => terminal.note(text.trimEnd()) });
 
@@ -432,7 +432,7 @@ export async function run(
   // A subcommand inherits these only when asked to.
   for (const command of allBelow(program)) {
     command.exitOverride().configureOutput({ writeOut: (text) => terminal.out(text), writeErr: (text) => terminal.note(text.trimEnd()) });
-    command.showHelpAfterError(`(${fullName(command)} --help explains it)`);
+    command.showHelpAfterError(`(run ${fullName(command)} --help for usage)`);
   }
 
   try {

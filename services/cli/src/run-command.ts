@@ -77,7 +77,7 @@ export async function runCommand(command: readonly string[], options: CommandOpt
     const child = spawn(file, args, { stdio: 'inherit', env: { ...process.env, ...environment }, detached: !isAtTerminal });
     if (child.pid === undefined) {
       const [error] = (await once(child, 'error')) as [NodeJS.ErrnoException];
-      note(`grove: ${file}: ${error.code === 'ENOENT' ? 'there is no such command' : explain(error)}`);
+      note(`grove: ${file}: ${error.code === 'ENOENT' ? 'command not found' : explain(error)}`);
       return error.code === 'ENOENT' ? 127 : 126;
     }
     job = isAtTerminal

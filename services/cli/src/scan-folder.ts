@@ -38,12 +38,12 @@ const DANGLING_LINK_CODES = ['ENOENT', 'ENOTDIR', 'ELOOP'];
 /** Returns the reason why a name is not a valid znode name, or null if it is valid. */
 export function nameProblem(name: Buffer): string | null {
   const text = name.toString('utf8');
-  if (!Buffer.from(text, 'utf8').equals(name)) return 'it is not UTF-8';
+  if (!Buffer.from(text, 'utf8').equals(name)) return 'it is not valid UTF-8';
   for (const character of text) {
     const unit = character.charCodeAt(0);
     if (!FORBIDDEN.some(([first, last]) => unit >= first && unit <= last)) continue;
     const number = (character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');
-    return `it has the character U+${number}, which no znode may have`;
+    return `it contains the character U+${number}, which is not allowed in znode names`;
   }
   return null;
 }
@@ -68,7 +68,7 @@ export async function scanFolder(folder: string): Promise<Scan> {
       if (text.endsWith(PATH_FILE_SUFFIX) && isAlias(text.slice(0, -PATH_FILE_SUFFIX.length))) continue;
       const problem = isAlias(text) ? null : nameProblem(name);
       if (problem !== null)
-        throw new Failure(`${JSON.stringify(join(source, text))} cannot be a znode: ${problem}. Nothing was imported; rename it first`);
+        throw new Failure(`${JSON.stringify(join(source, text))} is not a valid znode name: ${problem}. Nothing was imported; rename it first`);
       const child = join(source, text);
       const childPath = path + (isAlias(text) ? await pathOfAlias(child, text) : `/${text}`);
       let found;
@@ -76,7 +76,7 @@ export async function scanFolder(folder: string): Promise<Scan> {
         found = await stat(child);
       } catch (error) {
         if (!DANGLING_LINK_CODES.includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
-        skipped.push(`${child}: a symbolic link that leads nowhere`);
+        skipped.push(`${child}: dangling symbolic link`);
         continue;
       }
       if (found.isFile()) {
@@ -84,13 +84,13 @@ export async function scanFolder(folder: string): Promise<Scan> {
       } else if (found.isDirectory()) {
         const real = await realpath(child);
         if (above.includes(real)) {
-          skipped.push(`${child}: a symbolic link to a folder that it lies in`);
+          skipped.push(`${child}: symbolic link to a parent directory`);
           continue;
         }
         entries.push({ source: child, path: childPath, isFolder: true, byteLength: 0 });
         await visit(child, childPath, [...above, real]);
       } else {
-        skipped.push(`${child}: neither a file nor a folder`);
+        skipped.push(`${child}: not a regular file or directory`);
       }
     }
   };

@@ -109,7 +109,7 @@ export class Mirror {
     if (from === null || from.kind === 'ephemeral') {
       if (path === '' && isDeep && tries === 0) {
         throw new Failure(
-          `the znode to copy is ${from === null ? 'not there' : 'an ephemeral one'} in ${source.name}; the copy stays as it is`,
+          `the znode to copy ${from === null ? 'does not exist' : 'is ephemeral'} in ${source.name}; the target was not changed`,
         );
       }
       if (to !== null) await this.remove(path, to);
@@ -136,7 +136,7 @@ export class Mirror {
 
   /** Retries after a concurrent write to the target. If the parent is missing, starts from the parent. */
   private again({ path, isDeep, tries }: Task, outcome: Outcome): void {
-    if (tries >= TRIES) throw new Failure(`${path || 'the root'} of the copy is changed by somebody else again and again`);
+    if (tries >= TRIES) throw new Failure(`${path || 'the root'} in the target keeps being modified by another client`);
     const at = outcome === 'missing' ? parentOf(path) : path;
     this.waiting.push({ path: at, isNew: false, isDeep: isDeep || at !== path, tries: tries + 1 });
   }
@@ -147,8 +147,8 @@ export class Mirror {
     if (acl.some(isHidden)) {
       // An ACL with a masked hash would match no client.
       throw new Failure(
-        `${source.name} hides a part of the list of ${path || 'the root'}: whoever copies it needs the right a there (${source.authOption} digest:USER:PASSWORD), ` +
-          'or --acl gives every znode another list',
+        `${source.name} masks part of the ACL of ${path || 'the root'}; copying it requires the admin permission (${source.authOption} digest:USER:PASSWORD), ` +
+          'or use --acl to replace all ACLs',
       );
     }
     if (to === null) {
@@ -185,6 +185,6 @@ export class Mirror {
         if (child !== null && !(await this.remove(`${path}/${name}`, child))) return false;
       }
     }
-    throw new Failure(`${path} of the copy is filled by somebody else again and again`);
+    throw new Failure(`cannot delete ${path} in the target: another client keeps creating children`);
   }
 }

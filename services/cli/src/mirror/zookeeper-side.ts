@@ -36,7 +36,7 @@ export function zooKeeperSides(options: ZooKeeperOptions): OpenSide {
     const failures = new Map<string, string>();
     for (const endAtMs = performance.now() + options.giveUpAfterMs; ;) {
       const server = servers[next++ % servers.length];
-      if (server === undefined) throw new Failure('no server of ZooKeeper was named');
+      if (server === undefined) throw new Failure('no ZooKeeper server was specified');
       try {
         const connection = await ZooKeeperConnection.open({ ...server, openTimeoutMs: OPEN_TIMEOUT_MS, lastZxidSeen });
         return await ZooKeeperSide.start(connection, path, options, {
@@ -55,8 +55,8 @@ export function zooKeeperSides(options: ZooKeeperOptions): OpenSide {
         failures.set(`${server.host}:${server.port}`, error.message);
         if (performance.now() > endAtMs) {
           throw new Failure(
-            `no ZooKeeper could be used for ${options.giveUpAfterMs / 1000} s (${[...failures.values()].join('; ')}). ` +
-              'Does it run there? --timeout waits longer; run it again to go on',
+            `could not connect to ZooKeeper within ${options.giveUpAfterMs / 1000} s (${[...failures.values()].join('; ')}). ` +
+              'Check that it is running, or increase --timeout. Run the command again to resume',
           );
         }
         await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
@@ -94,7 +94,7 @@ class ZooKeeperSide implements Side {
       const { error } = await connection.request({ type: 'auth', scheme, proof: Buffer.from(credential) });
       if (error === 0) continue;
       await connection.close();
-      throw new Failure(`ZooKeeper refused the credential of the scheme ${scheme}: ${options.authOption} digest:USER:PASSWORD`);
+      throw new Failure(`ZooKeeper rejected the ${scheme} credential; check ${options.authOption} digest:USER:PASSWORD`);
     }
     return new ZooKeeperSide(connection, root, options, servers);
   }
@@ -133,7 +133,7 @@ class ZooKeeperSide implements Side {
       const { error } = await this.ask({ type: 'createTtl', ...create, flags: CreateFlag.ttl, ttlMs: znode.ttlMs });
       if (error !== ErrorCode.UNIMPLEMENTED) return this.outcome('create', error, absolute);
       this.servers.noTtl();
-      this.options.note('this ZooKeeper has no TTL znodes (extendedTypesEnabled): they are made persistent ones');
+      this.options.note('this ZooKeeper server has TTL znodes disabled (extendedTypesEnabled); creating them as persistent znodes');
     }
     const isContainer = znode.kind === 'container';
     const { error } = await this.ask(
@@ -200,7 +200,7 @@ class ZooKeeperSide implements Side {
     if (error === ErrorCode.UNIMPLEMENTED) {
       // Such a server also closes the session.
       this.servers.noWatches();
-      throw new Lost(`${this.connection.server} is older than 3.6 and has no watches on whole trees`);
+      throw new Lost(`${this.connection.server} is older than ZooKeeper 3.6 and does not support recursive watches`);
     }
     if (error !== 0) throw this.failure('addWatch', error, this.root);
     return true;
@@ -246,9 +246,9 @@ class ZooKeeperSide implements Side {
   private failure(operation: string, error: number, path: string): Error {
     if (error === ErrorCode.CONNECTIONLOSS || error === ErrorCode.SESSIONEXPIRED) return new Lost(`ZooKeeper ended the session`);
     const hints: Readonly<Record<number, string>> = {
-      [ErrorCode.NOAUTH]: ` (the caller lacks the right; ${this.options.authOption} digest:USER:PASSWORD proves more)`,
-      [ErrorCode.INVALIDACL]: ' (a list with a scheme that this server does not know; --acl gives every znode another list)',
-      [ErrorCode.NOCHILDRENFOREPHEMERALS]: ' (its parent is ephemeral there)',
+      [ErrorCode.NOAUTH]: ` (permission denied; authenticate with ${this.options.authOption} digest:USER:PASSWORD)`,
+      [ErrorCode.INVALIDACL]: ' (the ACL uses a scheme that this server does not support; use --acl to replace all ACLs)',
+      [ErrorCode.NOCHILDRENFOREPHEMERALS]: ' (the parent is ephemeral in ZooKeeper)',
     };
     return new Failure(`ZooKeeper, ${operation} of ${path}: ${errorName(error)}${hints[error] ?? ''}`);
   }

@@ -61,7 +61,7 @@ export function kindCheck({ state }: Restoration, path: string): TargetCheck {
     kind === 'persistent' || kind === state.stat(path)?.kind
       ? null
       : new Failure(
-          `${target} is of kind ${kind}, unlike in the backup, so restored data could vanish. Delete it, then run the command again`,
+          `${target} is of kind ${kind}, unlike in the backup, so the restored data could be deleted automatically. Delete it, then run the command again`,
         );
 }
 
@@ -71,7 +71,7 @@ export async function planRestore(client: GroveClient, restoration: Restoration)
   const present = await presentBelow(client, target);
   if (mode === 'new' && present.size > 0) {
     throw new Failure(
-      `${target} exists already. --missing-only makes what is missing below it, --force overwrites too what differs; or name another place behind ${path}`,
+      `${target} already exists. Use --missing-only to create only missing znodes, --force to also overwrite differences, or specify another target after ${path}`,
     );
   }
   const missing: string[] = [];
@@ -131,7 +131,7 @@ async function missingAbove(client: GroveClient, { state, path, target }: Restor
     const above = target.slice(0, end);
     if ((await client.exists(above)) !== null) continue;
     const stat = target === path ? state.stat(above) : null;
-    if (stat === null) throw new Failure(`${above} does not exist: make it first (grove create -p ${above})`);
+    if (stat === null) throw new Failure(`${above} does not exist; create it first (grove create -p ${above})`);
     missing.push({ path: above, stat });
   }
   return missing;

@@ -104,7 +104,7 @@ function* batchesOf(restoration: Restoration, missing: Iterable<string>, serverP
 function createPart(restoration: Restoration, path: string): Extract<MultiPart, { readonly type: 'create' }> {
   const { state } = restoration;
   const stat = state.stat(path);
-  if (stat === null || stat.kind === 'unknown') throw new Failure(`${path} is of a kind that this version does not know`);
+  if (stat === null || stat.kind === 'unknown') throw new Failure(`${path} has a znode kind that this version does not support`);
   const data = state.data(path);
   return {
     type: 'create',
@@ -147,7 +147,7 @@ async function createOne(client: GroveClient, restoration: Restoration, path: st
   } catch (error) {
     if (error instanceof GroveError && error.code === ErrorCode.NODEEXISTS) return false;
     if (!isChangedMeanwhile(error)) throw error;
-    throw new Failure(`the znode above ${targetOf(restoration, path)} was deleted meanwhile: run it again with --missing-only`);
+    throw new Failure(`the parent of ${targetOf(restoration, path)} was deleted during the restore; run the command again with --missing-only`);
   }
 }
 
