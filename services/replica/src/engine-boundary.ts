@@ -7,8 +7,8 @@ type AnyFunction = (...values: unknown[]) => unknown;
 type Invoke = (method: AnyFunction, target: object, values: unknown[]) => unknown;
 
 /**
- * Returns the engine with every entry point guarded: an exception may have left replicated state half changed, so `fatal` is called
- * before a connection's fault scope can catch it. Methods are found at run time, so that a new one cannot be left unguarded.
+ * Wraps the engine so that an exception in any method calls `fatal` before a connection's fault scope can catch it. Such an exception may
+ * have left replicated state partially updated. Methods are discovered at run time, so new ones are always covered.
  */
 export function withFatalExceptions(engine: EngineApi, fatal: (error: Error) => void): EngineApi {
   const invoke: Invoke = (method, target, values) => {
@@ -43,12 +43,12 @@ function scoped(value: unknown): unknown {
   const scope = activeScope();
   if (scope === null || !hasMethod(value, 'send') || !hasMethod(value, 'end')) return value;
   const send = value.send.bind(value);
-  // After a lost message nothing more is sent: the client must not see a gap.
+  // After a failed send, drop all further messages so that the client never sees a gap.
   const sendUnlessFailed = (message: unknown): unknown => (scope.hasFailed ? undefined : scope.run(() => send(message)));
   return Object.assign(value, { send: sendUnlessFailed, end: inActiveScope(value.end.bind(value)) });
 }
 
-/** A plain object instead of a Proxy, because front ends read some members for every request. */
+/** Builds a plain object instead of a Proxy, because front ends read some members on every request. */
 function wrap(engine: EngineApi, invoke: Invoke): EngineApi {
   const members = engine as unknown as Members;
   const wrapper = {};
@@ -61,7 +61,7 @@ function wrap(engine: EngineApi, invoke: Invoke): EngineApi {
   return wrapper as EngineApi;
 }
 
-/** A session stream, watch or snapshot transfer, whose methods enter the engine too. */
+/** Returns true for a session stream, watch or snapshot transfer, whose methods also call into the engine. */
 function isHandle(value: unknown): value is object {
   return hasMethod(value, 'receive') || hasMethod(value, 'cancel');
 }

@@ -1,8 +1,7 @@
 import type { EngineObserver, SlowRequest } from '@grove/engine';
 import type { Metrics } from '@grove/telemetry';
 
-/** Turns what the engine measures into metrics: milliseconds into seconds, batches into counts. */
-/** `onSlow`: what is done with a slow request. */
+/** Returns an observer that records the engine's measurements as metrics and passes slow requests to `onSlow`. */
 export function engineObserver(metrics: Metrics, onSlow: (request: SlowRequest) => void): EngineObserver {
   return {
     reads: (count) => metrics.readsTotal.inc(count),

@@ -5,7 +5,7 @@ import { bindingToLoad } from '../native-binding';
 import { settingsOf, type StoreUse } from './rocksdb-store';
 import { stretchDatabases } from './stretch-folder';
 
-/** Signals that a process raises by crashing. SIGKILL and SIGTERM come from outside and say nothing about a store. */
+/** Signals that indicate a crash. SIGKILL and SIGTERM are external and do not indicate a corrupted store. */
 const CRASH_SIGNALS: readonly string[] = ['SIGABRT', 'SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE', 'SIGTRAP'];
 const STDERR_CHARS_MAX = 500;
 
@@ -15,11 +15,10 @@ interface Database {
 }
 
 /**
- * Opens and scans each database. It is a string so that it runs the same from the sources, the bundle and the package.
- *
- * The first database stays open, because its lock protects the others. Errors are left for the parent to find. The child
- * ends with SIGKILL, which RocksDB tolerates, because exit handlers can crash while RocksDB's threads run. It also ends
- * when the parent does, so that it does not hold the lock against the next start.
+ * Script that opens and scans each database. It is a string so that it runs unchanged from source, from the bundle and from the package.
+ * The first database stays open, because its lock protects the others. Ordinary errors are left for the parent to detect. The child exits
+ * by SIGKILL, because exit handlers can crash while RocksDB's threads run. It also exits when the parent does, so that it does not hold the
+ * lock during the next startup.
  */
 const CHILD_SCRIPT = `
 const end = () => process.kill(process.pid, 'SIGKILL');
@@ -43,13 +42,12 @@ probe(0);
 
 /**
  * Checks in a child process whether reading the store crashes RocksDB. Returns a description of the crash, or null.
- *
- * The store is blamed only if it crashes twice and an empty database does not crash: a shortage of threads or memory
+ * The store counts as corrupted only if it crashes twice and an empty database does not crash, because running out of threads or memory
  * also aborts a process.
  */
 export async function probeForCrash(folder: string, use: StoreUse): Promise<string | null> {
   const settings = settingsOf(folder, use);
-  // As at a start, only the newest segment is opened for writing.
+  // As during startup, only the newest log segment is opened for writing.
   const segments = (use === 'log' ? stretchDatabases(folder) : []).map((segment, at, all) => ({
     folder: segment,
     settings: at === all.length - 1 ? settings : { ...settings, readOnly: true, createIfMissing: false },

@@ -1,11 +1,11 @@
 import { close, constants, open, write } from 'node:fs';
 
-/** The compiler knows WebAssembly only from the browser's types. */
+/** Declared here because TypeScript defines WebAssembly only in the browser's type libraries. */
 declare const WebAssembly: { readonly Memory: new (pages: { initial: number; maximum: number }) => { readonly buffer: ArrayBuffer } };
 
 /**
- * A second way into a file for synced writes of whole pages, past the page cache (O_DIRECT), which halves the kernel's work for each. Not every
- * file system has it, so the caller keeps the ordinary way.
+ * A second descriptor for synced page-aligned writes that bypass the page cache (O_DIRECT), which halves the kernel's work per write. Some
+ * file systems do not support it, so callers need a buffered fallback.
  */
 export class DirectFile {
   private isRefused = false;
@@ -15,7 +15,7 @@ export class DirectFile {
     private readonly aligned: Uint8Array,
   ) {}
 
-  /** Null where the system has no such writes. */
+  /** Passes null to `done` if direct I/O is not supported. */
   static open(path: string, done: (file: DirectFile | null) => void): void {
     const aligned = alignedMemory();
     if (aligned === null) return process.nextTick(done, null);
@@ -27,11 +27,11 @@ export class DirectFile {
     return !this.isRefused && pages.length <= this.aligned.length;
   }
 
-  /** One at a time. Without an error and without `isWritten`, the pages are to be written the ordinary way. */
+  /** Writes pages. Calls must not overlap. If there is no error and `isWritten` is false, the caller must fall back to a buffered write. */
   write(pages: Uint8Array, offset: number, done: (error: Error | null, isWritten: boolean) => void): void {
     this.aligned.set(pages);
     write(this.fd, this.aligned, 0, pages.length, offset, (error, count) => {
-      // The device's blocks are larger than a page, or the file system lets such a file be opened but not written.
+      // EINVAL means that the device's block size exceeds a page, or that the file system accepts O_DIRECT only on open.
       this.isRefused = error?.code === 'EINVAL';
       done(this.isRefused ? null : error, error === null && count === pages.length);
     });
@@ -42,12 +42,12 @@ export class DirectFile {
   }
 }
 
-/** 64 KiB that begin at a page, as O_DIRECT demands. Only WebAssembly's memory is sure to. */
+/** Allocates 64 KiB of page-aligned memory, as O_DIRECT requires. Only WebAssembly memory is guaranteed to be aligned. */
 function alignedMemory(): Uint8Array | null {
   try {
     return new Uint8Array(new WebAssembly.Memory({ initial: 1, maximum: 1 }).buffer);
   } catch {
-    // Node runs without WebAssembly, or the address space is limited.
+    // WebAssembly is disabled, or the address space is limited.
     return null;
   }
 }

@@ -6,15 +6,18 @@ import { syncFolder } from './sync-folder';
 
 type Done = (error: Error | null) => void;
 
-/** A store of some thousand bytes a block is synced once in a thousand blocks then. A file of fewer pages counts as cut short. */
+/**
+ * Journal size, in pages. With blocks of a few kilobytes, the log store needs a sync only once per thousand blocks. A shorter file is
+ * treated as truncated.
+ */
 export const JOURNAL_PAGES = 1024;
 
-/** Writes that come back only when they are on disk; elsewhere such a write may stop at the disk's own memory. */
+/** The journal requires O_DSYNC writes to be durable. On other platforms, such a write may only reach the disk's volatile cache. */
 export const JOURNAL_IS_SUPPORTED = process.platform === 'linux';
 
 /**
- * Opens the journal, or makes it. Every page is written once when it is made: what overwrites a page later changes nothing
- * but the page, so that no sync has to wait for the file system's own log.
+ * Opens or creates the journal. Creation writes every page, so later writes change no metadata and never wait for the file system's own
+ * journal.
  */
 export function openJournalFile(path: string, pages: number, done: (error: Error | null, file: FileJournal | null) => void): void {
   const { O_RDWR, O_CREAT, O_DSYNC } = constants;
@@ -26,7 +29,8 @@ export function openJournalFile(path: string, pages: number, done: (error: Error
       if (readError !== null) return fail(readError);
       const opened = (): void => DirectFile.open(path, (direct) => done(null, new FileJournal(fd, direct, content)));
       if (length === byteLength) return opened();
-      // Cut short, or new. What is missing is zeros, which is no page of a journal. The header goes first, on disk: it would vouch for what was cut off.
+      // The file is new or truncated, so pad it with zeros, which are never a valid page. Durably clear the header first, because it would
+      // otherwise validate the truncated content.
       const from = Math.max(length, JOURNAL_PAGE_BYTES);
       content.fill(0, 0, JOURNAL_PAGE_BYTES);
       writeWhole(fd, content.subarray(0, JOURNAL_PAGE_BYTES), 0, (headerError) => {
@@ -46,7 +50,7 @@ export function openJournalFile(path: string, pages: number, done: (error: Error
   });
 }
 
-/** Answers `byteLength` bytes, zeros behind the file's end, and how many the file has of them. */
+/** Reads `byteLength` bytes, padded with zeros past the end of the file, and reports how many bytes the file had. */
 function readWhole(fd: number, byteLength: number, done: (error: Error | null, content: Buffer, length: number) => void): void {
   const content = Buffer.alloc(byteLength);
   const from = (offset: number): void => {
@@ -67,7 +71,7 @@ function writeWhole(fd: number, bytes: Uint8Array, offset: number, done: Done): 
   });
 }
 
-/** The journal's port on a file. The first error is final. */
+/** The file-backed implementation of JournalFile. After the first error, all calls fail. */
 export class FileJournal implements JournalFile {
   readonly byteLength: number;
   private failure: Error | null = null;
@@ -75,7 +79,7 @@ export class FileJournal implements JournalFile {
   constructor(
     private readonly fd: number,
     private readonly direct: DirectFile | null,
-    /** As it was opened; given out once. */
+    /** The content at the time of opening. `read` returns it only once. */
     private content: Uint8Array | null,
   ) {
     this.byteLength = content?.length ?? 0;

@@ -2,8 +2,8 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
- * An empty file in a store's directory that exists while a process opens and first reads the store. If a start finds it,
- * the previous start was interrupted, by a crash or by a kill. It is not synced, because a crash keeps the page cache.
+ * An empty file that exists in a store's directory while a process opens and first reads the store. If it is present at startup, the
+ * previous startup crashed or was killed. The file is not synced, because the page cache survives a process crash.
  */
 export class OpeningMarker {
   private readonly path: string;
@@ -27,7 +27,7 @@ export class OpeningMarker {
     try {
       rmSync(this.path, { force: true });
     } catch {
-      // A leftover marker costs the next start one probe.
+      // A leftover marker only causes an extra probe at the next startup.
     }
   }
 }

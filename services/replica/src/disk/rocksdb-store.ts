@@ -13,18 +13,18 @@ type Database = ReturnType<typeof rocksdb>;
 type Iterator = ReturnType<Database['iterator']>;
 type Done = (error: Error | null) => void;
 
-/** How a store is used decides its settings; the figures are in packages/storage/DESIGN.md. */
+/** The purpose of a store, which determines its RocksDB settings. See packages/storage/DESIGN.md. */
 export type StoreUse = 'log' | 'snapshots';
 
 /**
- * Up to three write buffers of the log are held at a time: at most so large a part of the process's memory each. And RocksDB rewrites four tables of that length in one go,
- * for which it needs as much room again: at most so large a part of the volume.
+ * Limits on the log's write buffer size, as fractions of process memory and disk size. RocksDB holds up to three write buffers in memory.
+ * It also compacts four tables of that size at once, which temporarily needs as much disk space again.
  */
 const WRITE_BUFFER_SHARE_OF_MEMORY = 1 / 32;
 const WRITE_BUFFER_SHARE_OF_VOLUME = 1 / 64;
 const LOG_WRITE_BUFFER_BYTES_MAX = 64 * 1024 * 1024;
 
-/** A stretch of the log. */
+/** Settings of a log segment's database. */
 interface StretchUse {
   readonly writeBufferSize: number;
   readonly readOnly?: true;
@@ -33,7 +33,7 @@ interface StretchUse {
 export function settingsOf(folder: string, use: StoreUse | StretchUse): Readonly<Record<string, unknown>> {
   const common = { compression: false, cacheSize: 1024 * 1024, maxOpenFiles: openFiles.filesPerStore };
   if (typeof use === 'object' && use.readOnly === true) return { ...common, ...use, createIfMissing: false };
-  // With a level RocksDB writes a log: the one place that tells why work in the background failed.
+  // Setting a level enables RocksDB's info log, the only place that records why background work failed.
   const written = { ...common, createIfMissing: true, infoLogLevel: 'error' };
   if (use === 'snapshots') return { ...written, compression: true, writeBufferSize: 8 * 1024 * 1024 };
   return { ...written, writeBufferSize: use === 'log' ? logWriteBufferBytes(folder) : use.writeBufferSize };
@@ -48,20 +48,20 @@ export function logWriteBufferBytes(folder: string): number {
   return Math.max(1024 * 1024, Math.min(LOG_WRITE_BUFFER_BYTES_MAX, Math.floor(fitting)));
 }
 
-/** Bytes that one crossing into the binding may bring back; a scan is bounded by its rows. */
+/** Maximum number of bytes that one call into the binding returns. The scan as a whole is limited by its row count. */
 const SCAN_BYTES = 16 * 1024 * 1024;
 
 const FIRST_KEY = Buffer.of(0);
 const LAST_KEY = Buffer.of(0xff);
 
-/** The bytes as the binding wants them: a view, not a copy. */
+/** Wraps bytes in the Buffer that the binding requires, without copying. */
 function view(bytes: Uint8Array): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
 
 /**
- * Opens (or makes) a RocksDB in a folder whose parent exists. Call `ensureNativeBinding` first: on a Node that the
- * binding was not built for, loading it aborts the process. `onFailure` hears the first error of the open store.
+ * Opens or creates a RocksDB database. The parent directory must exist. Call `ensureNativeBinding` first, because loading an incompatible
+ * binding aborts the process. `onFailure` receives the open store's first error.
  */
 export function openRocksDb(
   folder: string,
@@ -69,7 +69,7 @@ export function openRocksDb(
   onFailure: (error: Error) => void,
   done: (error: Error | null, store: RocksDbStore | null) => void,
 ): void {
-  // Loaded here and not above, so that importing this file is safe.
+  // Load the binding lazily, so that importing this file is always safe.
   const open = createRequire(__filename)(bindingToLoad()) as typeof rocksdb;
   const database = open(folder);
   removeOldLogs(folder);
@@ -82,20 +82,21 @@ export function openRocksDb(
 }
 
 /**
- * The key-value port on RocksDB. Batches and clears run one at a time, because the binding hands each to its own
- * thread and two threads have no order. The first error is final, also one of a flush or a compaction (S63): RocksDB would go on after a
- * failed fsync as if nothing had happened (S54), so nothing is asked of it any more and every call gets that error.
+ * The RocksDB implementation of KeyValueStore. Batches and clears run one at a time, because the binding runs each on its own thread
+ * without ordering.
+ * The first error, including a flush or compaction error (S63), fails all later calls. RocksDB itself would continue after a failed fsync
+ * (S54).
  */
 export class RocksDbStore implements KeyValueStore {
   private readonly writes = new OneAtATime();
   private reads = 0;
   private failure: Error | null = null;
-  /** Called when the last read has ended, once the store is closing. */
+  /** Called after the last read completes while the store is closing. */
   private onIdle: (() => void) | null = null;
   private background: BackgroundErrors | null = null;
   private isReclaiming = false;
   private isClosing = false;
-  /** Called when `close` is called. */
+  /** Hook that runs at the start of `close`. */
   onClose: (() => void) | null = null;
 
   constructor(
@@ -103,7 +104,7 @@ export class RocksDbStore implements KeyValueStore {
     private readonly onFailure: (error: Error) => void,
   ) {}
 
-  /** From now on errors of flushes and compactions count as the store's own. */
+  /** Starts treating flush and compaction errors as store failures. */
   watchBackground(folder: string): void {
     this.background = new BackgroundErrors(this.database, folder, (error) => this.note(error));
   }
@@ -153,8 +154,10 @@ export class RocksDbStore implements KeyValueStore {
   }
 
   /**
-   * Gives back the space of what was deleted: RocksDB would do it with later writes, which a full disk does not get. Beside the writes, and one at a time. It needs
-   * room for what stays; where there is none it fails and changes nothing, and the watch on background errors hears of all others.
+   * Compacts the store to free the space of deleted data. RocksDB normally does this during later writes, which do not happen on a full
+   * disk.
+   * At most one compaction runs, concurrently with writes. If there is no space for the live data, it fails without effect. The background
+   * error monitor reports all other errors.
    */
   reclaim(): void {
     if (this.isReclaiming || this.isClosing || this.failure !== null) return;
@@ -166,14 +169,14 @@ export class RocksDbStore implements KeyValueStore {
     });
   }
 
-  /** After the writes given before it; calls given later get an error. */
+  /** Closes the store after pending writes complete. Later calls fail. */
   close(done: Done): void {
     this.isClosing = true;
     this.onClose?.();
     this.inTurn((end) => {
       this.failure = new Error('the store is closed');
       this.background?.stop();
-      // The binding does not wait for its iterators.
+      // Wait for reads to finish, because the binding does not wait for its iterators.
       const closeNow = (): void => this.database.close(end);
       if (this.reads === 0) closeNow();
       else this.onIdle = closeNow;
@@ -193,7 +196,7 @@ export class RocksDbStore implements KeyValueStore {
     this.writes.run((next) => {
       const end = (error: Error | null | undefined): void => {
         const failure = this.note(error);
-        // The disk first: it should not wait for what the answer causes.
+        // Start the next write before running the callback, to keep the disk busy.
         next();
         done(failure);
       };
@@ -228,11 +231,11 @@ export class RocksDbStore implements KeyValueStore {
   }
 }
 
-/** RocksDB's own word for files that contradict themselves, and its words for a file that they name and that is not there. */
+/** Matches RocksDB's errors for inconsistent files and for referenced files that are missing. */
 const CORRUPTION = /^(Corruption:|IO error: No such file or directory.*a file for (sequentially reading|random read))/;
 
-/** The binding tells errors apart by their text alone. */
+/** Returns true for corruption errors. The binding distinguishes errors only by their message. */
 export function isCorruption(error: unknown): error is { readonly message: string } {
-  // Not by class: an error that native code made may be of another realm's Error.
+  // Avoid `instanceof`, because an error created by native code may belong to another realm.
   return typeof error === 'object' && error !== null && 'message' in error && CORRUPTION.test(String(error.message));
 }

@@ -10,34 +10,32 @@ import { isCorruption, logWriteBufferBytes, openRocksDb, type RocksDbStore, type
 import { stretchFolder } from './stretch-folder';
 import { openWitnessFile, type FileWitness } from './witness-file';
 
-/** The newest stretch of the log lies in memory; each new one costs some syncs. */
+/** Maximum size of a log segment. The active segment is held in memory, and creating a segment costs several syncs. */
 const STRETCH_BYTES_MAX = 16 * 1024 * 1024;
-/** A stretch goes when its last block does, so the log between two snapshots is to have several. */
+/** A log segment can be deleted only when all its blocks are obsolete, so each snapshot interval should span several segments. */
 const STRETCHES_PER_SNAPSHOT = 8;
 
-/** The disk of one replica. */
+/** The persistent stores of a replica. */
 export interface Stores {
   readonly log: KeyValueStore;
   readonly snapshots: KeyValueStore;
   readonly witness: WitnessFile;
   readonly journal?: JournalFile;
-  /** Call after the stores were read for the first time. If the process ends before that, the next start probes them. */
+  /** Call after the initial read of the stores. If the process exits before that, the next startup probes them for corruption. */
   readonly markStarted?: () => void;
 }
 
 export interface OpenOptions {
   /** Called after a corrupted store was renamed. */
   readonly onSetAside?: (event: { readonly store: StoreUse; readonly movedTo: string; readonly reason: string }) => void;
-  /** Probes the stores even if the previous start was not interrupted. For commands that no supervisor restarts. */
+  /** Probe the stores even if the previous startup was not interrupted. For commands that no supervisor restarts. */
   readonly alwaysProbe?: boolean;
 }
 
 /**
- * The disk of one replica, below its data folder: `log` and `snapshots`, each a RocksDB, and the files `witness` and,
- * on Linux, `journal`.
- * Rejects where the native binding cannot be loaded or a store cannot be opened.
- *
- * `onFailure`: the disk failed; the process must end.
+ * Opens the stores in a data directory: the RocksDB databases `log` and `snapshots`, the tail marker file `witness` and, on Linux, the
+ * `journal` file. Rejects if the native binding cannot be loaded or a store cannot be opened.
+ * `onFailure` reports a later disk failure, after which the process must exit.
  */
 export async function openStores(
   dataDir: string,
@@ -47,7 +45,7 @@ export async function openStores(
 ): Promise<Stores> {
   const obstacle = ensureNativeBinding();
   if (obstacle !== null) throw new Error(obstacle);
-  // The data may hold secrets of the znodes' owners.
+  // Restrict access, because znodes may contain secrets.
   mkdirSync(dataDir, { recursive: true, mode: 0o700 });
   const logMarker = new OpeningMarker(join(dataDir, 'log'));
   const snapshotsMarker = new OpeningMarker(join(dataDir, 'snapshots'));
@@ -57,7 +55,8 @@ export async function openStores(
     logMarker.clear();
     snapshotsMarker.clear();
   };
-  // All at once, and before this returns: each store reads its own write-ahead log on a thread of its own. Where one fails the process ends, and with it the others.
+  // Open all stores concurrently, so that each replays its write-ahead log on its own thread. If one fails, the process exits, so the
+  // others need no cleanup.
   const [log, snapshots, witness, journal] = await Promise.all([
     openOrSetAside(dataDir, 'log', logMarker, { ...options, onFailure }, (first, folder, onError) =>
       openLog(first, folder, snapshotEveryBytes / STRETCHES_PER_SNAPSHOT, onError),
@@ -86,10 +85,10 @@ function openJournal(dataDir: string): Promise<FileJournal> {
 }
 
 /**
- * A RocksDB whose own files are corrupt cannot be mended from within. It is set aside, never deleted, and a new one
- * takes its place: with the witness file beside it an empty log is not taken for a new volume (packages/storage).
- * Corruption that a running store meets ends the process; a mark tells the next start about it.
- * Corruption that crashes RocksDB leaves only the opening marker, as a kill does; a probe tells the two apart.
+ * Opens a store. If it is corrupted, renames it (never deletes it) and creates an empty one. The tail marker prevents an empty log from
+ * being mistaken for a new data directory (see packages/storage).
+ * Corruption found at run time terminates the process and leaves an `.is-corrupt` file for the next startup. Corruption that crashes
+ * RocksDB leaves only the opening marker, just as a kill does, so a probe distinguishes the two.
  */
 async function openOrSetAside(
   dataDir: string,
@@ -131,7 +130,7 @@ async function openOrSetAside(
   }
 }
 
-/** Returns an unused name, also if an operator has deleted some of the earlier directories. */
+/** Returns an unused directory name, even if an operator has deleted some earlier ones. */
 function nextCorruptFolder(dataDir: string, use: StoreUse): string {
   const pattern = new RegExp(`^${use}\\.corrupt-(\\d+)$`);
   const numbers = readdirSync(dataDir).map((name) => Number(pattern.exec(name)?.[1] ?? 0));
@@ -145,7 +144,7 @@ function openOne(folder: string, use: StoreUse, onFailure: (error: Error) => voi
 }
 
 function openLog(first: RocksDbStore, folder: string, bytesMax: number, onFailure: (error: Error) => void): Promise<KeyValueStore> {
-  // A stretch ends well before its write buffer is full, so it is never flushed.
+  // A log segment ends well before its write buffer is full, so it is never flushed.
   const stretchBytes = Math.ceil(Math.min(STRETCH_BYTES_MAX, bytesMax, logWriteBufferBytes(folder) / 2));
   const stretches = stretchFolder(folder, 2 * stretchBytes, onFailure);
   return new Promise((resolve, reject) => {

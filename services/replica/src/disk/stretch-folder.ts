@@ -8,13 +8,15 @@ const NAME = /^stretch-([1-9][0-9]*)$/;
 const NO_ROOM = /No space left|quota exceeded|Too many open files|No file descriptors/i;
 const WHOLE = { recursive: true, force: true };
 
-/** The stretches of a log: each a RocksDB in a folder of its own, within the folder of the log, whose lock must be held. */
+/**
+ * Manages the log segments on disk. Each is a RocksDB database in a subdirectory of the log directory. The caller must hold the log's lock.
+ */
 export function stretchFolder(log: string, writeBufferSize: number, onFailure: (error: Error) => void): StretchFolder {
   const pathOf = (number: number): string => join(log, `stretch-${number}`);
   const numbers: number[] = [];
   for (const number of numbersIn(log)) {
     if (holdsData(pathOf(number))) numbers.push(number);
-    // Half made or half removed, it might not open.
+    // Delete a partially created or partially removed segment, because it might fail to open.
     else rmSync(pathOf(number), WHOLE);
   }
   return {
@@ -29,7 +31,7 @@ export function stretchFolder(log: string, writeBufferSize: number, onFailure: (
     },
     read(number, done) {
       openRocksDb(pathOf(number), { writeBufferSize, readOnly: true }, onFailure, (error, store) => {
-        // RocksDB has many words for files that are missing or make no sense. Only a failing disk is an error.
+        // RocksDB has many messages for missing or corrupted files. Treat everything except a disk I/O failure as a lost segment.
         const isLost = error !== null && (!error.message.startsWith('IO error') || error.message.includes('No such file'));
         done(isLost ? null : error, store);
       });

@@ -1,6 +1,6 @@
 import { close, constants, fsync, open } from 'node:fs';
 
-/** Makes the names in a folder durable. */
+/** Calls fsync on a directory, to make its entries durable. */
 export function syncFolder(folder: string, done: (error: Error | null) => void): void {
   open(folder, constants.O_RDONLY, (openError, fd) => {
     if (openError !== null) return done(openError);

@@ -2,7 +2,7 @@ import { statfs } from 'node:fs';
 import type { DiskSpace } from '@grove/engine';
 import { blockBytes } from './block-size';
 
-/** The space on the volume of a folder that this process may still fill: what is kept for root does not count. */
+/** Reports the free space on a directory's file system, excluding the space reserved for root. */
 export function volumeSpace(folder: string): DiskSpace {
   return {
     freeBytes: (done) => {

@@ -4,8 +4,8 @@ import { crc32c, type WitnessFile } from '@grove/storage';
 import { syncFolder } from './sync-folder';
 
 /**
- * The witness file: two slots, each in a page of its own, so that a torn write harms one of them. A slot is
- * magic "GRVS" (4), counter (8), length (4), content, and CRC32C of all before it (4), little-endian.
+ * The tail marker file has two slots on separate pages, so that a torn write damages only one. Slot layout, little-endian: magic "GRVS" (4
+ * bytes), counter (8), length (4), content, and a CRC32C of the preceding bytes (4).
  */
 const SLOT_BYTES = 4096;
 const FILE_BYTES = 2 * SLOT_BYTES;
@@ -39,15 +39,15 @@ function openSlot(bytes: Buffer): { readonly counter: number; readonly content: 
   return { counter: Number(bytes.readBigUInt64LE(4)), content: new Uint8Array(bytes.subarray(HEADER_BYTES, end)) };
 }
 
-/** Opens the file, or makes it with both slots empty, and its name durable. */
+/** Opens the tail marker file, or creates it with two empty slots, and syncs its directory. */
 export function openWitnessFile(path: string, done: (error: Error | null, file: FileWitness | null) => void): void {
   open(path, constants.O_RDWR | constants.O_CREAT, 0o600, (openError, fd) => {
     if (openError !== null) return done(openError, null);
     const fail = (error: Error): void => close(fd, () => done(error, null));
-    // To its full size once: later syncs need no change of the inode.
+    // Set the full size now, so that later syncs do not need to update it.
     ftruncate(fd, FILE_BYTES, (sizeError) => {
       if (sizeError !== null) return fail(sizeError);
-      // Also makes durable what a killed process left in the page cache: the slot read next is then the synced one.
+      // This also flushes anything that a killed process left in the page cache, so the slot read next is durable.
       fsync(fd, (syncError) => {
         if (syncError !== null) return fail(syncError);
         syncFolder(dirname(path), (folderError) => {
@@ -81,8 +81,8 @@ function readSlots(fd: number, done: (error: Error | null, slots: Slots | null) 
 }
 
 /**
- * The witness port on a file. Every write goes to the slot that does not hold the last synced content: whatever
- * becomes of it, the synced one is still there. The first error is final.
+ * The file-backed tail marker. Each write goes to the slot that does not hold the last synced content, so a failed write cannot destroy
+ * that content. After the first error, all calls fail.
  */
 export class FileWitness implements WitnessFile {
   private content: Uint8Array | null;
@@ -112,7 +112,7 @@ export class FileWitness implements WitnessFile {
     if (this.queue.length === 1) this.writeHead();
   }
 
-  /** After the writes given before it. */
+  /** Closes the file after pending writes complete. */
   close(done: Done): void {
     if (this.failure !== null) return process.nextTick(done, this.failure);
     this.closing = done;

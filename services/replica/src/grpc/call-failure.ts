@@ -1,34 +1,37 @@
 import { encodeStatusDetails, errorName, grpcStatusOf } from '@grove/wire';
 import type { CallFailure } from './grpc-call';
 
-/** Of the path, and of the words, in UTF-8. Headers are bounded in every HTTP/2 stack (often 8 KiB in all, in which each byte outside of ASCII counts threefold), paths are not. */
+/**
+ * Maximum UTF-8 size of the path and of the message in an error. HTTP/2 implementations often limit headers to 8 KiB, and percent-encoding
+ * triples each non-ASCII byte.
+ */
 const textBytesMax = 512;
 
-/** The same bound for the results of a failed multi: a longer list is left out, and its failing part alone told. */
+/** Maximum size of a failed multi's results in an error. Larger results are omitted, and only the failing operation is reported. */
 const multiResponseBytesMax = 2_048;
 
-/** What a client that was turned away for load is told to wait where nobody knows better. */
+/** Default retry delay suggested to a throttled client. */
 export const retryAfterMs = 1_000;
 
 export interface FailureFacts {
-  /** One of ErrorCode. */
+  /** An ErrorCode value. */
   readonly code: number;
-  /** In words; may be empty. */
+  /** Human-readable description. May be empty. */
   readonly message: string;
-  /** The znode that it is about; empty where there is none. */
+  /** Path of the affected znode, or empty if there is none. */
   readonly path: string;
-  /** The zxid of the write or of the state that was read; 0 where there is none. */
+  /** The zxid of the write or of the state that was read, or 0 if there is none. */
   readonly zxid: number;
-  /** Where the caller should wait before trying again; else 0. */
+  /** How long the caller should wait before retrying, or 0. */
   readonly retryAfterMs: number;
-  /** Of a failed multi: its failing part, from 0, and its encoded MultiResponse. */
+  /** For a failed multi: the zero-based index of the failing operation, and the encoded MultiResponse. */
   readonly multi?: { readonly part: number; readonly response: Uint8Array };
 }
 
 /**
- * What a unary call or a Watch ends with: a gRPC status that carries a google.rpc.ErrorInfo in
- * `grpc-status-details-bin` (reason: the name of the code; domain: grove; metadata: path, zxid, part), a RetryInfo
- * where it was throttled, and a failed multi's MultiResponse where it is short.
+ * Builds the gRPC status of a failed unary call or Watch. `grpc-status-details-bin` contains a google.rpc.ErrorInfo (reason: the error
+ * name; domain: grove; metadata: path, zxid, part). It also contains a RetryInfo if the call was throttled, and a failed multi's
+ * MultiResponse if that is small enough.
  */
 export function callFailure(facts: FailureFacts): CallFailure {
   const code = grpcStatusOf(facts.code);
@@ -54,7 +57,7 @@ function shortened(text: string): string {
   const bytes = Buffer.from(text);
   if (bytes.length <= textBytesMax) return text;
   let end = textBytesMax;
-  // Cut between characters: a byte that goes on with one begins with 10.
+  // Truncate at a character boundary. UTF-8 continuation bytes start with the bits 10.
   while (((bytes[end] ?? 0) & 0xc0) === 0x80) end -= 1;
   return `${bytes.toString('utf8', 0, end)}…`;
 }

@@ -6,12 +6,12 @@ import { callFailure, retryAfterMs } from './call-failure';
 import type { Call, CallHandler, Method } from './grpc-call';
 import type { StreamLimit } from './stream-limit';
 
-/** What a stream that the engine has ended may take to carry its last frames to the client. */
+/** Time allowed to deliver the remaining frames after the engine ends a stream. */
 const endGraceMs = 5_000;
-/** A client that has closed its half gets the answers under way; the stream ends when none came for this long. */
+/** After the client half-closes a stream, the stream ends once no response has been sent for this long. */
 const halfClosedIdleMs = 1_000;
 
-/** The Session RPC: frames go to the engine and come from it as bytes, in both directions untouched. */
+/** Implements the Session RPC. Frames pass between the client and the engine as unmodified bytes. */
 export class ClientFrontEnd {
   private readonly unwritten: TotalBacklog = { bytes: 0 };
 
@@ -30,7 +30,6 @@ export class ClientFrontEnd {
 
 const refused: CallHandler = { onMessage: () => undefined, onEnd: () => undefined, onGone: () => undefined };
 
-/** One client's stream. */
 class ClientStream implements CallHandler, ClientSink, Drained {
   readonly below = clientDrainedBytes;
   private readonly backlog: WriteBacklog;
@@ -58,7 +57,7 @@ class ClientStream implements CallHandler, ClientSink, Drained {
     if (this.engineKnows) this.stream.answerIfAlone?.();
   }
 
-  /** The backlog's word that there is room again. */
+  /** Called when the backlog has drained. */
   tell(): void {
     if (this.engineKnows) this.stream.drained?.();
   }
@@ -86,7 +85,7 @@ class ClientStream implements CallHandler, ClientSink, Drained {
     this.finish();
   }
 
-  /** Ends the stream behind its frames, or without them where the client does not read. */
+  /** Ends the stream after its pending frames, or aborts it if the client does not read them in time. */
   private finish(): void {
     this.clearTimer();
     this.timer = setTimeout(() => this.call.abort(), endGraceMs);
@@ -95,8 +94,8 @@ class ClientStream implements CallHandler, ClientSink, Drained {
   }
 
   /**
-   * The client will send no more, but may still wait for answers: many a generated client closes its half as soon
-   * as it has sent its requests.
+   * Handles a half-close. The client may still be waiting for responses, because many generated clients half-close right after sending
+   * their requests.
    */
   onEnd(): void {
     if (!this.engineKnows) return;

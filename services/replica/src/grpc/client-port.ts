@@ -2,12 +2,12 @@ import type { Configuration } from '../configuration/configuration';
 import { reportFault } from '../process/fault-scope';
 import { GrpcServer } from './grpc-server';
 
-/** A window of some hundred pipelined writes of a kilobyte fits. It bounds what is on its way in a stream and, in all, on a connection. */
+/** HTTP/2 flow control window per stream and per connection. It fits a few hundred pipelined 1 KiB writes. */
 const RECEIVE_WINDOW_BYTES = 256 * 1024;
-/** What a message that is only promised takes: very many can be. */
+/** Maximum memory allocated for a message before its bytes arrive, because a client can announce many messages. */
 const PROMISED_BYTES_MAX = 2_048;
 
-/** Where the calls of clients come from: connections of this process, or of its workers. */
+/** The source of client calls: this process's connections or those of its workers. */
 export type ClientPort = Omit<GrpcServer, 'adopt'>;
 
 export interface ClientPortSettings {
@@ -22,7 +22,7 @@ export function clientPort({ client, engine }: ClientPortSettings): GrpcServer {
       receiveWindowBytes: RECEIVE_WINDOW_BYTES,
       promisedBytesMax: PROMISED_BYTES_MAX,
       unfinished: { bytes: 0, bytesMax: engine.maxBacklogBytes },
-      // Above our own limit, so that what is only a little too large gets a typed error and not a broken stream.
+      // Higher than the engine's limit, so that a slightly oversized message gets a typed error instead of a broken stream.
       messageBytesMax: engine.maxFrameBytes * 2 + 1024 * 1024,
       callsMax: connectionStreamsMax,
       keepaliveMs,

@@ -1,4 +1,4 @@
-/** The services that clients call, by their full names. */
+/** Fully qualified names of the client-facing services. */
 export const clientServices = [
   'grove.v1.CoordinationService',
   'grove.v1.MaintenanceService',
@@ -6,7 +6,7 @@ export const clientServices = [
   'grove.v1.DiagnosticsService',
 ] as const;
 
-/** Methods that answer with a stream; all others of these services have one answer. */
+/** Methods with a streaming response. All other methods are unary. */
 export const streamingMethods: ReadonlySet<string> = new Set([
   '/grove.v1.CoordinationService/Session',
   '/grove.v1.CoordinationService/Watch',
@@ -14,10 +14,10 @@ export const streamingMethods: ReadonlySet<string> = new Set([
   '/grove.v1.RecipeService/FollowHolders',
 ]);
 
-/** Of these, the ones whose callers go on sending while they read. */
+/** Methods that stream in both directions. */
 export const twoWayMethods: ReadonlySet<string> = new Set(['/grove.v1.CoordinationService/Session']);
 
-/** Where a method is called (gRPC over HTTP/2, "Path"). */
+/** Returns a method's request path (see "Path" in the gRPC over HTTP/2 specification). */
 export function methodPath(service: string, method: string): string {
   return `/${service}/${method}`;
 }

@@ -17,7 +17,7 @@ import { operationCalls } from './unary-front-end';
 import { unaryMethod } from './unary-method';
 import { watchMethod } from './watch-front-end';
 
-/** Everything that clients see over gRPC: grove.v1, health and reflection. */
+/** The client-facing gRPC server: the grove.v1 services, health checking and reflection. */
 export class ClientServer {
   private readonly health = new Health();
   private readonly reflection: Reflection;
@@ -46,27 +46,27 @@ export class ClientServer {
     this.reflection = new Reflection(this.server);
   }
 
-  /** Methods of a service that is put together elsewhere. */
+  /** Registers the methods of a service that is implemented elsewhere. */
   add(service: (typeof clientServices)[number], methods: Readonly<Record<string, Method>>): void {
     for (const [name, method] of Object.entries(methods)) this.addMethod(methodPath(service, name), method);
   }
 
-  /** Hands on what comes to this port and is no call of gRPC. */
+  /** Sets the handler for non-gRPC requests on this port. */
   serveOthers(take: (request: OtherRequest) => CallEvents): void {
     this.server.serveOthers(take);
   }
 
-  /** What the health service says. */
+  /** Sets the status that the health service reports. */
   setServing(serving: boolean): void {
     for (const service of ['', ...clientServices]) this.health.set(service, serving);
   }
 
-  /** Answers the port. */
+  /** Starts listening and returns the bound port. */
   listen(host: string, port: number): Promise<number> {
     return this.server.listen(host, port);
   }
 
-  /** Connections wait, unanswered, until `open`. */
+  /** Accepts connections but does not serve them until `open` is called. */
   hold(): void {
     this.server.hold();
   }
@@ -75,18 +75,18 @@ export class ClientServer {
     this.server.open();
   }
 
-  /** Serves on, while clients that can be told only by answers hear that they are to go elsewhere. */
+  /** Keeps serving, but disables HTTP/1.1 keep-alive so that those clients reconnect elsewhere. */
   leave(): void {
     this.server.leave();
   }
 
-  /** Tells every client to call elsewhere and answers what still comes. Resolves when no call is left, at the latest after so long. */
+  /** Sends GOAWAY to all clients and serves the calls that still arrive. Resolves when no call remains, or after `msMax`. */
   drain(msMax: number): Promise<void> {
     this.reflection.close();
     return this.server.drain(msMax);
   }
 
-  /** Takes no new calls and waits for those under way, at most so long. */
+  /** Rejects new calls and waits up to `graceMs` for active ones. */
   close(graceMs: number): Promise<void> {
     this.reflection.close();
     return this.server.close(graceMs);

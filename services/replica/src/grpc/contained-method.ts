@@ -10,7 +10,7 @@ const INTERNAL_FAILURE = {
   details: "the replica failed while handling this call, which may or may not have taken effect; see the replica's log",
 } as const;
 
-/** Makes an exception in a method end only its call, with INTERNAL, whether it arrived by gRPC, as JSON or through a worker. */
+/** Wraps a method so that an exception fails only the current call, with INTERNAL. This applies to gRPC, JSON and relayed calls. */
 export function containedMethod(method: Method): Method {
   return (call) => {
     const scope: FaultScope = new FaultScope(() => {

@@ -1,35 +1,35 @@
-/** How late a call may be ended: its caller has mostly broken it off by then. */
+/** Timer resolution. A coarse one is enough, because clients usually cancel expired calls themselves. */
 const TICK_MS = 50;
 
 const unitMs: Readonly<Record<string, number>> = { H: 3_600_000, M: 60_000, S: 1_000, m: 1, u: 1e-3, n: 1e-6 };
 const DIGITS_MAX = 8;
 const timeoutText = /^\d+$/;
 
-/** `grpc-timeout`, up to eight digits and a unit, in milliseconds; null: it is none. */
+/** Parses a `grpc-timeout` value (up to eight digits and a unit) into milliseconds. Returns null if it is invalid. */
 export function timeoutMsOf(text: string): number | null {
   const unit = unitMs[text.slice(-1)];
   const digits = text.slice(0, -1);
   return unit === undefined || digits.length > DIGITS_MAX || !timeoutText.test(digits) ? null : Number(digits) * unit;
 }
 
-/** Something that ends by itself mostly, and else at its deadline. */
+/** An operation that is cancelled if it does not finish by its deadline. */
 export interface Expiring {
   readonly isOver: boolean;
-  /** By `performance.now()`. */
+  /** On the `performance.now()` clock. */
   readonly deadlineMs: number;
   expire(): void;
 }
 
-/** What is over is forgotten after so long at the latest. */
+/** Maximum time that a finished call stays referenced. */
 const KEPT_MS_MAX = 1_000;
 
 /**
- * Ends calls at their deadlines. Nearly all are over long before: one that is within a tick costs a place in a list, and no timer of its own. The others are looked
- * at once a second, and at their deadline.
+ * Expires calls at their deadlines, using one shared timer. Most calls finish within one tick and cost only a list entry. Longer calls are
+ * checked once per second and at their deadline.
  */
 export class Deadlines {
   private fresh: Expiring[] = [];
-  /** By the number of the tick behind which they are looked at. */
+  /** Calls to check later, keyed by tick number. */
   private readonly later = new Map<number, Expiring[]>();
   private tick = 0;
   private timer: NodeJS.Timeout | null = null;

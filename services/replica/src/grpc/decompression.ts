@@ -1,11 +1,11 @@
 import { gunzip, inflate } from 'node:zlib';
 
-/** What a message was: its bytes, or why there are none. */
+/** The decompressed message, or the reason for failure. */
 export type Decompressed = Buffer | 'too long' | 'malformed';
 
 type Decompress = typeof gunzip;
 
-/** By name, how messages may be compressed; null where they are not. */
+/** Supported message encodings and their decompressors. Null means uncompressed. */
 export const encodings: ReadonlyMap<string, Decompress | null> = new Map([
   ['identity', null],
   ['gzip', gunzip],
@@ -21,8 +21,8 @@ interface Task {
 }
 
 /**
- * Decompresses messages outside the event loop: few bytes can become very many, which takes long. One at a time, so that the other threads stay for storage; each
- * connection waits for its own, so there are as many here as connections at most.
+ * Decompresses messages off the event loop, because a small message can expand greatly. Only one task runs at a time, to leave the thread
+ * pool free for storage. A connection pauses while it waits, so the queue holds at most one task per connection.
  */
 export class Decompression {
   private tasks: Task[] = [];
@@ -47,7 +47,7 @@ export class Decompression {
     });
   }
 
-  /** The next one that somebody still waits for. */
+  /** Returns the next task whose call is still active. */
   private take(): Task | undefined {
     for (let task = this.tasks[this.head]; task !== undefined; task = this.tasks[this.head]) {
       this.head += 1;
@@ -62,5 +62,5 @@ export class Decompression {
   }
 }
 
-/** Memory of one step: a message is mostly one. */
+/** zlib's output chunk size. Most messages fit in one chunk. */
 const CHUNK_BYTES = 16_384;

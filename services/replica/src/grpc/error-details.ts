@@ -1,20 +1,20 @@
 import { ByteWriter } from '@grove/wire';
 
-/** Types of fields, by their numbers in descriptor.proto. */
+/** Field type numbers from descriptor.proto. */
 const Type = { int64: 3, int32: 5, string: 9, message: 11, bytes: 12 } as const;
 const Label = { optional: 1, repeated: 3 } as const;
 
 interface Field {
   readonly name: string;
   readonly type: keyof typeof Type;
-  /** Of a message: its full name. */
+  /** For a message field, the fully qualified type name. */
   readonly of?: string;
   readonly isRepeated?: boolean;
 }
 
 interface Message {
   readonly name: string;
-  /** In the order of their numbers, from 1. */
+  /** Ordered by field number, starting at 1. */
   readonly fields: readonly Field[];
   readonly nested?: readonly Message[];
   readonly isMapEntry?: boolean;
@@ -29,7 +29,7 @@ interface File {
 
 const text = (name: string): Field => ({ name, type: 'string' });
 
-/** What the status of a failed call may carry in `grpc-status-details-bin` (`call-failure.ts`) beside messages of Grove's own. */
+/** Descriptors of the standard types that `call-failure.ts` puts in `grpc-status-details-bin`. */
 const files: readonly File[] = [
   {
     name: 'google/protobuf/any.proto',
@@ -83,7 +83,7 @@ const files: readonly File[] = [
   },
 ];
 
-/** Those files as encoded FileDescriptorProtos, which reflection serves to tools that show errors decoded. */
+/** Returns the error detail types as encoded FileDescriptorProtos. Reflection serves them so that tools can decode errors. */
 export function errorDetailFiles(): readonly Buffer[] {
   return files.map((file) => {
     const writer = new ByteWriter();

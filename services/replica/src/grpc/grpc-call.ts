@@ -5,38 +5,41 @@ import { encodeStatusMessage } from '../connections/status-message';
 import { timeoutMsOf, type Deadlines, type Expiring } from './deadlines';
 import { encodings, type Decompressed, type Decompression } from './decompression';
 
-/** What a method does with a call that was made of it. */
+/** Receives the events of one call. */
 export interface CallHandler {
-  /** The next message. It may be kept. */
+  /** Called for each request message. The handler may retain the buffer. */
   onMessage(message: Buffer): void;
-  /** The caller will send no more. */
+  /** Called when the client half-closes the call. */
   onEnd(): void;
-  /** The call is over: it was ended, or broken off, or its connection is gone. Comes once. */
+  /** Called exactly once, when the call has finished, was cancelled or lost its connection. */
   onGone(): void;
 }
 
-/** A call as its method sees it, whatever protocol it came by. */
+/** A method's view of a call, independent of the transport protocol. */
 export interface Call {
-  /** What the connection proves of who calls. */
+  /** The caller's identities and credentials. */
   readonly caller: Caller;
-  /** `message` belongs to the call until `written`, which comes when it has left the process, or never will, in the order of the messages. */
+  /**
+   * Sends a message. The call owns `message` until `written` is called, after the message has left the process or was discarded. Callbacks
+   * run in write order.
+   */
   write(message: Uint8Array, written?: () => void): void;
-  /** Nothing more will be written in this turn: no need to wait for it. */
+  /** Sends pending messages now instead of at the end of this event loop iteration. */
   flush?(): void;
-  /** Ends the call behind what was sent, as one that did what it was to do. */
+  /** Ends the call with OK after all pending messages. */
   end(): void;
-  /** Ends the call behind what was sent. */
+  /** Ends the call with an error after all pending messages. */
   fail(failure: CallFailure): void;
-  /** Ends the call at once and forgets what it has not yet sent. */
+  /** Ends the call immediately and discards pending messages. */
   abort(): void;
 }
 
-/** Takes a call in. It may be over when this returns. */
+/** Handles a new call. The call may already have finished when this returns. */
 export type Method = (call: Call) => CallHandler;
 
-/** How a call ends that did not do what it was to do. */
+/** The status of a failed call. */
 export interface CallFailure {
-  /** gRPC's status code. */
+  /** The gRPC status code. */
   readonly code: number;
   readonly details: string;
   /** An encoded google.rpc.Status. */
@@ -51,33 +54,33 @@ const okFields: readonly HeaderField[] = [{ name: 'grpc-status', value: String(G
 
 const acceptedEncodings: HeaderField = { name: 'grpc-accept-encoding', value: [...encodings.keys()].join(',') };
 
-/** Why a message is not taken, as the table of gRPC's status codes has it. */
+/** Statuses for rejected messages, following gRPC's table of status codes. */
 const faults: { readonly [Fault in Exclude<MessageFault, 'too long'>]: CallFailure } = {
   malformed: { code: GrpcStatus.INTERNAL, details: 'bytes that are no message of gRPC' },
   'cut off': { code: GrpcStatus.INTERNAL, details: 'a call that ends within a message' },
   'no room': { code: GrpcStatus.RESOURCE_EXHAUSTED, details: 'this replica has no room for the message now' },
 };
 
-/** Of what a stranger says, repeated to him. */
+/** Maximum length of client input quoted in an error message. */
 const PATH_LETTERS_MAX = 256;
 
 const nobody: CallHandler = { onMessage: () => undefined, onEnd: () => undefined, onGone: () => undefined };
 
-/** What all calls of a server share. */
+/** Dependencies shared by all calls of a server. */
 export interface CallSurroundings {
   readonly messageBytesMax: number;
   readonly decompression: Decompression;
   readonly deadlines: Deadlines;
 }
 
-/** A gRPC call at the server ("gRPC over HTTP/2"): messages stay bytes, an end has a status. */
+/** The server side of a gRPC call, as defined by the gRPC over HTTP/2 specification. Messages are not decoded here. */
 export class GrpcCall implements Call, CallEvents, Expiring {
   isOver = false;
   deadlineMs = Infinity;
   private handler = nobody;
   private hasAnswered = false;
   private encoding = 'identity';
-  /** What came behind a message that is being decompressed; null: none is. */
+  /** Events queued behind a message that is being decompressed, or null if no decompression is in progress. */
   private behind: (() => void)[] | null = null;
 
   constructor(
@@ -86,7 +89,7 @@ export class GrpcCall implements Call, CallEvents, Expiring {
     private readonly surroundings: CallSurroundings,
   ) {}
 
-  /** Hands the call to its method; undefined: there is none. */
+  /** Dispatches the call to `method`, which is undefined for an unknown path. */
   begin(method: Method | undefined, path: string, headers: Headers): void {
     const encoding = headers.get('grpc-encoding') ?? 'identity';
     const timeout = headers.get('grpc-timeout');
@@ -104,7 +107,7 @@ export class GrpcCall implements Call, CallEvents, Expiring {
     }
   }
 
-  /** False: the call is over. */
+  /** Applies the `grpc-timeout` header. Returns false if that ended the call. */
   private keepDeadline(timeout: string): boolean {
     const timeoutMs = timeoutMsOf(timeout);
     if (timeoutMs === null) {
@@ -117,7 +120,7 @@ export class GrpcCall implements Call, CallEvents, Expiring {
     return timeoutMs > 0;
   }
 
-  /** The caller waits no longer. What waits until he reads is forgotten, his status too. */
+  /** Fails the call with DEADLINE_EXCEEDED. If the client is not reading, discards all pending output, including the status. */
   expire(): void {
     this.fail({ code: GrpcStatus.DEADLINE_EXCEEDED, details: 'the deadline of the call has passed' });
     if (this.isOver) return;
@@ -157,7 +160,7 @@ export class GrpcCall implements Call, CallEvents, Expiring {
     else this.behind.push(() => this.onMessage(message));
   }
 
-  /** What is behind it waits, and nothing more of the connection is read meanwhile. */
+  /** Decompresses a message. Until that finishes, later events are queued and the connection is not read. */
   onCompressed(message: Buffer): void {
     if (this.behind !== null) {
       this.behind.push(() => this.onCompressed(message));
@@ -234,8 +237,8 @@ function failureFields({ code, details, status }: CallFailure): HeaderField[] {
 }
 
 /**
- * A method whose calls have one request. `open` is called with it, when the caller has sent all; what it answers is told when
- * the call is over.
+ * Creates a method that takes exactly one request. `open` runs after the client half-closes, and the handler that it returns is notified
+ * when the call ends.
  */
 export function singleRequest(open: (request: Buffer, call: Call) => Pick<CallHandler, 'onGone'> | null): Method {
   return (call) => new SingleRequest(call, open);

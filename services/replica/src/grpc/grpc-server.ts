@@ -13,33 +13,33 @@ import { Decompression } from './decompression';
 import { GrpcCall, type CallSurroundings, type Method } from './grpc-call';
 
 const HANDSHAKE_MS_MAX = 30_000;
-/** Clients send frames of 16 KiB whatever they may; what is put together before it is looked at stays small. */
+/** Maximum HTTP/2 frame size. Clients send 16 KiB frames in practice, and a small limit bounds the data buffered before parsing. */
 const FRAME_BYTES_MAX = 65_536;
 const isGrpc = /^application\/grpc($|[+;])/;
 
-/** A request that is no call of gRPC, by HTTP/2 or HTTP/1.1. */
+/** A non-gRPC request over HTTP/2 or HTTP/1.1. */
 export interface OtherRequest {
   readonly call: ByteCall;
   readonly headers: Headers;
-  /** It had more header fields than are taken. */
+  /** True if the headers exceeded the limit and were truncated. */
   readonly isCut: boolean;
-  /** Its client sends all, then reads. */
+  /** True for HTTP/1.1, whose clients send the entire request before reading the response. */
   readonly isHttp1: boolean;
   readonly caller: Caller;
-  /** The largest message that is taken. */
+  /** Maximum accepted message size, in bytes. */
   readonly messageBytesMax: number;
-  /** By its path; undefined: there is none. */
+  /** Looks up a method by path. Returns undefined if there is none. */
   readonly methodOf: (path: string) => Method | undefined;
 }
 
-/** A gRPC server on one address, by an HTTP/2 of our own. Its methods are known by their paths, and their messages stay bytes. */
+/** A gRPC server on Grove's own HTTP/2 implementation. Methods are registered by path and receive messages as bytes. */
 export class GrpcServer {
   private readonly methods = new Map<string, Method>();
   private readonly acceptor: ConnectionAcceptor;
   private readonly connections = new Set<Connection>();
-  /** Those that have not said yet what they speak. */
+  /** Connections whose protocol has not been detected yet. */
   private readonly silent = new Set<Socket>();
-  /** Made for the first client that speaks it. */
+  /** Created when the first HTTP/1.1 client connects. */
   private http1: Http1Server | null = null;
   private readonly options: ConnectionOptions;
   private readonly turns = new ReadingTurns();
@@ -58,17 +58,17 @@ export class GrpcServer {
     this.acceptor = new ConnectionAcceptor({ connectionsMax, tls: tlsOptions }, (socket) => this.take(socket));
   }
 
-  /** `path`: `/package.Service/Method`. */
+  /** Registers a method at a path of the form `/package.Service/Method`. */
   add(path: string, method: Method): void {
     this.methods.set(path, method);
   }
 
-  /** What is no call of gRPC is refused until somebody takes it. */
+  /** Sets the handler for non-gRPC requests, which are rejected by default. */
   serveOthers(take: (request: OtherRequest) => CallEvents): void {
     this.takeOther = take;
   }
 
-  /** Answers the port. An IPv6 host may come with or without brackets. */
+  /** Starts listening and returns the bound port. An IPv6 host may be given with or without brackets. */
   listen(host: string, port: number): Promise<number> {
     return this.acceptor.listen(host, port);
   }
@@ -78,7 +78,7 @@ export class GrpcServer {
     this.acceptor.take(socket.pause());
   }
 
-  /** Connections that come before `open` wait, unanswered: a client counts them as not yet made. */
+  /** Accepts connections but does not serve them until `open` is called. Clients see them as still connecting. */
   hold(): void {
     this.acceptor.hold();
   }
@@ -87,15 +87,15 @@ export class GrpcServer {
     this.acceptor.open();
   }
 
-  /** Serves on, and has clients by HTTP/1.1 connect anew for each request: nothing else tells them to go elsewhere. */
+  /** Keeps serving, but closes HTTP/1.1 connections after each response so that their clients reconnect elsewhere. */
   leave(): void {
     this.isLeaving = true;
     this.http1?.leave();
   }
 
   /**
-   * Takes no new connections and tells every client to call elsewhere. What they send before they have heard it is answered. Resolves when no call is left, at the
-   * latest after so long.
+   * Stops accepting connections and sends GOAWAY to all clients. Calls sent before a client receives it are still served. Resolves when no
+   * call remains, or after `msMax`.
    */
   async drain(msMax: number): Promise<void> {
     this.acceptor.stopListening();
@@ -112,7 +112,7 @@ export class GrpcServer {
     if (timer !== null) clearTimeout(timer);
   }
 
-  /** Takes no new calls, waits for those under way, at most so long, then cuts what is left. */
+  /** Rejects new calls, waits up to `graceMs` for active ones, and then destroys the remaining connections. */
   close(graceMs: number): Promise<void> {
     return new Promise((resolve) => {
       const timer = setTimeout(() => this.acceptor.cut(), graceMs);
@@ -169,12 +169,12 @@ export class GrpcServer {
       onClosed: () => this.connections.delete(connection),
     });
     this.connections.add(connection);
-    // Its handshake was under way when the others were told.
+    // This connection was still in its handshake when draining began.
     if (this.isClosing) connection.drain();
   }
 }
 
-/** A request that is none of gRPC: it gets a status of HTTP when it has come whole. */
+/** Rejects a non-gRPC request with an HTTP status. */
 class OtherCall implements CallEvents {
   constructor(
     private readonly call: ByteCall,
@@ -194,6 +194,6 @@ class OtherCall implements CallEvents {
   }
 
   onLost(): void {
-    // Nothing is kept of it.
+    // There is nothing to clean up.
   }
 }

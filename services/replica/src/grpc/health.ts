@@ -8,8 +8,8 @@ const SERVICE = 'grpc.health.v1.Health';
 const ServingStatus = { serving: 1, notServing: 2, serviceUnknown: 3 } as const;
 
 /**
- * grpc.health.v1, by hand: it is three methods of two fields, and the library for it loads a parser of protocol files, which takes a sixth of a
- * start.
+ * Implements grpc.health.v1. The standard library for it is not used because it loads a .proto parser, which accounts for a sixth of the
+ * startup time.
  */
 export class Health {
   private readonly statuses = new Map<string, number>();
@@ -49,7 +49,7 @@ export class Health {
     );
   }
 
-  /** The empty name stands for the server as a whole. */
+  /** Sets a service's status. The empty name means the entire server. */
   set(service: string, serving: boolean): void {
     const status = serving ? ServingStatus.serving : ServingStatus.notServing;
     this.statuses.set(service, status);
@@ -64,7 +64,7 @@ function answer(call: Call, message: Uint8Array): void {
   call.end();
 }
 
-/** Field 1 of a HealthCheckRequest; null where the message is malformed. */
+/** Returns the `service` field of a HealthCheckRequest, or null if the message is malformed. */
 function serviceOf(request: Uint8Array): string | null {
   const reader = new ByteReader(request);
   let name: Uint8Array = new Uint8Array(0);
@@ -81,7 +81,7 @@ function response(status: number): Uint8Array {
   return writer.take();
 }
 
-/** HealthListResponse: a map from names to responses. */
+/** Encodes a HealthListResponse. */
 function list(statuses: ReadonlyMap<string, number>): Uint8Array {
   const writer = new ByteWriter();
   for (const [name, status] of statuses) {

@@ -19,7 +19,7 @@ import { statusReport } from '../process/status-report';
 import type { UnaryHandler, UnaryReply } from './unary-method';
 import { whenPermitted } from './when-permitted';
 
-/** grove.v1.MaintenanceService. */
+/** Returns the handlers of grove.v1.MaintenanceService, keyed by method name. */
 export function maintenanceCalls(engine: EngineApi): Readonly<Record<string, UnaryHandler>> {
   return {
     Status: (bytes, reply) => {
@@ -67,7 +67,7 @@ export function maintenanceCalls(engine: EngineApi): Readonly<Record<string, Una
   };
 }
 
-/** The engine does not know the version of the software, which the header tells. */
+/** Adds the software version, which the engine does not know, to the snapshot header. */
 function withVersion(sink: PartSink): PartSink {
   let isFirst = true;
   return {

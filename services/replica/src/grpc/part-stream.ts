@@ -4,17 +4,17 @@ import { WriteBacklog } from '../connections/write-backlog';
 import { callFailure } from './call-failure';
 import type { Call } from './grpc-call';
 
-/** What a call that has failed may take to carry its last parts to the caller. */
+/** Time allowed to deliver the remaining parts after a call fails. */
 const endGraceMs = 5_000;
 
-/** A call that is answered by a stream of parts, as fast as the caller takes them. */
+/** Streams a response in parts, with backpressure from the client. */
 export class PartStream implements PartSink {
   private readonly backlog: WriteBacklog;
   private readonly source: { cancel(): void };
   private hasEnded = false;
   private timer: NodeJS.Timeout | null = null;
 
-  /** `ended` hears once with which code, but where the caller leaves before. */
+  /** `ended` is called once with the result code, unless the client disconnects first. */
   constructor(
     private readonly call: Call,
     private readonly ended: (code: number) => void,
