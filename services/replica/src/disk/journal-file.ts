@@ -66,7 +66,7 @@ function readWhole(fd: number, byteLength: number, done: (error: Error | null, c
 function writeWhole(fd: number, bytes: Uint8Array, offset: number, done: Done): void {
   write(fd, bytes, 0, bytes.length, offset, (error, count) => {
     if (error !== null || count === bytes.length) return done(error);
-    if (count === 0) return done(new Error('nothing of the journal was written'));
+    if (count === 0) return done(new Error('a journal write made no progress'));
     writeWhole(fd, bytes.subarray(count), offset + count, done);
   });
 }
@@ -88,7 +88,7 @@ export class FileJournal implements JournalFile {
   read(done: (error: Error | null, content: Uint8Array) => void): void {
     const { content } = this;
     this.content = null;
-    const error = this.failure ?? (content === null ? new Error('the journal was read already') : null);
+    const error = this.failure ?? (content === null ? new Error('the journal has already been read') : null);
     process.nextTick(done, error, content ?? new Uint8Array(0));
   }
 

@@ -71,7 +71,7 @@ export async function openStores(
 function openWitness(dataDir: string): Promise<FileWitness> {
   return new Promise((resolve, reject) => {
     openWitnessFile(join(dataDir, 'witness'), (error, file) =>
-      file === null ? reject(error ?? new Error('no witness file')) : resolve(file),
+      file === null ? reject(error ?? new Error('failed to open the tail marker file')) : resolve(file),
     );
   });
 }
@@ -79,7 +79,7 @@ function openWitness(dataDir: string): Promise<FileWitness> {
 function openJournal(dataDir: string): Promise<FileJournal> {
   return new Promise((resolve, reject) => {
     openJournalFile(join(dataDir, 'journal'), JOURNAL_PAGES, (error, file) =>
-      file === null ? reject(error ?? new Error('no journal')) : resolve(file),
+      file === null ? reject(error ?? new Error('failed to open the journal')) : resolve(file),
     );
   });
 }
@@ -139,7 +139,7 @@ function nextCorruptFolder(dataDir: string, use: StoreUse): string {
 
 function openOne(folder: string, use: StoreUse, onFailure: (error: Error) => void): Promise<RocksDbStore> {
   return new Promise((resolve, reject) => {
-    openRocksDb(folder, use, onFailure, (error, store) => (store === null ? reject(error ?? new Error('no store')) : resolve(store)));
+    openRocksDb(folder, use, onFailure, (error, store) => (store === null ? reject(error ?? new Error('failed to open the store')) : resolve(store)));
   });
 }
 
@@ -149,7 +149,7 @@ function openLog(first: RocksDbStore, folder: string, bytesMax: number, onFailur
   const stretches = stretchFolder(folder, 2 * stretchBytes, onFailure);
   return new Promise((resolve, reject) => {
     StretchedStore.open(first, stretches, { stretchBytes, level: Feature.logStretches, onFailure }, (error, store) =>
-      store === null ? first.close(() => reject(error ?? new Error('no store'))) : resolve(store),
+      store === null ? first.close(() => reject(error ?? new Error('failed to open the log store'))) : resolve(store),
     );
   });
 }

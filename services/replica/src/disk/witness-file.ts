@@ -53,7 +53,7 @@ export function openWitnessFile(path: string, done: (error: Error | null, file: 
         syncFolder(dirname(path), (folderError) => {
           if (folderError !== null) return fail(folderError);
           readSlots(fd, (readError, slots) => {
-            if (readError !== null || slots === null) return fail(readError ?? new Error('no slots'));
+            if (readError !== null || slots === null) return fail(readError ?? new Error('failed to read the tail marker slots'));
             done(null, new FileWitness(fd, slots));
           });
         });
@@ -106,7 +106,7 @@ export class FileWitness implements WitnessFile {
   }
 
   write(content: Uint8Array, sync: boolean, done: Done): void {
-    if (content.length > WITNESS_CONTENT_BYTES_MAX) throw new RangeError(`a witness of ${content.length} bytes`);
+    if (content.length > WITNESS_CONTENT_BYTES_MAX) throw new RangeError(`the tail marker is too large: ${content.length} bytes`);
     if (this.failure !== null) return process.nextTick(done, this.failure);
     this.queue.push({ content, sync, done });
     if (this.queue.length === 1) this.writeHead();
@@ -127,7 +127,7 @@ export class FileWitness implements WitnessFile {
     const bytes = sealSlot(this.counter, head.content);
     write(this.fd, bytes, 0, bytes.length, slot * SLOT_BYTES, (error, written) => {
       if (error !== null) return this.fail(error);
-      if (written !== bytes.length) return this.fail(new Error(`${written} of ${bytes.length} bytes of the witness were written`));
+      if (written !== bytes.length) return this.fail(new Error(`short write to the tail marker file: ${written} of ${bytes.length} bytes`));
       if (!head.sync) return this.headDone(head);
       fdatasync(this.fd, (syncError) => {
         if (syncError !== null) return this.fail(syncError);
@@ -147,7 +147,7 @@ export class FileWitness implements WitnessFile {
 
   private closeNow(done: Done): void {
     this.closing = null;
-    this.failure = new Error('the witness file is closed');
+    this.failure = new Error('the tail marker file is closed');
     close(this.fd, (error) => done(error ?? null));
   }
 

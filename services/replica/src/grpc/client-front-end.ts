@@ -23,7 +23,7 @@ export class ClientFrontEnd {
 
   readonly open: Method = (call) => {
     if (this.limit.enter()) return new ClientStream(call, this.engine, this.metrics, this.unwritten, () => this.limit.leave());
-    call.fail(callFailure({ code: ErrorCode.THROTTLEDOP, message: 'too many streams at this replica', path: '', zxid: 0, retryAfterMs }));
+    call.fail(callFailure({ code: ErrorCode.THROTTLEDOP, message: 'too many streams on this replica', path: '', zxid: 0, retryAfterMs }));
     return refused;
   };
 }

@@ -56,9 +56,9 @@ const acceptedEncodings: HeaderField = { name: 'grpc-accept-encoding', value: [.
 
 /** Statuses for rejected messages, following gRPC's table of status codes. */
 const faults: { readonly [Fault in Exclude<MessageFault, 'too long'>]: CallFailure } = {
-  malformed: { code: GrpcStatus.INTERNAL, details: 'bytes that are no message of gRPC' },
-  'cut off': { code: GrpcStatus.INTERNAL, details: 'a call that ends within a message' },
-  'no room': { code: GrpcStatus.RESOURCE_EXHAUSTED, details: 'this replica has no room for the message now' },
+  malformed: { code: GrpcStatus.INTERNAL, details: 'malformed gRPC message' },
+  'cut off': { code: GrpcStatus.INTERNAL, details: 'the request ended in the middle of a message' },
+  'no room': { code: GrpcStatus.RESOURCE_EXHAUSTED, details: 'this replica has no buffer space for the message; retry later' },
 };
 
 /** Maximum length of client input quoted in an error message. */
@@ -97,7 +97,7 @@ export class GrpcCall implements Call, CallEvents, Expiring {
     if (method === undefined) {
       this.fail({ code: GrpcStatus.UNIMPLEMENTED, details: `the server does not implement the method ${path.slice(0, PATH_LETTERS_MAX)}` });
     } else if (!encodings.has(encoding)) {
-      const details = `messages compressed by ${encoding.slice(0, PATH_LETTERS_MAX)} are not taken`;
+      const details = `unsupported message encoding ${encoding.slice(0, PATH_LETTERS_MAX)}`;
       this.finish(failureFields({ code: GrpcStatus.UNIMPLEMENTED, details }).concat(acceptedEncodings));
     } else {
       this.encoding = encoding;
@@ -111,7 +111,7 @@ export class GrpcCall implements Call, CallEvents, Expiring {
   private keepDeadline(timeout: string): boolean {
     const timeoutMs = timeoutMsOf(timeout);
     if (timeoutMs === null) {
-      this.fail({ code: GrpcStatus.INTERNAL, details: `a timeout '${timeout.slice(0, PATH_LETTERS_MAX)}' is none of gRPC` });
+      this.fail({ code: GrpcStatus.INTERNAL, details: `invalid grpc-timeout '${timeout.slice(0, PATH_LETTERS_MAX)}'` });
       return false;
     }
     this.deadlineMs = performance.now() + timeoutMs;
@@ -122,7 +122,7 @@ export class GrpcCall implements Call, CallEvents, Expiring {
 
   /** Fails the call with DEADLINE_EXCEEDED. If the client is not reading, discards all pending output, including the status. */
   expire(): void {
-    this.fail({ code: GrpcStatus.DEADLINE_EXCEEDED, details: 'the deadline of the call has passed' });
+    this.fail({ code: GrpcStatus.DEADLINE_EXCEEDED, details: 'deadline exceeded' });
     if (this.isOver) return;
     this.call.cancel();
     this.over();
@@ -168,7 +168,7 @@ export class GrpcCall implements Call, CallEvents, Expiring {
     }
     const decompress = encodings.get(this.encoding) ?? null;
     if (decompress === null) {
-      this.fail({ code: GrpcStatus.INTERNAL, details: 'a compressed message in a call that names no compression' });
+      this.fail({ code: GrpcStatus.INTERNAL, details: 'received a compressed message, but the call has no grpc-encoding' });
       return;
     }
     this.behind = [];
@@ -191,14 +191,14 @@ export class GrpcCall implements Call, CallEvents, Expiring {
     this.behind = null;
     if (this.isOver) return;
     if (plain === 'too long') this.onFault('too long', this.surroundings.messageBytesMax + 1);
-    else if (plain === 'malformed') this.fail({ code: GrpcStatus.INTERNAL, details: 'a message that is not compressed as its call says' });
+    else if (plain === 'malformed') this.fail({ code: GrpcStatus.INTERNAL, details: "failed to decompress the message with the call's grpc-encoding" });
     else this.handler.onMessage(plain);
     for (const each of behind) each();
   }
 
   onFault(fault: MessageFault, bytes: number): void {
     const { messageBytesMax } = this.surroundings;
-    const tooLong = `a message of ${bytes} bytes or more is not taken, at most ${messageBytesMax} are`;
+    const tooLong = `the message is too large: at least ${bytes} bytes, but the limit is ${messageBytesMax}`;
     this.fail(fault === 'too long' ? { code: GrpcStatus.RESOURCE_EXHAUSTED, details: tooLong } : faults[fault]);
   }
 
@@ -256,12 +256,12 @@ class SingleRequest implements CallHandler {
 
   onMessage(message: Buffer): void {
     if (this.request === null) this.request = message;
-    else this.call.fail({ code: GrpcStatus.UNIMPLEMENTED, details: 'a second request in a call that takes one' });
+    else this.call.fail({ code: GrpcStatus.UNIMPLEMENTED, details: 'this method takes one request, but the client sent more' });
   }
 
   onEnd(): void {
     if (this.request === null) {
-      this.call.fail({ code: GrpcStatus.UNIMPLEMENTED, details: 'a call without its request' });
+      this.call.fail({ code: GrpcStatus.UNIMPLEMENTED, details: 'this method takes one request, but the client sent none' });
       return;
     }
     const opened = this.open(this.request, this.call);

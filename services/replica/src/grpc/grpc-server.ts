@@ -162,7 +162,7 @@ export class GrpcServer {
         if (!isGrpc.test(headers.get('content-type') ?? '')) return this.other({ call: byteCall, headers, isCut, isHttp1: false, caller });
         const call = new GrpcCall(byteCall, withAuthorization(caller, headers.get('authorization')), this.surroundings);
         const path = headers.get(':path') ?? '';
-        if (isCut) call.fail({ code: GrpcStatus.RESOURCE_EXHAUSTED, details: 'more metadata than is taken' });
+        if (isCut) call.fail({ code: GrpcStatus.RESOURCE_EXHAUSTED, details: 'the request metadata is too large' });
         else call.begin(this.methods.get(path), path, headers);
         return call;
       },

@@ -57,7 +57,7 @@ export class Health {
   }
 }
 
-const malformed = { code: GrpcStatus.INVALID_ARGUMENT, details: 'the message is no HealthCheckRequest' };
+const malformed = { code: GrpcStatus.INVALID_ARGUMENT, details: 'malformed HealthCheckRequest' };
 
 function answer(call: Call, message: Uint8Array): void {
   call.write(message);
