@@ -9,7 +9,7 @@ import {
 } from '@grove/tree';
 import type { EngineOptions } from './ports';
 
-/** Settings that are safe in production; what is left out names this replica and its cluster. */
+/** Production defaults for all options except those that identify the replica and its peers. */
 export const defaultEngineOptions: Omit<EngineOptions, 'replica' | 'initialMembers'> = {
   joinsOnly: false,
   mayFormAlone: false,
@@ -26,11 +26,11 @@ export const defaultEngineOptions: Omit<EngineOptions, 'replica' | 'initialMembe
   maxDataBytes: 1024 * 1024 - 1,
   maxFrameBytes: 4 * 1024 * 1024,
   maxPathBytes: 16 * 1024,
-  // More than fit into the largest request of a default ZooKeeper.
+  // More parts than fit in ZooKeeper's default maximum request size.
   maxMultiParts: 100_000,
   maxOutstandingRequests: 10_000,
   maxSessions: 100_000,
-  // Out of reach: by default watches are limited in bytes.
+  // Effectively unlimited: by default, watches are limited by memory instead.
   maxWatchesPerSession: 10_000_000,
   maxWatchBytes: 0,
   maxPendingBytes: 128 * 1024 * 1024,
@@ -55,21 +55,21 @@ export const defaultEngineOptions: Omit<EngineOptions, 'replica' | 'initialMembe
   blockBytesMax: 1024 * 1024,
 };
 
-/** Bounds of replicated state, equal on all replicas, so not to be set. Told by GetServerInfo. */
+/** Limits on replicated state. They must be equal on all replicas, so they are not configurable. GetServerInfo reports them. */
 export const fixedLimits = {
-  /** Znodes that one delete of a subtree removes. */
+  /** Maximum znodes removed by one recursive delete. */
   maxSubtreeDeletions: SUBTREE_DELETIONS_MAX,
-  /** Entries of one access control list. */
+  /** Maximum entries in an ACL. */
   maxAclEntries: ACL_ENTRIES_MAX,
-  /** Identities of one session. */
+  /** Maximum identities per session. */
   maxIdentities: IDENTITIES_MAX,
-  /** Request ids of unary writes that are kept, and for how long, in milliseconds of the log's time. */
+  /** How many request IDs of unary writes are retained, and for how long in log time. */
   requestIdsKept: 100_000,
   requestIdKeptMs: 5 * 60_000,
-  /** Bytes of one page of children. */
+  /** Maximum size of one page of children. */
   maxPageBytes: PAGE_BYTES_MAX,
-  /** Bytes that the reads of one multi answer together. */
+  /** Maximum total response size of a multiRead. */
   maxMultiReadBytes: MULTI_READ_BYTES_MAX,
-  /** Bytes of lists that one entry of the log, or one read, looks at. */
+  /** Maximum bytes of ACLs evaluated for one log entry or one read. */
   maxAclBytesAsked: ACL_BYTES_ASKED_MAX,
 } as const;

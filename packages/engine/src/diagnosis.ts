@@ -49,7 +49,7 @@ export class Diagnosis implements DiagnosisApi {
         const caller = { sessionId, identities: proven.identities };
         const principal = tree.callers.principalOf(caller);
         const may = principal.isSuperuser && logins.lapseOf(principal) === null;
-        // Of what is allowed, the audit log has changes alone.
+        // Audit all denials, but only those permitted operations that change state.
         if (!may || operation === 'transferLeadership' || operation === 'terminateSession')
           logins.record(operation, caller, may ? ErrorCode.OK : ErrorCode.NOAUTH);
         done(may ? null : NO_SUPERUSER);

@@ -1,13 +1,13 @@
 import type { Clock, TimerHandle } from './ports';
 
-/** Reports of sessions, expiry, retries, promotions: all that is looked at now and then. */
+/** Interval for periodic tasks such as session reports, expiry, retries and promotions. */
 const EVERY_MS = 50;
-/** A turn this late means that the loop was stuck: what waits in the sockets is read before anyone is judged. */
+/** A timer that fires this late indicates that the event loop was blocked. */
 const LATE_TURN_MS = 20;
 
-/** Calls back in short intervals, and says when it comes late: then behind what waited in the sockets. */
+/** A repeating timer. If it fires late, it lets the sockets be read first and passes `late` to the callback. */
 export class DutyTimer {
-  /** Null: stopped. */
+  /** Null while stopped. */
   private timer: TimerHandle | null = null;
   private dueMs = 0;
   private rounds = 0;

@@ -44,7 +44,7 @@ import { Snapshots } from './state/snapshots';
 import { recover } from './state/startup';
 import type { Recovered } from './state/startup';
 
-/** How long a leader that goes down waits for another to take over. */
+/** Maximum wait for a leadership transfer during graceful shutdown. */
 const HANDOVER_MS_MAX = 1000;
 const HANDOVER_LOOK_EVERY_MS = 10;
 const PACE_EVERY_MS = 1000;
@@ -57,8 +57,8 @@ const DISK_LOW = 'the disk of this replica is nearly full';
 const DISK_FULL = 'the disk of this replica is full: it takes no log until there is space';
 
 /**
- * One replica's behaviour over its ports: clock, random, transport, key-value stores. Pure: the simulator runs this very
- * code. Its life: open the volume, find or form a cluster, live in it, stop.
+ * The lifecycle of one replica: open the data directory, bootstrap or join a cluster, serve, and shut down. All I/O goes through injected
+ * ports (clock, randomness, transport, stores), so the simulator runs this same code.
  */
 export class Engine implements EngineApi {
   readonly diagnosis: Diagnosis;
@@ -66,7 +66,7 @@ export class Engine implements EngineApi {
   private readonly processes: PeerProcesses;
   private readonly promises = new PromiseMemory();
   private readonly standing: OwnStanding;
-  /** Volumes of other clusters that have dialled under the numbers of members. */
+  /** Incarnations from other clusters that have connected with a member's ID. */
   private readonly foreignVolumes = new Set<string>();
   private recovered: Recovered | null = null;
   private formation: Formation | null = null;
@@ -101,7 +101,7 @@ export class Engine implements EngineApi {
 
   start(done: (error: Error | null) => void): void {
     recover(this.options, this.ports, this.snapshots, (error, recovered) => {
-      // An orderly end closes the stores under whatever is read: no failure of the start.
+      // A graceful shutdown closes the stores during recovery. That is not a startup failure.
       if (this.stopping) return;
       if (error !== null || recovered === null) {
         done(error);
@@ -139,7 +139,10 @@ export class Engine implements EngineApi {
     this.formation.begin();
   }
 
-  /** `version`: of the members that have taken it in just now; 0: none have. `level`: the highest that all support who form the cluster now; 0: not known. */
+  /**
+   * `version` is the membership version that has just admitted this replica, or 0. `level` is the highest feature level that all initial
+   * members support after a bootstrap, or 0 if unknown.
+   */
   private join(recovered: Recovered, config: ClusterConfig, version = 0, level = 0): void {
     this.formation = null;
     const pace = new SnapshotPace(this.options, {
@@ -153,7 +156,7 @@ export class Engine implements EngineApi {
       },
     });
     this.live = new LiveReplica(pace.options, this.ports, recovered, config, this.snapshots, this.promises, version, level);
-    // Whoever needs blocks of the log has them now. All else that a start has read of it would stay for the life of the process.
+    // Release the blocks read at startup. The components that need them have their own references by now.
     (recovered.blocks as Block[]).length = 0;
     this.keepPace(pace);
   }
@@ -166,7 +169,7 @@ export class Engine implements EngineApi {
     });
   }
 
-  // --- from the transport ---
+  // Transport callbacks.
 
   get incarnation(): string {
     return this.recovered?.incarnation ?? '';
@@ -214,11 +217,11 @@ export class Engine implements EngineApi {
   }
 
   onPeerReset(peer: ReplicaId, process?: string): void {
-    // The end of one that does not count says nothing of the one that does.
+    // Ignore resets from a process that is not the accepted one for this peer.
     if (process === undefined || this.processes.counts(peer, process)) this.live?.onPeerReset(peer);
   }
 
-  // --- from the clients ---
+  // Client API.
 
   get isReady(): boolean {
     return !this.retiring && this.serving?.isReady === true;
@@ -344,12 +347,12 @@ export class Engine implements EngineApi {
     else live.membership.change(call, change, done);
   }
 
-  /** Serves clients; null while it does not. */
+  /** The live replica, or null while it cannot serve clients. */
   private get serving(): LiveReplica | null {
     return this.stopping || this.live?.isDiverged === true || this.takesNoLog || this.isRemoved ? null : this.live;
   }
 
-  /** Null while new session and Watch streams are refused. */
+  /** Like `serving`, but also null while new session and Watch streams are rejected. */
   private get servingStreams(): LiveReplica | null {
     return this.retiring || this.live?.eviction.streamRefusal !== null ? null : this.serving;
   }
@@ -365,7 +368,7 @@ export class Engine implements EngineApi {
     return this.takesNoLog ? DISK_FULL : (this.live.eviction.streamRefusal ?? REBUILDS);
   }
 
-  /** Or has not caught up since it did. */
+  /** True while the disk is too full to accept appends, and until the replica has caught up afterwards. */
   private get takesNoLog(): boolean {
     return this.live?.clients.shortage.intake.isBehind === true;
   }
@@ -390,9 +393,9 @@ export class Engine implements EngineApi {
     return { cancel: () => undefined };
   }
 
-  // --- seen from outside ---
+  // Status and administration.
 
-  /** Of a leader: bytes of writes that wait for a block, or in the log to be applied. */
+  /** On a leader, the bytes of writes that are waiting for a block or to be applied. */
   get waitingBytes(): number {
     return this.live?.waitingBytes ?? 0;
   }
@@ -486,7 +489,10 @@ export class Engine implements EngineApi {
     transferLeadership(this.live, to, this.options, this.ports.clock, done);
   }
 
-  /** Hands leadership over, then ends the clients' streams, which attach elsewhere. Calls without a stream are answered on. */
+  /**
+   * First step of a graceful shutdown: transfers leadership, then ends client streams so that they attach elsewhere. Unary calls are still
+   * served.
+   */
   retire(done: () => void): void {
     this.retiring = true;
     const { live } = this;
@@ -513,7 +519,7 @@ export class Engine implements EngineApi {
     look();
   }
 
-  /** Retires where it has not, and closes the stores. */
+  /** Performs a graceful shutdown: retires the replica, then closes the stores. */
   stop(done: () => void): void {
     if (this.stopping) return;
     this.stopping = true;
@@ -524,7 +530,7 @@ export class Engine implements EngineApi {
         this.closeStores(null, done);
         return;
       }
-      // One more turn, so that the last frames leave.
+      // Wait one tick so that the last frames are sent.
       this.ports.clock.defer(() => {
         live.stop();
         this.closeStores(live, done);

@@ -2,32 +2,32 @@ import type { TreeApi, WatchTableApi } from '@grove/tree';
 import type { Raft, ReplicaId } from '@grove/raft';
 import { versionOf } from './membership/configuration-rules';
 
-/** Of each list: a person reads it, in one turn of the event loop. */
+/** Maximum entries per list, because the result is built in one tick. */
 export const INSPECTED_MAX = 20_000;
 
-/** A follower that is so many entries behind what is committed, or fewer, counts as one that follows. */
+/** A follower counts as caught up if it is at most this many entries behind the commit index. */
 const BEHIND_ENTRIES_MAX = 1_000;
 
-/** What this replica knows of sessions and watches, for a person who looks; each list has INSPECTED_MAX entries at most. */
+/** Diagnostic view of sessions and watches. Each list has at most INSPECTED_MAX entries. */
 export interface Inspection {
-  /** Of the cluster. */
+  /** All sessions in the cluster. */
   readonly sessions: readonly { readonly id: number; readonly timeoutMs: number; readonly ephemeralCount: number }[];
-  /** Ephemeral znodes, those of one session behind each other. */
+  /** Ephemeral znodes, grouped by session. */
   readonly ephemerals: readonly { readonly sessionId: number; readonly path: string }[];
-  /** Of the clients that are connected here. Who watches children alone is not among them: ZooKeeper's commands do not name these. */
+  /** Watches of this replica's clients. Child-only watches are omitted, as in ZooKeeper's commands. */
   readonly watches: readonly { readonly sessionId: number; readonly path: string }[];
-  /** All watches, as a ZooKeeper server counts them. */
+  /** Total number of watches, counted the way ZooKeeper does. */
   readonly watchCount: number;
-  /** The zxid of the last change of the configuration; 0 before the first. */
+  /** The zxid of the last configuration change, or 0 if there has been none. */
   readonly configZxid: number;
-  /** Members that this leader hears and that are hardly behind; empty where it is none. */
+  /** Members that are reachable and caught up. Empty unless this replica is the leader. */
   readonly inStep: readonly ReplicaId[];
 }
 
-/** Where there is no replica yet. */
+/** The result before the replica has joined a cluster. */
 export const NOTHING_INSPECTED: Inspection = { sessions: [], ephemerals: [], watches: [], watchCount: 0, configZxid: 0, inStep: [] };
 
-/** `withPaths`: ephemeral znodes and watches too, not the sessions alone. */
+/** With `withPaths`, also lists ephemeral znodes and watches. */
 export function inspect(
   tree: TreeApi,
   table: WatchTableApi<{ readonly sessionId: number }>,
@@ -49,7 +49,7 @@ export function inspect(
   return { sessions, ephemerals, watches, watchCount: table.sizeInZooKeeper, configZxid: versionOf(tree), inStep: membersInStep(raft) };
 }
 
-/** Members that this leader hears and that are hardly behind; empty where it is none. */
+/** Returns the members that are reachable and caught up, or an empty list if this replica is not the leader. */
 export function membersInStep(raft: Pick<Raft, 'config' | 'commitIndex' | 'hasHeard' | 'matchIndexOf'>): readonly ReplicaId[] {
   return raft.config.members.flatMap(({ id }) =>
     raft.hasHeard(id) && raft.matchIndexOf(id) + BEHIND_ENTRIES_MAX >= raft.commitIndex ? [id] : [],

@@ -5,10 +5,10 @@ import type { LiveReplica } from './live-replica';
 import type { Clock, EngineOptions, SessionResult } from './ports';
 
 const LOOK_EVERY_MS = 10;
-/** Election timeouts that a transfer may take: its own bound, and an election behind it where the target fails. */
+/** Deadline for a transfer, in election timeouts. It covers the transfer and a new election if the target fails. */
 const PATIENCE = 3;
 
-/** Lets another replica lead, and answers which one leads then. `to`: null for the one that is least behind. */
+/** Transfers leadership and passes the new leader to `done`. If `to` is null, the most up-to-date voter is chosen. */
 export function transferLeadership(
   live: LiveReplica | null,
   to: ReplicaId | null,

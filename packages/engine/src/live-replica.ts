@@ -30,8 +30,8 @@ import { WritePath } from './write-path';
 import type { BlockEvents } from './write-path';
 
 /**
- * One replica that belongs to a cluster. What it does all the time lies in three parts: the path of a write, what clients are offered, and the periodic
- * duties. Here is what concerns all of them: a change of the leader, of the members, or of the whole state.
+ * A replica that is a member of a cluster. Routine work is done by the write path, the client services and the periodic tasks. This class
+ * wires them together and handles what affects all three: changes of leader, of membership, or of the entire state.
  */
 export class LiveReplica implements ConsensusEvents, BlockEvents {
   readonly replica: ReplicaId;
@@ -53,11 +53,11 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   private readonly snapshots: SnapshotSchedule;
   private stopped = false;
   /**
-   * The configuration as of the applied index. Not what consensus tells as committed: that is told after the commit it
-   * came with, and a snapshot taken in between would lose the change together with the log behind it.
+   * The configuration as of the applied index. Raft's committed configuration is reported only after the commit, so a snapshot taken in
+   * between would lose the change when the log is compacted.
    */
   private committedConfig: ClusterConfig;
-  /** The one in force, as it was told last. */
+  /** The latest configuration reported by Raft, committed or not. */
   private inForce: ClusterConfig;
 
   constructor(
@@ -67,9 +67,9 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     config: ClusterConfig,
     snapshots: Snapshots,
     private readonly promises: PromiseMemory,
-    /** Of the members that have taken it in in this life; 0: before. */
+    /** The membership version that admitted this replica, or 0 if it was admitted before this process started. */
     versionTold = 0,
-    /** The highest feature level that all support who formed the cluster, if that was in this life; 0: not known. */
+    /** The highest feature level that all initial members support, or 0 unless this process took part in the bootstrap. */
     foundersLevel = 0,
   ) {
     const { clock, host } = ports;
@@ -204,7 +204,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     this.connectPeers();
     this.writes.findEpoch();
     this.duties.start();
-    // What is known to be committed is applied at once, and can be read where there is no majority any more.
+    // Apply the entries known to be committed right away, so that they are readable even without a quorum.
     clock.defer(() => {
       if (!this.stopped) this.consensus.step({ type: 'tick' });
     });
@@ -290,7 +290,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     });
   }
 
-  /** The end of a turn: everything that gathered in it leaves in one batch each. */
+  /** Sends everything that accumulated during this tick, in one batch per destination. */
   private flush(): void {
     const { barrier, clients, writes } = this;
     const nowMs = this.ports.clock.nowMs();
@@ -301,20 +301,20 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     writes.proposer.pump();
     clients.frames.flush(clients.nowMsOfClock);
     if (clients.frames.isWaiting) this.turn.wantFlush();
-    // Behind the own clients' answers: on a leader with one client it is that client who waits.
+    // Responses to local clients go first, because they are the ones waiting.
     this.consensus.sendCommitNotices();
     writes.delivery.framesLeft();
     clients.watchStreams.flush(nowMs);
     clients.traffic.tell(this.ports.host.observe, nowMs, clients.forwarder.pendingCount > 0);
   }
 
-  // --- the other replicas ---
+  // Peer events.
 
   onPeerMessage(from: ReplicaId, channel: PeerChannel, bytes: Uint8Array, incarnation: string): void {
     if (!this.stopped) this.inbox.take(from, channel, bytes, incarnation);
   }
 
-  /** Of a process that does not count as this peer. */
+  /** Handles a message from a process that is not the accepted one for this peer. */
   onUncountedMessage(from: ReplicaId, bytes: Uint8Array, incarnation: string): void {
     if (!this.stopped) this.inbox.takeUncounted(from, bytes, incarnation);
   }
@@ -337,7 +337,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     return votersOf(this.consensus.raft.config);
   }
 
-  // --- another leader ---
+  // Leader changes.
 
   onRoleChanged(role: Role, term: number, leader: ReplicaId | null, ready: boolean): void {
     const { clients, ports, writes } = this;
@@ -350,7 +350,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     if (leads !== led) writes.proposer.reset();
     if (leads && !led) writes.logClock.beginLeading(this.consensus.raft.lastIndex);
     if (!leads) writes.logClock.endLeading();
-    // Before any client's write can come into the log.
+    // Must run before any client write can enter the log.
     if (leads && !led) this.levels.beginNewCluster();
     if (leads && ready && !this.leader.leadsReadily) {
       clients.readyIndex = this.consensus.raft.commitIndex;
@@ -388,7 +388,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     this.barrier.onReady(token, index);
   }
 
-  // --- other members, another feature level ---
+  // Membership and feature level changes.
 
   onConfigChanged(config: ClusterConfig): void {
     for (const { id, incarnation } of this.inForce.members) {
@@ -410,7 +410,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     this.membership.onLevelApplied(this.committedConfig, index, term);
   }
 
-  // --- the state as a whole ---
+  // State and snapshots.
 
   tree(): TreeApi {
     return this.clients.tree();
@@ -446,19 +446,19 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     return this.digests.news();
   }
 
-  // --- seen from outside ---
+  // Status.
 
-  /** Its state is known to be wrong: nobody is served from it. */
+  /** True if the state is known to have diverged. A diverged replica serves no clients. */
   get isDiverged(): boolean {
     return this.divergence.isDiverged;
   }
 
-  /** Has a leader, has caught up with what that leader had committed, is not being rebuilt. */
+  /** True if the replica has a leader, has caught up with it, and is not being rebuilt. */
   get isReady(): boolean {
     const { raft } = this.consensus;
     if (this.stopped || this.isDiverged || !this.leader.isServing || this.snapshots.isInstalling) return false;
     if (this.membership.isRemoved || this.eviction.streamRefusal !== null) return false;
-    // Once it serves, a burst of writes does not make it unready.
+    // The generous lag limit keeps a burst of writes from making the replica unready.
     return this.clients.isFresh() && Math.max(raft.commitIndex, raft.leaderCommit) - this.appliedIndex < 100_000;
   }
 
@@ -482,13 +482,13 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     return this.leader.id;
   }
 
-  /** The term that it leads; 0: none. */
+  /** The term that this replica leads, or 0 if it is not the leader. */
   get ledTerm(): number {
     const { raft } = this.consensus;
     return raft.role === 'leader' ? raft.term : 0;
   }
 
-  /** In an orderly end: after the writes given before it, with the log's end witnessed. */
+  /** Closes the log during graceful shutdown, after pending writes finish and the tail marker is updated. */
   closeLog(done: () => void): void {
     const { log } = this.recovered;
     log.noteCommitted(this.appliedIndex);

@@ -4,7 +4,7 @@ import { decodeAppend, decodeControl, decodeSnapshot, encodeAppend, encodeContro
 import type { AppendMessage, ControlMessage, SnapshotMessage } from '@grove/wire';
 import type { PeerChannel } from '../ports';
 
-/** A digest at a zxid, as it rides on heartbeats. */
+/** The state digest at a zxid. */
 export interface DigestCheckpoint {
   readonly zxid: number;
   readonly digest: string;
@@ -15,7 +15,7 @@ export interface EncodedPeerMessage {
   readonly bytes: Uint8Array;
 }
 
-/** What rides on heartbeats: the sender's newest checkpoint, and from a leader the newest that a majority agrees on; null for none. */
+/** Digests piggybacked on heartbeats: the sender's newest checkpoint and, from a leader, the newest checkpoint that a quorum agrees on. */
 export interface DigestNews {
   readonly newest: DigestCheckpoint | null;
   readonly agreed: DigestCheckpoint | null;
@@ -23,7 +23,7 @@ export interface DigestNews {
 
 const NO_NEWS: DigestNews = { newest: null, agreed: null };
 
-/** A consensus message as it goes over the wire. Heartbeats carry digests (P11); replies to votes and heartbeats carry the sender's wall clock. */
+/** Encodes a Raft message. Heartbeats carry digests (P11); vote and heartbeat replies carry the sender's wall clock. */
 export function encodeRaftMessage(message: Message, { newest, agreed }: DigestNews = NO_NEWS, wallMs = 0): EncodedPeerMessage {
   const digestZxid = newest?.zxid ?? 0;
   const digest = newest?.digest ?? '';
@@ -36,7 +36,7 @@ export function encodeRaftMessage(message: Message, { newest, agreed }: DigestNe
     case 'timeoutNow':
       return { channel: 'control', bytes: encodeControl(message) };
     case 'heartbeat':
-      // Field by field: a spread with more fields behind it takes V8's slow path, and each commit notice comes here.
+      // Hot path for commit notices. Fields are listed because a spread followed by more fields takes V8's slow path.
       return {
         channel: 'control',
         bytes: encodeControl({
@@ -99,7 +99,7 @@ export function encodeRaftMessage(message: Message, { newest, agreed }: DigestNe
   }
 }
 
-/** What a control message is to the engine. */
+/** A decoded control message: either a Raft message or one that the engine handles itself. */
 export type DecodedControl =
   | { readonly kind: 'raft'; readonly message: Message; readonly digests: DigestNews; readonly wallMs?: number | undefined }
   | { readonly kind: 'other'; readonly message: ControlMessage };
@@ -148,8 +148,8 @@ export type DecodedAppend =
   | { readonly kind: 'malformed'; readonly reason: string };
 
 /**
- * Opens every block and proves the chain from the named position on (asserted again when it is read from disk). A block that raises the feature
- * level above `levelMax` is refused: what stands behind it would be applied wrongly here.
+ * Decodes an append and verifies its blocks' hash chain from the previous position. Rejects a block that raises the feature level above
+ * `levelMax`, because this version would misapply the entries after it.
  */
 export function decodeAppendMessage(bytes: Uint8Array, levelMax: number): DecodedAppend {
   const message = decodeAppend(bytes);

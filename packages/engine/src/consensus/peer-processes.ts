@@ -3,31 +3,37 @@ import type { PeerIdentity, PeerStanding, PeerTransport } from '../ports';
 
 export interface PeerLookup {
   readonly transport: Pick<PeerTransport, 'identify' | 'leave'>;
-  /** Its volume is older than what it has promised, as this replica knows. */
+  /** Returns true if the peer's data directory is known to have been rolled back. */
   hasForgotten(peer: ReplicaId, identity: PeerIdentity): boolean;
 }
 
 /**
- * Which process counts as each peer: the one that answers at the address that the members have for it.
+ * Decides which process is accepted for each peer ID: the one listening at the member's registered address.
  *
- * A folder that was copied has the same volume, so nothing that its process says of itself tells it from a restart of the right one. Two of them
- * would vote twice in a term, and acknowledge for one another. Only one can be at the address; where that cannot be reached, the one that counted
- * goes on counting and nobody new does: it could not be answered either.
+ * A process started from a copied data directory is indistinguishable from a restart of the original. If both were accepted, they could
+ * vote twice in a term and acknowledge entries for each other. Only one can own the address. While the address is unreachable, the accepted
+ * process does not change.
  */
 export class PeerProcesses {
   private readonly counted = new Map<ReplicaId, string>();
   private asked = 0;
-  /** The newest question about each peer that was answered: an earlier one that is answered later tells who was there before. */
+  /** The newest completed lookup per peer. Results of older lookups that arrive later are ignored. */
   private readonly answered = new Map<ReplicaId, number>();
 
   constructor(private readonly host: PeerLookup) {}
 
-  /** A process of a version that says no id counts until one with an id does. */
+  /**
+   * Returns true if `process` is the accepted process for the peer. Older versions send no process ID and are accepted until a process with
+   * an ID is.
+   */
   counts(peer: ReplicaId, process: string): boolean {
     return (this.counted.get(peer) ?? '') === process;
   }
 
-  /** A process dials under the number of `peer`. Asked only once it has dialled: an answer from before could be that of the process that it follows. */
+  /**
+   * Determines the status of a process that connects as `peer`. The address is looked up after the connection arrives, because an earlier
+   * lookup could have found the process's predecessor.
+   */
   judge(peer: ReplicaId, dialler: PeerIdentity, judged: (standing: PeerStanding) => void): void {
     if (this.counted.get(peer) === dialler.process) {
       judged('counts');
@@ -56,10 +62,10 @@ export class PeerProcesses {
     const counted = this.counted.get(peer);
     if (counted === dialler.process) return 'counts';
     if (there === null) {
-      // As its version has it: whoever dials counts.
+      // Older versions send no process ID and are accepted without a lookup.
       return dialler.process === '' && counted === undefined ? 'counts' : 'unreached';
     }
-    // It was there, and a later answer has found another one.
+    // This lookup found the process, but a newer lookup has found a different one.
     if (there.process === dialler.process) return 'unreached';
     return there.incarnation !== '' && there.incarnation === dialler.incarnation ? 'copy' : 'other';
   }

@@ -3,25 +3,28 @@ import type { PeerIdentity } from '../ports';
 
 interface Known {
   readonly incarnation: string;
-  /** Of the newest process that counted. */
+  /** Process ID and start count of the newest accepted process. */
   process: string;
   starts: number;
-  /** The newest term that it has led; a candidate writes its term down before it asks. */
+  /** The newest term that the peer has led. A candidate persists its term before requesting votes. */
   led: number;
-  /** Up to which index its log was acknowledged to this replica as the leader, at the last looks that found it further on. */
+  /** The last few distinct log indexes that the peer acknowledged to this leader, oldest first. */
   acknowledged: number[];
 }
 
-/** Of such looks. A journal may lose its newest records and not know it, so what came last may be missing: it comes again from the leader. */
+/**
+ * Number of samples kept. Only the oldest is enforced, because a write-ahead log can silently lose its newest records, which the leader
+ * then resends.
+ */
 const LOOKS_KEPT = 3;
 
 /**
- * What this process has seen others promise: enough to tell, in most cases, that an older folder was put in the place of a newer one. Such a voter could vote twice in a
- * term, or help to elect a leader without a write that it had acknowledged.
+ * Detects, on a best-effort basis, that a peer's data directory was replaced by an older copy. Such a voter could vote twice in a term, or
+ * help elect a leader that lacks an acknowledged write.
  */
 export class PromiseMemory {
   private readonly known = new Map<ReplicaId, Known>();
-  /** Volumes that were found to be old: each further start makes them look newer. */
+  /** Incarnations found to be rolled back. They are remembered because each restart makes them look newer. */
   private readonly old = new Set<string>();
 
   onLed(leader: ReplicaId, term: number): void {
@@ -29,7 +32,7 @@ export class PromiseMemory {
     if (known !== undefined) known.led = term;
   }
 
-  /** Now and then, at the leader. */
+  /** Called periodically on the leader with a peer's match index. */
   onAcknowledged(peer: ReplicaId, index: number): void {
     const acknowledged = this.known.get(peer)?.acknowledged;
     const newest = acknowledged?.at(-1) ?? 0;
@@ -39,12 +42,12 @@ export class PromiseMemory {
     if (acknowledged.length > LOOKS_KEPT) acknowledged.shift();
   }
 
-  /** Another leader may replace what was acknowledged to this one. */
+  /** Clears the acknowledged indexes, because the next leader may overwrite those entries. */
   endLeading(): void {
     for (const known of this.known.values()) known.acknowledged.length = 0;
   }
 
-  /** `ledTerm`: the one that this replica leads; 0: none. */
+  /** Returns true if the peer's data directory was rolled back. `ledTerm` is the term that this replica leads, or 0. */
   hasForgotten(peer: ReplicaId, { incarnation, process, volumeAge }: PeerIdentity, ledTerm: number): boolean {
     if (incarnation === '' || volumeAge === null) return false;
     if (this.old.has(incarnation)) return true;
@@ -58,7 +61,7 @@ export class PromiseMemory {
     const isOld =
       (known.process !== process && starts <= known.starts) ||
       term < known.led ||
-      // One of a later term may have followed another leader since.
+      // In a later term, another leader may have truncated the peer's log.
       (term <= ledTerm && lastIndex < acknowledged);
     if (isOld) this.old.add(incarnation);
     known.process = process;

@@ -1,7 +1,6 @@
 import type { RaftOptions } from '@grove/raft';
 import type { EngineOptions } from '../ports';
 
-/** What of the options is for consensus. */
 export function raftOptions(options: EngineOptions, incarnation: string): RaftOptions {
   return {
     id: options.replica,

@@ -4,35 +4,36 @@ import { UNHURRIED_MS } from './commit-notices';
 
 type Append = Extract<Message, { type: 'append' }>;
 
-/** This often a block goes to all at once, which shows who is quickest now. */
+/** How often a block is sent to all followers at once, to measure which are fastest. */
 const RACE_EVERY_MS = 1_000;
-/** A follower that has asked for a read index has clients that wait, for so long. */
+/** For this long after a follower requests a read index, its clients are assumed to be waiting. */
 const ASKED_MS = 1_000;
 const LONE_BYTES_MAX = 4_096;
 
 /**
- * Single writes in quick succession go at once only to a quorum: the followers whose clients wait, then the quickest. The others get all blocks of
- * `UNHURRIED_MS` in one message, and sync once for them. To consensus this is a slow network, no more. If a member of the quorum fails, one write
- * waits that long; the next one is then no longer in quick succession, and goes to all.
+ * Sends back-to-back single writes immediately only to a quorum: the followers with waiting clients, then the fastest. The other followers
+ * receive these blocks in one delayed message and sync once. To Raft this looks like a slow network.
+ *
+ * If a member of that quorum fails, one write waits for the delay. The next write is then no longer back-to-back and goes to all followers.
  */
 export class SpareFollowers {
   private readonly held = new Map<ReplicaId, Append>();
   private timer: TimerHandle | null = null;
   private readonly askedAtMs = new Map<ReplicaId, number>();
-  /** The last block that went to all, and who acknowledged it, in this order. */
+  /** The last block sent to all followers, and the order of their acknowledgements. */
   private race = { index: 0, atMs: -Infinity, order: [] as ReplicaId[] };
-  /** The newest block, and who gets it at once; null: all. */
+  /** The newest block and the followers that receive it immediately (null for all). */
   private newest = { index: 0, atMs: -Infinity, quorum: null as ReplicaId[] | null };
 
   constructor(
     private readonly raft: Pick<Raft, 'term' | 'commitIndex' | 'lastIndex' | 'isQuorumWith'>,
     private readonly clock: Pick<Clock, 'nowMs' | 'setTimer' | 'clearTimer'>,
-    /** No client of this follower waits for commits. */
+    /** Returns true if no client of this follower is waiting for commits. */
     private readonly isUnhurried: (follower: ReplicaId, nowMs: number) => boolean,
     private readonly send: (to: ReplicaId, append: Append) => void,
   ) {}
 
-  /** Sends an append, now or soon, and never before an earlier one. */
+  /** Sends an append immediately or after a short delay, preserving order. */
   take(to: ReplicaId, append: Append): void {
     const mayWait = this.isLone(append) && this.isSpare(to);
     const before = this.held.get(to);

@@ -1,19 +1,19 @@
 /**
- * Whether a client of this replica waits for commits, as the leader is told along with session reports: somebody watches, or has since the last
- * report. A watch that comes where the leader has heard that nobody does is told at once.
+ * Tracks whether this replica's clients need prompt commit notices, for the session report to the leader. They do if a watch exists or was
+ * set since the last report. The first watch after a negative report triggers a new report immediately.
  */
 export class CommitInterest {
   private saidNobody = false;
   private cameSinceReport = false;
 
   constructor(
-    /** Watches and watch streams at this replica. */
+    /** Returns the number of watches and Watch streams on this replica. */
     private readonly watchers: () => number,
-    /** Reports now, to the leader if there is another. */
+    /** Sends a session report to the leader immediately. */
     private readonly report: () => void,
   ) {}
 
-  /** A watch, or a stream of them, has come. */
+  /** Called when a watch or a Watch stream is added. */
   onWatch(): void {
     this.cameSinceReport = true;
     if (!this.saidNobody) return;
@@ -21,7 +21,7 @@ export class CommitInterest {
     this.report();
   }
 
-  /** What the next report says. */
+  /** Returns true if commit notices may be delayed, and starts a new reporting period. */
   takeIsUnhurried(): boolean {
     const isUnhurried = !this.cameSinceReport && this.watchers() === 0;
     this.cameSinceReport = false;

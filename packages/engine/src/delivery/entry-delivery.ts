@@ -7,28 +7,27 @@ export interface DeliverySteps {
   readonly events: EventDispatch;
   readonly frames: OutgoingFrames;
   apply(): ApplyLoop;
-  /** All events of the entry are out: its answer, and what became of sessions. */
+  /** Called after all of an entry's events are sent, to deliver its response and session changes. */
   afterEvents(zxid: number, origin: Origin, outcome: Outcome): void;
-  /** Requests that waited for events have their turn. */
+  /** Resumes the requests that were waiting for event delivery. */
   drainAll(): void;
   wantFlush(): void;
-  /** At the end of the next turn. */
+  /** Runs the callback at the end of the next tick. */
   defer(goOn: () => void): void;
 }
 
 /**
- * What clients hear of an applied entry: its events, then its answer (P6). Where that is too much for one turn the apply loop is held, in the
- * middle of the block: while the entry's events are told in several turns, and while more clients wait for frames than a turn can serve.
- * So nothing that is to be told gathers without a bound.
+ * Delivers an applied entry to clients: first its events, then its response (P6). The apply loop is paused, even in the middle of a block,
+ * while the events span several ticks or too many clients wait for frames. This bounds the buffered output.
  */
 export class EntryDelivery {
-  /** The entry that was applied last, while its events are told in several turns. */
+  /** The last applied entry, while its events span several ticks. */
   private held: { readonly zxid: number; readonly origin: Origin; readonly outcome: Outcome } | null = null;
   private isTelling = false;
 
   constructor(private readonly host: DeliverySteps) {}
 
-  /** The state was replaced: nothing of before is told. */
+  /** Drops pending deliveries after the state is replaced. */
   restart(): void {
     this.held = null;
     this.isTelling = false;
@@ -38,7 +37,7 @@ export class EntryDelivery {
   onEntry(zxid: number, origin: Origin, outcome: Outcome): void {
     const { host } = this;
     if (!host.events.dispatch()) {
-      // The outcome is reused, and reads of callers without a session go on.
+      // Copy the outcome: its buffer is reused, and sessionless reads continue meanwhile.
       this.held = { zxid, origin: { ...origin }, outcome: { ...outcome, answer: outcome.answer.slice() } };
       this.hold();
       return;
@@ -47,7 +46,7 @@ export class EntryDelivery {
     if (host.frames.isBehind) host.apply().hold(host.frames);
   }
 
-  /** A block that is a change of its own: there is nobody to answer. */
+  /** Delivers the events of a configuration block, which has no response. */
   onOwnChange(): void {
     if (!this.host.events.dispatch()) this.hold();
   }
@@ -58,7 +57,7 @@ export class EntryDelivery {
     this.tellLater();
   }
 
-  /** Some frames have left. */
+  /** Called after frames are sent. Resumes applying if enough clients have been served. */
   framesLeft(): void {
     const { frames } = this.host;
     if (!frames.isBehind) this.host.apply().release(frames);

@@ -9,37 +9,35 @@ import { mayHear, sees, visibleDetails } from '../watches/event-sight';
 export interface WatchedState {
   tree(): TreeApi;
   nowMs(): number;
-  /** Changes were made that nobody can be told of any more. */
+  /** Called if changes were dropped from the history before they could be delivered. */
   historyGone(): void;
   countEvents(count: number): void;
-  /** A watch was set that wants values of changes. */
+  /** Called when a watch that requests values is set. */
   valuesWanted(): void;
-  /** Any watch was set. */
+  /** Called when any watch is set. */
   watchCame(): void;
 }
 
-/** What is told of one entry in a turn: so many changes are looked at, so many events told, of so many bytes. */
+/** Per-tick limits on changes examined, events sent and bytes sent. */
 export const CHANGES_PER_TURN = 2_000;
 export const EVENTS_PER_TURN = 2_000;
 const BYTES_PER_TURN = 4 * 1024 * 1024;
-/** The same in time, looked at now and then. */
+/** Per-tick time limit, and how often the clock is read. */
 const TELLING_MS_PER_TURN = 8;
 const EVENTS_PER_LOOK = 64;
-/** An entry of several changes that can have no more events than this is told of in one go, without cursors. */
+/** An entry with several changes but at most this many possible events is delivered in one tick, without cursors. */
 const EVENTS_UNCUT_MAX = 100;
 
 /**
- * Tells the sessions that are connected here of the changes that they watch, in the order of the history.
+ * Delivers watch events to the sessions on this replica, in history order.
  *
- * READ is judged by the access control list as it was at the change, the znode's own or, for a change of its children, the
- * parent's; who may not read is told nothing, and a one-shot watch is gone all the same (as in ZooKeeper, DataTree and ServerCnxn).
+ * READ permission is checked against the ACL at the time of the change: the znode's own, or the parent's for a child event. As in
+ * ZooKeeper, a one-shot watch is consumed even if its event is suppressed. A change to the access policy or an ACL can hide events, so
+ * affected watchers receive a bookmark with `access_changed`.
  *
- * A change of the access policy or of an ACL can hide events, so the affected watchers receive a bookmark with `access_changed`.
- *
- * An entry that has very many events, by its changes or by who watches them, is told of in several turns. Until the last of them no entry
- * is applied and no session is answered (`isPending`), so nobody sees what such an entry did before its events (P6). Between two changes
- * a client's connection may break: events of an entry with several then carry a cursor each, by which it goes on within the zxid (P7), and
- * a bookmark closes the zxid. What waits is a place in the history and the watchers of the one change at hand, no event.
+ * An entry with many events is delivered over several ticks. Meanwhile (`isPending`) no entry is applied and no session is answered, so no
+ * client sees the entry before its events (P6). If the entry has several changes, each event carries a cursor for resuming within the zxid
+ * (P7), and a bookmark ends the zxid. Events are never queued: only a history position and the current change's watchers are stored.
  */
 export class EventDispatch {
   readonly watches = new WatchTable<SessionConnection>(
@@ -51,17 +49,17 @@ export class EventDispatch {
     },
     (connection, path, type) => sees(this.host.tree(), connection.reader, path, type === EventType.dataChanged),
   );
-  /** Some events of the last entry were not told yet. */
+  /** True while some events of the last entry have not been sent. */
   isPending = false;
-  /** The next position of the history to tell of; the change before it is at hand while some of its watchers wait. */
+  /** The next history position to deliver. `change` is the previous record while some of its watchers remain. */
   private position: number;
   private change: ChangeRecord | null = null;
-  /** Events of the entry at hand may be told in several turns, and carry cursors. */
+  /** True if the current entry's events carry cursors and may span several ticks. */
   private inParts = false;
-  /** It may not be cut: it has several changes, and no cursors. */
+  /** True if the current entry must be delivered in one tick, because it has several changes and no cursors. */
   private isWhole = false;
   private readonly toldInParts = new Set<SessionConnection>();
-  /** The subset of `toldInParts` whose bookmark reports an access change. */
+  /** The connections whose closing bookmark reports an access change. */
   private readonly accessChanged = new Set<SessionConnection>();
   private eventsLeft = 0;
   private bytesLeft = 0;
@@ -72,7 +70,7 @@ export class EventDispatch {
     this.position = host.tree().history.nextPosition;
   }
 
-  /** The state was replaced: nothing of before is told. */
+  /** Drops pending events after the state is replaced. */
   restart(): void {
     this.position = this.host.tree().history.nextPosition;
     this.isPending = false;
@@ -82,19 +80,19 @@ export class EventDispatch {
     this.accessChanged.clear();
   }
 
-  /** The zxid up to which everything was told. */
+  /** The zxid up to which all events have been sent. */
   get toldZxid(): number {
     const { appliedZxid } = this.host.tree();
     return this.isPending ? appliedZxid - 1 : appliedZxid;
   }
 
-  /** Tells one turn's worth of events; false where some are left, `isPending` then. */
+  /** Delivers one tick's worth of events. Returns false, and sets `isPending`, if some remain. */
   dispatch(): boolean {
     const { history } = this.host.tree();
     const next = history.nextPosition;
     if (!this.isPending) {
       if (this.watches.size > 0 && this.position < history.oldestPosition) {
-        // One entry changed more than the whole history holds: what is gone cannot be told, so nobody may believe that he was.
+        // One entry made more changes than the history holds. Clients must not assume that they received every event.
         this.host.historyGone();
       }
       this.position = this.watches.size === 0 ? next : Math.max(this.position, history.oldestPosition);
@@ -109,7 +107,7 @@ export class EventDispatch {
     return !this.isPending;
   }
 
-  /** False: the next turn goes on. */
+  /** Returns false if delivery must continue in the next tick. */
   private tellOn(next: number): boolean {
     this.eventsLeft = EVENTS_PER_TURN;
     this.bytesLeft = BYTES_PER_TURN;
@@ -120,7 +118,7 @@ export class EventDispatch {
     }
     const { history } = this.host.tree();
     const end = Math.min(next, this.position + CHANGES_PER_TURN);
-    // Nobody is left to be told, or had a watch on what follows: nobody can set one before all of it is told.
+    // Stop early if no watches remain. No watch can be set until delivery finishes.
     while (this.position < end && this.watches.size > 0) {
       if (this.isSpent()) return false;
       this.change = history.at(this.position);
@@ -146,7 +144,7 @@ export class EventDispatch {
     const { change } = this;
     if (change === null) return;
     const tree = this.host.tree();
-    // Who is told nothing was looked at all the same.
+    // A suppressed event also counts against the budget.
     this.eventsLeft -= 1;
     if (!mayHear(tree, connection.reader, change, type)) return;
     const details = visibleDetails(tree, connection.reader, this.position - 1, change, type, wanted);

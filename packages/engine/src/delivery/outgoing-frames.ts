@@ -1,21 +1,23 @@
 import type { SessionConnection } from '../clients/session-connection';
 
-/** Clients that get a frame in one turn: each costs tens of microseconds of HTTP/2, so ten thousand in one go would be a third of a second. */
+/**
+ * Maximum clients flushed per tick. Each frame costs tens of microseconds in HTTP/2, so 10,000 would block the event loop for about 300 ms.
+ */
 export const FRAMES_PER_TURN = 500;
-/** The same in time, looked at now and then. */
+/** Per-tick time limit, and how often the clock is read. */
 const SENDING_MS_PER_TURN = 8;
 const FRAMES_PER_LOOK = 32;
-/** As long as no more clients than this wait, their answers leave at once behind a commit. */
+/** If at most this many clients are waiting, their responses are sent immediately after a commit. */
 const FRAMES_AT_ONCE = 4;
 
 /**
- * The clients for whom something gathered. Each gets one frame a turn with all of it; where they are many, the others' frames wait for a
- * later turn and gather more meanwhile. Who came first is served first, and nobody's order is touched: it is that of his own frame.
+ * A FIFO queue of connections with buffered output. Each gets one frame per tick with all of its output. Connections beyond the per-tick
+ * limit wait and keep buffering, which does not change the order of their output.
  */
 export class OutgoingFrames {
   private waiting: SessionConnection[] = [];
 
-  /** Something is to be sent to this client. */
+  /** Queues a connection that has output to send. */
   mark(connection: SessionConnection): void {
     connection.dirty = true;
     this.waiting.push(connection);
@@ -25,17 +27,17 @@ export class OutgoingFrames {
     return this.waiting.length > 0;
   }
 
-  /** So few that they may have what is there now, and again at the end of the turn: nobody's batch is lost by it. */
+  /** True if so few clients are waiting that an early flush costs no batching. */
   get areFew(): boolean {
     return this.waiting.length > 0 && this.waiting.length <= FRAMES_AT_ONCE;
   }
 
-  /** More wait than one turn can serve beside those of the last: what would make more of them waits. */
+  /** True if at least two ticks' worth of clients are waiting, so applying must pause. */
   get isBehind(): boolean {
     return this.waiting.length >= 2 * FRAMES_PER_TURN;
   }
 
-  /** The end of a turn. */
+  /** Sends frames at the end of a tick. */
   flush(nowMs: () => number): void {
     const { waiting } = this;
     if (waiting.length === 0) return;
@@ -50,7 +52,7 @@ export class OutgoingFrames {
       connection.dirty = false;
       connection.endOfTurn();
     }
-    // Those behind them stand before whoever came meanwhile.
+    // The remaining connections stay ahead of those queued during this flush.
     if (sent < waiting.length) this.waiting = waiting.slice(sent).concat(this.waiting);
   }
 }

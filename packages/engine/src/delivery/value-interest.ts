@@ -1,42 +1,42 @@
 import type { TreeApi } from '@grove/tree';
 
-/** Of a process that has just started, while it is not known whether anyone wants values. */
+/** Size of the value history after startup, until it is known whether any watch needs values. */
 const STARTING_BYTES = 4 * 1024 * 1024;
 
 /**
- * Whether a watch anywhere in the cluster wants the values of changes (data, Stat, data before). While none does, no replica keeps them, for
- * they take `valueHistoryMaxBytes` of memory. From the first such watch on all do, for the lives of their processes: a client that moves is to
- * find at another replica what it missed.
+ * Tracks whether any watch in the cluster requests the values of changes (data, Stat, previous data). Values take up to
+ * `valueHistoryMaxBytes`, so no replica keeps them until the first such watch. After that all replicas keep them until they restart, so
+ * that a client can resume on any replica.
  *
- * A process that starts keeps `STARTING_BYTES` of them, replay included, until every session that was there before it has come back or has
- * ended: with a restart of all replicas nobody is left who knows of an interest.
+ * A starting process keeps `STARTING_BYTES` of values, including those from log replay, until every earlier session has reconnected or
+ * expired. This covers a restart of all replicas, which loses the flag.
  *
- * Told at once where it arises, to the leader and by it to all, and again along with all session reports, both ways: a message that is lost
- * costs a moment of values, which are then told as absent.
+ * Interest is announced immediately through the leader and repeated in session reports and their replies. If a message is lost, a few
+ * values are reported as absent.
  */
 export class ValueInterest {
-  /** Somebody wants them. */
+  /** True once any watch has requested values. */
   isThere = false;
   private isStarting = true;
 
   constructor(
     private readonly tree: () => TreeApi,
-    /** Says it to the leader or, where this replica leads, to all. */
+    /** Announces the interest to the leader or, on the leader, to all voters. */
     private readonly tell: () => void,
   ) {}
 
-  /** This process begins, before anything is applied. */
+  /** Must be called at startup, before any entry is applied. */
   begin(): void {
     this.tree().keepValues(STARTING_BYTES);
   }
 
-  /** The longest session timeout has passed since the start. */
+  /** Called when the maximum session timeout has elapsed since startup. */
   onStarted(): void {
     this.isStarting = false;
     if (!this.isThere) this.tree().dropValues();
   }
 
-  /** A watch of this replica wants them, or another replica says so. */
+  /** Starts keeping values, for a local watch or after another replica's announcement. */
   arise(): void {
     if (this.isThere) return;
     this.isThere = true;
@@ -44,7 +44,7 @@ export class ValueInterest {
     this.tell();
   }
 
-  /** Another state has taken the place of the one before. */
+  /** Reapplies the setting after the tree is replaced. */
   onReplaced(): void {
     if (this.isThere) this.tree().keepValues();
     else if (this.isStarting) this.tree().keepValues(STARTING_BYTES);

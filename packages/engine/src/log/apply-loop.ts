@@ -5,41 +5,41 @@ import type { Origin, Outcome, TreeApi } from '@grove/tree';
 import { BlockBodyReader, encodeUtf8 } from '@grove/wire';
 import type { Clock } from '../ports';
 
-/** What happens around each applied entry. */
+/** Callbacks from the apply loop. */
 export interface ApplyEvents {
-  /** Before each entry of a block of entries: the last moment of the state without it. False: that moment lasts into the next turn. */
+  /** Called before each entry is applied. Returns false to postpone the entry to the next tick. */
   beforeEntry(origin: Origin): boolean;
-  /** After every entry of a block of entries: watch events first, then answers (P6). */
+  /** Called after each entry is applied, to send its watch events and then its response (P6). */
   onEntry(zxid: number, origin: Origin, outcome: Outcome): void;
-  /** After a block that is a change of its own: a configuration. */
+  /** Called after a configuration block is applied. */
   onOwnChange(): void;
-  /** This configuration holds as of the entry being applied, at this index and of this term: what a snapshot from here on must carry. */
+  /** Called with the configuration that takes effect at this index and term. Later snapshots must include it. */
   onConfigApplied(config: ClusterConfig, index: number, term: number): void;
-  /** The feature level was raised, at this index and in this term. */
+  /** Called when the feature level is raised at this index and term. */
   onLevelApplied(index: number, term: number): void;
-  /** The leader's stamp of a block, and the block's term. */
+  /** Called with the leader's timestamp and the term of a block. */
   onStamp(timeMs: number, term: number): void;
-  /** After some blocks, once a turn; the next one may be applied in part. */
+  /** Called after each run that completes blocks. The next block may be partly applied. */
   onProgress(appliedIndex: number, entries: number, durationMs: number): void;
 }
 
 /**
- * Applying goes on in the next turn after this long, so that neither a long replay nor a block of slow entries keeps everybody from the loop. Between
- * entries, not within one: what a single entry may do is bounded elsewhere.
+ * Applying yields to the event loop after this long. The budget is checked between entries; the work of a single entry is bounded
+ * elsewhere.
  */
 const TURN_BUDGET_MS = 4;
 
 /**
- * For what carries no stamp of its own: the state's last one holds. Not the last one seen here: that depends on where this
- * process began, and the stamp of a block of which nothing took effect is no part of the state.
+ * Makes a block without a timestamp use the last timestamp in the state. The last one seen by this loop would not be deterministic: it
+ * depends on where replay began, and on blocks that had no effect.
  */
 const NO_STAMP = 0;
 
 /**
- * Committed blocks on their way into the tree: in order, each once, bounded work per turn. Between two entries of a block the state is what it is at
- * that zxid, and is served as such; the applied index moves at a block's end alone.
+ * Applies committed blocks to the tree in order, exactly once, with bounded work per tick. The state between two entries of a block is
+ * valid for that zxid and can be read, but the applied index advances only at block boundaries.
  *
- * Holds the blocks from the first that was not applied on; they are the very bytes that were written to disk.
+ * Unapplied blocks are kept in memory, as the same bytes that were written to disk.
  */
 export class ApplyLoop {
   private blocks: Block[] = [];
@@ -47,23 +47,23 @@ export class ApplyLoop {
   private scheduled = false;
   private running = false;
   private paused = false;
-  /** Blocks that were applied and not told of by `onProgress`: it was held behind them. */
+  /** True if applied blocks have not been reported to `onProgress` yet. */
   private isUntold = false;
   private untoldEntries = 0;
-  /** Who holds it: while there is one no entry is applied, not even the rest of the block. */
+  /** While this set is not empty, no entry is applied, even within a block. */
   private readonly holders = new Set<object>();
-  /** This turn's time is over; the next one goes on. */
+  /** True once this tick's time budget is used up. */
   private isSpent = false;
   private turnStartMs = 0;
-  /** In the block that is applied in part. It goes on where it stopped: reading from the start again could use up every turn. */
+  /** Position in a partly applied block. Rereading from the start could use up every tick's budget. */
   private reader: BlockBodyReader | null = null;
-  /** Its entry was read and not applied. */
+  /** True if the reader's current entry has not been applied yet. */
   private isEntryWaiting = false;
   private doneInBlock = 0;
   /** The end of the last applied block. */
   position: LogPosition;
   appliedBytes = 0;
-  /** Bytes of the blocks that are in the log and not applied. */
+  /** Bytes of the blocks that are appended but not applied. */
   heldBytes = 0;
 
   private readonly outcome: Outcome = { disposition: 'applied', code: 0, answer: new Uint8Array(0), repeated: false };
@@ -84,17 +84,17 @@ export class ApplyLoop {
     return this.position.index;
   }
 
-  /** The log holds entries, or another feature level, that are not applied. */
+  /** True if the log has unapplied entries or an unapplied feature level change. */
   get hasUnapplied(): boolean {
     return this.blocks.some(({ type }) => type === 'entries' || type === 'level');
   }
 
-  /** The state is that at `position`. Between the entries of a block it is not, and must not be kept as such. */
+  /** True if the state corresponds exactly to `position`. A snapshot must not be taken otherwise. */
   get isAtBlockEnd(): boolean {
     return this.doneInBlock === 0;
   }
 
-  /** Follows what was written to the log. */
+  /** Mirrors appends to the log and truncations of it. */
   onBlocksAppended(truncateFrom: number | null, blocks: readonly Block[]): void {
     if (truncateFrom !== null) {
       if (truncateFrom <= this.position.index) {
@@ -116,8 +116,8 @@ export class ApplyLoop {
   }
 
   /**
-   * The state was replaced by a snapshot that ends here, and the log now begins here. Blocks of the old log past it are
-   * of another history, and consensus takes none for the new one before this: all that is held goes.
+   * Restarts from an installed snapshot. All held blocks are dropped: any beyond the snapshot belong to a discarded log, and Raft accepts
+   * no new blocks before this call.
    */
   restart(tree: TreeApi, position: LogPosition): void {
     this.tree = tree;
@@ -131,10 +131,7 @@ export class ApplyLoop {
     this.reader = null;
   }
 
-  /**
-   * Nothing more is applied until `release`, by each that holds it. The block goes on then; it does not count as applied before,
-   * so nobody takes the state in between for that of an index.
-   */
+  /** Pauses applying until every holder has called `release`. The current block does not count as applied until it is finished. */
   hold(holder: object): void {
     this.holders.add(holder);
   }
@@ -143,7 +140,7 @@ export class ApplyLoop {
     if (this.holders.delete(holder)) this.run();
   }
 
-  /** While a snapshot is installed nothing is applied. */
+  /** Pauses applying while a snapshot is being installed. */
   setPaused(paused: boolean): void {
     this.paused = paused;
     if (!paused) this.run();
@@ -188,7 +185,7 @@ export class ApplyLoop {
     }
   }
 
-  /** False: the rest of the block waits. */
+  /** Returns false if the block was only partly applied. */
   private applyBlock(block: Block): boolean {
     if (block.firstIndex !== this.position.index + 1) {
       throw new Error(`block ${block.firstIndex}–${block.lastIndex} does not follow the applied index ${this.position.index}`);
@@ -224,7 +221,7 @@ export class ApplyLoop {
       this.isEntryWaiting = this.isSpent || this.holders.size > 0 || !this.events.beforeEntry(origin);
       if (this.isEntryWaiting) return false;
       const zxid = block.firstIndex + this.doneInBlock;
-      // Together with the first entry, so that the state at any zxid is the same on all replicas.
+      // Set with the first entry, so that the state at any zxid is the same on all replicas.
       if (this.doneInBlock === 0 && reader.clockOffsetMs !== null) this.tree.setClockOffset(reader.clockOffsetMs);
       this.doneInBlock += 1;
       this.tree.apply(zxid, stamp, origin, entry, this.outcome);
@@ -246,7 +243,7 @@ export class ApplyLoop {
   }
 }
 
-/** The data of /zookeeper/config: a line per member, in ZooKeeper's form of a dynamic configuration. */
+/** Returns the data of /zookeeper/config: one line per member, in ZooKeeper's dynamic configuration format. */
 export function configText(config: ClusterConfig): string {
   const voters = votersOf(config);
   return config.members

@@ -1,21 +1,21 @@
-/** Blocks whose times are kept: a power of two, and more than are under way. */
+/** Ring size. Must be a power of two and exceed the number of in-flight blocks. */
 const KEPT = 1_024;
 const MASK = KEPT - 1;
 
-/** When a block was in this replica's log, on its disk, and committed as far as it knows. 0: not yet, or not known. */
+/** When a block was appended, made durable and committed on this replica. 0 means not yet or unknown. */
 export interface BlockTime {
   readonly appendedMs: number;
   readonly durableMs: number;
   readonly committedMs: number;
 }
 
-/** The times of the last blocks, for the few writes that took long: where their time went. */
+/** Records timings of recent blocks, to break down the latency of slow writes. */
 export class BlockTimes {
   private readonly lastIndexes = new Float64Array(KEPT);
   private readonly appendedMs = new Float64Array(KEPT);
   private readonly durableMs = new Float64Array(KEPT);
   private readonly committedMs = new Float64Array(KEPT);
-  /** How many blocks there were, are on the disk, and are committed. */
+  /** Numbers of appended, durable and committed blocks. */
   private count = 0;
   private durable = 0;
   private committed = 0;
@@ -29,7 +29,7 @@ export class BlockTimes {
     this.count += 1;
   }
 
-  /** `undurable`: blocks that are not on the disk yet. */
+  /** `undurable` is the number of blocks that are not yet on disk. */
   onPersisted(undurable: number, nowMs: number): void {
     for (let at = Math.max(this.durable, this.count - KEPT); at < this.count - undurable; at += 1) this.durableMs[at & MASK] = nowMs;
     this.durable = Math.max(this.durable, this.count - undurable);
@@ -43,18 +43,18 @@ export class BlockTimes {
     }
   }
 
-  /** Blocks were taken back. */
+  /** Discards all timings after the log is truncated. */
   onTruncated(): void {
     this.durable = this.count;
     this.committed = this.count;
     this.lastIndexes.fill(0);
   }
 
-  /** Of the block that holds this entry; null: it is not among the last ones. */
+  /** Returns the timings of the block that contains this entry, or null if it is no longer tracked. */
   of(index: number): BlockTime | null {
     for (let at = this.count - 1; at >= Math.max(0, this.count - KEPT); at -= 1) {
       if ((this.lastIndexes[at & MASK] ?? 0) < index) return null;
-      // Of the oldest that is kept nobody knows where it begins.
+      // The first index of the oldest tracked block is unknown.
       if (at > 0 && (at === this.count - KEPT || (this.lastIndexes[(at - 1) & MASK] ?? 0) >= index)) continue;
       const slot = at & MASK;
       return {
