@@ -10,8 +10,8 @@ import type { LiveReplica } from './live-replica';
 import type { DiagnosisApi, DiagnosisCaller, EngineOptions } from './ports';
 
 const SUPERUSER_ALONE =
-  'where a superuser is set it alone may ask this: prove it by a credential of the call, by the certificate, or by a session that has ' +
-  '(--superuser-digest, --superuser-x509 and the role admin say who that is)';
+  'this operation requires a superuser: authenticate with a credential, a client certificate or a superuser session ' +
+  '(superusers are defined by --superuser-digest, --superuser-x509 and the admin role)';
 const NO_SUPERUSER = { code: ErrorCode.NOAUTH, message: SUPERUSER_ALONE };
 
 const NOTHING: TrafficShare = { name: '', reads: 0, writes: 0, requestBytes: 0, error: 0, sessionIds: [] };

@@ -50,11 +50,11 @@ const HANDOVER_LOOK_EVERY_MS = 10;
 const PACE_EVERY_MS = 1000;
 
 const FORM_IGNORED = '--form is ignored: ';
-const NOT_YET = 'this replica belongs to no cluster yet';
-const GOING_DOWN = 'this replica goes down';
-const REBUILDS = 'this replica rebuilds its state';
+const NOT_YET = 'this replica has not joined a cluster yet';
+const GOING_DOWN = 'this replica is shutting down';
+const REBUILDS = 'this replica is rebuilding its state';
 const DISK_LOW = 'the disk of this replica is nearly full';
-const DISK_FULL = 'the disk of this replica is full: it takes no log until there is space';
+const DISK_FULL = 'the disk of this replica is full: replication is paused until space is freed';
 
 /**
  * The lifecycle of one replica: open the data directory, bootstrap or join a cluster, serve, and shut down. All I/O goes through injected
@@ -112,7 +112,7 @@ export class Engine implements EngineApi {
       if (mayFormAlone && recovered.config !== null)
         this.ports.host.log('warn', `${FORM_IGNORED}the data directory already belongs to a cluster. Remove the option`);
       else if (mayFormAlone && initialMembers.length > 1) {
-        this.ports.host.log('warn', `${FORM_IGNORED}those that --members names form a cluster together, when all of them are empty`);
+        this.ports.host.log('warn', `${FORM_IGNORED}the replicas listed in --members bootstrap a cluster together once all of them are running with empty data directories`);
       }
       if (recovered.config !== null) this.join(recovered, recovered.config);
       else this.form(recovered);
@@ -131,7 +131,7 @@ export class Engine implements EngineApi {
       host,
       (config, version, level, lineage) => {
         recovered.log.saveInitialConfig(config, lineage, (error) => {
-          if (error !== null) host.fatal('the first configuration could not be written', error);
+          if (error !== null) host.fatal('failed to write the initial cluster configuration', error);
           else if (!this.stopping) this.join(recovered, config, version, recovered.damaged ? 0 : level);
         });
       },

@@ -22,7 +22,7 @@ export function transferLeadership(
   };
   if (live?.leaderKnown !== replica) {
     const leader = live?.leaderKnown ?? null;
-    refuse(ErrorCode.BADARGUMENTS, leader === null ? 'there is no leader' : `replica ${leader} leads: ask it`);
+    refuse(ErrorCode.BADARGUMENTS, leader === null ? 'there is no leader' : `this replica is not the leader; send the request to replica ${leader}`);
     return;
   }
   const others = votersOf(live.consensus.raft.config).filter((voter) => voter !== replica);
@@ -31,7 +31,7 @@ export function transferLeadership(
     return;
   }
   if (to === null ? others.length === 0 : !others.includes(to)) {
-    refuse(ErrorCode.BADARGUMENTS, `${to === null ? 'there is no other voter' : `replica ${to} is no voter`} that could lead`);
+    refuse(ErrorCode.BADARGUMENTS, `cannot transfer leadership: ${to === null ? 'there is no other voter' : `replica ${to} is not a voter`}`);
     return;
   }
   const deadlineMs = clock.nowMs() + PATIENCE * electionTimeoutMsMax;
@@ -43,7 +43,7 @@ export function transferLeadership(
     else
       refuse(
         ErrorCode.OPERATIONTIMEOUT,
-        `nobody took over in time: ${leader === replica ? 'this replica leads on' : 'an election is under way'}`,
+        `leadership transfer timed out: ${leader === replica ? 'this replica is still the leader' : 'an election is in progress'}`,
       );
   };
   look();

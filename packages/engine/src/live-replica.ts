@@ -129,7 +129,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       tree,
       voters: () => this.voters(),
       differs: (peer, zxid, mine, theirs) => {
-        host.log('error', 'replicas differ: the same log gave different states', { peer, zxid, mine, theirs });
+        host.log('error', 'state digest mismatch: replicas applied the same log but have different states', { peer, zxid, mine, theirs });
         host.observe.digestDiffered();
       },
       outvoted: (zxid, mine, theirs, soundZxid) => {
@@ -372,7 +372,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     this.leader.judge(nowMs, clients.sessions);
     if (leads ? ready : leader !== null) clients.freshness.touch(nowMs);
     if (leaderChanged) {
-      ports.host.log('info', leader === null ? 'no leader' : leads ? 'this replica leads' : `replica ${leader} leads`, { term });
+      ports.host.log('info', leader === null ? 'no leader' : leads ? 'this replica is now the leader' : `replica ${leader} is now the leader`, { term });
       clients.reports.onLeaderChanged();
       if (leader !== null) {
         if (this.leader.hasKnownOne) ports.host.observe.leaderChanged();
@@ -406,7 +406,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   }
 
   onLevelApplied(index: number, term: number): void {
-    this.ports.host.log('info', 'the feature level of the cluster', { featureLevel: this.tree().featureLevel });
+    this.ports.host.log('info', 'cluster feature level set', { featureLevel: this.tree().featureLevel });
     this.membership.onLevelApplied(this.committedConfig, index, term);
   }
 
@@ -499,7 +499,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   stop(): void {
     this.stopped = true;
     this.turn.stop();
-    this.savedSnapshots.endAll('this replica goes down');
+    this.savedSnapshots.endAll('this replica is shutting down');
     this.clients.stop();
     this.membership.failAll();
     this.snapshots.stop();

@@ -98,7 +98,7 @@ export class ApplyLoop {
   onBlocksAppended(truncateFrom: number | null, blocks: readonly Block[]): void {
     if (truncateFrom !== null) {
       if (truncateFrom <= this.position.index) {
-        throw new Error(`the log was truncated from ${truncateFrom}, but ${this.position.index} is applied`);
+        throw new Error(`the log was truncated from index ${truncateFrom}, but index ${this.position.index} is already applied`);
       }
       while (this.blocks.length > 0 && (this.blocks[this.blocks.length - 1]?.firstIndex ?? 0) >= truncateFrom) {
         this.heldBytes -= this.blocks.pop()?.bytes.length ?? 0;
