@@ -1,4 +1,6 @@
-/** A file that is no backup, or not a whole one. The message has the file, what is wrong with it and where. */
+/**
+ * Thrown if a backup file is invalid, incomplete or cannot be created. The message names the file, the problem and, if known, its offset.
+ */
 export class BackupError extends Error {
   constructor(
     readonly file: string,

@@ -3,13 +3,13 @@ import { headerText } from './backup-header';
 import type { BackupHeader } from './backup-header';
 
 /**
- * The bytes of a backup file (DESIGN.md): a line and the header, chunks of a snapshot, a last line. Both lines are text of a fixed length, so
- * that `head` and `tail` tell what the file is, and a reader knows at once whether it is whole.
+ * The backup file format (see DESIGN.md): a first line, a JSON header, snapshot chunks and a last line. Both lines are fixed-length text,
+ * so `head` and `tail` identify the file and a reader detects truncation immediately.
  */
 
 export const FORMAT = 1;
 
-/** The first line, in all formats to come: so every version can say what it has before it and who wrote it. */
+/** The first line must stay the same in all future formats, so that any version can report a file's format and writer. */
 const FIRST = /^Grove backup, format (\d{3}): (\d{8}) bytes of header, crc32 ([0-9a-f]{8})\n$/;
 const FIRST_BEGINNING = 'Grove backup, format ';
 export const FIRST_BYTES = 67;
@@ -20,33 +20,36 @@ const LAST_MIDDLE = ' chunks, ';
 export const LAST_BYTES = 85;
 const CRC_DIGITS = 8;
 
-/** Of a chunk: its kind (byte), the length of what follows, its own length, the CRC of these and of what follows (uint32 little-endian each). */
+/**
+ * Chunk header: kind (1 byte), then stored length, uncompressed length and a CRC of these fields and the payload (little-endian uint32
+ * each).
+ */
 export const CHUNK_HEAD_BYTES = 13;
 const CRC_OFFSET = 9;
 export const ChunkKind = { stored: 0x73, deflated: 0x64 } as const;
 
-/** Far above any chunk: a number that says more is none. */
+/** Sanity limit, far above any real chunk size. */
 const CHUNK_BYTES_MAX = 256 * 1024 * 1024;
 
 export interface ChunkHead {
   readonly kind: number;
-  /** Bytes in the file. */
+  /** Payload size in the file, in bytes. */
   readonly storedBytes: number;
-  /** Bytes of the chunk. */
+  /** Uncompressed size, in bytes. */
   readonly bytes: number;
   readonly crc: number;
 }
 
 export interface BackupEnd {
   readonly chunks: number;
-  /** Of all chunks. */
+  /** Total uncompressed size of the chunks, in bytes. */
   readonly bytes: number;
 }
 
 const digits = (value: number, length: number): string => String(value).padStart(length, '0');
 const hex = (crc: number): string => crc.toString(16).padStart(CRC_DIGITS, '0');
 
-/** The first line and the header. */
+/** Encodes the first line and the header. */
 export function encodeBeginning(header: BackupHeader): Buffer {
   const text = Buffer.from(`${headerText(header)}\n`, 'utf8');
   const line = Buffer.from(`${FIRST_BEGINNING}${digits(FORMAT, 3)}: ${digits(text.length, 8)} bytes of header, crc32 `, 'latin1');
@@ -56,7 +59,7 @@ export function encodeBeginning(header: BackupHeader): Buffer {
 export interface FirstLine {
   readonly format: number;
   readonly headerBytes: number;
-  /** Of the line up to it, and of the header. */
+  /** CRC of the preceding part of the line and of the header. */
   readonly crc: number;
 }
 
@@ -70,13 +73,13 @@ export function isHeaderWhole(line: Buffer, { crc }: FirstLine, header: Buffer):
   return crc32(header, crc32(line.subarray(0, FIRST_BYTES - CRC_DIGITS - 1))) === crc;
 }
 
-/** Whether the bytes are the beginning of a backup's first line, as far as they go. */
+/** Returns true if the bytes could be the start of a backup's first line. */
 export function beginsLikeBackup(bytes: Buffer): boolean {
   const text = bytes.toString('latin1', 0, FIRST_BEGINNING.length);
   return text !== '' && FIRST_BEGINNING.startsWith(text);
 }
 
-/** The chunk's head and the CRC over both. */
+/** Encodes a chunk header, including the CRC of the header and payload. */
 export function encodeChunkHead(kind: number, stored: Uint8Array, bytes: number): Buffer {
   const head = Buffer.allocUnsafe(CHUNK_HEAD_BYTES);
   head.writeUInt8(kind, 0);
@@ -86,7 +89,7 @@ export function encodeChunkHead(kind: number, stored: Uint8Array, bytes: number)
   return head;
 }
 
-/** Null where it is none. */
+/** Returns null if the chunk header is invalid. */
 export function parseChunkHead(head: Buffer): ChunkHead | null {
   const kind = head.readUInt8(0);
   const storedBytes = head.readUInt32LE(1);
@@ -101,13 +104,13 @@ export function isChunkWhole(head: Buffer, { crc }: ChunkHead, stored: Uint8Arra
   return crc32(stored, crc32(head.subarray(0, CRC_OFFSET))) === crc;
 }
 
-/** `crc`: of the whole file before it. */
+/** Encodes the last line. `crc` is the CRC of all preceding bytes in the file. */
 export function encodeEnd({ chunks, bytes }: BackupEnd, crc: number): Buffer {
   const line = Buffer.from(`${LAST_BEGINNING}${digits(chunks, 10)}${LAST_MIDDLE}${digits(bytes, 16)} bytes, crc32 `, 'latin1');
   return Buffer.concat([line, Buffer.from(`${hex(crc32(line, crc))}\n`, 'latin1')]);
 }
 
-/** Null where it is none. `isWhole` is asked with the CRC of the whole file before it. */
+/** Parses the last line, or returns null if it is invalid. Call `isIntact` with the CRC of all preceding bytes in the file. */
 export function parseEnd(line: Buffer): (BackupEnd & { readonly isWhole: (crc: number) => boolean }) | null {
   const [, chunks, bytes, crc] = LAST.exec(line.toString('latin1')) ?? [];
   if (chunks === undefined || bytes === undefined || crc === undefined) return null;
@@ -115,7 +118,7 @@ export function parseEnd(line: Buffer): (BackupEnd & { readonly isWhole: (crc: n
   return { chunks: Number(chunks), bytes: Number(bytes), isWhole: (before) => crc32(counted, before) === Number.parseInt(crc, 16) };
 }
 
-/** Whether a last line that cannot be read was one before it was damaged: a part of it is where it belongs. */
+/** Returns true if part of an unparsable last line is in place, which indicates corruption instead of truncation. */
 export function endsLikeBackup(line: Buffer): boolean {
   const text = line.toString('latin1');
   return text.startsWith(LAST_BEGINNING) || text.startsWith(LAST_MIDDLE, LAST_BEGINNING.length + 10);

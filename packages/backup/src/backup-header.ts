@@ -1,39 +1,39 @@
 import type { ClusterMember } from '@grove/wire';
 
-/** What a backup holds, as its beginning tells it. */
+/** The metadata at the start of a backup file. */
 export interface BackupHeader {
   /** The cluster's name. */
   readonly cluster: string;
-  /** When the last write in it was, by the cluster's clock: milliseconds since 1970. */
+  /** Time of the last write in the backup according to the cluster's clock, in Unix milliseconds. */
   readonly timeMs: number;
-  /** The last write in it. */
+  /** The zxid of the last write in the backup. */
   readonly zxid: number;
   readonly znodes: number;
-  /** Sessions that lived at that moment. */
+  /** Number of sessions that were active when the snapshot was taken. */
   readonly sessions: number;
-  /** Of all replicated state, 16 hexadecimal digits: what loads the backup must come to the same. */
+  /** Digest of the replicated state, as 16 hexadecimal digits. The loaded state must match it. */
   readonly digest: string;
   /** The replicated feature level. */
   readonly featureLevel: number;
-  /** The id of a cluster that was recovered or restored; empty for one that was formed. */
+  /** ID of a recovered or restored cluster. Empty for a cluster that was bootstrapped from scratch. */
   readonly clusterId: string;
-  /** The ids of the clusters whose data it went on from. */
+  /** IDs of the earlier clusters that this cluster's data came from. */
   readonly earlierClusterIds: readonly string[];
-  /** The members at that moment. */
+  /** The members when the snapshot was taken. */
   readonly members: readonly ClusterMember[];
-  /** The version of the software that made the snapshot. */
+  /** The Grove version that took the snapshot. */
   readonly version: string;
-  /** When the file was written, by the clock of the machine that did: milliseconds since 1970. */
+  /** Time when the file was written according to the writer's clock, in Unix milliseconds. */
   readonly savedMs: number;
 }
 
-/** One line of JSON. Its first fields are what a person looks for: `head -c 200 FILE` shows them. */
+/** Serializes the header as one line of JSON, with the most useful fields first so that `head -c 200 FILE` shows them. */
 export function headerText(header: BackupHeader): string {
   const { cluster, timeMs, savedMs, zxid, znodes, ...more } = header;
   return JSON.stringify({ cluster, time: timeText(timeMs), zxid, znodes, ...more, saved: timeText(savedMs) });
 }
 
-/** Null where it is none. Fields that this version does not know are left out. */
+/** Returns null if the text is not a JSON object. Unknown fields are ignored. */
 export function parseHeader(text: string): BackupHeader | null {
   let value: unknown;
   try {

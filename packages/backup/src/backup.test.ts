@@ -16,7 +16,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** A small state, and the backup of it. */
+/** Creates a small tree and backs it up. */
 async function saveTree(): Promise<TreeDriver> {
   const driver = new TreeDriver();
   driver.create('/app', { data: Buffer.from('hello') });
@@ -46,7 +46,7 @@ function* chunksOf(cursor: { next(maxBytes: number): Uint8Array | null }): Gener
   for (let chunk = cursor.next(500); chunk !== null; chunk = cursor.next(500)) yield chunk;
 }
 
-/** All that a reader of a file goes through. */
+/** Reads and concatenates all chunks of a backup. */
 async function readAll(path: string): Promise<Uint8Array> {
   const pieces: Uint8Array[] = [];
   for await (const chunk of (await openBackup(path)).chunks()) pieces.push(chunk);
@@ -77,7 +77,7 @@ test('its beginning and its end can be read by people, and its owner alone may r
   expect(readdirSync(folder)).toEqual(['a.backup']);
 });
 
-/** Each of these files is read; what it is refused for, one after another. */
+/** Reads each file and returns the reasons why they were rejected. */
 async function faultsOf(files: readonly Uint8Array[]): Promise<string[]> {
   const faults: string[] = [];
   for (let first = 0; first < files.length; first += 64) {

@@ -4,11 +4,11 @@ import type { FileHandle } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { BackupError } from './backup-error';
 
-/** What a file is called until it is whole. */
+/** Suffix of a file that is still being written. */
 export const PART_SUFFIX = '.part';
 const OWNER_ALONE = 0o600;
 
-/** A file that appears under its name when it is whole and on the disk; before, it lies beside it. */
+/** A file that is written under a temporary name, and renamed once it is complete and synced. */
 export class NewFile {
   private constructor(
     private readonly path: string,
@@ -17,7 +17,9 @@ export class NewFile {
     private readonly replaces: boolean,
   ) {}
 
-  /** `replaces`: a file that is there already; otherwise it is a BackupError. A symbolic link is followed, not replaced. */
+  /**
+   * Starts writing a file. Throws a BackupError if it already exists, unless `replaces` is true. A symbolic link is followed, not replaced.
+   */
   static async begin(name: string, replaces: boolean): Promise<NewFile> {
     if (!replaces) await refuseExisting(name);
     const path = await regularFileBehind(name);
@@ -43,9 +45,9 @@ export class NewFile {
   }
 }
 
-/** Follows symbolic links, including one whose target does not exist yet. Throws at anything that a rename must not replace. */
+/** Follows symbolic links, including one whose target does not exist yet. Throws if the target exists but is not a regular file. */
 async function regularFileBehind(path: string): Promise<string> {
-  // A loop of links fails here with ELOOP.
+  // A symbolic link cycle fails here with ELOOP.
   const found = await stat(path).catch((error: unknown) => {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
     throw error;
@@ -63,7 +65,7 @@ async function refuseExisting(path: string): Promise<void> {
   if (isThere) throw new BackupError(path, 'exists already');
 }
 
-/** The name is on the disk too. Not every system can open a folder. */
+/** Makes the rename durable. Errors are ignored, because some platforms cannot open a directory. */
 async function syncFolder(path: string): Promise<void> {
   const folder = await open(path, 'r').catch(() => null);
   await folder?.sync().catch(() => undefined);

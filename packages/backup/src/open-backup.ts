@@ -23,26 +23,26 @@ import type { BackupHeader } from './backup-header';
 
 const inflate = promisify(inflateRaw);
 
-/** Chunks being expanded while the caller works on one. */
+/** Number of chunks decompressed ahead of the caller. */
 const CHUNKS_AHEAD = 4;
 
-/** A backup whose beginning and end are there. */
+/** A backup whose header and last line have been read successfully. */
 export interface OpenedBackup {
   readonly file: string;
-  /** Of all chunks, expanded. */
+  /** Total uncompressed size of the chunks, in bytes. */
   readonly bytes: number;
   readonly fileBytes: number;
   readonly header: BackupHeader;
   /**
-   * The snapshot's chunks in order, each proved, for a `SnapshotLoader`; each call reads them anew. Throws a BackupError at what is damaged. That
-   * nothing is missing is proved when the last one has been taken: until then nothing is to be built on them.
+   * Reads and verifies the snapshot's chunks in order, for a `SnapshotLoader`. Each call rereads the file. Throws a BackupError on
+   * corruption. Missing chunks are detected only at the end, so do not act on the data until iteration has finished.
    */
   chunks(): AsyncIterable<Uint8Array>;
-  /** Proves every byte, and expands nothing. Throws a BackupError. */
+  /** Verifies all checksums without decompressing. Throws a BackupError on corruption. */
   check(): Promise<void>;
 }
 
-/** Throws a BackupError where the file is no backup, of a later format, or cut off. */
+/** Opens a backup. Throws a BackupError if the file is not a backup, has a newer format or is truncated. */
 export function openBackup(file: string): Promise<OpenedBackup> {
   return withFile(file, async (handle) => {
     const found = await handle.stat();
@@ -73,7 +73,7 @@ export function openBackup(file: string): Promise<OpenedBackup> {
   });
 }
 
-/** Where the chunks lie, and what the last line says of them. */
+/** The location of the chunks in the file, and their totals according to the last line. */
 interface Stored extends BackupEnd {
   readonly file: string;
   readonly start: number;
@@ -96,7 +96,7 @@ async function withFile<T>(file: string, work: (handle: FileHandle) => Promise<T
   }
 }
 
-/** Fewer bytes where the file ends. */
+/** Returns fewer bytes at the end of the file. */
 async function readAt(handle: FileHandle, position: number, length: number): Promise<Buffer> {
   const buffer = Buffer.allocUnsafe(length);
   let done = 0;
@@ -108,7 +108,7 @@ async function readAt(handle: FileHandle, position: number, length: number): Pro
   return buffer.subarray(0, done);
 }
 
-/** `hasEnd`: so nothing was cut off, and what does not fit is damage. */
+/** If `hasEnd` is true, the file is not truncated, so any inconsistency is reported as corruption. */
 async function readBeginning(
   file: string,
   handle: FileHandle,
@@ -137,7 +137,7 @@ async function readBeginning(
   return { header, start };
 }
 
-/** Every chunk as it lies in the file, proved; and behind the last one that the file is whole. */
+/** Yields each verified chunk as it is stored, then verifies the checksum of the entire file. */
 async function* storedChunks(stored: Stored): AsyncGenerator<StoredChunk> {
   const { file, start, lastStart } = stored;
   const handle = await open(file, 'r');
@@ -173,7 +173,7 @@ async function* expandedChunks(stored: Stored): AsyncGenerator<Uint8Array> {
   const expanding: Promise<Uint8Array>[] = [];
   for await (const chunk of storedChunks(stored)) {
     const expanded = expand(stored.file, chunk);
-    // Where one before it fails, nobody waits for this one.
+    // Avoid an unhandled rejection if an earlier chunk fails and this promise is never awaited.
     expanded.catch(() => undefined);
     expanding.push(expanded);
     if (expanding.length > CHUNKS_AHEAD) yield await nextOf(expanding);

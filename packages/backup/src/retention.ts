@@ -5,13 +5,16 @@ import { PART_SUFFIX } from './new-file';
 import { openBackup } from './open-backup';
 import type { OpenedBackup } from './open-backup';
 
-/** Of names that `backupName` makes. */
+/** Matches the names that `backupName` generates. */
 const NAME = /-\d{8}T\d{6}Z-\d+\.backup$/;
 const ABANDONED_PART = new RegExp(`${NAME.source.slice(0, -1)}\\.[0-9a-f]{8}\\${PART_SUFFIX}$`);
-/** One that is being written changes all the time. */
+/** A partial file that has not been modified for this long is no longer being written. */
 const ABANDONED_AFTER_MS = 24 * 3_600_000;
 
-/** `grove-20261222T043000Z-4711.backup`: the cluster, when it is saved, the last zxid. Names of one cluster sort by age. */
+/**
+ * Returns a name such as `grove-20261222T043000Z-4711.backup`: cluster, save time, last zxid. The names of one cluster sort
+ * chronologically.
+ */
 export function backupName({ cluster, zxid }: Pick<BackupHeader, 'cluster' | 'zxid'>, nowMs: number): string {
   const time = new Date(nowMs).toISOString().replace(/\.\d+|[-:]/g, '');
   return `${cluster.replace(/[^A-Za-z0-9._-]/g, '_').replace(/^\./, '_')}-${time}-${zxid}.backup`;
@@ -23,16 +26,16 @@ interface Found {
 }
 
 export interface Retained {
-  /** Names of files. */
+  /** Names of the deleted files. */
   readonly deleted: readonly string[];
-  /** Backups by their names that cannot be read, or are damaged: they count for nothing and stay. With the reason. */
+  /** One error message per unreadable or corrupted backup. These files are kept but do not count toward the limit. */
   readonly damaged: readonly string[];
 }
 
 /**
- * Keeps the newest `keep` whole backups of this cluster in a folder, and deletes those that are older than all of them. Every byte of those that
- * count is proved first, so that a good one never goes for a damaged one. Other files, and backups of other clusters, stay. `justSaved` names the
- * backup that the caller has just written; it is never deleted.
+ * Keeps the newest `keep` intact backups of this cluster in a directory and deletes the older ones. A backup counts only after it has been
+ * fully verified, so a corrupted one never displaces a valid one. Other files and backups of other clusters are left alone. `justSaved`
+ * names the backup that the caller has just written; it is never deleted.
  */
 export async function keepNewest(
   folder: string,

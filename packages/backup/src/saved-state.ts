@@ -6,7 +6,10 @@ import { BackupError } from './backup-error';
 import type { BackupHeader } from './backup-header';
 import type { OpenedBackup } from './open-backup';
 
-/** Room for the whole history of a snapshot: with less, the loader makes and drops segments all the time. The others bound writes. */
+/**
+ * The history limit fits a snapshot's entire history; a lower one would make the loader repeatedly create and drop history segments. The
+ * other limits apply only to writes.
+ */
 const TREE_OPTIONS = { maxDataBytes: 0, maxMultiParts: 0, historyMaxBytes: 16 * 1024 * 1024 };
 const OPERATOR: ReadCaller = { sessionId: 0, identities: ['super:backup'] };
 const CHILDREN_OF_PAGE = 10_000;
@@ -16,7 +19,7 @@ export interface SavedZnode {
   readonly stat: Stat;
 }
 
-/** The znodes of a backup, in memory: as a replica loads them, so that the digest proves every one. */
+/** The znodes of a backup, loaded into memory as a replica would load them, and verified against the state digest. */
 export class SavedState {
   private readonly lists = new Map<number, readonly Acl[]>();
 
@@ -25,7 +28,7 @@ export class SavedState {
     private readonly tree: Tree,
   ) {}
 
-  /** Throws a BackupError. `onProgress`: bytes loaded so far, of `backup.bytes`. */
+  /** Loads a backup, or throws a BackupError. `onProgress` receives the bytes loaded so far, out of `backup.bytes`. */
   static async load(backup: OpenedBackup, onProgress?: (bytes: number) => void): Promise<SavedState> {
     const { file, header } = backup;
     const loader = new SnapshotLoader(TREE_OPTIONS);
@@ -49,13 +52,13 @@ export class SavedState {
     );
   }
 
-  /** Null where there is none. */
+  /** Returns null if the znode does not exist. */
   stat(path: string): Stat | null {
     const value = this.tree.valueNow(path);
     return value === null ? null : readStat(new ByteReader(value.stat));
   }
 
-  /** Null: none at all, which is not the same as empty data. */
+  /** Returns null if the znode does not exist or has null data, which is distinct from empty data. */
   data(path: string): Uint8Array | null {
     const value = this.tree.valueNow(path);
     return value === null || value.noData ? null : value.data;
@@ -71,7 +74,7 @@ export class SavedState {
     return list;
   }
 
-  /** In the order of their creation. */
+  /** Returns the children in creation order. */
   children(path: string): SavedZnode[] {
     const found: SavedZnode[] = [];
     const parent = path === '/' ? '' : path;
@@ -88,11 +91,11 @@ export class SavedState {
       for (const { name, stat } of page?.entries ?? []) if (stat !== null) found.push({ path: `${parent}/${name}`, stat });
       pageToken = page?.nextPageToken;
     } while (pageToken !== undefined);
-    // The newest come first.
+    // The tree lists the newest child first.
     return found.reverse();
   }
 
-  /** A znode and all below it: parents before their children, siblings in the order of their creation. */
+  /** Yields a subtree depth-first: parents before their children, and siblings in creation order. */
   *walk(path: string): Generator<SavedZnode> {
     const stat = this.stat(path);
     if (stat === null) return;
@@ -113,7 +116,7 @@ export class SavedState {
     const out: ReadOutcome = { code: 0, answer: request, rows: 0, watch: null };
     this.tree.read(request, 0, request.length, out, OPERATOR);
     if (out.code === ErrorCode.NONODE) return null;
-    // A copy, of which the results are views: the next read writes over the answer.
+    // Copy the response, because the results are views into it and the next read overwrites the buffer.
     const reader = new ByteReader(out.answer.slice());
     let result: OperationResult | null = null;
     while (reader.next()) {

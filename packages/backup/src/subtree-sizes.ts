@@ -1,20 +1,20 @@
 import type { SavedState } from './saved-state';
 
-/** A znode with all below it. */
+/** The size of a znode and all its descendants. */
 export interface SubtreeSize {
   readonly path: string;
   readonly znodes: number;
-  /** Of data. */
+  /** Total data size, in bytes. */
   readonly bytes: number;
 }
 
-/** What a state holds, counted in one walk. */
+/** Size statistics of a saved state, collected in one traversal. */
 export interface StateSizes {
-  /** Znodes by their kind. */
+  /** Number of znodes of each kind. */
   readonly kinds: Readonly<Record<string, number>>;
-  /** Of data. */
+  /** Total data size, in bytes. */
   readonly bytes: number;
-  /** Of each znode with children. */
+  /** One entry for each znode that has children. */
   readonly subtrees: readonly SubtreeSize[];
 }
 
@@ -22,7 +22,7 @@ export function sizesOf(state: SavedState, root = '/'): StateSizes {
   const kinds: Record<string, number> = {};
   const subtrees: SubtreeSize[] = [];
   let bytes = 0;
-  /** The znodes above the one at hand, topmost first, with what was counted before each. */
+  /** Ancestors of the current znode, root first, with the running totals at the time each was entered. */
   const above: { readonly path: string; readonly prefix: string; readonly znodesBefore: number; readonly bytesBefore: number }[] = [];
   let znodes = 0;
   const leave = (): void => {

@@ -7,15 +7,15 @@ import { NewFile } from './new-file';
 
 const deflate = promisify(deflateRaw);
 
-/** Chunks being compressed at a time, by the threads of the pool: as many as it has. */
+/** Number of chunks compressed concurrently. Matches the default size of the libuv thread pool. */
 const CHUNKS_AT_A_TIME = 4;
-/** Smaller ones go together: each costs a call to the pool and one to the disk. */
+/** Smaller chunks are merged, because each chunk costs a thread pool task and a disk write. */
 const CHUNK_BYTES_MIN = 256 * 1024;
 
 export interface WriteBackupOptions {
-  /** A file that is there already is replaced; otherwise that is a BackupError. */
+  /** Overwrite an existing file instead of throwing a BackupError. */
   readonly replaces?: boolean;
-  /** Called after each chunk with the bytes of chunks and of the file so far. */
+  /** Called after each chunk with the uncompressed bytes and the file bytes so far. */
   readonly onProgress?: (bytes: number, fileBytes: number) => void;
 }
 
@@ -23,10 +23,7 @@ export interface WrittenBackup extends BackupEnd {
   readonly fileBytes: number;
 }
 
-/**
- * Writes a backup. The file appears under its name when it is whole and on the disk, for its owner alone. Where the chunks end with an error
- * nothing stays, and that error is thrown.
- */
+/** Writes a backup atomically, readable only by its owner. If `chunks` throws, the partial file is deleted and the error is rethrown. */
 export async function writeBackup(
   file: string,
   header: Omit<BackupHeader, 'savedMs'>,
@@ -73,7 +70,7 @@ export async function streamBackup(
     count += 1;
     bytes += chunk.length;
     const packed = pack(chunk);
-    // Where one before it fails, nobody waits for this one.
+    // Avoid an unhandled rejection if an earlier chunk fails and this promise is never awaited.
     packed.catch(() => undefined);
     packing.push(packed);
     if (packing.length === CHUNKS_AT_A_TIME) await writeNext();
@@ -83,7 +80,7 @@ export async function streamBackup(
   return { chunks: count, bytes, fileBytes };
 }
 
-/** Chunks hold whole records, so some of them together do too. */
+/** Merges small chunks. This is safe because every chunk contains only complete records. */
 async function* joined(chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let waiting: Uint8Array[] = [];
   let bytes = 0;
@@ -98,7 +95,7 @@ async function* joined(chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>)
   if (bytes > 0) yield Buffer.concat(waiting);
 }
 
-/** As it is where compressing it gains little: reading is faster then. */
+/** Compresses a chunk, unless that saves less than 10%: uncompressed chunks are faster to read. */
 async function pack(chunk: Uint8Array): Promise<readonly Uint8Array[]> {
   const deflated = await deflate(chunk, { level: constants.Z_BEST_SPEED });
   const isSmaller = deflated.length + CHUNK_HEAD_BYTES < chunk.length * 0.9;

@@ -27,7 +27,7 @@ const request = encodeHeaders([
 ]);
 const emptySettings = smallFrame(frameType.settings, 0, 0, Buffer.alloc(0));
 
-/** What a call told its owner. */
+/** Records the events of a call. */
 class Told implements CallEvents {
   readonly headers: Headers[] = [];
   readonly messages: Buffer[] = [];
@@ -58,7 +58,7 @@ afterEach(() => {
   for (const close of toClose.splice(0)) close();
 });
 
-/** A server of ours that sends messages back, and what it saw. */
+/** An echo server that records its calls. */
 class Echo {
   readonly calls: Told[] = [];
   readonly paths: string[] = [];
@@ -124,14 +124,14 @@ function dial(port: number, ours: Partial<ConnectionOptions> = {}): { connection
   return { connection, closed };
 }
 
-/** The server's end of a connection whose other end reads nothing until it is unblocked. */
+/** A server-side socket whose peer reads nothing until it is unblocked. */
 class BlockedSocket extends Duplex {
   written = 0;
   private isBlocked = true;
   private waiting = (): void => undefined;
 
   override _read(): void {
-    // What there is is pushed.
+    // Tests push input explicitly.
   }
 
   override _write(chunk: Buffer, _encoding: string, done: () => void): void {
@@ -146,7 +146,7 @@ class BlockedSocket extends Duplex {
   }
 }
 
-/** The bytes of one socket that is written to by hand. */
+/** Opens a plain socket for sending handcrafted frames. */
 async function raw(port: number): Promise<{ socket: Socket; received: () => Buffer; isClosed: () => boolean }> {
   const socket = connect(port, '127.0.0.1');
   let received: Buffer = Buffer.alloc(0);
@@ -163,7 +163,7 @@ async function raw(port: number): Promise<{ socket: Socket; received: () => Buff
   return { socket, received: () => received, isClosed: () => isClosed };
 }
 
-/** Every character that a value may have, with letters enough that Huffman's code is the shorter. */
+/** Every character allowed in a header value, plus enough common letters to make Huffman coding shorter. */
 const printable = `${String.fromCharCode(...Array.from({ length: 95 }, (_, i) => 32 + i))}${'aeiost0'.repeat(40)}`.trim();
 const sizes = [0, 1, 100, 4_096, 4_097, 16_384, 65_530, 70_000, 3_000_000];
 
@@ -184,7 +184,7 @@ describe('a connection', () => {
     await until(() => told.words.includes('end'));
     expect(told.headers.map((headers) => headers.get('grpc-status'))).toEqual([undefined, '0']);
     connection.destroy();
-    // A call that is over is not lost with its connection.
+    // Closing the connection does not report a finished call as lost.
     expect(told.words).toEqual(['headers', 'headers', 'end']);
   });
 
@@ -567,7 +567,7 @@ describe('bytes by hand', () => {
     second.socket.write(Buffer.concat([PREFACE, call(1), smallFrame(frameType.data, 0, 1, begun)]));
     await until(() => echo.calls[1]?.words.includes('lost') === true);
     expect(echo.closed).toEqual([]);
-    // Who holds much of it himself is cut off.
+    // A connection that holds a large share of the budget is closed.
     const third = await raw(port);
     third.socket.write(Buffer.concat([PREFACE, call(1), call(3), smallFrame(frameType.data, 0, 1, begun.subarray(0, 1_000))]));
     third.socket.write(smallFrame(frameType.data, 0, 3, begun));
@@ -575,7 +575,7 @@ describe('bytes by hand', () => {
     expect(echo.closed).toEqual(['too much of messages that have not come whole']);
     first.socket.write(numberFrame(frameType.rstStream, 1, 8));
     await until(() => unfinished.bytes === 0);
-    // One that comes whole is counted no more either.
+    // A completed message also releases its share.
     first.socket.write(
       Buffer.concat([call(3), smallFrame(frameType.data, 0, 3, begun), smallFrame(frameType.data, 0, 3, Buffer.alloc(45_536))]),
     );

@@ -21,7 +21,7 @@ describe('header fields', () => {
 
   test('the answers of RFC 7541, C.6, in a table of 256 bytes, from which older fields fall out', () => {
     const decoder = new HeaderDecoder();
-    // The table's size comes first: 256.
+    // The block starts with a table size update to 256.
     expect(
       decoded(
         decoder,
@@ -34,7 +34,7 @@ describe('header fields', () => {
       'date: Mon, 21 Oct 2013 20:13:21 GMT',
       'location: https://www.example.com',
     ]);
-    // The status 302 has made room.
+    // The entry for status 302 has been evicted.
     expect(() => decoded(decoder, 'c2')).toThrow('no header field');
   });
 
@@ -75,9 +75,9 @@ describe('header fields', () => {
 
   test('fields that together are too many are left out, however short they are on the wire', () => {
     const decoder = new HeaderDecoder();
-    // A field of some 3,000 letters is remembered once, and named by one byte from then on.
+    // Index a 3,000-character field once, then refer to it repeatedly with one byte.
     const value = 'x'.repeat(3_000);
-    // Without the word that there is no table.
+    // Strip the leading table size update.
     const remembered = encodeHeaders([{ name: 'a', value }]).subarray(1);
     remembered[0] = 0x40;
     expect(decoder.decode(remembered).get('a')).toBe(value);

@@ -12,26 +12,26 @@ import type { UnfinishedShare } from './unfinished';
 const noBytes = Buffer.alloc(0);
 const noTrailers: readonly HeaderField[] = [];
 
-/** What an open call needs of its connection. */
+/** The parts of a connection that its calls use. */
 export interface CallOwner {
   readonly outbox: Outbox;
   readonly hasOneCall: boolean;
   readonly unfinished: UnfinishedShare;
-  /** This half has ended, or the call is broken off. */
+  /** Called when this side has half-closed or reset the stream. */
   readonly localEnd: (call: OpenCall) => void;
   readonly hold: () => () => void;
 }
 
-/** A call that the connection knows: one stream until both halves have ended, or it is broken off. */
+/** The state of one stream, from when it opens until both sides have half-closed it or it is reset. */
 export class OpenCall implements ByteCall, MessageEvents {
   isLocalEnded = false;
   isRemoteEnded = false;
-  /** Broken off, or over on both sides. */
+  /** True once the stream is reset or closed in both directions. */
   isGone = false;
   unreturnedBytes = 0;
   readonly hold: () => () => void;
   private messages: MessageReader | BodyReader;
-  /** Where there are no messages with prefixes. */
+  /** Set if the stream carries a plain HTTP body instead of length-prefixed messages. */
   private body: BodyReader | null = null;
 
   constructor(
@@ -55,7 +55,7 @@ export class OpenCall implements ByteCall, MessageEvents {
     this.messages.take(part);
   }
 
-  /** The other side has ended its half. */
+  /** Handles the peer's half-close. */
   takeEnd(): void {
     if (this.messages.isWithinMessage) {
       this.messages.drop();
@@ -66,7 +66,7 @@ export class OpenCall implements ByteCall, MessageEvents {
     }
   }
 
-  /** Forgets what waits, and what has not come whole. */
+  /** Discards queued output and partially received input. */
   drop(): void {
     this.queue.drop();
     this.messages.drop();
@@ -121,14 +121,14 @@ export class OpenCall implements ByteCall, MessageEvents {
     this.owner.localEnd(this);
   }
 
-  /** What the other side did with this call is an error: the call is lost, and no other (RFC 9113, section 5.4.2). */
+  /** Resets the stream because of a stream error by the peer. Other calls are unaffected (RFC 9113, section 5.4.2). */
   breakOff(code: ErrorCode): void {
     if (this.isGone) return;
     this.cancel(code);
     this.events.onLost();
   }
 
-  /** Cut as HTTP/2 has frames at least: a bound of the other side above that is not worth a look. */
+  /** Splits large header blocks at 16 KiB, the frame size that every peer must accept. */
   private headersFrame(flags: number, fields: readonly HeaderField[]): Buffer {
     const block = encodeHeaders(fields);
     if (block.length <= INITIAL_FRAME_BYTES_MAX) return smallFrame(frameType.headers, flags | flag.endHeaders, this.stream, block);

@@ -1,15 +1,15 @@
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 
-/** Several pieces up to this together are copied into one: the kernel takes one piece faster than a list. */
+/** Buffers totaling up to this size are concatenated, because one write is faster than a vectored write. */
 const JOINED_BYTES_MAX = 16_384;
-/** Up to this Node cuts buffers from a pool; each larger one is an allocation. */
+/** Node.js allocates buffers up to this size from a pool. Larger ones need their own allocation. */
 const POOLED_BYTES_MAX = 4_096;
 
-/** For all connections: the kernel has nearly always copied it when `write` returns. */
+/** Scratch buffer shared by all connections. The kernel has almost always copied it by the time `write` returns. */
 let joined = Buffer.allocUnsafeSlow(JOINED_BYTES_MAX);
 
-/** Gathers what is sent while one callback runs, and gives it to the socket in one write behind it. */
+/** Collects the output of the current callback and writes it to the socket in one write afterwards. */
 export class Outbox {
   private pieces: Buffer[] = [];
   private bytes = 0;
@@ -29,17 +29,17 @@ export class Outbox {
     process.nextTick(this.flushScheduled);
   }
 
-  /** What has not left the process. */
+  /** Bytes that have not yet been handed to the kernel. */
   get waitingBytes(): number {
     return this.bytes + this.socket.writableLength;
   }
 
-  /** Calls back when everything that was pushed has left the process. */
+  /** Calls back once everything pushed so far has been handed to the kernel. */
   whenWritten(written: () => void): void {
     this.written.push(written);
   }
 
-  /** Nothing is written any more, and nobody told so. */
+  /** Stops writing. Callbacks of unwritten data are not called. */
   close(): void {
     this.isClosed = true;
   }
@@ -77,7 +77,7 @@ function writeJoined(socket: Socket, pieces: readonly Buffer[], done: (() => voi
     length += piece.length;
   }
   socket.write(joined.subarray(0, length), done);
-  // The socket still needs it.
+  // The socket still references the scratch buffer, so allocate a new one.
   if (socket.writableLength > 0) joined = Buffer.allocUnsafeSlow(JOINED_BYTES_MAX);
 }
 

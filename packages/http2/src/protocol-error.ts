@@ -14,7 +14,7 @@ export const errorCode = {
 
 export type ErrorCode = (typeof errorCode)[keyof typeof errorCode];
 
-/** The other side broke the protocol: the connection ends with this code (RFC 9113, section 5.4.1). */
+/** A protocol violation by the peer. The connection closes with this error code (RFC 9113, section 5.4.1). */
 export class ProtocolError extends Error {
   constructor(
     readonly code: ErrorCode,

@@ -1,15 +1,16 @@
-/** What connections may take of one turn of the event loop together to read what came. */
+/** Time that all connections together may spend reading in one event loop iteration. */
 const TURN_MS = 10;
 
-/** One that has more to read. */
+/** A connection with buffered input. */
 export interface Reader {
-  /** Reads until nothing is left, or `ReadingTurns.isOver`. */
+  /** Reads until no input is left or the scheduler's `isOver` becomes true. */
   readOn(): void;
 }
 
 /**
- * Shares the event loop out among connections that strangers fill: Node reads up to two megabytes of a connection in one turn, and what they ask for
- * can take long. Who has not read all when the time of a turn is over reads on in the next one, behind those who wait already.
+ * Shares read time fairly among untrusted connections. Node.js reads up to 2 MB per connection in one event loop iteration, and handling
+ * that input can take a long time. A connection with input left when the time slice ends goes to the back of the queue for the next
+ * iteration.
  */
 export class ReadingTurns {
   private waiting: Reader[] = [];
@@ -18,18 +19,18 @@ export class ReadingTurns {
   private isReading = false;
   private isScheduled = false;
 
-  /** Some of the time is left; asked within `read`, and before it. */
+  /** True if the current time slice is used up. Valid both before and during `read`. */
   get isOver(): boolean {
     const usedMs = this.isReading ? this.usedMs + performance.now() - this.startMs : this.usedMs;
     return usedMs >= TURN_MS;
   }
 
-  /** Nobody waits, and there is time. */
+  /** True if no reader is queued and time remains in the slice. */
   get isFree(): boolean {
     return this.waiting.length === 0 && !this.isOver;
   }
 
-  /** Reads now, and counts how long it takes. */
+  /** Runs the reader now and charges its time to the slice. */
   read(reader: Reader): void {
     this.isReading = true;
     this.startMs = performance.now();
@@ -42,7 +43,7 @@ export class ReadingTurns {
     }
   }
 
-  /** `reader` reads in a later turn. It may not wait already. */
+  /** Queues `reader` for a later event loop iteration. It must not be queued already. */
   later(reader: Reader): void {
     this.waiting.push(reader);
     this.schedule();

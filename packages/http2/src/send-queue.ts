@@ -2,46 +2,46 @@ import { FRAME_HEAD_BYTES, frameType, INITIAL_FRAME_BYTES_MAX, INITIAL_WINDOW_BY
 import { MESSAGE_PREFIX_BYTES } from './message-reader';
 import type { Outbox } from './outbox';
 
-/** Messages up to this are copied behind their heads: a write of one piece is cheaper than of two. */
+/** Messages up to this size are copied into the same buffer as their frame header, because writing one buffer is cheaper than two. */
 const COPIED_BYTES_MAX = 4_096;
 const HEAD_BYTES = FRAME_HEAD_BYTES + MESSAGE_PREFIX_BYTES;
 
-/** What all calls of a connection share when they send (RFC 9113, section 5.2). */
+/** Send-side flow control state shared by all calls of a connection (RFC 9113, section 5.2). */
 export class SendLimits {
-  /** DATA that the connection may still carry. */
+  /** Remaining connection window, in bytes. */
   windowBytes = INITIAL_WINDOW_BYTES;
-  /** What a new call may send at first. */
+  /** Initial window of each stream, in bytes. */
   callWindowBytes = INITIAL_WINDOW_BYTES;
   frameBytesMax = INITIAL_FRAME_BYTES_MAX;
-  /** Messages of all calls that wait for a window. */
+  /** Total bytes blocked by flow control, across all calls. */
   waitingBytes = 0;
-  /** The calls that they are of; who has waited longest for the connection's window first. */
+  /** Calls with blocked data, longest waiting first. */
   readonly waiting = new Set<SendQueue>();
 
-  /** Sends what may go now. */
+  /** Sends as much as the windows allow. */
   pump(): void {
     if (this.waiting.size === 0) return;
     for (const queue of [...this.waiting]) {
       if (this.windowBytes <= 0) return;
       queue.pump();
       if (!queue.isWaiting) continue;
-      // One alone could else use the window up again and again.
+      // Round-robin, so that one call cannot monopolize the connection window.
       this.waiting.delete(queue);
       this.waiting.add(queue);
     }
   }
 }
 
-/** Something that waits for a window: a message that has its prefix yet to come, of which both together `sent` bytes are gone, or another frame. */
+/** A queued item: a message, where `sent` counts the bytes already sent including the gRPC prefix, or a non-DATA frame. */
 type Waiting =
   | { readonly bytes: Buffer; sent: number; readonly written: (() => void) | undefined }
   | { readonly frame: Buffer; readonly sent: (() => void) | undefined };
 
 /** Sends one call's messages as DATA frames, as the windows allow. */
 export class SendQueue {
-  /** What this call may send above what a new call may: so the other side changes that for all calls at once. */
+  /** The stream's window relative to the initial window, so that a SETTINGS change applies to all streams at once. */
   private windowBytes = 0;
-  /** From `head` on. */
+  /** Queued items. Those before `head` have been sent. */
   private waiting: Waiting[] = [];
   private head = 0;
 
@@ -85,16 +85,16 @@ export class SendQueue {
     }
   }
 
-  /** Some bytes without a prefix. */
+  /** Sends bytes without a gRPC length prefix. */
   bytes(bytes: Buffer, written?: () => void): void {
-    // As a message whose prefix is gone already.
+    // Queue them as a message whose prefix has already been sent.
     this.waiting.push({ bytes, sent: MESSAGE_PREFIX_BYTES, written });
     this.limits.waitingBytes += bytes.length;
     this.limits.waiting.add(this);
     if (this.waiting.length === 1) this.pump();
   }
 
-  /** Another frame of the stream, behind all messages; `sent` when it is on its way. */
+  /** Sends a frame after all queued messages. `sent` runs once it is in the outbox. */
   frame(frame: Buffer, sent?: () => void): void {
     if (this.waiting.length > 0) {
       this.waiting.push({ frame, sent });
@@ -104,13 +104,13 @@ export class SendQueue {
     sent?.();
   }
 
-  /** What it makes room for goes with the next `pump`. False: the window is larger than one can be. */
+  /** Grows the window; the next `pump` sends the unblocked data. Returns false if the window overflows. */
   addWindow(bytes: number): boolean {
     this.windowBytes += bytes;
     return this.mayBytes <= WINDOW_BYTES_MAX;
   }
 
-  /** Forgets what waits. */
+  /** Discards all queued items. */
   drop(): void {
     for (const each of this.waiting.slice(this.head))
       if (!('frame' in each)) this.limits.waitingBytes -= MESSAGE_PREFIX_BYTES + each.bytes.length - each.sent;
@@ -119,7 +119,7 @@ export class SendQueue {
     this.limits.waiting.delete(this);
   }
 
-  /** Sends what may go now. */
+  /** Sends as much as the windows allow. */
   pump(): void {
     let sent: (() => void)[] | null = null;
     for (let next = this.waiting[this.head]; next !== undefined; next = this.waiting[this.head]) {
@@ -135,7 +135,7 @@ export class SendQueue {
     if (sent !== null) for (const tell of sent) tell();
   }
 
-  /** What was sent stays in the list until it is half of it: to shorten that each time would take its whole length. */
+  /** Removes sent items only once they make up half of the array, because each removal copies the rest. */
   private forgetSent(): void {
     if (this.head === this.waiting.length) {
       this.waiting = [];
@@ -147,7 +147,7 @@ export class SendQueue {
     }
   }
 
-  /** False where some of it has to wait. */
+  /** Returns false if part of the message is still blocked. */
   private sendSome(item: Exclude<Waiting, { frame: Buffer }>): boolean {
     const total = MESSAGE_PREFIX_BYTES + item.bytes.length;
     while (item.sent < total) {
@@ -177,7 +177,7 @@ function prefixOf(bytes: Buffer): Buffer {
   return prefix;
 }
 
-/** Only for what is not copied: asking a small array for its `buffer` makes V8 move it out of the heap. */
+/** Use only for data that is not copied: reading `buffer` of a small typed array makes V8 move it off the heap. */
 function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

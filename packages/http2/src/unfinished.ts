@@ -1,22 +1,25 @@
 import { errorCode, ProtocolError } from './protocol-error';
 
-/** Memory of what has not come whole, of all connections that share it. */
+/** Memory budget for partially received messages and header blocks, shared by several connections. */
 export interface Unfinished {
   bytes: number;
   readonly bytesMax: number;
 }
 
-/** Where no room is left, a connection that holds more than this part of it is to blame. */
+/** When the budget is exhausted, a connection that holds more than this fraction of it is closed. */
 const SHARE = 1 / 64;
 
-/** What one connection has of it. */
+/** One connection's share of the reassembly budget. */
 export class UnfinishedShare {
   private bytes = 0;
 
-  /** Null: it may take what it likes. */
+  /** A null budget means no limit. */
   constructor(private readonly all: Unfinished | null) {}
 
-  /** False: there is no room. @throws ProtocolError where this connection has much of it */
+  /**
+   * Reserves `bytes`. Returns false if the budget is exhausted.
+   * @throws ProtocolError if the budget is exhausted and this connection holds too large a share of it
+   */
   take(bytes: number): boolean {
     const { all } = this;
     if (all === null) return true;

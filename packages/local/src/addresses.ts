@@ -2,11 +2,14 @@ import { createServer } from 'node:net';
 
 export const host = '127.0.0.1';
 
-/** Where ZooKeeper's clients look by themselves: replica 1 listens on 2181. With ports of one's own it is forty above those. */
+/**
+ * With the default base port, replica 1 serves the ZooKeeper protocol on 2181, the standard port. With any other, replica N uses base port
+ * + 40 + N.
+ */
 export const defaultBasePort = 7400;
 const zooKeeperBasePort = 2180;
 
-/** What is part of a cluster's data, and cannot be changed without it. */
+/** Settings that are stored with a cluster's data and cannot change unless the data is deleted. */
 export interface ClusterShape {
   readonly replicas: number;
   readonly basePort: number;
@@ -19,7 +22,7 @@ export interface ReplicaPorts {
   readonly zooKeeper: number;
 }
 
-/** The ports of replica N (README: which port is what). */
+/** Returns the ports of a replica. */
 export function portsOf(basePort: number, replica: number): ReplicaPorts {
   return {
     client: basePort + 10 + replica,
@@ -29,17 +32,17 @@ export function portsOf(basePort: number, replica: number): ReplicaPorts {
   };
 }
 
-/** 1, 2, … */
+/** Returns the replica numbers, starting at 1. */
 export function numbersOf({ replicas }: ClusterShape): readonly number[] {
   return Array.from({ length: replicas }, (_, index) => index + 1);
 }
 
-/** host:port of every replica. */
+/** Returns the host:port address of every replica for one kind of port. */
 export function addressesOf(shape: ClusterShape, use: keyof ReplicaPorts): readonly string[] {
   return numbersOf(shape).map((replica) => `${host}:${portsOf(shape.basePort, replica)[use]}`);
 }
 
-/** What every replica is told about all: N=HOST:PEERPORT/HOST:CLIENTPORT,… */
+/** Returns the value of `--members`: N=HOST:PEERPORT/HOST:CLIENTPORT,… */
 export function membersOf(shape: ClusterShape): string {
   const clients = addressesOf(shape, 'client');
   return addressesOf(shape, 'peer')
@@ -47,7 +50,7 @@ export function membersOf(shape: ClusterShape): string {
     .join(',');
 }
 
-/** The first port that somebody else listens on, and what it is for; null where all are free. */
+/** Returns the first of the cluster's ports that is in use, with its purpose, or null if all are free. */
 export async function firstTakenPort(
   shape: ClusterShape,
   zooKeeper: boolean,

@@ -5,7 +5,7 @@ import { StartError } from './start-error';
 
 const markFile = 'cluster.json';
 
-/** The cluster whose data is in the folder; null where there is none. */
+/** Returns the layout of the cluster stored in `dataDir`, or null if there is none. */
 export function clusterIn(dataDir: string): ClusterShape | null {
   const mark = join(dataDir, markFile);
   if (!existsSync(mark)) return null;
@@ -22,15 +22,15 @@ function fieldsOf(text: string): Readonly<Record<string, unknown>> {
   }
 }
 
-/** Makes the folder that of this cluster. */
+/** Creates the data directory if needed and records the cluster's layout in it. */
 export function markFolder(dataDir: string, { replicas, basePort }: ClusterShape): void {
   const isNew = mkdirSync(dataDir, { recursive: true }) !== undefined;
-  // It may lie in somebody's repository, and is nothing for it.
+  // The directory may be inside the user's Git repository.
   if (isNew) writeFileSync(join(dataDir, '.gitignore'), '*\n');
   writeFileSync(join(dataDir, markFile), `${JSON.stringify({ replicas, basePort })}\n`);
 }
 
-/** Deletes the cluster's data, and only what is its own: the folder may have been given by mistake. */
+/** Deletes only the files that Grove created, in case the wrong directory was given. */
 export function emptyFolder(dataDir: string): void {
   if (!existsSync(dataDir)) return;
   for (const name of readdirSync(dataDir)) {

@@ -2,20 +2,20 @@ import { createServer, type Server } from 'node:net';
 import { firstTakenPort, host, type ClusterShape } from './addresses';
 import { StartError } from './start-error';
 
-/** Below the ports that Linux and macOS give to outgoing connections: none of those takes the port of a replica that is down for a while. */
+/** Below the ephemeral port ranges of Linux and macOS, so that no outgoing connection takes the port of a stopped replica. */
 const basePortMin = 12_000;
 const basePortMax = 32_000;
-/** A cluster's ports lie this close together. */
+/** Size of one cluster's port range. */
 const span = 50;
 const attemptsMax = 100;
 
-/** Ports for one cluster, which no other cluster that is started this way takes while they are claimed, replicas that are down included. */
+/** A port range reserved for one cluster. Other test clusters avoid it until it is released, even while replicas are stopped. */
 export interface ClaimedPorts {
   readonly basePort: number;
   release(): void;
 }
 
-/** Finds ports that are all free. */
+/** Finds and reserves a range of free ports. */
 export async function claimFreePorts(replicas: number): Promise<ClaimedPorts> {
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
     const basePort = basePortMin + span * Math.floor((Math.random() * (basePortMax - basePortMin)) / span);
@@ -27,12 +27,12 @@ export async function claimFreePorts(replicas: number): Promise<ClaimedPorts> {
   );
 }
 
-/** The base port itself is nobody's: who listens on it has the others. Null where one of them is taken. */
+/** Reserves a range by listening on its base port, which no replica uses. Returns null if any of its ports is in use. */
 export async function claimPorts(shape: ClusterShape, zooKeeper: boolean): Promise<ClaimedPorts | null> {
   const { basePort } = shape;
   const claim = await listen(basePort);
   if (claim === null) return null;
-  // It must not keep the process running.
+  // The reservation must not keep the process alive.
   claim.unref();
   if ((await firstTakenPort(shape, zooKeeper)) === null) return { basePort, release: () => claim.close() };
   claim.close();

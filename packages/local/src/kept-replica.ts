@@ -1,15 +1,15 @@
 import { shortLine } from './log-lines';
 import { mistakeExitCode, ReplicaProcess, type ClusterSetup, type ProcessEnd } from './replica-process';
 
-/** The wait before a replica that died is started again; doubled each time it dies soon after its start. */
+/** Delay before restarting a replica that exited. It doubles after each exit that comes soon after startup. */
 const restartDelayMsMin = 300;
 const restartDelayMsMax = 5_000;
-/** A replica that has run this long has not died of its start. */
+/** A replica that has run this long counts as stable, which resets the restart delay. */
 const settledMs = 10_000;
 
-/** Keeps one replica running until it is told to stop. */
+/** Runs one replica and restarts it whenever it exits, until `stop` is called. */
 export class KeptReplica {
-  /** Resolves when it has served clients once. */
+  /** Resolves when the replica first becomes ready to serve clients. */
   readonly ready: Promise<void>;
   private process: ReplicaProcess | null = null;
   private isStopping = false;
@@ -17,7 +17,7 @@ export class KeptReplica {
   private restartTimer: NodeJS.Timeout | undefined;
   private becameReady = (): void => {};
 
-  /** `onMistake` is called where the replica refuses its configuration. */
+  /** `onConfigError` is called if the replica rejects its configuration. */
   constructor(
     private readonly replica: number,
     private readonly setup: ClusterSetup,
@@ -36,7 +36,7 @@ export class KeptReplica {
     void process.ended.then((end) => this.gone(end, performance.now() - startedAt));
   }
 
-  /** Resolves when the process is gone. */
+  /** Resolves when the process has exited. */
   async stop(signal: NodeJS.Signals): Promise<void> {
     this.isStopping = true;
     clearTimeout(this.restartTimer);

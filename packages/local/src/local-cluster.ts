@@ -1,51 +1,56 @@
 import type { ReplicaSettings } from './replica-process';
 
-/** How `startReplica` starts it. */
+/** Options for `startReplica`. */
 export interface ReplicaOptions {
-  /** Folder for the data, which stays and is used again the next time. Left out: a temporary one, deleted at the end. */
+  /**
+   * Data directory, which is kept and reused on the next start. Defaults to a temporary directory that is deleted when the cluster stops.
+   */
   readonly dataDir?: string;
-  /** Serve ZooKeeper's own clients too, at `zooKeeper` of the cluster. */
+  /** Also serve the ZooKeeper protocol, at the addresses in `LocalCluster.zooKeeper`. Defaults to false. */
   readonly zooKeeper?: boolean;
-  /** Any other setting of a replica, by the name of its flag: `{ 'session-timeout-min-ms': 200 }`. */
+  /** Additional replica settings, keyed by flag name, for example `{ 'session-timeout-min-ms': 200 }`. */
   readonly settings?: ReplicaSettings;
-  /** Is given each line that a replica logs, for example `console.log`. Left out: nothing is printed. */
+  /** Receives each line that a replica logs; pass `console.log` to print them. By default, nothing is printed. */
   readonly log?: (line: string) => void;
-  /** A start that takes longer fails. Default 30,000. */
+  /** Maximum time to wait for startup, in milliseconds. Defaults to 30,000. */
   readonly startTimeoutMs?: number;
 }
 
-/** How `startCluster` starts it. */
+/** Options for `startCluster`. */
 export interface ClusterOptions extends ReplicaOptions {
-  /** 1 to 9. Default 3, or as many as the data in `dataDir` is of. */
+  /** Number of replicas, 1 to 9. Defaults to the size of the existing cluster in `dataDir`, or 3. */
   readonly replicas?: number;
 }
 
-/** One replica, a process of its own. */
+/** One replica of a local cluster, running in its own process. */
 export interface LocalReplica {
-  /** Its number, 1 to 9. */
+  /** The replica number, 1 to 9. */
   readonly number: number;
-  /** host:port for clients. */
+  /** The client address, as host:port. */
   readonly endpoint: string;
-  /** Of its process; null while it does not run. */
+  /** The process ID, or null while the replica is not running. */
   readonly pid: number | null;
-  /** SIGKILL, as in a crash: it gets no chance to do anything. Resolves when the process is gone. */
+  /** Simulates a crash by sending SIGKILL. Resolves when the process has exited. */
   kill(): Promise<void>;
-  /** Ends it in good order, as for an update: a leader hands over first. Resolves when the process is gone. */
+  /** Performs a graceful shutdown, as for an upgrade: a leader transfers leadership first. Resolves when the process has exited. */
   stop(): Promise<void>;
-  /** Starts it again, with its data. Resolves when it serves clients, or at once as long as too few replicas run for that. */
+  /**
+   * Restarts the replica with its existing data. Resolves when it serves clients, or immediately if too few replicas are running to form a
+   * quorum.
+   */
   start(): Promise<void>;
 }
 
-/** A cluster on this machine. It ends with this process at the latest, however that ends. */
+/** A cluster on this machine. Its replicas exit when this process does, even if it is killed. */
 export interface LocalCluster {
-  /** host:port of every replica, as `connect` takes them. */
+  /** The client address (host:port) of every replica, to pass to `connect`. */
   readonly endpoints: readonly string[];
-  /** Where ZooKeeper's own clients connect, host:port,…; only with the option `zooKeeper: true`. */
+  /** The ZooKeeper connection string (host:port,…). Reading it throws unless the cluster was started with `zooKeeper: true`. */
   readonly zooKeeper: string;
-  /** In the order of their numbers. */
+  /** The replicas, ordered by number. */
   readonly replicas: readonly LocalReplica[];
-  /** The replica that leads. Waits for an election that is under way. */
+  /** Returns the current leader, waiting for an election if necessary. */
   leader(): Promise<LocalReplica>;
-  /** Ends all replicas, and deletes the data where the folder is a temporary one. */
+  /** Stops all replicas, and deletes the data directory if it is temporary. */
   stop(): Promise<void>;
 }

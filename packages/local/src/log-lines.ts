@@ -1,15 +1,12 @@
 import type { Readable } from 'node:stream';
 
-/** What every line has anyway, or shows elsewhere. */
+/** Fields that are not printed as name=value, because they are constant or shown elsewhere in the line. */
 const leftOut = new Set(['level', 'time', 'replica', 'message', 'error', 'pid', 'version', 'cluster']);
 
 const colours: Readonly<Record<string, string>> = { debug: '\u001b[2m', warn: '\u001b[33m', error: '\u001b[31m' };
 const noTime = ' '.repeat(12);
 
-/**
- * Makes a short line for people out of a replica's JSON line: time, replica, message, fields. What is no JSON is
- * shown as it is.
- */
+/** Formats a replica's JSON log line for the terminal: time, replica, message, fields. Other lines only get the replica prefix. */
 export function shortLine(replica: number, line: string, isColoured: boolean): string {
   const entry = parsed(line);
   if (entry === null) return `${noTime} ${replica}  ${line}`;
@@ -41,12 +38,12 @@ function messageOf(error: unknown): string {
   return typeof error === 'object' && error !== null && 'message' in error ? String(error.message) : JSON.stringify(error);
 }
 
-/** Of this machine's time zone, with milliseconds: they are what a failover is measured in. */
+/** Formats the local time with milliseconds, which are needed to time a failover. */
 function clockTime(date: Date): string {
   return `${date.toTimeString().slice(0, 8)}.${String(date.getMilliseconds()).padStart(3, '0')}`;
 }
 
-/** Calls `onLine` with each whole line of a stream. */
+/** Calls `onLine` for each non-empty line of a stream. */
 export function eachLine(stream: Readable, onLine: (line: string) => void): void {
   let rest = '';
   stream.setEncoding('utf8');

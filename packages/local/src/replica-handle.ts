@@ -5,19 +5,19 @@ import { mistakeExitCode, ReplicaProcess, type ClusterSetup, type ProcessEnd } f
 import { replicaProgram } from './replica-program';
 import { StartError } from './start-error';
 
-/** So many of its last lines an error shows. */
+/** Number of recent log lines to include in a startup error. */
 const linesKept = 12;
 
-/** What a replica has to know of its cluster. */
+/** The parts of a cluster that its replica handles use. */
 export interface HandledCluster {
   readonly setup: ClusterSetup;
   readonly startTimeoutMs: number;
   readonly log: (line: string) => void;
-  /** Whether enough replicas run to serve clients. */
+  /** Returns true if enough replicas are running to form a quorum. */
   hasMajority(): boolean;
 }
 
-/** A replica that runs when it is told to, and stays down when it is not. */
+/** A replica that tests start and stop explicitly. It is never restarted automatically. */
 export class ReplicaHandle implements LocalReplica {
   readonly endpoint: string;
   private process: ReplicaProcess | null = null;
@@ -47,23 +47,23 @@ export class ReplicaHandle implements LocalReplica {
     if (this.cluster.hasMajority()) await this.served();
   }
 
-  /** Starts the process, and waits for nothing. */
+  /** Spawns the process without waiting for it to become ready. */
   launch(): void {
     if (this.process !== null) throw new StartError(`replica ${this.number} runs already`);
     const process = new ReplicaProcess(this.number, this.cluster.setup, (line) => this.onLine(line));
-    // It is no reason for this process to go on: a `stop` may be forgotten.
+    // A forgotten `stop` must not keep this process alive.
     process.keepsUsRunning(false);
     this.process = process;
     void process.ended.then(() => (this.process = null));
   }
 
-  /** Resolves when the process serves clients; rejects where it ends before, or takes too long. */
+  /** Resolves when the replica serves clients. Rejects if it exits first or the start timeout expires. */
   served(): Promise<void> {
     const { process } = this;
     const { startTimeoutMs } = this.cluster;
     return new Promise((resolve, reject) => {
       if (process === null) throw new StartError(`replica ${this.number} does not run`);
-      // The timer keeps this process running meanwhile.
+      // The timer also keeps this process alive while it waits.
       const timer = setTimeout(
         () => reject(this.failure(`did not serve clients within ${startTimeoutMs} ms (startTimeoutMs)`)),
         startTimeoutMs,

@@ -8,46 +8,46 @@ import { replicaProgram } from './replica-program';
 import { StartError } from './start-error';
 import type { Lifeline } from './temporary-folder';
 
-/** Settings of a replica, by their flags without the dashes. */
+/** Replica settings, keyed by flag name without the leading dashes. */
 export type ReplicaSettings = Readonly<Record<string, string | number | boolean>>;
 
-/** What the replicas of a cluster have in common. */
+/** Configuration shared by all replicas of a cluster. */
 export interface ClusterSetup {
   readonly shape: ClusterShape;
-  /** Each replica has a folder of its own in it. */
+  /** Parent of the replicas' data directories. */
   readonly dataDir: string;
-  /** Whether ZooKeeper's own clients are served. */
+  /** Whether to serve the ZooKeeper protocol. */
   readonly zooKeeper: boolean;
-  /** All others. */
+  /** All other replica settings. */
   readonly settings: ReplicaSettings;
   readonly environment: NodeJS.ProcessEnv;
-  /** Every replica holds it until it ends. */
+  /** Pipe that each replica holds open until it exits (see `TemporaryDirectory`). */
   readonly lifeline: Lifeline | null;
 }
 
-/** How a process ended: by an exit code, a signal, or because it could not be started at all. */
+/** How a process ended: with an exit code, a signal or a spawn error. */
 export interface ProcessEnd {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
   readonly error: Error | null;
 }
 
-/** Exit code of a replica whose configuration has a mistake: starting it again would not help. */
+/** Exit code of a replica with an invalid configuration. Restarting it would not help. */
 export const mistakeExitCode = 2;
 
-/** What the image sets as well (Dockerfile): the C library's allocator keeps less memory for threads that seldom run. */
+/** Limits the memory that glibc's allocator reserves for mostly idle threads. The Dockerfile sets the same value. */
 const replicaEnvironment = { MALLOC_ARENA_MAX: '2' };
 
-/** One life of a replica, from its start to its end. */
+/** One run of a replica process, from spawn to exit. */
 export class ReplicaProcess {
   readonly ended: Promise<ProcessEnd>;
-  /** Resolves when it serves clients; never where it ends before. */
+  /** Resolves when the replica serves clients. Never settles if it exits first. */
   readonly ready: Promise<void>;
   private readonly child: ChildProcess;
 
   constructor(replica: number, setup: ClusterSetup, onLine: (line: string) => void) {
-    // Its own process group: Ctrl-C is for us, and we tell the replicas. The channel tells us when the replica is
-    // ready, and the replica when we are gone, however that came, so that none is left behind.
+    // A separate process group keeps Ctrl-C from reaching the replica directly. The replica reports readiness on the IPC channel, and exits
+    // when the channel closes, so it never outlives this process.
     const child = spawn(process.execPath, [replicaProgram(), ...argumentsOf(replica, setup)], {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc', ...(setup.lifeline === null ? [] : [setup.lifeline])],
       detached: true,
@@ -70,14 +70,14 @@ export class ReplicaProcess {
     return this.child.pid ?? null;
   }
 
-  /** Resolves when the process is gone. */
+  /** Resolves when the process has exited. */
   stop(signal: NodeJS.Signals): Promise<ProcessEnd> {
     this.keepsUsRunning(true);
     this.child.kill(signal);
     return this.ended;
   }
 
-  /** Whether this process stays alive as long as the replica does. */
+  /** Sets whether the child process keeps this process alive. */
   keepsUsRunning(keeps: boolean): void {
     const { child } = this;
     for (const handle of [child, child.channel, child.stdout as Socket | null, child.stderr as Socket | null]) {
@@ -100,7 +100,7 @@ function argumentsOf(replica: number, { shape, dataDir, zooKeeper, settings }: C
     'http-port': ports.http,
     'zookeeper-port': ports.zooKeeper,
     zookeeper: zooKeeper,
-    // Nobody else runs here who could know of a cluster: it need not listen for one.
+    // A new single-replica cluster has no peers to discover, so it can bootstrap immediately.
     form: shape.replicas === 1 && !existsSync(folder),
   };
   const clash = Object.keys(settings).find((flag) => flag in own);

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { StartError } from './start-error';
 
 /**
- * Where a replica's program may lie, seen from this file. In the package that people install it is beside this code or above it; in the repository
- * the services stand beside the packages.
+ * Candidate locations of the replica program, relative to this file. The first three apply to the installed package and the last to the
+ * repository.
  */
 const places = ['replica', '../replica', '../../replica', '../../../services/replica'];
 
-/** The program of a replica, in one file. */
+/** Returns the path of the bundled replica program. */
 export function replicaProgram(): string {
   const files = places.map((place) => join(__dirname, place, 'dist', 'replica.js'));
   const found = files.find((file) => existsSync(file));

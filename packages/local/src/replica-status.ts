@@ -2,11 +2,11 @@ import { get } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { host } from './addresses';
 
-/** The term in which the replica with this HTTP port leads; 0 where it does not, or does not answer. */
+/** Returns the term of the replica at this HTTP port if it is the leader. Returns 0 if it is not, or does not respond. */
 export function leadingTerm(port: number): Promise<number> {
   return new Promise((resolve) => {
     const request = get({ host, port, path: '/status', agent: false, timeout: 1_000 }, (response) => {
-      // Before it has read its disk there is nothing to tell.
+      // No status is available until the replica has loaded its data.
       if (response.statusCode !== 200) response.resume().on('end', () => resolve(0));
       else
         text(response).then(

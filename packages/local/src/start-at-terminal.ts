@@ -6,31 +6,34 @@ import { replicaProgram } from './replica-program';
 import { StartError } from './start-error';
 import { readStartOptions, startUsage, UsageError, type StartOptions } from './start-options';
 
-/** One Ctrl-C can arrive twice, from the terminal and from npm; only a later one is a second one. */
+/** One Ctrl-C can arrive twice, from the terminal and from npm. Signals within this interval count as one. */
 const secondSignalAfterMs = 700;
 const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** Where it is read what happens. */
+/** The command's output streams. */
 export interface StartTerminal {
-  /** Standard output. */
+  /** Writes to standard output. */
   out(text: string): void;
-  /** A line on standard error. */
+  /** Writes a line to standard error. */
   note(line: string): void;
-  /** Whether colours are of use. */
+  /** Whether to use colors. */
   readonly isInteractive: boolean;
 }
 
-/** How the command was called, for its help. */
+/** Describes how the command was invoked. */
 export interface StartCall {
-  /** What stands before the options. */
+  /** The command name shown in the usage line. */
   readonly command: string;
-  /** Lines for options that the caller has on top. */
+  /** Help lines for the caller's additional options. */
   readonly moreOptions?: string;
-  /** What a relative --data is relative to. */
+  /** Base directory for a relative `--data`. */
   readonly directory: string;
 }
 
-/** Runs a cluster on this machine until it is told to stop by a signal. Answers the exit code: 0 stopped, 1 failed, 2 a mistake in options or settings. */
+/**
+ * Runs a local cluster until a signal stops it. Returns the exit code: 0 if it stopped normally, 1 on failure, 2 for invalid options or
+ * settings.
+ */
 export async function startAtTerminal(args: readonly string[], call: StartCall, terminal: StartTerminal): Promise<number> {
   try {
     const options = readStartOptions(args, call.directory);
@@ -59,7 +62,7 @@ async function checkPorts(options: StartOptions): Promise<void> {
   throw new StartError(`port ${taken.port} is taken: ${advice}`);
 }
 
-/** Refuses a folder whose cluster has another shape: its members and their addresses are part of the data. */
+/** Refuses a data directory with a different cluster layout, because the members and their addresses are part of the data. */
 function prepareFolder(options: StartOptions): void {
   const { dataDir, replicas, basePort, fresh } = options;
   if (fresh) emptyFolder(dataDir);
@@ -113,9 +116,9 @@ function supervise(options: StartOptions, terminal: StartTerminal): Promise<numb
   });
 }
 
-/** The page that shows the cluster. */
+/** The web console. */
 interface Page {
-  /** Its address, or why there is none: the cluster works without it. */
+  /** The console's URL, or the reason why it could not start. The cluster runs either way. */
   readonly address: string;
   close(): void;
 }

@@ -12,12 +12,12 @@ import { TemporaryFolder } from './temporary-folder';
 
 const replicasDefault = 3;
 const startTimeoutMsDefault = 30_000;
-/** Another program may take a port between our look and the replica's start. */
+/** Retries are needed because another program can take a port between the check and the replica's startup. */
 const attemptsMax = 5;
-/** How often the replicas are asked which of them leads. */
+/** Interval for polling the replicas to find the leader. */
 const leaderEveryMs = 10;
 
-/** Starts a cluster of real replicas on free ports of this machine. Resolves when all of them serve clients. */
+/** Starts a cluster of real replica processes on free local ports. Resolves when all replicas serve clients. */
 export async function startCluster(options: ClusterOptions = {}): Promise<LocalCluster> {
   const dataDir = options.dataDir === undefined ? null : resolve(options.dataDir);
   const made = dataDir === null ? null : clusterIn(dataDir);
@@ -42,13 +42,13 @@ export async function startCluster(options: ClusterOptions = {}): Promise<LocalC
       await cluster.stop();
       const isPortTaken = error instanceof StartError && error.message.includes('EADDRINUSE');
       if (!isPortTaken || made !== null || attempt === attemptsMax) throw error;
-      // The members' addresses are part of the data.
+      // The data contains the members' addresses, so it cannot be reused with other ports.
       if (dataDir !== null) emptyFolder(dataDir);
     }
   }
 }
 
-/** A cluster of one replica: the quickest to start, and all that most tests need. */
+/** Starts a single-replica cluster, which is the fastest to start and enough for most tests. */
 export function startReplica(options: ReplicaOptions = {}): Promise<LocalCluster> {
   return startCluster({ ...options, replicas: 1 });
 }
@@ -76,7 +76,7 @@ class RunningCluster implements LocalCluster, HandledCluster {
       shape,
       dataDir: dataDir ?? this.folder?.path ?? '',
       zooKeeper: options.zooKeeper === true,
-      // A temporary folder may lie on a small disk, and its data is not worth a reserve.
+      // Temporary data needs no disk reserve, and may be on a small disk.
       settings: { ...(this.folder !== null && { 'disk-reserve-bytes': 0 }), ...options.settings },
       environment: ownEnvironment(),
       lifeline: this.folder?.lifeline ?? null,
@@ -109,14 +109,14 @@ class RunningCluster implements LocalCluster, HandledCluster {
   }
 
   async stop(): Promise<void> {
-    // What is in a temporary folder needs no good end.
+    // Temporary data is about to be deleted, so skip the graceful shutdown.
     await Promise.all(this.replicas.map((replica) => (this.folder === null ? replica.stop() : replica.kill())));
     await this.folder?.remove();
     this.ports.release();
   }
 }
 
-/** A test's replicas are the same on every machine: no settings for other replicas, and nothing that is meant for the test runner's own Node.js. */
+/** Removes `GROVE_*` settings and the test runner's Node.js options, so that test replicas behave the same on every machine. */
 function ownEnvironment(): NodeJS.ProcessEnv {
   const isForeign = (name: string): boolean => name.startsWith('GROVE_') || name === 'NODE_OPTIONS' || name === 'NODE_V8_COVERAGE';
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !isForeign(name)));

@@ -4,7 +4,7 @@ import { defaultBasePort } from './addresses';
 import { replicaProgram } from './replica-program';
 import { StartError } from './start-error';
 
-/** A mistake of the person at the terminal; told in one line, exit code 2. */
+/** An invalid command line. Reported in one line, with exit code 2. */
 export class UsageError extends StartError {}
 
 export interface StartOptions {
@@ -14,17 +14,17 @@ export interface StartOptions {
   readonly basePort: number;
   readonly logLevel: string;
   readonly zooKeeper: boolean;
-  /** Where the console listens; null: there is none. */
+  /** The console's port, or null if the console is disabled. */
   readonly consolePort: number | null;
   readonly help: boolean;
 }
 
-/** The console listens so far above the base port: 7480. */
+/** Offset of the console's default port from the base port, which gives 7480 by default. */
 const consoleOffset = 80;
 
 const logLevels = ['debug', 'info', 'warn', 'error'];
 
-/** `command`: how it was called. `moreOptions`: lines of those that the caller has on top. */
+/** Returns the help text. `command` is the command name, and `moreOptions` holds help lines for the caller's additional options. */
 export function startUsage(command: string, moreOptions = ''): string {
   return `Runs a Grove cluster on this machine, for development and for trying it out.
 
@@ -48,7 +48,7 @@ Ctrl-C stops all replicas cleanly; a second one kills them. A replica that dies 
 `;
 }
 
-/** `directory`: what a relative --data is relative to. */
+/** Parses the command line. A relative `--data` is resolved against `directory`. */
 export function readStartOptions(args: readonly string[], directory: string): StartOptions {
   const values = valuesOf(args);
   const logLevel = values['log-level'];

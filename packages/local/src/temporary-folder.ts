@@ -5,24 +5,24 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
 
-/** Whoever has it open keeps the folder. */
+/** A pipe that keeps the directory from being deleted while any process holds it open. */
 export type Lifeline = Writable & { unref(): void };
 
-/** Waits for the end of its input, to which nobody ever writes. A shell, since it starts at once and needs next to nothing. */
+/** Waits for EOF on stdin, then deletes the directory. A shell is used because it starts quickly and needs little memory. */
 const script = 'read -r nothing; exec rm -rf -- "$0"';
 
 /**
- * A folder that goes when this process and all that hold its `lifeline` have ended, however they end: a process that is killed cannot tidy up,
- * so a small one of its own waits for that.
+ * A temporary directory that is deleted once this process and every holder of `lifeline` have exited. A killed process cannot clean up, so
+ * a small helper process does it.
  */
 export class TemporaryFolder {
   readonly path = mkdtempSync(join(tmpdir(), 'grove-'));
-  /** Null where there is no shell: then only `remove` deletes the folder. */
+  /** Null if no shell is available, in which case only `remove` deletes the directory. */
   readonly lifeline: Lifeline | null;
   private readonly keeper: ChildProcess;
 
   constructor() {
-    // Its own process group: it outlives a Ctrl-C that ends everybody else.
+    // A separate process group lets the helper survive Ctrl-C.
     this.keeper = spawn('sh', ['-c', script, this.path], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
     this.keeper.on('error', () => undefined);
     this.lifeline = this.keeper.pid === undefined ? null : (this.keeper.stdin as Lifeline);
@@ -30,7 +30,7 @@ export class TemporaryFolder {
     this.lifeline?.unref();
   }
 
-  /** Resolves when it is deleted; whoever writes into it must have ended. */
+  /** Deletes the directory. All processes that write to it must have exited. */
   async remove(): Promise<void> {
     await rm(this.path, { recursive: true, force: true, maxRetries: 10 });
     this.lifeline?.end();
