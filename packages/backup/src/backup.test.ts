@@ -53,7 +53,7 @@ async function readAll(path: string): Promise<Uint8Array> {
   return Buffer.concat(pieces);
 }
 
-test('what was saved is loaded to the same digest', async () => {
+test('a restored backup has the same digest', async () => {
   const { tree } = await saveTree();
 
   const backup = await openBackup(file);
@@ -66,7 +66,7 @@ test('what was saved is loaded to the same digest', async () => {
   await backup.check();
 });
 
-test('its beginning and its end can be read by people, and its owner alone may read it', async () => {
+test('the first and last lines are human-readable, and only the owner can read the file', async () => {
   await saveTree();
   const bytes = readFileSync(file);
   expect(bytes.toString('latin1', 0, 200)).toMatch(
@@ -94,7 +94,7 @@ async function faultsOf(files: readonly Uint8Array[]): Promise<string[]> {
   return faults;
 }
 
-test('a file of which one byte is another is refused, whichever it is', async () => {
+test('rejects a file with any one byte changed', async () => {
   await saveTree();
   const bytes = readFileSync(file);
   const damaged = Array.from(bytes, (byte, at) => {
@@ -105,20 +105,20 @@ test('a file of which one byte is another is refused, whichever it is', async ()
   for (const fault of await faultsOf(damaged)) expect(fault).toMatch(/^is damaged: .*(first line|at byte \d+)/);
 }, 60_000);
 
-test('a file that was cut off is refused, wherever', async () => {
+test('rejects a file truncated at any offset', async () => {
   await saveTree();
   const bytes = readFileSync(file);
   const cut = Array.from(bytes, (_, length) => bytes.subarray(0, length)).slice(1);
   (await faultsOf(cut)).forEach((fault, index) => expect(fault).toContain(`is cut off: it ends at byte ${index + 1},`));
 }, 60_000);
 
-test('what lies behind the end is damage too', async () => {
+test('rejects a file with trailing bytes', async () => {
   await saveTree();
   writeFileSync(file, 'x', { flag: 'a' });
   await expect(openBackup(file)).rejects.toThrow(BackupError);
 });
 
-test('a file of a later format says who wrote it', async () => {
+test('the error for a newer format names the version that wrote it', async () => {
   await saveTree();
   const bytes = readFileSync(file);
   const line = Buffer.from(bytes.toString('latin1', 0, 58).replace('format 001', 'format 002'), 'latin1');
@@ -131,12 +131,12 @@ test('a file of a later format says who wrote it', async () => {
 test.each([
   ['nothing', '', 'is empty'],
   ['something else', 'Grocery list: '.padEnd(300, 'x'), 'is no backup of a Grove cluster'],
-])('a file with %s in it is refused', async (_what, text, fault) => {
+])('rejects a file that contains %s', async (_what, text, fault) => {
   writeFileSync(file, text);
   await expect(openBackup(file)).rejects.toThrow(`${file} ${fault}`);
 });
 
-test('a file that is there is replaced only when asked for, and a failure leaves it as it was', async () => {
+test('overwrites an existing file only on request, and leaves it unchanged on failure', async () => {
   await saveTree();
   const before = readFileSync(file);
   const header = headerOf({ zxid: 1, digest: '' });
@@ -152,7 +152,7 @@ test('a file that is there is replaced only when asked for, and a failure leaves
   expect((await openBackup(file)).header.zxid).toBe(1);
 });
 
-test('chunks of any size come back byte for byte', async () => {
+test('round-trips chunks of any size', async () => {
   const chunks = [
     Buffer.alloc(3),
     Buffer.alloc(700_000, 'ab'),

@@ -62,7 +62,7 @@ async function refuseExisting(path: string): Promise<void> {
     () => true,
     () => false,
   );
-  if (isThere) throw new BackupError(path, 'exists already');
+  if (isThere) throw new BackupError(path, 'already exists');
 }
 
 /** Makes the rename durable. Errors are ignored, because some platforms cannot open a directory. */

@@ -55,8 +55,8 @@ export function openBackup(file: string): Promise<OpenedBackup> {
       throw new BackupError(
         file,
         endsLikeBackup(last)
-          ? `is damaged: its last line, at byte ${lastStart}, cannot be read`
-          : `is cut off: it ends at byte ${found.size}, without a backup's last line`,
+          ? `is corrupted: its last line, at byte ${lastStart}, is invalid`
+          : `is truncated: it ends at byte ${found.size}, without the last line of a backup`,
       );
     }
     const stored: Stored = { file, start, lastStart, chunks: end.chunks, bytes: end.bytes, isWhole: end.isWhole };
@@ -119,19 +119,19 @@ async function readBeginning(
   const line = await readAt(handle, 0, FIRST_BYTES);
   const first = parseFirstLine(line);
   if (first === null) {
-    if (!hasEnd && !beginsLikeBackup(line)) throw new BackupError(file, 'is no backup of a Grove cluster');
-    if (!hasEnd && size < FIRST_BYTES) throw new BackupError(file, `is cut off: it ends at byte ${size}, within its first line`);
-    throw new BackupError(file, 'is damaged: its first line cannot be read');
+    if (!hasEnd && !beginsLikeBackup(line)) throw new BackupError(file, 'is not a Grove backup');
+    if (!hasEnd && size < FIRST_BYTES) throw new BackupError(file, `is truncated: it ends at byte ${size}, within its first line`);
+    throw new BackupError(file, 'is corrupted: its first line is invalid');
   }
   const start = FIRST_BYTES + first.headerBytes;
-  if (start > size && !hasEnd) throw new BackupError(file, `is cut off: it ends at byte ${size}, within its header`);
+  if (start > size && !hasEnd) throw new BackupError(file, `is truncated: it ends at byte ${size}, within its header`);
   const text = await readAt(handle, FIRST_BYTES, Math.min(first.headerBytes, size));
   const header = isHeaderWhole(line, first, text) ? parseHeader(text.toString('utf8')) : null;
-  if (header === null) throw new BackupError(file, 'is damaged: its first line and header do not have their checksum');
+  if (header === null) throw new BackupError(file, 'is corrupted: checksum mismatch in the first line or header');
   if (first.format !== FORMAT) {
     throw new BackupError(
       file,
-      `is of format ${first.format}, written by Grove ${header.version}, and this version reads format ${FORMAT}: take a newer version of Grove`,
+      `has format ${first.format}, written by Grove ${header.version}, but this version reads only format ${FORMAT}: use a newer version of Grove`,
     );
   }
   return { header, start };
@@ -147,7 +147,7 @@ async function* storedChunks(stored: Stored): AsyncGenerator<StoredChunk> {
     let bytes = 0;
     for (let at = start; at < lastStart; chunks += 1) {
       const damaged = (): BackupError =>
-        new BackupError(file, `is damaged: chunk ${chunks + 1} of ${stored.chunks}, at byte ${at}, does not have its checksum`);
+        new BackupError(file, `is corrupted: checksum mismatch in chunk ${chunks + 1} of ${stored.chunks}, at byte ${at}`);
       const headBytes = await readAt(handle, at, CHUNK_HEAD_BYTES);
       const head = headBytes.length < CHUNK_HEAD_BYTES ? null : parseChunkHead(headBytes);
       if (head === null || at + CHUNK_HEAD_BYTES + head.storedBytes > lastStart) throw damaged();
@@ -161,7 +161,7 @@ async function* storedChunks(stored: Stored): AsyncGenerator<StoredChunk> {
     if (chunks !== stored.chunks || bytes !== stored.bytes || !stored.isWhole(crc)) {
       throw new BackupError(
         file,
-        `is damaged: its last line, at byte ${lastStart}, speaks of ${stored.chunks} chunks with ${stored.bytes} bytes, and it has ${chunks} with ${bytes}, or other ones`,
+        `is corrupted: its contents do not match the totals or checksum in its last line, at byte ${lastStart} (expected ${stored.chunks} chunks with ${stored.bytes} bytes, found ${chunks} with ${bytes})`,
       );
     }
   } finally {
@@ -188,6 +188,6 @@ function nextOf(expanding: Promise<Uint8Array>[]): Promise<Uint8Array> {
 async function expand(file: string, { at, head, payload }: StoredChunk): Promise<Uint8Array> {
   if (head.kind === ChunkKind.stored) return payload;
   const chunk = await inflate(payload, { maxOutputLength: Math.max(1, head.bytes) }).catch(() => null);
-  if (chunk?.length !== head.bytes) throw new BackupError(file, `is damaged: the chunk at byte ${at} cannot be expanded`);
+  if (chunk?.length !== head.bytes) throw new BackupError(file, `is corrupted: the chunk at byte ${at} cannot be decompressed`);
   return chunk;
 }

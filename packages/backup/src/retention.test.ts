@@ -30,12 +30,12 @@ function damage(name: string): void {
 
 const grove = { cluster: 'grove', clusterId: '' };
 
-test('a name tells cluster, time and zxid, and is a name everywhere', () => {
+test('a backup name is a portable file name with the cluster, time and zxid', () => {
   expect(backupName({ cluster: 'grove', zxid: 4711 }, first)).toBe('grove-20261222T043000Z-4711.backup');
   expect(backupName({ cluster: '../a b', zxid: 1 }, first)).toBe('_._a_b-20261222T043000Z-1.backup');
 });
 
-test('the newest ones stay; other files, other clusters and what was before a recovery stay too', async () => {
+test("keeps the newest backups, unrelated files, other clusters' backups and backups from across a recovery", async () => {
   const [oldest, second, third, newest] = [await save(0), await save(1), await save(2), await save(3)];
   const others = [await save(0, 'other'), await save(5, 'grove', 'recovered')];
   const foreign = ['notes.txt', 'mine-20261222T043000Z-1.backup', 'grove.backup'];
@@ -46,7 +46,7 @@ test('the newest ones stay; other files, other clusters and what was before a re
   expect(readdirSync(folder).sort()).toEqual([third, newest, ...others, ...foreign].sort());
 });
 
-test('a damaged one counts for nothing, so that the last good one never goes', async () => {
+test('does not count corrupted backups, so the last valid one is never deleted', async () => {
   const good = await save(0);
   const bad = [await save(1), await save(2)];
   bad.forEach(damage);
@@ -57,7 +57,7 @@ test('a damaged one counts for nothing, so that the last good one never goes', a
   expect(readdirSync(folder)).toContain(good);
 });
 
-test('what a killed process left behind goes after a day', async () => {
+test('deletes abandoned partial files after a day', async () => {
   const parts = ['grove-20261222T043000Z-1.backup.0123abcd.part', 'grove-20261222T053000Z-2.backup.0123abcd.part', 'movie.part'];
   for (const name of parts) writeFileSync(join(folder, name), 'x');
   for (const name of [parts[0], parts[2]]) utimesSync(join(folder, name ?? ''), 0, 0);

@@ -41,7 +41,7 @@ async function saved(digest?: string): Promise<SavedState> {
   return SavedState.load(await openBackup(join(folder, 'file')));
 }
 
-test('a backup shows every znode as it was: data or none, lists with their hashes, kinds, order of creation', async () => {
+test('a backup preserves data, null data, ACLs with their hashes, znode kinds and creation order', async () => {
   const session = driver.open();
   driver.create('/a', { data: text('one') });
   driver.create('/a/z', { noData: true, acl: bob });
@@ -65,14 +65,14 @@ test('a backup shows every znode as it was: data or none, lists with their hashe
   expect([...state.walk('/none')]).toEqual([]);
 });
 
-test('all children are there, however many pages they take, the oldest first', async () => {
+test('lists all children across pages, oldest first', async () => {
   driver.create('/many');
   for (let n = 0; n < 12_000; n++) driver.create(`/many/${n}`);
   const state = await saved();
   expect(state.children('/many').map(({ path }) => path)).toEqual(Array.from({ length: 12_000 }, (_, n) => `/many/${n}`));
 });
 
-test('subtrees are counted with all below them', async () => {
+test('subtree sizes include all descendants', async () => {
   for (const path of ['/a', '/a/b', '/a/b/c', '/a/bc', '/d']) driver.create(path, { data: text(path) });
   const { kinds, bytes, subtrees } = sizesOf(await saved(), '/a');
   expect({ kinds, bytes }).toEqual({ kinds: { persistent: 4 }, bytes: 17 });
@@ -82,7 +82,7 @@ test('subtrees are counted with all below them', async () => {
   ]);
 });
 
-test('a state that does not have its digest is refused', async () => {
+test('rejects a state that does not match its digest', async () => {
   driver.create('/a');
   await expect(saved('00000000000000ab')).rejects.toThrow(/file has a state that is not whole: .*digest should be 00000000000000ab/);
 });

@@ -37,7 +37,7 @@ export class SavedState {
         return work();
       } catch (error) {
         if (error instanceof OtherSnapshotFormat) throw new BackupError(file, `was written by Grove ${header.version}: ${error.message}`);
-        throw new BackupError(file, `has a state that is not whole: ${error instanceof Error ? error.message : String(error)}`);
+        throw new BackupError(file, `contains an invalid snapshot: ${error instanceof Error ? error.message : String(error)}`);
       }
     };
     let bytes = 0;
@@ -123,7 +123,7 @@ export class SavedState {
       if (reader.key >>> 3 === OperationField[operation.type]) result = decodeResult(operation.type, reader.bytes());
       else reader.skip();
     }
-    if (result === null) throw new Error(`${operation.type} of ${operation.path} in the backup: code ${out.code}`);
+    if (result === null) throw new Error(`${operation.type} of ${operation.path} in the backup failed with code ${out.code}`);
     return result as ResultOf<Asked['type']>;
   }
 }

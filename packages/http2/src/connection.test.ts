@@ -167,8 +167,8 @@ async function raw(port: number): Promise<{ socket: Socket; received: () => Buff
 const printable = `${String.fromCharCode(...Array.from({ length: 95 }, (_, i) => 32 + i))}${'aeiost0'.repeat(40)}`.trim();
 const sizes = [0, 1, 100, 4_096, 4_097, 16_384, 65_530, 70_000, 3_000_000];
 
-describe('a connection', () => {
-  test('messages of every size come back as they were, in order, each written callback once and in order', async () => {
+describe('Connection', () => {
+  test('echoes messages of every size in order, and runs each written callback once and in order', async () => {
     const echo = new Echo();
     const { connection } = dial(await echo.listen());
     const told = new Told();
@@ -188,7 +188,7 @@ describe('a connection', () => {
     expect(told.words).toEqual(['headers', 'headers', 'end']);
   });
 
-  test('calls of one connection are apart, and an end of one breaks no other', async () => {
+  test('calls on one connection are independent, and ending one does not affect the others', async () => {
     const echo = new Echo();
     const { connection } = dial(await echo.listen());
     const told = [new Told(), new Told(), new Told()];
@@ -204,7 +204,7 @@ describe('a connection', () => {
     expect(told.map(({ words }) => words.join(' '))).toEqual(['headers', 'headers lost', 'headers']);
   });
 
-  test('more calls than are allowed are refused, and there is room again when one is over', async () => {
+  test('refuses calls above the concurrency limit until one finishes', async () => {
     const echo = new Echo({ callsMax: 1 });
     const { connection } = dial(await echo.listen());
     const first = new Told();
@@ -218,7 +218,7 @@ describe('a connection', () => {
     await until(() => third.messages.length === 1);
   });
 
-  test('the end of the connection is told to both sides, calls first', async () => {
+  test('reports a closed connection to both sides, to the calls first', async () => {
     const echo = new Echo();
     const { connection, closed } = dial(await echo.listen());
     const told = new Told();
@@ -230,7 +230,7 @@ describe('a connection', () => {
     expect(echo.calls[0]?.words).toEqual(['lost']);
   });
 
-  test('a ping that is not answered ends the connection; one that is does not', async () => {
+  test('closes the connection only if a ping goes unanswered', async () => {
     const silent = createServer((socket) => socket.on('error', () => undefined));
     toClose.push(() => silent.close());
     await new Promise<void>((resolve) => silent.listen(0, '127.0.0.1', resolve));
@@ -243,8 +243,8 @@ describe('a connection', () => {
   });
 });
 
-describe('with an HTTP/2 of another make', () => {
-  test('as a client: windows that are small, messages that are cut, trailers', async () => {
+describe('interoperability with node:http2', () => {
+  test('as a client, handles small windows, fragmented messages and trailers', async () => {
     const server: Http2Server = createHttp2Server({ settings: { initialWindowSize: 1_000 } });
     server.on('stream', (stream: ServerHttp2Stream, headers) => {
       stream.respond({ ':status': 200, 'x-long': printable, path: headers[':path'] }, { waitForTrailers: true });
@@ -266,7 +266,7 @@ describe('with an HTTP/2 of another make', () => {
     expect(told.headers[1]?.get('grpc-message')).toBe('well');
   });
 
-  test('header fields that are longer than a frame arrive whole', async () => {
+  test('delivers headers that span several frames', async () => {
     const echo = new Echo();
     const session = connectHttp2(`http://127.0.0.1:${await echo.listen()}`);
     toClose.push(() => session.destroy());
@@ -282,7 +282,7 @@ describe('with an HTTP/2 of another make', () => {
     expect(trailers['grpc-message']).toBe(value);
   });
 
-  test('as a server of one that keeps no table of fields', async () => {
+  test('as a server, works with a client whose header table size is 0', async () => {
     const echo = new Echo();
     const session = connectHttp2(`http://127.0.0.1:${await echo.listen()}`, { settings: { headerTableSize: 0 } });
     toClose.push(() => session.destroy());
@@ -293,7 +293,7 @@ describe('with an HTTP/2 of another make', () => {
     expect(status).toBe(200);
   });
 
-  test('as a server: fields in Huffman’s code that are remembered, and its own flow control', async () => {
+  test('as a server, decodes indexed Huffman-coded headers and respects the client’s flow control', async () => {
     const echo = new Echo();
     const session = connectHttp2(`http://127.0.0.1:${await echo.listen()}`, { settings: { initialWindowSize: 1_000 } });
     toClose.push(() => session.destroy());
@@ -322,11 +322,11 @@ describe('with an HTTP/2 of another make', () => {
   });
 });
 
-describe('bytes by hand', () => {
+describe('handcrafted frames', () => {
   const message = Buffer.concat([Buffer.of(0, 0, 0, 0, 3), Buffer.from('abc')]);
   const call = (stream: number, flags: number = flag.endHeaders): Buffer => smallFrame(frameType.headers, flags, stream, request);
 
-  test('one byte at a time they are the same', async () => {
+  test('parses input that arrives one byte at a time', async () => {
     const echo = new Echo();
     const client = await raw(await echo.listen());
     const bytes = Buffer.concat([
@@ -403,7 +403,7 @@ describe('bytes by hand', () => {
     ['a window of no stream yet', Buffer.concat([PREFACE, numberFrame(frameType.windowUpdate, 7, 1)]), 'a window of no stream'],
     ['an end of no stream yet', Buffer.concat([PREFACE, numberFrame(frameType.rstStream, 7, 8)]), 'an end of no stream'],
     ['a number that was left out, used later', Buffer.concat([PREFACE, call(5), call(3)]), 'header fields of stream 3, which is over'],
-  ])('%s ends the connection, which says so', async (_what, bytes, reason) => {
+  ])('%s closes the connection with a reason', async (_what, bytes, reason) => {
     const echo = new Echo({ frameBytesMax: 65_536 });
     const client = await raw(await echo.listen());
     client.socket.write(bytes);
@@ -439,7 +439,7 @@ describe('bytes by hand', () => {
     ['a path behind other fields', headers(fields(['a', 'b'], [':authority', 'c'])), errorCode.protocolError],
     ['a field that HTTP/2 does not have', headers(fields([':way', '/'])), errorCode.protocolError],
     ['a field of HTTP/1.1', headers(fields(['connection', 'close'])), errorCode.protocolError],
-  ])('%s ends its call alone', async (_what, bytes, code) => {
+  ])('%s resets only its own stream', async (_what, bytes, code) => {
     const echo = new Echo();
     const client = await raw(await echo.listen());
     client.socket.write(Buffer.concat([PREFACE, emptySettings, call(1), bytes, call(5)]));
@@ -451,7 +451,7 @@ describe('bytes by hand', () => {
     expect([echo.calls[0]?.words, echo.calls[0]?.messages.map(String), echo.closed]).toEqual([[], ['abc'], []]);
   });
 
-  test('more fields than are taken are read to their end, the call hears of it, and later blocks mean what they did', async () => {
+  test('decodes oversized headers completely, reports the truncation and keeps the HPACK table in sync', async () => {
     const cut: boolean[] = [];
     const server = createServer((socket) => {
       const connection = new Connection(socket, 'server', options, {
@@ -482,7 +482,7 @@ describe('bytes by hand', () => {
     ]);
   });
 
-  test('more data than the window ends the connection at the head of the frame, padded or not', async () => {
+  test('a DATA frame that exceeds the window closes the connection at its header, with or without padding', async () => {
     const echo = new Echo({ receiveWindowBytes: 100_000 });
     for (const flags of [0, flag.padded]) {
       const client = await raw(echo.port === 0 ? await echo.listen() : echo.port);
@@ -492,7 +492,7 @@ describe('bytes by hand', () => {
     expect(echo.closed).toEqual(['more than the window', 'more than the window']);
   });
 
-  test('what new settings make room for leaves behind the answer to them', async () => {
+  test('sends data unblocked by SETTINGS after the SETTINGS ACK', async () => {
     const echo = new Echo();
     const client = await raw(await echo.listen());
     const window = (bytes: number): Buffer => smallFrame(frameType.settings, 0, 0, Buffer.of(0, setting.initialWindowSize, 0, 0, 0, bytes));
@@ -507,7 +507,7 @@ describe('bytes by hand', () => {
     expect(second).toBeLessThan(client.received().indexOf(sent));
   });
 
-  test('data behind the end of a call end that call, which still waits to answer', async () => {
+  test('DATA after END_STREAM resets a call whose response is still pending', async () => {
     const echo = new Echo();
     const client = await raw(await echo.listen());
     const noWindow = smallFrame(frameType.settings, 0, 0, Buffer.of(0, setting.initialWindowSize, 0, 0, 0, 0));
@@ -517,7 +517,7 @@ describe('bytes by hand', () => {
     expect([echo.calls[0]?.messages.length, echo.calls[0]?.words, echo.closed]).toEqual([1, ['end', 'lost'], []]);
   });
 
-  test('a window that is the one HTTP/2 begins with is not made larger by nothing', async () => {
+  test('sends no zero WINDOW_UPDATE if the window has the default size', async () => {
     const echo = new Echo({ receiveWindowBytes: 65_535 });
     const client = await raw(await echo.listen());
     await until(() => client.received().length > 0);
@@ -529,7 +529,7 @@ describe('bytes by hand', () => {
     ['calls again and again', (stream: number) => call(stream, flag.endHeaders | flag.endStream)],
     ['sends pings', () => ping],
     ['sends settings', () => emptySettings],
-  ])('who %s and does not read the answers is not read either, until he reads them', async (_what, frame) => {
+  ])('stops reading from a client that %s until it reads the responses', async (_what, frame) => {
     const client = new BlockedSocket();
     const closed: string[] = [];
     const connection = new Connection(client, 'server', options, {
@@ -555,7 +555,7 @@ describe('bytes by hand', () => {
     expect(closed).toEqual([]);
   });
 
-  test('messages that have not come whole take so much and no more, of all connections together, and what is gone makes room', async () => {
+  test('limits the memory of partial messages across connections and releases it when they end', async () => {
     const unfinished = { bytes: 0, bytesMax: 100_000 };
     const echo = new Echo({ unfinished, promisedBytesMax: 1_000 });
     const port = await echo.listen();
@@ -583,7 +583,7 @@ describe('bytes by hand', () => {
     expect(unfinished.bytes).toBe(0);
   });
 
-  test('a call that was broken off may be sent to for a while, and its header fields still count', async () => {
+  test('tolerates frames on a recently reset stream and still decodes their headers', async () => {
     const echo = new Echo();
     const client = await raw(await echo.listen());
     const remembered = Buffer.from(request);
@@ -598,7 +598,7 @@ describe('bytes by hand', () => {
     expect(echo.closed).toEqual([]);
   });
 
-  test('windows that are changed again and again under very many calls take no time for each of them', async () => {
+  test('the cost of repeated window size changes does not grow with the number of calls', async () => {
     const echo = new Echo({ callsMax: 5_000 });
     const client = await raw(await echo.listen());
     const calls = Array.from({ length: 5_000 }, (_, i) => call(2 * i + 1));
@@ -613,7 +613,7 @@ describe('bytes by hand', () => {
     expect(performance.now() - startMs).toBeLessThan(1_000);
   });
 
-  test('who breaks off very many calls at once is cut off, and who breaks off some is not', async () => {
+  test('closes a connection that floods stream resets but tolerates a moderate number', async () => {
     const echo = new Echo();
     const client = await raw(await echo.listen());
     const reset = (stream: number): Buffer => Buffer.concat([call(stream), numberFrame(frameType.rstStream, stream, 8)]);
@@ -627,7 +627,7 @@ describe('bytes by hand', () => {
     expect(echo.closed).toEqual(['too many calls were broken off']);
   });
 
-  test('a connection that ends behind its last answer sends all of it, whatever still comes', async () => {
+  test('a draining connection sends its entire last response even if more input arrives', async () => {
     const client = new BlockedSocket();
     const closed: string[] = [];
     let answered: ByteCall | null = null;
@@ -654,7 +654,7 @@ describe('bytes by hand', () => {
     expect(client.written).toBeGreaterThan(60_000);
   });
 
-  test('a server that leaves takes what comes until the client has heard of it, then names the last call that it took', async () => {
+  test('a draining server accepts calls until the client acknowledges the GOAWAY, then reports the last accepted stream', async () => {
     const echo = new Echo();
     const client = await raw(await echo.listen());
     const farewell = (last: number): Buffer => {
@@ -683,7 +683,7 @@ describe('bytes by hand', () => {
     expect([isDrained, echo.calls.map(({ words }) => words)]).toEqual([true, [['end'], ['end']]]);
   });
 
-  test('no more calls are taken while very much waits for who reads nothing', async () => {
+  test('refuses new calls while too much output is waiting for a client that does not read', async () => {
     const client = new BlockedSocket();
     let taken = 0;
     const large = Buffer.alloc(1024 * 1024);
@@ -711,7 +711,7 @@ describe('bytes by hand', () => {
     expect(taken).toBe(64);
   });
 
-  test("calls that wait for the connection's window get it by turns", async () => {
+  test('shares the connection window round-robin among blocked calls', async () => {
     const echo = new Echo();
     const client = await raw(await echo.listen());
     const wide = smallFrame(frameType.settings, 0, 0, Buffer.of(0, setting.initialWindowSize, 0, 0x7f, 0xff, 0xff));

@@ -4,8 +4,8 @@ function decoded(decoder: HeaderDecoder, hex: string): string[] {
   return [...decoder.decode(Buffer.from(hex.replaceAll(' ', ''), 'hex'))].map(([name, value]) => `${name}: ${value}`);
 }
 
-describe('header fields', () => {
-  test('the requests of RFC 7541, C.4, which refer to one another and use Huffman’s code', () => {
+describe('HPACK', () => {
+  test('decodes the Huffman-coded requests of RFC 7541, C.4, which share a dynamic table', () => {
     const decoder = new HeaderDecoder();
     const first = [':method: GET', ':scheme: http', ':path: /', ':authority: www.example.com'];
     expect(decoded(decoder, '8286 8441 8cf1 e3c2 e5f2 3a6b a0ab 90f4 ff')).toEqual(first);
@@ -19,7 +19,7 @@ describe('header fields', () => {
     ]);
   });
 
-  test('the answers of RFC 7541, C.6, in a table of 256 bytes, from which older fields fall out', () => {
+  test('decodes the responses of RFC 7541, C.6, evicting entries from a 256-byte table', () => {
     const decoder = new HeaderDecoder();
     // The block starts with a table size update to 256.
     expect(
@@ -38,7 +38,7 @@ describe('header fields', () => {
     expect(() => decoded(decoder, 'c2')).toThrow('no header field');
   });
 
-  test('what is encoded is decoded, with a value of any length, and leaves no table behind', () => {
+  test('round-trips values of any length without using the dynamic table', () => {
     const fields = [
       { name: ':method', value: 'POST' },
       { name: ':path', value: '/grove.peer.v1.PeerService/Append' },
@@ -50,7 +50,7 @@ describe('header fields', () => {
     expect(() => decoder.decode(Buffer.of(0x80 | 62))).toThrow('no header field 62');
   });
 
-  test('fields of one name are joined', () => {
+  test('joins repeated fields', () => {
     const decoder = new HeaderDecoder();
     const block = encodeHeaders([
       { name: 'a', value: '1' },
@@ -69,11 +69,11 @@ describe('header fields', () => {
     ['a table of 5,000 bytes', '3fe926', 'a table of'],
     ['padding of Huffman’s code that is no padding', '0001 61 81 00', 'ends within a character'],
     ['the end of string as a character', '0001 61 84 ffffffff', 'no code'],
-  ])('%s is refused', (_what, hex, message) => {
+  ])('rejects %s', (_what, hex, message) => {
     expect(() => decoded(new HeaderDecoder(), hex)).toThrow(message);
   });
 
-  test('fields that together are too many are left out, however short they are on the wire', () => {
+  test('drops fields above the decoded size limit, however small their encoding', () => {
     const decoder = new HeaderDecoder();
     // Index a 3,000-character field once, then refer to it repeatedly with one byte.
     const value = 'x'.repeat(3_000);

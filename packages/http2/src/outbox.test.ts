@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { Outbox } from './outbox';
 
-test('writes arrive unchanged, whether the kernel took them at once or they had to wait', async () => {
+test('writes arrive unchanged, whether the kernel accepts them immediately or they are buffered', async () => {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const reader = connect((server.address() as AddressInfo).port, '127.0.0.1');

@@ -1,6 +1,6 @@
 import { ReadingTurns, type Reader } from './reading-turns';
 
-test('who has much to read leaves the turn to others, and they read in the order in which they came', async () => {
+test('a busy reader yields to the others, which run in arrival order', async () => {
   const turns = new ReadingTurns();
   const read: string[] = [];
   const reader = (name: string, parts: number): Reader => {

@@ -25,7 +25,7 @@ export class UnfinishedShare {
     if (all === null) return true;
     if (all.bytes + bytes > all.bytesMax) {
       if (this.bytes > all.bytesMax * SHARE)
-        throw new ProtocolError(errorCode.enhanceYourCalm, 'too much of messages that have not come whole');
+        throw new ProtocolError(errorCode.enhanceYourCalm, 'too much memory held by partially received messages');
       return false;
     }
     this.bytes += bytes;

@@ -23,7 +23,7 @@ export async function claimFreePorts(replicas: number): Promise<ClaimedPorts> {
     if (claim !== null) return claim;
   }
   throw new StartError(
-    `found no free ports between ${basePortMin} and ${basePortMax} on ${host}; do other clusters run that are needed no more?`,
+    `no free ports between ${basePortMin} and ${basePortMax} on ${host}; stop any clusters that are no longer needed`,
   );
 }
 

@@ -52,7 +52,7 @@ export class KeptReplica {
       return;
     }
     if (ranMs > settledMs) this.restartDelayMs = restartDelayMsMin;
-    this.print(`replica ${this.replica} ended (${signal ?? `exit code ${code}`}); starting it again in ${this.restartDelayMs} ms`);
+    this.print(`replica ${this.replica} exited (${signal ?? `exit code ${code}`}); restarting in ${this.restartDelayMs} ms`);
     this.restartTimer = setTimeout(() => this.start(), this.restartDelayMs);
     this.restartDelayMs = Math.min(this.restartDelayMs * 2, restartDelayMsMax);
   }

@@ -6,11 +6,11 @@ test.each([
   ['{"level":"warn","message":"slow","ms":7,"who":"a","error":{"message":"disk"}}', /^ {12} 2 {2}warn slow ms=7 who=a \(disk\)$/],
   ['no JSON at all', /^ {12} 2 {2}no JSON at all$/],
   ['"a word"', /^ {12} 2 {2}"a word"$/],
-])('%s is one short line', (line, short) => {
+])('formats %s as one short line', (line, short) => {
   expect(shortLine(2, line, false)).toMatch(short);
 });
 
-test('lines are whole however they come, the last one too', async () => {
+test('reassembles lines from arbitrary chunks, including an unterminated last line', async () => {
   const lines: string[] = [];
   const stream = new PassThrough();
   eachLine(stream, (line) => lines.push(line));

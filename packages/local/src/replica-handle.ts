@@ -49,7 +49,7 @@ export class ReplicaHandle implements LocalReplica {
 
   /** Spawns the process without waiting for it to become ready. */
   launch(): void {
-    if (this.process !== null) throw new StartError(`replica ${this.number} runs already`);
+    if (this.process !== null) throw new StartError(`replica ${this.number} is already running`);
     const process = new ReplicaProcess(this.number, this.cluster.setup, (line) => this.onLine(line));
     // A forgotten `stop` must not keep this process alive.
     process.keepsUsRunning(false);
@@ -62,10 +62,10 @@ export class ReplicaHandle implements LocalReplica {
     const { process } = this;
     const { startTimeoutMs } = this.cluster;
     return new Promise((resolve, reject) => {
-      if (process === null) throw new StartError(`replica ${this.number} does not run`);
+      if (process === null) throw new StartError(`replica ${this.number} is not running`);
       // The timer also keeps this process alive while it waits.
       const timer = setTimeout(
-        () => reject(this.failure(`did not serve clients within ${startTimeoutMs} ms (startTimeoutMs)`)),
+        () => reject(this.failure(`did not become ready within ${startTimeoutMs} ms (startTimeoutMs)`)),
         startTimeoutMs,
       );
       void process.ready.then(resolve);
@@ -82,13 +82,13 @@ export class ReplicaHandle implements LocalReplica {
   }
 
   private failure(what: string): StartError {
-    const lines = this.lastLines.length === 0 ? 'It said nothing.' : `Its last lines:\n${this.lastLines.join('\n')}`;
+    const lines = this.lastLines.length === 0 ? 'It logged nothing.' : `Last log lines:\n${this.lastLines.join('\n')}`;
     return new StartError(`replica ${this.number} ${what}. ${lines}`);
   }
 }
 
 function endText({ code, signal, error }: ProcessEnd): string {
   if (error !== null) return `could not be started: ${error.message}`;
-  if (code === mistakeExitCode) return `refuses its settings; \`node ${replicaProgram()} --help\` lists them`;
-  return `ended (${signal ?? `exit code ${code}`}) before it served clients`;
+  if (code === mistakeExitCode) return `rejected its settings; run \`node ${replicaProgram()} --help\` to list the valid ones`;
+  return `exited (${signal ?? `exit code ${code}`}) before it became ready`;
 }

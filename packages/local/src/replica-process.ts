@@ -104,7 +104,7 @@ function argumentsOf(replica: number, { shape, dataDir, zooKeeper, settings }: C
     form: shape.replicas === 1 && !existsSync(folder),
   };
   const clash = Object.keys(settings).find((flag) => flag in own);
-  if (clash !== undefined) throw new StartError(`settings: '${clash}' is no choice here, the cluster as a whole decides it`);
+  if (clash !== undefined) throw new StartError(`settings: '${clash}' is managed by the local cluster and cannot be overridden`);
   return Object.entries({ ...own, ...settings }).flatMap(([flag, value]) =>
     value === true ? [`--${flag}`] : value === false ? [] : [`--${flag}`, String(value)],
   );

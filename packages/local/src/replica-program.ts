@@ -14,6 +14,6 @@ export function replicaProgram(): string {
   const found = files.find((file) => existsSync(file));
   if (found !== undefined) return found;
   throw new StartError(
-    `the program of a replica is not there (${files.at(-1)}): install Grove anew, or in its repository run \`node .config/setup.mjs\``,
+    `replica program not found at ${files.at(-1)}: reinstall Grove, or run \`node .config/setup.mjs\` in its repository`,
   );
 }

@@ -57,9 +57,9 @@ async function checkPorts(options: StartOptions): Promise<void> {
   if (taken === null) return;
   const advice =
     taken.use === 'zooKeeper'
-      ? 'is a ZooKeeper running here? Start with --no-zookeeper, or choose other ports with --base-port.'
-      : 'is Grove running already? Stop it, or choose other ports with --base-port.';
-  throw new StartError(`port ${taken.port} is taken: ${advice}`);
+      ? 'if ZooKeeper is running on this machine, use --no-zookeeper, or choose other ports with --base-port.'
+      : 'if Grove is already running, stop it, or choose other ports with --base-port.';
+  throw new StartError(`port ${taken.port} is in use: ${advice}`);
 }
 
 /** Refuses a data directory with a different cluster layout, because the members and their addresses are part of the data. */
@@ -69,7 +69,7 @@ function prepareFolder(options: StartOptions): void {
   const made = clusterIn(dataDir);
   if (made !== null && (made.replicas !== replicas || made.basePort !== basePort)) {
     throw new StartError(
-      `${dataDir} holds a cluster of ${made.replicas} with base port ${made.basePort}: use --replicas ${made.replicas} --base-port ${made.basePort}, another --data, or --fresh.`,
+      `${dataDir} contains a ${made.replicas}-replica cluster with base port ${made.basePort}: use --replicas ${made.replicas} --base-port ${made.basePort}, a different --data directory, or --fresh.`,
     );
   }
   markFolder(dataDir, options);
@@ -90,7 +90,7 @@ function supervise(options: StartOptions, terminal: StartTerminal): Promise<numb
         return;
       }
       stoppedAt = now;
-      print(`stopping ${options.replicas === 1 ? 'the replica' : 'all replicas'} (once more kills)`);
+      print(`stopping ${options.replicas === 1 ? 'the replica' : 'all replicas'} (press Ctrl-C again to force)`);
       page?.close();
       void Promise.all(replicas.map((replica) => replica.stop('SIGTERM'))).then(() => {
         print('stopped');
@@ -130,7 +130,7 @@ async function startPage(options: StartOptions): Promise<Page | null> {
     return { address: url, close: () => void close() };
   } catch (error) {
     if (!(error instanceof ConsoleError)) throw error;
-    return { address: `none: ${error.message} (--console-port chooses another one)`, close: () => {} };
+    return { address: `unavailable: ${error.message} (choose another port with --console-port)`, close: () => {} };
   }
 }
 
@@ -138,7 +138,7 @@ function readyText(options: StartOptions, page: Page | null): string {
   const { replicas, basePort, dataDir, zooKeeper } = options;
   const endpoints = addressesOf(options, 'client').join(',');
   const http = addressesOf(options, 'http').map((address) => `http://${address}/status`);
-  const zooKeeperLine = zooKeeper ? `  zookeeper ${addressesOf(options, 'zooKeeper').join(',')} (for ZooKeeper's own clients)\n` : '';
+  const zooKeeperLine = zooKeeper ? `  zookeeper ${addressesOf(options, 'zooKeeper').join(',')} (for ZooKeeper clients)\n` : '';
   const consoleLine = page === null ? '' : `  console   ${page.address}\n`;
   const where = basePort === defaultBasePort && replicas === 3 ? '' : `  export GROVE_ENDPOINTS=${endpoints}\n`;
   return `

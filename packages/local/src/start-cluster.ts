@@ -23,15 +23,15 @@ export async function startCluster(options: ClusterOptions = {}): Promise<LocalC
   const made = dataDir === null ? null : clusterIn(dataDir);
   const replicas = options.replicas ?? made?.replicas ?? replicasDefault;
   if (!(Number.isInteger(replicas) && replicas >= 1 && replicas <= 9)) {
-    throw new StartError(`replicas: ${String(replicas)} is not a whole number from 1 to 9`);
+    throw new StartError(`replicas must be an integer from 1 to 9, got ${String(replicas)}`);
   }
   if (made !== null && made.replicas !== replicas) {
-    throw new StartError(`${dataDir} holds a cluster of ${made.replicas}, not of ${replicas}: give another dataDir, or delete this one`);
+    throw new StartError(`${dataDir} contains a ${made.replicas}-replica cluster, but ${replicas} replicas were requested: use another dataDir, or delete this one`);
   }
   for (let attempt = 1; ; attempt++) {
     const ports = made === null ? await claimFreePorts(replicas) : await claimPorts(made, options.zooKeeper === true);
     if (ports === null) {
-      throw new StartError(`a port of the cluster in ${dataDir} is taken (they lie above ${made?.basePort}): does it run already?`);
+      throw new StartError(`a port of the cluster in ${dataDir} is in use (base port ${made?.basePort}): check whether the cluster is already running`);
     }
     const cluster = new RunningCluster(options, replicas, dataDir, ports);
     try {
@@ -86,7 +86,7 @@ class RunningCluster implements LocalCluster, HandledCluster {
   }
 
   get zooKeeper(): string {
-    if (!this.setup.zooKeeper) throw new StartError("ZooKeeper's clients are not served: start it with { zooKeeper: true }");
+    if (!this.setup.zooKeeper) throw new StartError('the ZooKeeper protocol is not enabled: start the cluster with { zooKeeper: true }');
     return addressesOf(this.setup.shape, 'zooKeeper').join(',');
   }
 
@@ -105,7 +105,7 @@ class RunningCluster implements LocalCluster, HandledCluster {
       if (latest > 0 && leader !== undefined) return leader;
       await sleep(leaderEveryMs);
     }
-    throw new StartError(`no replica has become the leader within ${this.startTimeoutMs} ms: do enough of them run?`);
+    throw new StartError(`no leader was elected within ${this.startTimeoutMs} ms: check that a majority of the replicas is running`);
   }
 
   async stop(): Promise<void> {

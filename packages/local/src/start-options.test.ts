@@ -1,6 +1,6 @@
 import { readStartOptions, startUsage } from './start-options';
 
-test('without options three replicas keep their data where one stands', () => {
+test('defaults to three replicas with data under the current directory', () => {
   expect(readStartOptions([], '/here')).toEqual({
     replicas: 3,
     dataDir: '/here/.grove',
@@ -19,7 +19,7 @@ test.each([
   [['--console-port', 'x'], "--console-port 'x' is not a whole number from 0 to 65535."],
   [['--log-level', 'loud'], "--log-level 'loud' is none of debug, info, warn, error."],
   [['--frish'], "Unknown option '--frish'"],
-])('%j is one clear line', (args, message) => {
+])('rejects %j with a one-line error', (args, message) => {
   expect(() => readStartOptions(args, '/here')).toThrow(message);
 });
 
@@ -27,7 +27,7 @@ test.each([
   [['--base-port', '8000'], 8080],
   [['--console-port', '9000'], 9000],
   [['--no-console'], null],
-])('with %j the console has the port %j', (args, port) => {
+])('with %j the console port is %j', (args, port) => {
   expect(readStartOptions(args, '/here').consolePort).toBe(port);
 });
 

@@ -26,25 +26,25 @@ const logLevels = ['debug', 'info', 'warn', 'error'];
 
 /** Returns the help text. `command` is the command name, and `moreOptions` holds help lines for the caller's additional options. */
 export function startUsage(command: string, moreOptions = ''): string {
-  return `Runs a Grove cluster on this machine, for development and for trying it out.
+  return `Run a local Grove cluster for development and evaluation.
 
   ${command} [options]
 
   --replicas N       Number of replicas, 1 to 9 (default 3).
-  --data DIR         Folder for the data (default .grove).
-  --fresh            Delete the data in that folder first.
-  --base-port P      Replica N listens on P+10+N (clients), P+20+N (peers), P+30+N (HTTP) (default 7400), and for ZooKeeper's
-                     own clients on P+40+N (by default on 2180+N).
-  --no-zookeeper     Do not serve ZooKeeper's own clients.
-  --no-console       Do not serve the console, a page for the browser that shows and edits the tree.
-  --console-port P   Where it listens (default: the base port and 80, which is 7480).
+  --data DIR         Data directory (default .grove).
+  --fresh            Delete the existing cluster data before starting.
+  --base-port P      Base port (default 7400). Replica N listens on P+10+N (clients), P+20+N (peers), P+30+N (HTTP)
+                     and P+40+N (ZooKeeper protocol; 2180+N with the default base port).
+  --no-zookeeper     Disable the ZooKeeper protocol.
+  --no-console       Disable the web console.
+  --console-port P   Web console port (default: base port + 80, or 7480).
   --log-level LEVEL  debug, info, warn or error (default info).
-${moreOptions}  --help             Print this.
+${moreOptions}  --help             Show this help.
 
-Every other setting of a replica is taken from GROVE_* variables; see
+Other replica settings are read from GROVE_* environment variables. To list them, run
   node ${relative(process.cwd(), replicaProgram())} --help
 
-Ctrl-C stops all replicas cleanly; a second one kills them. A replica that dies is started again.
+Ctrl-C shuts down all replicas gracefully; a second Ctrl-C kills them. A replica that crashes is restarted.
 `;
 }
 
@@ -52,7 +52,7 @@ Ctrl-C stops all replicas cleanly; a second one kills them. A replica that dies 
 export function readStartOptions(args: readonly string[], directory: string): StartOptions {
   const values = valuesOf(args);
   const logLevel = values['log-level'];
-  if (!logLevels.includes(logLevel)) throw new UsageError(`--log-level '${logLevel}' is none of ${logLevels.join(', ')}.`);
+  if (!logLevels.includes(logLevel)) throw new UsageError(`--log-level '${logLevel}' is not one of ${logLevels.join(', ')}.`);
   const basePort = wholeNumber('--base-port', values['base-port'], 1_024, 65_000);
   const consolePort = values['console-port'] ?? String(basePort + consoleOffset);
   return {
@@ -90,6 +90,6 @@ function valuesOf(args: readonly string[]) {
 
 function wholeNumber(name: string, text: string, min: number, max: number): number {
   const value = /^[0-9]+$/.test(text) ? Number(text) : NaN;
-  if (!(value >= min && value <= max)) throw new UsageError(`${name} '${text}' is not a whole number from ${min} to ${max}.`);
+  if (!(value >= min && value <= max)) throw new UsageError(`${name} '${text}' is not an integer from ${min} to ${max}.`);
   return value;
 }
