@@ -23,7 +23,7 @@ const stat: Stat = {
 const DATA_CHANGED = 3;
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** A client whose frames the test makes. */
+/** Runs `work` with a client whose server frames are scripted by the test. */
 async function withFrames(work: (client: GroveClient, transport: FakeTransport, core: SessionCore) => Promise<void>): Promise<void> {
   const transport = new FakeTransport();
   const core = new SessionCore(
@@ -39,7 +39,7 @@ async function withFrames(work: (client: GroveClient, transport: FakeTransport, 
   }
 }
 
-/** As programs wrap their reads: each level goes on a little later. */
+/** Wraps a promise in `levels` async functions, each of which delays the continuation. */
 async function wrapped<T>(value: Promise<T>, levels: number): Promise<T> {
   return levels === 0 ? value : await wrapped(value, levels - 1);
 }
@@ -75,7 +75,7 @@ describe('what a program sees under await is in the order of zxids', () => {
     await withFrames(async (client, transport, core) => {
       const seen: number[] = [];
       await watching(client, transport, (zxid) => {
-        // Whoever awaits the event is before the next one too.
+        // Continuations of an event also run before the next event.
         void wrapped(Promise.resolve(zxid), levels).then((each) => seen.push(each));
       });
       const done = [

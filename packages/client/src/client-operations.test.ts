@@ -111,7 +111,7 @@ describe('access', () => {
       { scheme: 'digest', id: 'bob' },
     ]);
     await client.create('/mine', text('x'), { acl: ownAcl });
-    // The vector of ZooKeeper's documentation for super:admin.
+    // Test vector for super:admin from ZooKeeper's documentation.
     expect(digestIdentity('super', 'admin')).toEqual({ scheme: 'digest', id: 'super:xQJmxLMiHGwaqBvst5y6rkB6HQs=' });
     expect((await client.getAcl('/mine')).acl).toEqual([{ rights: Right.all, identity: digestIdentity('bob', 'secret') }]);
     const other = await connect({ endpoints: [client.endpoint ?? ''] });
@@ -200,7 +200,7 @@ describe('watches', () => {
     await second.remove();
     await second.remove();
     expect([await has('data'), await has('persistent'), await has('persistentRecursive')]).toEqual([true, false, true]);
-    // The client has the same: both are there to be forgotten.
+    // The client's registry also still has both watches, so both can be removed locally.
     server.stop();
     while (client.state === 'CONNECTED') await new Promise((resolve) => setTimeout(resolve, 5));
     await client.removeWatches('/w', { type: 'data', local: true });

@@ -99,7 +99,7 @@ describe('a watch stream', () => {
     while (server.watchRequests.length < 2) await new Promise((resolve) => setTimeout(resolve, 5));
     const [first, second] = server.watchRequests;
     expect(first).toMatchObject({ path: '/w', recursive: true, types: ['created'] });
-    // The second event had arrived, but nobody had taken it: it comes again.
+    // The second event was received but not consumed, so it is delivered again.
     expect([...(second?.startCursor ?? [])]).toEqual([20]);
     server.sendWatchResponse([event('/w/2', 21)], 21, Uint8Array.of(21));
     const next = stream.next();

@@ -86,7 +86,7 @@ test('bytes are not copied before they are encoded', () => {
 
 describe('what is kept of a large message', () => {
   const heldBytes = (bytes: Uint8Array): number => bytes.buffer.byteLength;
-  /** Small buffers share one of Node.js, whose size depends on its version; some bytes go to its alignment. */
+  /** Small buffers share Node's pool, whose size depends on the version. Allow a few bytes for alignment. */
   const poolBytesMax = Buffer.poolSize + 64;
 
   test('is little where it is small: data, children, pages, parts of a multiRead', async () => {
@@ -99,7 +99,7 @@ describe('what is kept of a large message', () => {
     expect(heldBytes(small ?? five)).toBeLessThanOrEqual(poolBytesMax);
     const reads = await Promise.all(['/large', '/large/small'].map((path) => client.getData(path)));
     expect(heldBytes(reads[1]?.data ?? five)).toBeLessThanOrEqual(poolBytesMax);
-    // What is most of its message is not copied.
+    // Data that makes up most of its message is not copied.
     expect(heldBytes(reads[0]?.data ?? five)).toBeGreaterThan(500_000);
     await client.create('/large/other', Buffer.alloc(400_000, 2));
     for await (const page of client.getChildrenPages('/large', { withData: true })) {

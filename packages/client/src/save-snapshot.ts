@@ -10,17 +10,20 @@ import { channelCredentials } from './tls';
 import type { UnaryOptions } from './unary';
 
 export interface SaveSnapshotOptions extends Omit<UnaryOptions, 'timeoutMs'> {
-  /** Proofs of identities: only the superuser may save a snapshot. */
+  /** Credentials for the call. Saving a snapshot requires a superuser. */
   readonly auth?: readonly Auth[];
-  /** A replica that sends nothing for so long is given up. Default 30 s; four times as much before the first part, for it is made then. */
+  /**
+   * Fail if the replica sends nothing for this many milliseconds. The first message may take four times as long, because the snapshot is
+   * built first. Default: 30,000.
+   */
   readonly silenceMsMax?: number;
-  /** Ends it early. */
+  /** Aborts the download. */
   readonly signal?: AbortSignal;
 }
 
 export interface SavedSnapshot {
   readonly header: SavedSnapshotHeader;
-  /** To be taken once, to the end: it fails where the snapshot is not whole. */
+  /** The snapshot's data. It can be iterated once, and throws if the snapshot is incomplete. */
   readonly chunks: AsyncIterable<Uint8Array>;
 }
 
@@ -28,8 +31,8 @@ const SILENCE_MS_MAX = 30_000;
 const MAKING_FACTOR = 4;
 
 /**
- * Everything that the cluster holds at one moment, from one replica. `endpoint`: host:port. Rejects with a GroveError, as its chunks do; then
- * another replica can be asked, from the beginning.
+ * Downloads a consistent snapshot of the cluster's state from the replica at `endpoint`. After a failure, start again on any replica.
+ * @throws {@link GroveError} NOAUTH, CONNECTIONLOSS or MARSHALLINGERROR. Iterating over `chunks` can also throw.
  */
 export async function saveSnapshot(endpoint: string, options: SaveSnapshotOptions = {}): Promise<SavedSnapshot> {
   const parts = receiveParts(endpoint, options);
@@ -88,7 +91,7 @@ async function* receiveParts(
   try {
     for (;;) {
       signal?.throwIfAborted();
-      // Only while it is waited for: a caller that is slow is no silent replica.
+      // Time only the wait for the replica, so that a slow consumer does not cause a timeout.
       const timer = setTimeout(() => {
         isSilent = true;
         call.cancel();
@@ -106,7 +109,7 @@ async function* receiveParts(
     throw error instanceof GroveError ? error : toGroveError(error as ServiceError, '');
   } finally {
     signal?.removeEventListener('abort', cancel);
-    // What it still says about that is no error.
+    // Ignore the error that cancellation produces.
     call.on('error', () => undefined);
     call.cancel();
     channel.close();

@@ -7,25 +7,24 @@ import { KEEPALIVE_MS, KEEPALIVE_TIMEOUT_MS, RECEIVE_BYTES_MAX, RECEIVE_WINDOW_B
 import type { ClientConnection, ConnectionEvents } from './session';
 import type { TlsSettings } from './tls';
 
-/** Where a session stream goes to. */
 export interface HostAndPort {
   readonly host: string;
   readonly port: number;
 }
 
-/** An endpoint as this client can dial it; null for gRPC's other ways to name a server (`dns:`, `unix:`, no port). */
+/** Parses `host:port`. Returns null for other gRPC target forms (`dns:`, `unix:`, no port). */
 export function hostAndPort(endpoint: string): HostAndPort | null {
   const [, inBrackets, name, port] = /^(?:\[([0-9a-fA-F:.]+)\]|([^:/[\]]+)):(\d{1,5})$/.exec(endpoint) ?? [];
   const host = inBrackets ?? name;
   return host === undefined || Number(port) > 65_535 ? null : { host, port: Number(port) };
 }
 
-/** A client offers no calls. */
+/** Handler for calls initiated by the server, which the client ignores. */
 const strangerCall: CallEvents = { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };
 
 /**
- * One session stream on a connection of its own. It is ordinary gRPC, but not by way of grpc-js, which takes more time for a frame than the
- * client for all the answers in it.
+ * A Session stream on a dedicated connection. It is standard gRPC on the wire but bypasses grpc-js, whose per-frame overhead exceeds the
+ * cost of processing all responses in the frame.
  */
 export class SessionStream implements ClientConnection {
   private readonly http2: Connection;
@@ -63,7 +62,7 @@ export class SessionStream implements ClientConnection {
         },
         onFault: (fault, bytes) => this.over(`a message of ${bytes} bytes is ${fault}`),
         onEnd: () => this.over('the stream ended'),
-        // Where the connection is lost with it, its `onClosed` follows at once and says why.
+        // Deferred so that, if the connection was lost too, `onClosed` reports the actual cause first.
         onLost: () => queueMicrotask(() => this.over('the stream was broken off')),
       },
       metadata,
@@ -77,13 +76,13 @@ export class SessionStream implements ClientConnection {
   close(): void {
     if (this.isOver) return;
     this.isOver = true;
-    // What was written before goes out first.
+    // Flush earlier writes before destroying the connection.
     this.call.cancel();
     this.http2.flush();
     this.http2.destroy();
   }
 
-  /** Of the answer's begin, or its trailers: a stream that failed says why there. */
+  /** Handles response headers and trailers, which carry the status of a failed stream. */
   private onHeaders(headers: Headers): void {
     const httpStatus = headers.get(':status') ?? '200';
     const status = headers.get('grpc-status') ?? '0';
@@ -99,7 +98,7 @@ export class SessionStream implements ClientConnection {
   }
 }
 
-/** A message is percent-encoded (gRPC over HTTP/2, "Status-Message"). */
+/** Decodes the percent-encoded `grpc-message` (gRPC over HTTP/2, "Status-Message"). */
 function readable(message: string | undefined): string | undefined {
   if (message === undefined || message === '') return undefined;
   try {

@@ -4,11 +4,10 @@ import { methods } from './grpc-channel';
 import type { MembershipOptions } from './membership';
 
 /**
- * Closes any client's session and deletes its ephemeral znodes. Its locks pass to the next waiters at once, while the old holder may still be
- * working: only fencing tokens protect a resource from it.
- *
- * `endpoint` is the host:port of any replica. Rejects with a GroveError: SESSIONEXPIRED if there is no such session, NOAUTH if the cluster has
- * a superuser or an access policy and the caller is not a superuser.
+ * Closes any client's session and deletes its ephemeral znodes. Its locks pass to the next waiters immediately, while the old holder may
+ * still be working: only fencing tokens protect a resource from it. `endpoint` may be any replica. Default timeout: 5,000 ms.
+ * @throws {@link GroveError} SESSIONEXPIRED if there is no such session, or NOAUTH if the cluster has a superuser or an access policy and
+ * the caller is not a superuser.
  */
 export async function terminateSession(endpoint: string, sessionId: number, options: MembershipOptions = {}): Promise<void> {
   if (!Number.isSafeInteger(sessionId) || sessionId < 1)

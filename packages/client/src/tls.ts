@@ -4,14 +4,14 @@ import type { ConnectionOptions } from 'node:tls';
 import { credentials as grpcCredentials } from '@grpc/grpc-js';
 import type { ChannelCredentials } from '@grpc/grpc-js';
 
-/** Certificates and keys in PEM. */
+/** TLS settings. Certificates and keys are PEM-encoded. */
 export interface TlsOptions {
-  /** Who vouches for the replicas; left out: the authorities that Node.js knows. */
+  /** The CA bundle for verifying replica certificates. Default: Node.js's trusted CAs. */
   readonly ca?: Uint8Array;
-  /** The client's own certificate; its subject becomes the identity `x509`. With `key`. */
+  /** The client certificate, whose subject becomes the `x509` identity. Requires `key`. */
   readonly cert?: Uint8Array;
   readonly key?: Uint8Array;
-  /** The name that the replicas' certificates must have, where it is not the endpoint's. */
+  /** The name to verify replica certificates against. Default: the endpoint's host. */
   readonly serverName?: string;
 }
 
@@ -19,10 +19,13 @@ function pem(bytes: Uint8Array | undefined): Buffer | null {
   return bytes === undefined ? null : Buffer.from(bytes);
 }
 
-/** The same for a socket of Node's. */
+/** The equivalent options for a Node TLS socket. */
 export type TlsSettings = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'checkServerIdentity'>;
 
-/** Credentials for a channel over TLS. Throws (TypeError, or OpenSSL's words) where certificate and key are no pair. */
+/**
+ * Builds gRPC channel credentials from TLS settings.
+ * @throws TypeError if only one of `cert` and `key` is set, or an OpenSSL error if they do not match.
+ */
 export function tlsCredentials(options: TlsOptions): ChannelCredentials {
   if ((options.cert === undefined) !== (options.key === undefined))
     throw new TypeError('a certificate needs its key, and a key its certificate');
@@ -39,10 +42,10 @@ export function tlsCredentials(options: TlsOptions): ChannelCredentials {
   return made;
 }
 
-/** Credentials that were made here: they know what `sentName` means. */
+/** Credentials created by `tlsCredentials`. Only these can decode the name from `sniNameFor`. */
 const ours = new WeakMap<ChannelCredentials, TlsSettings>();
 
-/** What credentials were made of; null where that is known to grpc-js alone: they were made elsewhere, or go by its own variables. */
+/** Returns the settings behind the credentials, or null if they were created elsewhere or grpc-js's TLS environment variables are set. */
 export function tlsSettingsOf(credentials: ChannelCredentials): TlsSettings | null {
   const { GRPC_DEFAULT_SSL_ROOTS_FILE_PATH: roots, GRPC_SSL_CIPHER_SUITES: ciphers } = process.env;
   return roots === undefined && ciphers === undefined ? (ours.get(credentials) ?? null) : null;
@@ -50,8 +53,9 @@ export function tlsSettingsOf(credentials: ChannelCredentials): TlsSettings | nu
 const NAME_OF_ADDRESS = /^address-(.+)[.]invalid$/;
 
 /**
- * The name to send in the TLS handshake in place of an endpoint's address; undefined where the endpoint has a name. An address is none (RFC 6066):
- * Node 26 refuses to send it, and grpc-js sends what the endpoint says. So a name that belongs to nobody carries the address to the check of the certificate.
+ * Returns a placeholder SNI name for an endpoint that is an IP address; otherwise undefined. RFC 6066 forbids IP addresses in SNI and Node
+ * 26 rejects them, but grpc-js sends the endpoint's host. The placeholder encodes the address under `.invalid` so that certificate
+ * verification can recover it.
  */
 export function sentName(endpoint: string, credentials: ChannelCredentials | undefined): string | undefined {
   const host = endpoint.replace(/:\d+$/, '').replace(/^\[|\]$/g, '');
@@ -59,13 +63,13 @@ export function sentName(endpoint: string, credentials: ChannelCredentials | und
   return `address-${host.replace(/:/g, 'x').replace(/[.]/g, '-')}.invalid`;
 }
 
-/** What `sentName` stands for; any other name as it is. */
+/** Decodes a name produced by `sniNameFor`. Returns other names unchanged. */
 export function addressIn(host: string): string {
   const address = NAME_OF_ADDRESS.exec(host)?.[1];
   return address === undefined ? host : address.replace(/x/g, ':').replace(/-/g, '.');
 }
 
-/** What a channel is opened with; undefined for plain text. */
+/** Returns the channel credentials for the options; undefined for plaintext. */
 export function channelCredentials(options: {
   readonly tls?: TlsOptions;
   readonly credentials?: ChannelCredentials;

@@ -5,8 +5,9 @@ const SOURCE_MS_MAX = 5_000;
 const ASK_MS_MAX = 10 * 60_000;
 
 /**
- * Asks the source whenever half of a token's remaining time has passed, and sends each new token. A source that fails is asked again, ever
- * sooner; if it fails until the end, the replica ends the session and says why. The answer stops it.
+ * Polls the source each time half of the token's remaining lifetime has passed, and sends each new token. A failing source is therefore
+ * retried at shrinking intervals; if the token expires, the replica closes the stream with AUTHFAILED. Returns a function that stops the
+ * renewal.
  */
 export function renewToken(source: TokenSource, first: string, send: (token: string) => Promise<unknown>): () => void {
   let current = first;
@@ -14,7 +15,7 @@ export function renewToken(source: TokenSource, first: string, send: (token: str
   let isStopped = false;
   const renew = async (): Promise<void> => {
     const token = await source.credential();
-    // A file that is being rewritten gives a token that would be refused, which ends the session.
+    // Skip tokens that are older or unparsable, as read from a half-written file. Sending one would close the client.
     if (isStopped || token === current || expiryOf(token) < expiryOf(current)) return;
     await send(token);
     current = token;
@@ -39,7 +40,7 @@ export function renewToken(source: TokenSource, first: string, send: (token: str
   };
 }
 
-/** In milliseconds since 1970; 0 for what is no token. */
+/** Returns a JWT's expiry in milliseconds since the Unix epoch, or 0 if it cannot be parsed. */
 function expiryOf(token: string): number {
   try {
     const { exp } = JSON.parse(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString()) as { readonly exp?: unknown };

@@ -28,24 +28,24 @@ function writeOf(operation: UnaryWriteInput): UnaryWrite {
 }
 
 export interface WriteOnceOptions extends UnaryOptions {
-  /** How long one replica may take before another one is asked. Default 5 s. */
+  /** The time limit for one attempt before the next replica is tried, in milliseconds. Default: 5,000. */
   readonly attemptTimeoutMs?: number;
-  /** The session that the write belongs to. Left out: none. */
+  /** The session that the write belongs to, from {@link GroveClient.credentials}. Default: none. */
   readonly session?: { readonly sessionId: number; readonly sessionSecret: Uint8Array };
-  /** Proofs of identities for this call, beside those of the connection. */
+  /** Credentials for this call, in addition to the connection's identities. Default: none. */
   readonly identities?: readonly Credential[];
 }
 
-/** Nobody knows what became of an attempt that ended so, or nothing did; with the same request id it may be made again. */
+/** Errors that are safe to retry with the same request ID. */
 const repeated = new Set<number>([ErrorCode.CONNECTIONLOSS, ErrorCode.OUTCOMEUNKNOWN, ErrorCode.OPERATIONTIMEOUT, ErrorCode.THROTTLEDOP]);
 
 const PAUSE_MS_MIN = 20;
 const PAUSE_MS_MAX = 1_000;
 
 /**
- * One write by unary calls, done once: it is sent to one replica after the other, always with the same request id, until one
- * knows its outcome. `endpoints`: host:port of replicas. Rejects with the GroveError of the write itself, or, after `timeoutMs`
- * (default 30 s), with OUTCOMEUNKNOWN where an attempt may have been done.
+ * Performs one write exactly once using unary calls, without opening a session. It retries across the endpoints with the same request ID
+ * until the outcome is known or `timeoutMs` (default: 30,000) elapses.
+ * @throws {@link GroveError} The write's own error, or OUTCOMEUNKNOWN after a timeout if an attempt may have been applied.
  */
 export async function writeOnce(
   endpoints: Endpoints,

@@ -10,17 +10,17 @@ import { channelCredentials } from './tls';
 import type { TlsOptions } from './tls';
 
 export interface UnaryOptions {
-  /** How long to wait for the answer. */
+  /** The time limit for the call, in milliseconds. Default: 5,000, unless the function documents another. */
   readonly timeoutMs?: number;
-  /** Left out: plain text. */
+  /** TLS settings. Default: plaintext. */
   readonly tls?: TlsOptions;
-  /** gRPC's own credentials, instead of `tls`. */
+  /** grpc-js channel credentials, as an alternative to `tls`. */
   readonly credentials?: ChannelCredentials;
 }
 
 export const ANSWER_MS = 5_000;
 
-/** One request and its answer, on a channel that stays open. */
+/** Makes one unary call and leaves the channel open. */
 export function ask<T>(
   channel: Client,
   endpoint: string,
@@ -56,12 +56,18 @@ async function call<T>(endpoint: string, method: string, decode: (bytes: Uint8Ar
   });
 }
 
-/** A replica's state, from itself. `endpoint`: host:port. Rejects with a GroveError. */
+/**
+ * Returns the status of the replica at `endpoint` (`host:port`).
+ * @throws {@link GroveError} CONNECTIONLOSS or OPERATIONTIMEOUT.
+ */
 export function status(endpoint: string, options: UnaryOptions = {}): Promise<ReplicaStatus> {
   return call(endpoint, methods.status, decodeStatusResponse, options);
 }
 
-/** A replica's limits and versions. `endpoint`: host:port. Rejects with a GroveError. */
+/**
+ * Returns the version and limits of the replica at `endpoint` (`host:port`).
+ * @throws {@link GroveError} CONNECTIONLOSS or OPERATIONTIMEOUT.
+ */
 export function serverInfo(endpoint: string, options: UnaryOptions = {}): Promise<ServerInfo> {
   return call(endpoint, methods.serverInfo, decodeServerInfo, options);
 }

@@ -21,34 +21,34 @@ const SILENCE_MS_MAX = 5_000;
 
 export interface WatchStreamOptions {
   readonly endpoints: Endpoints;
-  /** Also all znodes below. */
+  /** Also watch all descendants. Default: false. */
   readonly recursive?: boolean;
-  /** Go on after this cursor, from an earlier event or stream; left out: from now. */
+  /** Resume after this cursor from an earlier event or stream. Default: start now. */
   readonly startCursor?: Uint8Array;
-  /** Only these types; left out: all that the watch reports. */
+  /** The event types to report. Default: all types that the watch supports. */
   readonly types?: readonly WatchEventType[];
-  /** The replica must have reached this zxid before it starts. */
+  /** Start only after the replica has applied this zxid. Default: 0. */
   readonly minZxid?: number;
-  /** Events carry the new data and Stat. */
+  /** Include the new data and Stat in events. Default: false. */
   readonly withData?: boolean;
-  /** Events carry the data before. */
+  /** Include the previous data in events. Default: false. */
   readonly withPreviousData?: boolean;
-  /** Identities of this stream: it is told of what they may read. */
+  /** Credentials for the stream. Only changes to znodes that they can read are reported. Default: none. */
   readonly auth?: readonly Auth[];
-  /** Left out: plain text. */
+  /** TLS settings. Default: plaintext. */
   readonly tls?: TlsOptions;
-  /** gRPC's own credentials, instead of `tls`. */
+  /** grpc-js channel credentials, as an alternative to `tls`. */
   readonly credentials?: ChannelCredentials;
   /**
-   * A stream that says nothing for so long is left for another replica. Default 5 s. The replica is asked to speak three times as often, also
-   * when nothing changes.
+   * Fail over to another replica after this many milliseconds without a message. The replica sends heartbeats at a third of this interval.
+   * Default: 5,000.
    */
   readonly silenceMsMax?: number;
-  /** Give up where no replica could be used for so long; left out: never. */
+  /** Fail if no replica has been available for this many milliseconds. Default: retry forever. */
   readonly giveUpAfterMs?: number;
 }
 
-/** Errors after which the same request at another replica may do better. */
+/** Returns true for errors that are worth retrying on another replica. */
 function isPassing(error: GroveError): boolean {
   const codes: readonly number[] = [
     ErrorCode.CONNECTIONLOSS,
@@ -61,10 +61,11 @@ function isPassing(error: GroveError): boolean {
 }
 
 /**
- * The changes of a znode, or of its whole subtree, in zxid order, each exactly once: when a replica is lost the stream
- * goes on at another one by its cursor (P7). Throws a GroveError where that cannot be: COMPACTED where the history is gone.
+ * An async iterator over the changes to a znode or subtree, in zxid order and exactly once. If the replica fails, the stream resumes from
+ * its cursor on another one (P7). If it cannot resume, iteration throws a {@link GroveError}, such as COMPACTED when the history is no
+ * longer available.
  *
- * A reader that is slow holds the stream back by HTTP/2's flow control; nothing piles up in the client.
+ * A slow consumer applies backpressure through HTTP/2 flow control, so events do not accumulate in the client.
  */
 export class WatchStream implements AsyncIterableIterator<WatchEvent> {
   private readonly rotation: EndpointRotation;
@@ -77,7 +78,7 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
   private currentCursor: Uint8Array;
   private currentZxid: number;
   private isLive = false;
-  /** The call at hand has begun with its credentials. */
+  /** True once the server has accepted the current call's credentials. */
   private wasAdmitted = false;
   private failure: GroveError | null = null;
   private isDone = false;
@@ -100,12 +101,15 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     this.dial();
   }
 
-  /** Where a later stream goes on after the last event that was given. */
+  /** The position after the last event returned. Pass it as `startCursor` to resume in a new stream. */
   get cursor(): Uint8Array {
     return this.currentCursor;
   }
 
-  /** Resolves when the stream has started: every change after that is reported. Rejects if it is closed before. */
+  /**
+   * Resolves once the watch is established; every later change is reported. Rejects with a {@link GroveError} if the stream fails or is
+   * closed first.
+   */
   live(): Promise<void> {
     if (this.isLive) return Promise.resolve();
     if (this.failure !== null) return Promise.reject(this.failure);
@@ -129,7 +133,7 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     return new Promise((resolve, reject) => (this.waiting = { resolve, reject }));
   }
 
-  /** Ends the stream. */
+  /** Closes the stream. */
   return(): Promise<IteratorResult<WatchEvent, undefined>> {
     this.isDone = true;
     this.closing.abort();
@@ -164,7 +168,7 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
         if (!this.isDone) this.open(credentials);
       })
       .catch((error: unknown) => {
-        // A source of tokens that has worked may work again.
+        // If the token source has worked before, treat its failure as transient.
         const code = this.isLive ? ErrorCode.CONNECTIONLOSS : ErrorCode.BADARGUMENTS;
         this.onLost(error instanceof GroveError ? error : new GroveError(code, this.path, String(error)));
       });
@@ -204,7 +208,7 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
   private watchSilence(endpoint: string): void {
     if (this.timer !== null) clearTimeout(this.timer);
     this.timer = setTimeout(() => {
-      // Held back by the reader: the silence is ours.
+      // The stream is paused by the consumer, so the replica is not at fault.
       if (this.nextEvent < this.events.length) this.watchSilence(endpoint);
       else this.onLost(new GroveError(ErrorCode.CONNECTIONLOSS, this.path, `${endpoint} is silent`));
     }, this.silenceMsMax);
@@ -221,10 +225,10 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     this.watchSilence(endpoint);
     if (response.zxid > this.currentZxid) this.currentZxid = response.zxid;
     if (response.events.length === 0) {
-      // A bookmark: only where everything before it has been given.
+      // A bookmark advances the cursor only if all earlier events have been consumed.
       if (this.nextEvent === this.events.length) this.currentCursor = own(response.cursor);
     } else {
-      // Events that have not been taken yet stay in front; the call is paused while there are any.
+      // Append to the unconsumed events, and pause the call until all are consumed.
       this.events = [...this.events.slice(this.nextEvent), ...response.events];
       this.nextEvent = 0;
       this.call?.pause();
@@ -252,11 +256,11 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
       this.fail(error);
       return;
     }
-    // What was received and not yet given will come again after the cursor.
+    // Drop unconsumed events. The server resends them from the cursor.
     this.events = [];
     this.nextEvent = 0;
     if (!this.isLive && this.currentCursor.length === 0) {
-      // Nothing was promised yet.
+      // The watch was never established, so no events can have been missed.
     } else if (this.currentCursor.length === 0) {
       this.fail(new GroveError(ErrorCode.COMPACTED, this.path, 'the stream broke before it had a cursor'));
       return;

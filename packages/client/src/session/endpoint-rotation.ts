@@ -1,6 +1,6 @@
 import type { ClientRandom } from './ports';
 
-/** Which replica is tried next, and when: the next at once, and after a round of failures ever later. */
+/** Round-robin endpoint selection, with exponential backoff after each full round of failures. */
 export class EndpointRotation {
   private readonly endpoints: readonly string[];
   private next = 0;
@@ -15,7 +15,7 @@ export class EndpointRotation {
   ) {
     if (endpoints.length === 0) throw new RangeError('at least one endpoint is needed');
     const order = [...endpoints];
-    // Clients that start with the same list must not all go to its first replica.
+    // Shuffle so that clients with the same list do not all connect to the first replica.
     for (let last = order.length - 1; isShuffled && last > 0; last--) {
       const other = Math.floor(random.next() * (last + 1));
       [order[last], order[other]] = [order[other] ?? '', order[last] ?? ''];
@@ -33,7 +33,7 @@ export class EndpointRotation {
     this.failures = 0;
   }
 
-  /** How long to wait before the next attempt. The replica that was lost does not count: the others are tried first. */
+  /** Records a failure and returns the delay before the next attempt: 0 until every endpoint has failed, then a jittered backoff. */
   failed(): number {
     this.failures++;
     const rounds = Math.floor(this.failures / this.endpoints.length);

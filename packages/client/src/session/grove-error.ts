@@ -7,15 +7,15 @@ function abbreviated(path: string): string {
   return path.length > PATH_CHARS_SHOWN ? `${path.slice(0, 100)}… (${path.length} characters)` : path;
 }
 
-/** What an operation failed with. `code` and `name` are those of ErrorCode in proto/grove/v1/coordination.proto. */
+/** The error of a failed operation. `code` and `name` identify an {@link ErrorCode}; see docs/reference/errors.md. */
 export class GroveError extends Error {
   override readonly name: string;
   readonly code: number;
-  /** The path of the operation; empty where it has none. */
+  /** The path of the operation; empty if it has none. */
   readonly path: string;
-  /** The zxid of the failed write, or of the state that was read; 0 where none is known. */
+  /** The zxid of the failed write or of the state that was read; 0 if unknown. */
   readonly zxid: number;
-  /** THROTTLEDOP: how long the server wants to be left alone; else 0. */
+  /** For THROTTLEDOP, the delay before a retry, in milliseconds. Otherwise 0. */
   readonly retryAfterMs: number;
 
   constructor(code: number, path: string, detail = '', zxid = 0, retryAfterMs = 0) {

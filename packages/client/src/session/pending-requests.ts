@@ -4,36 +4,39 @@ import type { AnswerTaker } from './received-order';
 import { HELD_BYTES_MIN } from './small-parts';
 
 const noBytes: Uint8Array = new Uint8Array(0);
-/** A larger result is copied alone. */
+/** Results above this size get their own copy instead of sharing one. */
 const COPIED_BYTES_MAX = HELD_BYTES_MIN / 4;
 
-/** The answer to one request. Reused: valid only within the callback that gets it. */
+/**
+ * The response to one request. The object is reused and is valid only during the callback that receives it.
+ * @internal
+ */
 export class Answer {
-  /** 0 fine; else one of ErrorCode. */
+  /** An ErrorCode; 0 on success. */
   code = 0;
-  /** Of a write: its own zxid. Of a read: that of the state that was read. 0 where the client itself gave up. */
+  /** The zxid of the write, or of the state that was read. 0 for a client-side failure. */
   zxid = 0;
   message = '';
   retryAfterMs = 0;
   private frame = noBytes;
-  /** Of the frame, from `copyStart` on. */
+  /** A copy of part of the frame, starting at `copyStart`. */
   private copy = noBytes;
   private copyStart = 0;
-  /** What `resultToKeep` answered last holds nothing of the frame. */
+  /** True if the last result of `resultToKeep` does not reference the frame. */
   isKept = false;
   private resultField = 0;
   private resultStart = 0;
   private resultEnd = 0;
 
-  /** Decodes the result; null where there is none or it is malformed. Its byte fields are views of the received frame. */
+  /** Decodes the result. Returns null if it is absent or malformed. Byte fields are views of the received frame. */
   result(): OperationResult | null {
     const type = operationTypeOf(this.resultField);
     return type === undefined ? null : decodeResult(type, this.frame, this.resultStart, this.resultEnd);
   }
 
   /**
-   * The same for whoever keeps it. Many small answers come in one large frame, which each of them would keep alive. So they are read
-   * from copies of a few kilobytes, each of which has several answers: a copy for each of them costs more.
+   * Like `result`, for callers that retain the result. A small getData result would keep its large frame alive, so it is decoded from a
+   * copy of a few kilobytes. Neighboring results share that copy, which is cheaper than one copy each.
    */
   resultToKeep(): OperationResult | null {
     const { frame, resultStart, resultEnd } = this;
@@ -41,7 +44,7 @@ export class Answer {
       this.resultField === OperationField.getData && resultEnd - resultStart <= COPIED_BYTES_MAX && frame.length > HELD_BYTES_MIN;
     if (!this.isKept) return this.result();
     if (resultStart < this.copyStart || resultEnd > this.copyStart + this.copy.length) {
-      // Not `slice`: a Buffer's is a view.
+      // Buffer's own `slice` would return a view.
       this.copy = Uint8Array.prototype.slice.call(frame, resultStart, resultStart + HELD_BYTES_MIN);
       this.copyStart = resultStart;
     }
@@ -71,25 +74,29 @@ export class Answer {
   }
 }
 
-/** Called once, with the answer or with the client's own failure. Must not keep the answer. */
+/**
+ * Called once, with the response or a client-side failure. Must not retain `answer`.
+ * @internal
+ */
 export type RequestCallback = (answer: Answer) => void;
 
 /**
- * A request that has no answer yet. Thousands live at a time and are all that the garbage collector has to copy, so each is one object, and
- * its operation is a place in bytes that it shares with others.
+ * A request that is waiting for its response. Thousands can be live at once and dominate garbage collection, so each is a single object,
+ * and its encoded operation is a range in a shared buffer.
+ * @internal
  */
 export abstract class PendingRequest implements OperationPlace {
-  /** Made by the session itself (setWatches): not sent again, it is made anew. */
+  /** True for setWatches requests, which the session rebuilds after a reconnect instead of resending. */
   readonly isInternal: boolean = false;
   /** The oneof field of a Request, tag included: buffer[start, end). */
   buffer = noBytes;
   start = 0;
   end = 0;
-  /** Of the last time it was sent. */
+  /** The request ID used in the most recent send. */
   id = 0;
   /**
-   * Given when it is sent first to a replica with a leader, then the same always: from then on its outcome is unknown until it is
-   * answered. 0 for reads.
+   * The write's sequence number; 0 for reads. Assigned when the write is first sent to a replica that has a leader, and reused for retries.
+   * Once it is assigned, the outcome is unknown until a response arrives.
    */
   sequence = 0;
 
@@ -106,11 +113,11 @@ export abstract class PendingRequest implements OperationPlace {
     return this.end - this.start;
   }
 
-  /** Called once, with the answer or with the client's own failure. Must not keep the answer. */
+  /** Called once, with the response or a client-side failure. Must not retain `answer`. */
   abstract answered(answer: Answer): void;
 }
 
-/** One whose answer goes to a callback. */
+/** A request whose response is passed to a callback. */
 export class CallbackRequest extends PendingRequest {
   constructor(
     type: OperationType,
@@ -132,21 +139,20 @@ export class CallbackRequest extends PendingRequest {
   }
 }
 
-/** Below this many answered requests the list is not moved. */
+/** The minimum number of completed requests before the array is compacted. */
 const COMPACT_AT = 1024;
 
 /**
- * Unanswered requests, oldest first: first those in flight, then those that wait. Answers come in the order of the
- * requests, so the oldest is always the next to be answered.
+ * A FIFO queue of outstanding requests: those in flight, followed by those not yet sent. Responses arrive in request order, so each one
+ * belongs to the head of the queue.
  */
 export class PendingRequests {
-  /** Undefined below `head`: what was answered is not kept alive until the list moves. */
+  /** Slots before `head` are cleared so that completed requests can be collected before compaction. */
   private list: (PendingRequest | undefined)[] = [];
   private head = 0;
   private nextToSend = 0;
   private sentBytes = 0;
 
-  /** Unanswered. */
   get size(): number {
     return this.list.length - this.head;
   }
@@ -163,14 +169,13 @@ export class PendingRequests {
     this.list.push(request);
   }
 
-  /** Before all others: nothing may be in flight. */
+  /** Inserts requests at the head of the queue. No request may be in flight. */
   pushFirst(requests: readonly PendingRequest[]): void {
     this.list = [...requests, ...this.unanswered()];
     this.head = 0;
     this.nextToSend = 0;
   }
 
-  /** The next to be sent, or undefined. */
   peekUnsent(): PendingRequest | undefined {
     return this.list[this.nextToSend];
   }
@@ -180,12 +185,12 @@ export class PendingRequests {
     this.sentBytes += request.byteLength;
   }
 
-  /** The oldest one in flight, or undefined. */
+  /** Returns the oldest request in flight, if any. */
   peekInFlight(): PendingRequest | undefined {
     return this.head < this.nextToSend ? this.list[this.head] : undefined;
   }
 
-  /** The oldest one in flight was answered. */
+  /** Removes the oldest request in flight, after its response has arrived. */
   pop(): void {
     this.sentBytes -= this.list[this.head]?.byteLength ?? 0;
     this.list[this.head] = undefined;
@@ -201,7 +206,7 @@ export class PendingRequests {
     }
   }
 
-  /** The connection is gone: everything unanswered is to be sent again, but for what the session itself had asked. */
+  /** After a lost connection, marks all outstanding requests as unsent and drops internal ones. */
   rewind(): void {
     this.list = this.unanswered().filter((request) => !request.isInternal);
     this.head = 0;
@@ -209,7 +214,7 @@ export class PendingRequests {
     this.sentBytes = 0;
   }
 
-  /** Takes all away. */
+  /** Removes and returns all outstanding requests. */
   drain(): PendingRequest[] {
     const all = this.unanswered();
     this.list = [];

@@ -1,18 +1,21 @@
-/** What the session logic needs of its surroundings. The simulator and tests give their own. */
+/** The I/O interfaces of the session logic. The simulator and tests provide their own implementations. */
 
-/** Whatever `setTimer` answers. */
+/**
+ * An opaque handle returned by `setTimer`.
+ * @internal
+ */
 export type TimerHandle = object | number;
 
 export interface ClientClock {
-  /** Monotonic milliseconds, which go on while this process is stopped. */
+  /** Returns monotonic time in milliseconds. It keeps advancing while the process is paused. */
   nowMs(): number;
   setTimer(delayMs: number, fire: () => void): TimerHandle;
   clearTimer(timer: TimerHandle): void;
-  /** Runs `fire` at the end of this turn of the event loop; what is submitted meanwhile goes into one frame. */
+  /** Runs `fire` at the end of this event loop iteration, so that requests submitted until then share one frame. */
   defer(fire: () => void): void;
   /**
-   * Runs `fire` when everything that awaits a settled promise has run, and before anything new is received. Left out where answers and events
-   * go to callbacks alone.
+   * Runs `fire` after all pending promise continuations and before any new I/O. May be omitted if responses and events go only to
+   * callbacks.
    */
   afterContinuations?(fire: () => void): void;
 }
@@ -22,18 +25,21 @@ export interface ClientRandom {
   next(): number;
 }
 
-/** One session stream to one replica. */
+/**
+ * A Session stream to one replica.
+ * @internal
+ */
 export interface ClientConnection {
-  /** A whole SessionRequest. The bytes belong to the connection from then on. */
+  /** Sends a complete SessionRequest. The connection takes ownership of the bytes. */
   send(frame: Uint8Array): void;
-  /** Ends the stream; nothing is told any more. */
+  /** Closes the stream. No further events are delivered. */
   close(): void;
 }
 
 export interface ConnectionEvents {
-  /** A whole SessionResponse. */
+  /** Called with a complete SessionResponse. */
   onFrame(frame: Uint8Array): void;
-  /** The stream is over, or could not be made. Called once, and not from within `connect`. */
+  /** Called once if the stream ends or cannot be opened. Never called synchronously from `connect`. */
   onClosed(reason: string): void;
 }
 

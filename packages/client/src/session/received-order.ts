@@ -3,48 +3,52 @@ import type { ItemHold, SessionResponseVisitor } from '@grove/wire';
 import type { ClientClock } from './ports';
 
 /**
- * Who gets an answer: a callback; code that awaits a promise, which all of the client's methods settle equally soon; or code that goes on
- * later than that, behind a generator or another promise.
+ * How a response is consumed: by a callback; by a promise returned directly from a client method (all of which settle at the same depth);
+ * or later, through a generator or chained promise.
+ * @internal
  */
 export type AnswerTaker = 'callback' | 'promise' | 'generator';
 
-/** Things of several zxids were told: no zxid is the same as that. */
+/** Sentinel for deliveries that span several zxids. It equals no real zxid. */
 const SEVERAL = -1;
 
 /**
- * Keeps what a program sees under `await` in the order of zxids. A callback runs at once, but what awaits a promise goes on only after the
- * code that settled it; an event behind an answer in one frame would overtake the answer. So an event waits until everything that awaited
- * what was told before has run, and what follows waits for what awaits the event.
+ * Preserves zxid order for programs that use `await`. A callback runs immediately but a promise continuation runs later, so an event could
+ * overtake a response that precedes it in the same frame. To prevent that, an event waits for the continuations of earlier items, and later
+ * items wait for the continuations of the event.
  *
- * Answers to promises keep their order by themselves, and what is told to callbacks alone, as load generators do, waits for nothing: frames
- * without events cost no more.
+ * Promise responses keep their relative order without help, and callback responses have no continuations, so frames without events are
+ * never delayed.
  */
 export class ReceivedOrder implements ItemHold {
   isHeld = false;
-  /** Of what was told and may be awaited; null where nothing is. */
+  /** The zxid of delivered items whose continuations may still be pending; null if there are none. */
   private awaitedZxid: number | null = null;
-  /** Only promises' answers are awaited. */
+  /** True if all such items are responses to directly returned promises. */
   private isInStep = true;
-  /** The first has been begun; each answers whether it is done. */
+  /** Queued steps, the first of which has started. Each returns true when it is complete. */
   private readonly waiting: (() => boolean)[] = [];
 
   constructor(private readonly clock: ClientClock) {}
 
-  /** True where an item is not to be told yet; it will be told again. An event is for a callback. */
+  /** Returns true if delivery of an item must wait; the item is then visited again later. Events use `callback`. */
   holds(zxid: number, taker: AnswerTaker): boolean {
     this.isHeld = this.awaitedZxid !== null && this.awaitedZxid !== zxid && !(this.isInStep && taker !== 'callback');
     return this.isHeld;
   }
 
-  /** Something of this zxid was told that a program may await. */
+  /** Records the delivery of an item that the program may await. */
   told(zxid: number, isInStep: boolean): void {
-    // Without this port nobody awaits anything.
+    // Without this hook, all consumers are callbacks.
     if (this.clock.afterContinuations === undefined) return;
     this.awaitedZxid = this.awaitedZxid === null || this.awaitedZxid === zxid ? zxid : SEVERAL;
     if (!isInStep) this.isInStep = false;
   }
 
-  /** `done` is called with false where the frame is no SessionResponse. `isWanted` is asked whenever the reading goes on. */
+  /**
+   * Delivers the items of a frame in order. `isWanted` is checked each time reading resumes. `done` receives false if the frame is
+   * malformed.
+   */
   read(frame: Uint8Array, visitor: SessionResponseVisitor, isWanted: () => boolean, done: (isWhole: boolean) => void): void {
     let position = 0;
     this.inOrder(() => {
@@ -56,7 +60,7 @@ export class ReceivedOrder implements ItemHold {
     });
   }
 
-  /** Runs when all that was received before has been told. */
+  /** Runs `step` after everything received earlier has been delivered. */
   inOrder(step: () => boolean): void {
     if (this.waiting.length === 0 && step()) return;
     this.waiting.push(step);

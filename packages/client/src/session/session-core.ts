@@ -20,11 +20,14 @@ import type { SessionOptions } from './session-options';
 import { ownEvent } from './small-parts';
 import { WatchRegistry } from './watch-registry';
 
-/** A frame is closed at this size; one request may still be as large as the server takes. */
+/** Target size of a frame. A single request may exceed it, up to the server's limit. */
 const FRAME_BYTES_SOFT_MAX = 1024 * 1024;
-/** The server's default limit for a frame, less room for the envelope: larger requests end the stream, so they are not sent. */
+/**
+ * The server's default frame limit minus space for the envelope. A larger request would make the server close the stream, so it fails
+ * locally.
+ */
 const OPERATION_BYTES_MAX = 4 * 1024 * 1024 - 64 * 1024;
-/** Between two questions whether the session still lives, while a write waits for the answer. */
+/** The minimum interval between pings while a write is waiting for the session to be confirmed. */
 const ASK_AGAIN_MS = 50;
 
 interface Attempt {
@@ -40,7 +43,7 @@ interface Attempt {
   hasServed: boolean;
   lastFrameAtMs: number;
   pingId: number;
-  /** When the ping that has no pong yet was sent; null where there is none. */
+  /** When the outstanding ping was sent; null if there is none. */
   pingSentAtMs: number | null;
   lastPingAtMs: number;
 }
@@ -52,14 +55,14 @@ export interface SessionPorts {
 }
 
 /**
- * One session's logic: frames, sequence numbers, the move to another replica, watches, states. It keeps the promises
- * that the protocol makes possible:
+ * The I/O-free logic of a session: batching, sequence numbers, failover, watches and state. It guarantees that:
  *
- * - requests go out, and are answered, in the order of `submit`, all of one turn in one frame (P2);
- * - whatever is unanswered when a connection is lost is sent again in the same order, writes with the same sequence
- *   numbers, so that each takes effect once (P8);
- * - `lastZxidSeen` goes with every attach, so that no older state is seen afterwards (P4), and the watches are set
- *   again from there, before anything else is sent (P6, P7).
+ * - Requests are sent and completed in submission order, batched per event loop iteration (P2).
+ * - After a lost connection, outstanding requests are resent in the same order, and writes keep their sequence numbers, so each takes
+ * effect once (P8).
+ * - Every attach carries `lastZxidSeen`, so the session never sees an older state (P4), and watches are restored before any other request
+ * is sent (P6, P7).
+ * @internal
  */
 export class SessionCore implements SessionResponseVisitor {
   readonly watches = new WatchRegistry();
@@ -72,7 +75,7 @@ export class SessionCore implements SessionResponseVisitor {
   private readonly rotation: EndpointRotation;
   private readonly order: ReceivedOrder;
   private readonly listeners = new Set<StateListener>();
-  /** Changes of state that listeners are being told of, the first one now. */
+  /** State changes waiting to be reported to listeners. The first is being reported now. */
   private readonly changes: { readonly state: SessionState; readonly previous: SessionState }[] = [];
   private currentState: SessionState = 'CONNECTING';
   private attempt: Attempt | null = null;
@@ -82,14 +85,14 @@ export class SessionCore implements SessionResponseVisitor {
   private flushScheduled = false;
   private sessionId = 0;
   private secret: Uint8Array = new Uint8Array(0);
-  /** Of the attach that was answered last: each one that is applied raises it. */
+  /** The generation returned by the last successful attach. Each applied attach increments it. */
   private generation = 0;
-  /** Attaches that were sent and never answered: they may still be applied, after later ones. */
+  /** Attach requests that got no response. They may still be applied, even after later ones. */
   private unansweredAttaches = 0;
   private lastZxid = 0;
-  /** Every change up to here was told to the watches; behind `lastZxid` while they are being set again. */
+  /** Watches have received every change up to this zxid. Lags behind `lastZxid` while watches are being restored. */
   private watchedZxid = 0;
-  /** Where the events of the zxid behind `watchedZxid` stopped, while some of them are still to come; null for none. */
+  /** The position within the zxid after `watchedZxid`, if only some of its events have arrived; otherwise null. */
   private within: { readonly zxid: number; readonly cursor: Uint8Array } | null = null;
   private isReplaying = false;
   private lastSequence = 0;
@@ -122,13 +125,13 @@ export class SessionCore implements SessionResponseVisitor {
     this.scheduleTick();
   }
 
-  /** As it is at this moment: after a stop of the process nobody else may have looked at the clock yet. Tells the listeners of a change. */
+  /** The current state, recomputed from the clock because timers fire late after a process pause. Notifies listeners if it has changed. */
   get state(): SessionState {
     this.updateState();
     return this.currentState;
   }
 
-  /** The last zxid seen in any answer or event. */
+  /** The highest zxid received in any response or event. */
   get lastZxidSeen(): number {
     return this.lastZxid;
   }
@@ -141,7 +144,7 @@ export class SessionCore implements SessionResponseVisitor {
     return { sessionId: this.sessionId, sessionSecret: this.secret };
   }
 
-  /** The negotiated timeout; 0 before the session. */
+  /** The negotiated timeout; 0 until the session is open. */
   get timeoutMs(): number {
     return this.confirmation.timeoutMs;
   }
@@ -150,17 +153,17 @@ export class SessionCore implements SessionResponseVisitor {
     return this.options.giveUpAfterMs;
   }
 
-  /** Why the session ended, or null while it lives. */
+  /** The reason that the session ended; null while it is alive. */
   get ending(): { readonly code: number; readonly message: string } | null {
     return this.end;
   }
 
-  /** The endpoint in use, or null. */
+  /** The address of the connected replica, or null. */
   get endpoint(): string | null {
     return this.attempt?.isStarted === true ? this.attempt.endpoint : null;
   }
 
-  /** What the last lost or failed connection said. */
+  /** The error of the most recent lost or failed connection. */
   get lastConnectionFailure(): string {
     return this.lastFailure;
   }
@@ -171,9 +174,9 @@ export class SessionCore implements SessionResponseVisitor {
   }
 
   /**
-   * Sends an encoded operation. The callback is called once: with the answer, or with SESSIONEXPIRED (it did not happen),
-   * OUTCOMEUNKNOWN (a write that was on the way when the session ended) or another failure of the client itself. `taker`: what the
-   * callback hands the answer on to.
+   * Sends an encoded operation. The callback is called once, with the response or a client-side failure, such as SESSIONEXPIRED (not
+   * applied) or OUTCOMEUNKNOWN (a write that was in flight when the session ended). `taker` describes how the callback passes the response
+   * on.
    */
   submit(
     type: OperationType,
@@ -187,7 +190,7 @@ export class SessionCore implements SessionResponseVisitor {
     this.request(new CallbackRequest(type, isWrite, consistency, minZxid, taker, operation, callback));
   }
 
-  /** The same for a request that takes its answer itself. */
+  /** Like `submit`, for a request object that handles its own response. */
   request(request: PendingRequest): void {
     if (this.end !== null) {
       const { code, message } = this.end;
@@ -205,8 +208,8 @@ export class SessionCore implements SessionResponseVisitor {
   }
 
   /**
-   * Closes the session: its ephemerals are deleted, all unanswered requests before are answered first. `done` is called
-   * once, with the code 0 also where the session had ended already.
+   * Closes the session after all earlier requests have completed, which deletes its ephemeral znodes. `done` is called once, with code 0
+   * even if the session had already ended.
    */
   close(done: (code: number) => void): void {
     if (this.end !== null || this.sessionId === 0) {
@@ -223,7 +226,7 @@ export class SessionCore implements SessionResponseVisitor {
     });
   }
 
-  /** Leaves without a word: the session lives on until its timeout. */
+  /** Disconnects without closing the session, which stays alive until its timeout. */
   abandon(): void {
     this.finish('CLOSED', ErrorCode.CONNECTIONLOSS, 'the client was stopped');
   }
@@ -246,7 +249,8 @@ export class SessionCore implements SessionResponseVisitor {
     if (attempt?.isStarted !== true) return;
     const { builder, pending, options } = this;
     const nowMs = this.ports.clock.nowMs();
-    // After a stop of this process, say. A replica may not have noticed yet, and what the caller believed may be long over.
+    // Hold back writes if the session may have expired, for example after a process pause. The replica may not know yet, and the caller may
+    // have lost its locks.
     const isOutdated = !attempt.isReadOnly && this.confirmation.isOutdated(nowMs);
     if (isOutdated) this.updateState(nowMs);
     for (;;) {
@@ -256,7 +260,7 @@ export class SessionCore implements SessionResponseVisitor {
         if (attempt.pingSentAtMs === null && nowMs - attempt.lastPingAtMs >= ASK_AGAIN_MS) this.ping(attempt, nowMs);
         break;
       }
-      // A write of which nobody can say whether it happened waits for a leader, and all behind it (P2).
+      // A write with an unknown outcome must wait for a leader, as must all requests after it (P2).
       if (attempt.isReadOnly && request.sequence !== 0) break;
       if (pending.inFlight > 0 && pending.inFlightBytes + request.byteLength > options.maxInFlightBytes) break;
       if (builder.byteLength > 0 && builder.byteLength + request.byteLength > FRAME_BYTES_SOFT_MAX) attempt.connection.send(builder.take());
@@ -265,7 +269,7 @@ export class SessionCore implements SessionResponseVisitor {
         this.acknowledgedSent = this.acknowledgedSequence;
       }
       request.id = this.nextId++;
-      // Without a leader a write is refused, and takes no number.
+      // A read-only replica rejects the write, so it must not consume a sequence number.
       if (request.isWrite && request.sequence === 0 && !attempt.isReadOnly) request.sequence = ++this.lastSequence;
       pending.markSent(request);
       builder.request(request.id, request.sequence, request.consistency, request.minZxid, request.buffer, request.start, request.end);
@@ -310,7 +314,7 @@ export class SessionCore implements SessionResponseVisitor {
     connection.send(this.builder.take());
   }
 
-  /** The connection is gone or of no more use: on to the next one. */
+  /** Drops the current connection and schedules an attempt on the next endpoint. */
   private onLost(reason: string): void {
     const attempt = this.attempt;
     if (attempt === null) return;
@@ -324,7 +328,7 @@ export class SessionCore implements SessionResponseVisitor {
     if (this.end !== null) return;
     const nowMs = this.ports.clock.nowMs();
     if (attempt.hasServed) this.unusableSinceMs = nowMs;
-    // An idle connection that ended before its first ping counts neither way.
+    // Time on an idle connection that ended before its first ping counts as neither usable nor unusable.
     else if (attempt.isStarted && this.pending.size === 0) this.unusableSinceMs += nowMs - attempt.acceptedAtMs;
     if (!attempt.hasServed && this.giveUpIfOverdue(nowMs)) return;
     this.updateState();
@@ -342,12 +346,12 @@ export class SessionCore implements SessionResponseVisitor {
     return true;
   }
 
-  // What the server says.
+  // Receiving.
 
   private onFrame(frame: Uint8Array, attempt: Attempt): void {
     const nowMs = this.ports.clock.nowMs();
     attempt.lastFrameAtMs = nowMs;
-    // What was received before a stop of this process must not be taken for news of a session that is well.
+    // Update the state first: data buffered before a process pause does not show that the session is still alive.
     this.updateState(nowMs);
     this.order.read(
       frame,
@@ -363,7 +367,7 @@ export class SessionCore implements SessionResponseVisitor {
   onStarted(started: SessionStarted): void {
     const attempt = this.attempt;
     if (attempt === null || attempt.isStarted) return;
-    // Without a session there is no attach to say what was seen: a replica without a leader may be older than the last one (P4).
+    // Opening a session does not send `lastZxid`, so check here that a leaderless replica is not behind what the client has seen (P4).
     if (started.readOnly && started.zxid < this.lastZxid) {
       this.onLost(`${attempt.endpoint} has no leader and is at zxid ${started.zxid}; ${this.lastZxid} was seen`);
       return;
@@ -373,11 +377,11 @@ export class SessionCore implements SessionResponseVisitor {
     attempt.isReadOnly = started.readOnly;
     if (this.sessionId === 0) {
       this.sessionId = started.sessionId;
-      // Not `slice`: a Buffer's is a view, which keeps the whole frame.
+      // Copy the bytes: Buffer's `slice` returns a view that retains the entire frame.
       this.secret = new Uint8Array(started.sessionSecret);
     }
     if (!started.readOnly) {
-      // What was applied between the two generations was our own, or somebody else's: neither moves the session any more.
+      // Each skipped generation is an attach that has already been applied and can no longer move the session.
       this.unansweredAttaches = Math.max(0, this.unansweredAttaches - Math.max(0, started.generation - this.generation - 1));
       this.generation = started.generation;
     }
@@ -414,7 +418,7 @@ export class SessionCore implements SessionResponseVisitor {
 
   onAnswer(frame: Uint8Array, view: AnswerView): void {
     const attempt = this.attempt;
-    // The rest of a frame whose connection was given up half-way does not count: it will be asked for again.
+    // Ignore the rest of a frame if its connection was dropped midway. The requests will be resent.
     if (attempt === null) return;
     const request = this.pending.peekInFlight();
     if (request === undefined || request.id !== view.id) {
@@ -422,7 +426,7 @@ export class SessionCore implements SessionResponseVisitor {
       return;
     }
     if (view.code === ErrorCode.GAP && request.isWrite) {
-      // A number before this one is missing there: everything unanswered is sent again from the start.
+      // The replica is missing an earlier sequence number. Reconnect and resend all outstanding requests.
       this.onLost(`${attempt.endpoint} misses a write before sequence ${request.sequence}`);
       return;
     }
@@ -440,7 +444,7 @@ export class SessionCore implements SessionResponseVisitor {
     if (details?.cursor === undefined || this.isReplaying) {
       this.seen(zxid);
     } else {
-      // More events of this zxid may come: the watches are set again behind this one, not behind the zxid.
+      // More events of this zxid may follow, so watches must resume from this event's cursor rather than from the zxid.
       if (zxid > this.lastZxid) this.lastZxid = zxid;
       this.watchedZxid = Math.max(this.watchedZxid, zxid - 1);
       this.within = { zxid, cursor: new Uint8Array(details.cursor) };
@@ -480,7 +484,7 @@ export class SessionCore implements SessionResponseVisitor {
     const reason = [errorName(code), message].filter((part) => part !== '').join(': ');
     switch (code) {
       case ErrorCode.SESSIONEXPIRED:
-        // It could not be made: another replica may do better.
+        // No session was opened yet, so try another replica.
         if (this.sessionId === 0) break;
         this.finish(this.closeRequested ? 'CLOSED' : 'EXPIRED', code, message);
         return;
@@ -488,13 +492,13 @@ export class SessionCore implements SessionResponseVisitor {
         this.finish('AUTH_FAILED', code, message);
         return;
       case ErrorCode.SESSIONMOVED:
-        // An attach of our own, to a replica that died over it, was applied after a later one: it is taken back by another.
+        // One of this client's abandoned attach requests may have been applied late. Attach again to take the session back.
         if (this.unansweredAttaches > 0) break;
         this.finish('CLOSED', code, 'another connection has taken the session over');
         return;
       case ErrorCode.MARSHALLINGERROR:
       case ErrorCode.UNIMPLEMENTED:
-        // The same bytes would end the next stream as well.
+        // Resending the same bytes would fail the next stream too.
         this.finish('CLOSED', code, message);
         return;
       case ErrorCode.BADARGUMENTS:
@@ -515,7 +519,7 @@ export class SessionCore implements SessionResponseVisitor {
     this.watchedZxid = this.lastZxid;
   }
 
-  // Time.
+  // Timers.
 
   private scheduleTick(): void {
     if (this.end !== null) return;
@@ -532,8 +536,8 @@ export class SessionCore implements SessionResponseVisitor {
 
   private tick(): void {
     const nowMs = this.ports.clock.nowMs();
-    // Late: this process was held up, and what the replica said meanwhile has not been read yet. The doubt about the
-    // session is told at once; the replica is judged at the next tick.
+    // A late tick means that this process was paused and has unread data from the replica. Update the session state now, but postpone
+    // connection timeouts to the next tick.
     const isLate = nowMs - this.tickDueMs > 250;
     this.updateState();
     const attempt = this.attempt;
@@ -550,7 +554,7 @@ export class SessionCore implements SessionResponseVisitor {
       this.pending.inFlight === 0 &&
       nowMs - attempt.startedAtMs >= Math.max(this.options.attemptTimeoutMs, timeoutMs / 3)
     ) {
-      // Another one may have a leader.
+      // Try another replica, which may have a leader.
       this.onLost(`${attempt.endpoint}: has no leader`);
       return;
     }
@@ -561,8 +565,8 @@ export class SessionCore implements SessionResponseVisitor {
       }
       return;
     }
-    // Twice as often as a third of the timeout: a pong tells of the report before it, so its age is up to one interval,
-    // and until the next pong another one passes.
+    // Ping every sixth of the timeout rather than every third. The confirmation in a pong is already up to one interval old, and it ages by
+    // another interval before the next pong.
     const isDue = nowMs - attempt.lastPingAtMs >= timeoutMs / 6;
     const isQuiet = this.pending.inFlight > 0 && nowMs - attempt.lastFrameAtMs >= silenceMs / 4;
     if (isDue || isQuiet) this.ping(attempt, nowMs);
@@ -595,7 +599,7 @@ export class SessionCore implements SessionResponseVisitor {
     if (state === previous) return;
     this.currentState = state;
     this.changes.push({ state, previous });
-    // From within a listener: the others hear of this change behind the one that they are being told of.
+    // Re-entrant call from a listener: the outer loop reports this change after the current one.
     if (this.changes.length > 1) return;
     for (let change = this.changes[0]; change !== undefined; change = this.changes[0]) {
       const { state: next, previous: last } = change;
@@ -604,7 +608,7 @@ export class SessionCore implements SessionResponseVisitor {
     }
   }
 
-  /** The end of it all: every request without an answer gets one. */
+  /** Enters a terminal state and fails all outstanding requests. */
   private finish(state: 'EXPIRED' | 'CLOSED' | 'AUTH_FAILED', code: number, message: string): void {
     if (this.end !== null) return;
     this.end = { code, message };
@@ -641,7 +645,7 @@ export class SessionCore implements SessionResponseVisitor {
     }
   }
 
-  /** A listener that throws must not keep the rest of a frame from being read; what it throws comes up on its own turn. */
+  /** Rethrows a listener's exception asynchronously, so that the rest of the frame is still processed. */
   private throwLater(error: unknown): void {
     this.ports.clock.defer(() => {
       throw error;

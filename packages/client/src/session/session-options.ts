@@ -1,24 +1,30 @@
-/** Settings of a session. All durations in milliseconds. */
+/** Session settings. All durations are in milliseconds. */
 export interface SessionOptions {
-  /** host:port of replicas; any of them will do. */
+  /** The `host:port` addresses of one or more replicas. */
   readonly endpoints: readonly string[];
-  /** Start at a random endpoint, so that clients spread. */
+  /** Try the endpoints in random order, to spread clients across replicas. Default: true. */
   readonly shuffleEndpoints: boolean;
-  /** The wanted session timeout; the server clamps it to its bounds. 0: the server's default. */
+  /** The requested session timeout, which the server clamps to its limits; 0 for the server's default. Default: 10,000. */
   readonly sessionTimeoutMs: number;
-  /** Where a replica has no leader, be served reads alone by it. */
+  /** Allow stale reads from a replica that has no leader (state `CONNECTED_READ_ONLY`). Default: false. */
   readonly allowReadOnly: boolean;
-  /** How long one attempt may take from dialling to the started session. */
+  /** The time limit for one connection attempt, from dialing until the session starts. Default: 2,500. */
   readonly attemptTimeoutMs: number;
   readonly backoffMsMin: number;
   readonly backoffMsMax: number;
-  /** A replica that owes something and says nothing for so long is left for another (at most a third of the session's timeout). */
+  /**
+   * Fail over if the replica leaves a ping unanswered and sends nothing for this long, capped at a third of the session timeout. Default:
+   * 2,000.
+   */
   readonly silenceMsMax: number;
-  /** Give up and close where no replica could be used for so long; Infinity: never. */
+  /** Close the client with CONNECTIONLOSS if no replica has been available for this long. Default: Infinity. */
   readonly giveUpAfterMs: number;
-  /** Requests in flight; more wait in the client. Below the server's `max_outstanding_requests`. */
+  /**
+   * The maximum number of requests in flight; further requests are queued in the client. Keep it below the server's
+   * `max_outstanding_requests`. Default: 2,000.
+   */
   readonly maxInFlight: number;
-  /** Bytes of operations in flight; more wait in the client. */
+  /** The maximum total size of requests in flight, in bytes; further requests are queued in the client. Default: 8 MiB. */
   readonly maxInFlightBytes: number;
 }
 

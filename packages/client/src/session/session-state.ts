@@ -1,27 +1,26 @@
 /**
- * What the session is, as the client may believe it.
+ * The state of a session. It is accurate at the time it is read; after a process pause, listeners may be notified late.
  *
- * It is true at the moment at which it is read; listeners can hear of a change later, after a stop of the process.
- *
- * CONNECTING: no connection at the moment, or none yet; the session (if there is one) is confirmed recently enough.
- * CONNECTED: connected and confirmed. SUSPENDED: two thirds of the timeout have passed since the leader confirmed the
- * session; whoever holds a lock must stop now, because the other third may be all that is left. EXPIRED: the session is
- * over and its ephemerals are gone. CLOSED: closed by the client, or given up. AUTH_FAILED: closed, because the cluster refused a
- * credential.
- *
- * CONNECTED_READ_ONLY (only with `allowReadOnly`): connected to a replica that has no leader. Reads are answered from what it has,
- * writes fail with NOTREADONLY, and nobody confirms the session: what holds for SUSPENDED holds here too.
+ * - `CONNECTING`: not connected. If a session exists, the leader has confirmed it recently, so locks are still valid.
+ * - `CONNECTED`: connected, and recently confirmed by the leader.
+ * - `SUSPENDED`: the leader has not confirmed the session for two thirds of its timeout. Lock holders must stop immediately, because the
+ * session may soon expire.
+ * - `CONNECTED_READ_ONLY` (requires `allowReadOnly`): connected to a replica without a leader. Reads may be stale, writes fail with
+ * NOTREADONLY, and lock holders must stop as for `SUSPENDED`.
+ * - `EXPIRED`: the session has expired and its ephemeral znodes are deleted.
+ * - `CLOSED`: the client was closed or stopped reconnecting.
+ * - `AUTH_FAILED`: the client was closed because the cluster rejected a credential.
  */
 export type SessionState = 'CONNECTING' | 'CONNECTED' | 'CONNECTED_READ_ONLY' | 'SUSPENDED' | 'EXPIRED' | 'CLOSED' | 'AUTH_FAILED';
 
 export type StateListener = (state: SessionState, previous: SessionState) => void;
 
-/** How long ago the leader confirmed the session, as far as the client can know: never too young. */
+/** Tracks when the leader last confirmed the session. It never underestimates the age of the confirmation. */
 export class Confirmation {
   private confirmedAtMs: number | null = null;
   timeoutMs = 0;
 
-  /** What was sent at `sentAtMs` was answered by somebody to whom the leader had confirmed the session `ageMs` before. */
+  /** Records a response to a request sent at `sentAtMs`, which reported a confirmation that was `ageMs` old. */
   confirm(sentAtMs: number, ageMs: number): void {
     const atMs = sentAtMs - ageMs;
     if (this.confirmedAtMs === null || atMs > this.confirmedAtMs) this.confirmedAtMs = atMs;
@@ -31,12 +30,12 @@ export class Confirmation {
     return this.confirmedAtMs !== null && nowMs - this.confirmedAtMs >= this.timeoutMs * (2 / 3);
   }
 
-  /** The leader may have ended the session. */
+  /** Returns true if the leader may have expired the session. */
   isOutdated(nowMs: number): boolean {
     return this.confirmedAtMs !== null && nowMs - this.confirmedAtMs >= this.timeoutMs;
   }
 
-  /** When it becomes doubtful, where nothing more is heard; null before the session. */
+  /** Returns when the session becomes suspended unless it is confirmed again; null before the first confirmation. */
   doubtfulAtMs(): number | null {
     return this.confirmedAtMs === null ? null : this.confirmedAtMs + this.timeoutMs * (2 / 3);
   }

@@ -1,6 +1,6 @@
 import type { AddWatchOperation, EventDetails, SetWatchesOperation, WatchEventType, WatchMode, WatcherType } from '@grove/wire';
 
-/** A change that a watch of the session tells of. */
+/** A change reported by one of the session's watches. */
 export interface SessionWatchEvent extends EventDetails {
   readonly type: WatchEventType;
   readonly path: string;
@@ -9,10 +9,13 @@ export interface SessionWatchEvent extends EventDetails {
 
 export type WatchListener = (event: SessionWatchEvent) => void;
 
-/** What a watch that stays asks for. */
+/** The event options of a persistent watch. */
 export type PersistentOptions = Pick<AddWatchOperation, 'types' | 'withData' | 'withPreviousData'>;
 
-/** A watch that stays. `onLost` says that changes were missed and the watch is gone (COMPACTED): read the state anew. */
+/**
+ * The callbacks of a persistent watch. `onLost` reports that events were missed and the watch was removed (COMPACTED).
+ * @internal
+ */
 export interface PersistentListener {
   readonly options?: PersistentOptions;
   readonly onEvent: WatchListener;
@@ -25,7 +28,7 @@ type Registry<L> = Map<string, Set<L>>;
 
 type PathList = 'dataPaths' | 'existsPaths' | 'childPaths' | 'persistentPaths' | 'persistentRecursivePaths';
 
-/** Paths of one SetWatches; a message must stay below the server's limit. */
+/** The maximum size of the paths in one SetWatches request, to stay below the server's message limit. */
 const PATH_BYTES_PER_REQUEST = 256 * 1024;
 
 function add<L>(registry: Registry<L>, path: string, listener: L): void {
@@ -34,7 +37,7 @@ function add<L>(registry: Registry<L>, path: string, listener: L): void {
   else listeners.add(listener);
 }
 
-/** What all of them together ask the server for; null where that is no more than a watch without options gives. */
+/** Merges the options of all listeners. Returns null if the result equals the defaults. */
 function unionOf(listeners: Iterable<PersistentListener>): PersistentOptions | null {
   let types: Set<WatchEventType> | null = new Set();
   let withData = false;
@@ -51,8 +54,8 @@ function unionOf(listeners: Iterable<PersistentListener>): PersistentOptions | n
 }
 
 /**
- * The watches of a session, as the server has them too: one-shot watches until they fire, the others until they are
- * removed. After a move to another replica they are set there again.
+ * The client's copy of the session's watches, used to dispatch events and to restore the watches after a reconnect. One-shot watches are
+ * kept until they fire, persistent watches until they are removed.
  */
 export class WatchRegistry {
   private readonly oneShot: Readonly<Record<OneShotKind, Registry<WatchListener>>> = {
@@ -63,16 +66,19 @@ export class WatchRegistry {
   private readonly persistent: Registry<PersistentListener> = new Map();
   private readonly recursive: Registry<PersistentListener> = new Map();
   /**
-   * How often each event was given to the watches that stay, since they are being set again, in tries that broke off too; null when they are
-   * set. How often, since one zxid may change a znode several times, alike as far as a client is told.
+   * How many times each event has been delivered to persistent watches during the replay, including interrupted attempts; null outside a
+   * replay. It is a count because one zxid can produce several identical events.
    */
   private given: Map<string, number> | null = null;
-  /** How often the request at hand told it: the server tells each request everything, in order, whatever it told others before. */
+  /**
+   * How many times the current SetWatches request has replayed each event. The server replays all events for each request, regardless of
+   * earlier requests.
+   */
   private readonly told = new Map<string, number>();
   private lastToldZxid = 0;
-  /** Requests of watches that stay whose answers are still to come, since the watches are being set again. */
+  /** The number of outstanding SetWatches requests for persistent watches. */
   private unanswered = 0;
-  /** The watches that stay were told of everything up to here when they were set again: what comes later of it is for others. */
+  /** The replay for persistent watches covered all events up to this zxid. Later duplicates are meant only for one-shot watches. */
   private toldZxid = 0;
 
   addOneShot(kind: OneShotKind, path: string, listener: WatchListener): void {
@@ -83,7 +89,7 @@ export class WatchRegistry {
     add(isRecursive ? this.recursive : this.persistent, path, listener);
   }
 
-  /** True where it was the last of its kind on the path: the server's can go. */
+  /** Returns true if this was the last listener for the path and mode, so the server's watch can be removed. */
   removePersistent(path: string, isRecursive: boolean, listener: PersistentListener): boolean {
     const registry = isRecursive ? this.recursive : this.persistent;
     const listeners = registry.get(path);
@@ -93,7 +99,7 @@ export class WatchRegistry {
     return true;
   }
 
-  /** The watches on the path, all or those of a type, are gone; false where there was none. */
+  /** Removes the watches of the given type from a path. Returns false if there were none. */
   removePath(path: string, type: WatcherType = 'any'): boolean {
     const { data, exists, child } = this.oneShot;
     const byType = {
@@ -113,7 +119,7 @@ export class WatchRegistry {
     for (const registry of Object.values(this.oneShot)) registry.clear();
   }
 
-  /** Between these two the server tells what was missed; where several watches cover a change, it may tell it for each. */
+  /** Starts deduplicating replayed events. The server may replay a change once for each watch that covers it. */
   startReplay(): void {
     this.given ??= new Map();
     this.told.clear();
@@ -124,7 +130,7 @@ export class WatchRegistry {
     this.told.clear();
   }
 
-  /** The listeners that an event is for; one-shot watches that it fires are gone afterwards. */
+  /** Returns the listeners for an event and removes the one-shot watches that it triggers. */
   take(event: SessionWatchEvent): WatchListener[] {
     const found: WatchListener[] = [];
     switch (event.type) {
@@ -154,7 +160,7 @@ export class WatchRegistry {
     return found;
   }
 
-  /** What sets the watches again after `relativeZxid`: one-shot ones apart from those that need the history. */
+  /** Builds the requests that restore all watches from `relativeZxid`: persistent watches first, then one-shot watches. */
   setWatches(relativeZxid: number, cursor?: Uint8Array): SetWatchesOperation[] {
     const lists: Record<PathList, string[]>[] = [];
     const watches: AddWatchOperation[][] = [];
@@ -184,7 +190,7 @@ export class WatchRegistry {
     putStaying('persistentPaths', 'persistent', this.persistent);
     putStaying('persistentRecursivePaths', 'persistentRecursive', this.recursive);
     this.unanswered = lists.length;
-    // One-shot watches need no history: they must not be refused with those that do.
+    // Start a new request: one-shot watches need no history and must not fail with COMPACTED along with persistent ones.
     bytes = PATH_BYTES_PER_REQUEST;
     put('dataPaths', this.oneShot.data.keys());
     put('existsPaths', this.oneShot.exists.keys());
@@ -201,7 +207,7 @@ export class WatchRegistry {
     });
   }
 
-  /** A request that sets watches again was answered as of this zxid; those of watches that stay come first. */
+  /** Records that a SetWatches request completed at `zxid`. */
   answered(request: SetWatchesOperation, zxid: number): void {
     this.told.clear();
     const isStaying =
@@ -211,7 +217,7 @@ export class WatchRegistry {
     if (this.unanswered === 0) this.toldZxid = zxid;
   }
 
-  /** The server could not set these again: whoever watches is told, and the watches are gone. */
+  /** Removes the persistent watches of a failed SetWatches request and returns their listeners. */
   lose(request: SetWatchesOperation): PersistentListener[] {
     const lost: PersistentListener[] = [];
     const lose = (registry: Registry<PersistentListener>, path: string): void => {
@@ -246,7 +252,7 @@ export class WatchRegistry {
   private isRepeat(event: SessionWatchEvent, isCovered: boolean): boolean {
     const { given, told } = this;
     if (given === null || !isCovered) return false;
-    // Back in time: what came before was live, for watches that were set by an earlier request.
+    // A lower zxid means that the preceding events were live events for watches restored by an earlier request.
     if (event.zxid < this.lastToldZxid) told.clear();
     this.lastToldZxid = event.zxid;
     const key = `${event.zxid} ${event.type} ${event.path}`;

@@ -3,7 +3,7 @@ import type { EncodedEventDetails } from '@grove/wire';
 import type { Operation, OperationResult } from '@grove/wire';
 import type { ClientClock, ClientTransport, ConnectionEvents } from '../session';
 
-/** A clock that moves when the test says so. */
+/** A manually advanced clock. */
 export class FakeClock implements ClientClock {
   private now = 1_000;
   private timers: { atMs: number; fire: () => void }[] = [];
@@ -27,12 +27,12 @@ export class FakeClock implements ClientClock {
     this.deferred.push(fire);
   }
 
-  /** Ends the turn: everything deferred runs. */
+  /** Runs all deferred callbacks, as at the end of an event loop iteration. */
   turn(): void {
     while (this.deferred.length > 0) for (const fire of this.deferred.splice(0)) fire();
   }
 
-  /** The process is stopped for so long: time passes, and nothing runs. What is due runs with the next `advance`. */
+  /** Simulates a process pause: time advances but no timers run until the next `advance`. */
   stop(ms: number): void {
     this.now += ms;
   }
@@ -59,7 +59,7 @@ export interface SeenRequest {
   readonly consistency: number;
 }
 
-/** A stream as the server sees it. The test answers by hand. */
+/** The server side of a Session stream. Tests script the responses. */
 export class FakeConnection {
   readonly requests: SeenRequest[] = [];
   readonly frames: number[] = [];
@@ -143,7 +143,7 @@ export class FakeConnection {
     return this;
   }
 
-  /** Hands over what was built, as one frame. */
+  /** Delivers the queued items as one frame. */
   flush(): this {
     this.events.onFrame(this.builder.take());
     return this;
@@ -158,7 +158,7 @@ export class FakeConnection {
   }
 }
 
-/** A transport whose connections the test holds. */
+/** A transport that exposes its connections to the test. */
 export class FakeTransport implements ClientTransport {
   readonly connections: FakeConnection[] = [];
 

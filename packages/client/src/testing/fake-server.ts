@@ -73,39 +73,39 @@ function fakeMember(replica: number, voter: boolean): ClusterMember {
   };
 }
 
-/** What is saved of a FakeServer, and how that goes. */
+/** The snapshot that a FakeServer serves, with optional faults. */
 export interface FakeSnapshot {
   readonly header: SavedSnapshotHeader;
   readonly chunks: readonly Uint8Array[];
-  /** After so many chunks the stream ends with an error. */
+  /** Fail the stream after this many chunks. */
   readonly breaksAfter?: number;
-  /** After so many chunks nothing more comes. */
+  /** Stall the stream after this many chunks. */
   readonly stopsAfter?: number;
 }
 
 /**
- * One replica over real gRPC with a FakeTree: no consensus, no disk. Sessions and their last sequence survive
- * `breakConnections`, so that resending can be seen.
+ * A single in-memory replica, served over real gRPC. Sessions and their sequence numbers survive `breakConnections`, so tests can observe
+ * retries.
  */
 export class FakeServer {
   readonly tree = new FakeTree();
   readonly watchRequests: WatchRequest[] = [];
   readonly watchStreams = new Set<ServerWritableStream<Buffer, Buffer>>();
   membership: Membership = { version: 7, featureLevel: 2, members: [1, 2, 3].map((replica) => fakeMember(replica, true)) };
-  /** What was asked to be changed, and what is answered, one after another: 0 does it. */
+  /** The membership changes received. `changeCodes` holds the codes to respond with, in order; 0 applies the change. */
   readonly changes: (MembershipChange & { readonly users: readonly string[] })[] = [];
   readonly changeCodes: number[] = [];
-  /** What a dry run is answered; null: a version that knows none. */
+  /** The response to a dry run; null simulates a version without dry runs. */
   dryRun: DryRun | null = { code: 0, message: '', members: [] };
-  /** How it answers who asks for the members; 0 tells them, null says nothing. */
+  /** The response code for ListMembers: 0 succeeds, null never responds. */
   listCode: number | null = 0;
-  /** Null: a version that saves none. */
+  /** Null simulates a version without SaveSnapshot. */
   snapshot: FakeSnapshot | null = null;
-  /** Who asked for it. */
+  /** The credentials of each SaveSnapshot call. */
   readonly snapshotUsers: string[] = [];
   role: 'leader' | 'follower' = 'leader';
   maxDataBytes = 1024 * 1024 - 1;
-  /** Breaks the connection after so many writes took effect, before their answers leave. */
+  /** Drops the connection after this many writes have been applied, before their responses are sent. */
   breakAfterWrites = Infinity;
   breaks = 0;
   private readonly server = new Server();
@@ -113,7 +113,6 @@ export class FakeServer {
   private readonly streams = new Set<ServerDuplexStream<Buffer, Buffer>>();
   private writes = 0;
 
-  /** `credentials`: of the server; left out: plain text. */
   constructor(private readonly credentials: ServerCredentials = ServerCredentials.createInsecure()) {}
 
   get znodes(): Map<string, FakeZnode> {
@@ -253,7 +252,7 @@ export class FakeServer {
           builder.answer(request.id, this.answerOnce(sessionId, request.sequence, operation));
           if (request.sequence > 0 && ++this.writes === this.breakAfterWrites) isBroken = true;
           if (operation.type === 'close') builder.ended(0, '');
-          // As the real one: a refused credential ends the stream.
+          // Like the real server, close the stream after a rejected credential.
           if (this.tree.isRefused) builder.ended(ErrorCode.AUTHFAILED, '');
         },
         onPing: (id) => builder.pong(id, this.tree.zxid, 0),

@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 import { ErrorCode, Right } from '@grove/wire';
 import type { Acl, Identity, MultiPart, NodeKind, Operation, OperationResult, Quota, ReadPart, Stat } from '@grove/wire';
 
-/** A znode of the fake. */
 export interface FakeZnode {
   data: Uint8Array;
   noData?: true;
@@ -27,12 +26,12 @@ function parentOf(path: string): string {
   return path.slice(0, Math.max(1, path.lastIndexOf('/')));
 }
 
-/** The operations on a tree in a Map, as far as clients can tell them from the real ones. Rights are judged for reads alone. */
+/** An in-memory znode tree that mimics the real one for client tests. ACLs are enforced only for reads. */
 export class FakeTree {
   readonly znodes = new Map<string, FakeZnode>();
   readonly quotas = new Map<string, Quota>();
   readonly identities = new Map<number, Identity[]>();
-  /** `session type path` of watches that were set. */
+  /** The registered watches, as `session type path`. */
   readonly watches = new Set<string>();
   maxSubtreeDeletions = 10_000;
   zxid = 10;
@@ -206,7 +205,7 @@ export class FakeTree {
     const { path, pageSize = 0, pageToken, withData = false, withStat = false } = operation;
     return this.onZnode(path, (parent) => {
       if (!this.mayRead(parent, sessionId)) return ErrorCode.NOAUTH;
-      // The token is the last name given: those before it may go without moving the rest.
+      // The page token is the last name returned, so deleting earlier children does not shift later pages.
       const last = pageToken === undefined ? '' : Buffer.from(pageToken).toString();
       const names = this.names(path)
         .sort()
@@ -243,7 +242,7 @@ export class FakeTree {
     return [{ scheme: 'ip', id: '127.0.0.1' }, ...(this.identities.get(sessionId) ?? [])];
   }
 
-  /** `auth` stands for all that the caller proved. */
+  /** Expands `auth` entries to the caller's authenticated identities. */
   private stored(acl: readonly Acl[], sessionId: number): readonly Acl[] {
     return acl.flatMap((entry) =>
       entry.identity.scheme === 'auth'
