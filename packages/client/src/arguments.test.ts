@@ -47,7 +47,7 @@ test.each<[string, unknown[], string]>([
   ['multi', [[{ type: 'create', path: '/b', data: '', kind: 'EPHEMERAL' }]], 'kind must be'],
   ['multiRead', [[{ type: 'get', path: '/a' }]], 'type must be'],
   ['watchStream', ['/a', { startCursor: 'abc' }], 'startCursor must be'],
-])('%s(%j) is refused: %s', async (method, args, message) => {
+])('%s(%j) is rejected: %s', async (method, args, message) => {
   await expect(call(method, args)).rejects.toThrow(message);
   expect([Buffer.from((await client.getData('/a')).data).toString(), await client.exists('/b')]).toEqual(['old', null]);
 });
@@ -67,6 +67,6 @@ test.each([
   [{ sessionTimeout: 5_000 }, 'did you mean sessionTimeoutMs'],
   [{ connectTimeoutMs: '5s' }, 'connectTimeoutMs must be'],
   [{ auth: { scheme: 'digest', credential: 'a:b' } }, 'auth must be'],
-])('connect with %j is refused', async (options, message) => {
+])('connect rejects %j', async (options, message) => {
   await expect(connect({ endpoints, ...(options as object) })).rejects.toThrow(message);
 });

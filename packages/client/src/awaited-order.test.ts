@@ -51,8 +51,8 @@ async function watching(client: GroveClient, transport: FakeTransport, onEvent: 
   await adding;
 }
 
-describe('what a program sees under await is in the order of zxids', () => {
-  test('a cache that is read, and emptied by a watch, keeps no old value', async () => {
+describe('zxid order under await', () => {
+  test('a cache invalidated by a watch never keeps a stale value', async () => {
     await withFrames(async (client, transport) => {
       let cache: string | null = null;
       await watching(client, transport, () => (cache = null));
@@ -71,7 +71,7 @@ describe('what a program sees under await is in the order of zxids', () => {
     });
   });
 
-  test.each([0, 1, 7])('answers and events of one frame and the next, through %i levels of the program', async (levels) => {
+  test.each([0, 1, 7])('orders responses and events across frames through %i levels of async wrappers', async (levels) => {
     await withFrames(async (client, transport, core) => {
       const seen: number[] = [];
       await watching(client, transport, (zxid) => {
@@ -107,7 +107,7 @@ describe('what a program sees under await is in the order of zxids', () => {
     });
   });
 
-  test('a connection that ends behind a frame is lost behind it too', async () => {
+  test('delivers a frame before handling the connection loss that follows it', async () => {
     await withFrames(async (client, transport) => {
       const reads = [client.getData('/a'), client.getData('/a')];
       await turn();

@@ -30,17 +30,17 @@ describe('create', () => {
     [{ ephemeral: true }, 'ephemeral', 0],
     [{ container: true }, 'container', 0],
     [{ ttlMs: 5_000, sequential: true }, 'ttl', 5_000],
-  ] as const)('with %j makes a znode of the kind %s', async (options, kind, ttlMs) => {
+  ] as const)('with %j creates a %s znode', async (options, kind, ttlMs) => {
     const { stat } = await client.create('/a', none, options);
     expect(stat).toMatchObject({ kind, ttlMs });
   });
 
-  test('of two kinds at once is refused before anything is sent', async () => {
+  test('rejects conflicting kinds without sending a request', async () => {
     expect(await failureOf(client.create('/a', none, { ephemeral: true, ttlMs: 1 }))).toMatchObject({ name: 'BADARGUMENTS', path: '/a' });
     expect(server.znodes.has('/a')).toBe(false);
   });
 
-  test('makes parents on request, with the same list', async () => {
+  test('creates missing parents with the same ACL', async () => {
     const acl = [{ rights: Right.read, identity: anyone }];
     expect(await failureOf(client.create('/a/b/c', none))).toMatchObject({ name: 'NONODE' });
     await client.create('/a/b/c', text('x'), { parents: true, acl });
@@ -49,14 +49,14 @@ describe('create', () => {
   });
 });
 
-test('delete takes a subtree on request, and says how many znodes went', async () => {
+test('delete removes a subtree and returns the number of deleted znodes', async () => {
   await client.create('/a/b/c', none, { parents: true });
   expect(await failureOf(client.delete('/a'))).toMatchObject({ name: 'NOTEMPTY' });
   expect(await client.delete('/a', { subtree: true })).toMatchObject({ deleted: 3 });
   expect(server.znodes.size).toBe(1);
 });
 
-describe('children in pages', () => {
+describe('paginated children', () => {
   beforeEach(async () => {
     await client.create('/p', none);
     await Promise.all(
@@ -64,7 +64,7 @@ describe('children in pages', () => {
     );
   });
 
-  test('come once each, while others come and go', async () => {
+  test('returns each child once despite concurrent creates and deletes', async () => {
     const names: string[] = [];
     const sizes: number[] = [];
     for await (const { children, stat } of client.getChildrenPages('/p', { pageSize: 10 })) {
@@ -77,7 +77,7 @@ describe('children in pages', () => {
     expect(new Set(names).size).toBe(25);
   });
 
-  test('with data and Stat where asked for; a child that may not be read has neither', async () => {
+  test('includes data and Stat on request, except for unreadable children', async () => {
     await client.setAcl('/p/01', [{ rights: Right.read, identity: { scheme: 'ip', id: '10.0.0.1' } }]);
     const found = new Map<string, Child>();
     for await (const child of client.children('/p', { withData: true, pageSize: 7 })) found.set(child.name, child);
@@ -89,7 +89,7 @@ describe('children in pages', () => {
     for await (const { stat, data } of client.children('/p')) expect([stat, data.length]).toEqual([null, 0]);
   });
 
-  test('an iteration that is left early asks for no more; one of a znode that is not there fails', async () => {
+  test('stops fetching after an early break, and fails for a missing znode', async () => {
     for await (const { name } of client.children('/p', { pageSize: 1 })) {
       expect(name).toBe('00');
       break;
@@ -97,14 +97,14 @@ describe('children in pages', () => {
     expect(await failureOf(client.children('/none').next())).toMatchObject({ name: 'NONODE', path: '/none' });
   });
 
-  test('set one watch, with the first page', async () => {
+  test('sets one watch, with the first page', async () => {
     for await (const page of client.getChildrenPages('/p', { pageSize: 10, watch: () => undefined })) expect(page.zxid).toBeGreaterThan(0);
     expect([...server.tree.watches]).toEqual([`${client.sessionId} children /p`]);
   });
 });
 
-describe('access', () => {
-  test('addAuth gives an identity, setAcl shuts others out, getAcl and whoAmI tell', async () => {
+describe('access control', () => {
+  test('addAuth and setAcl restrict access, as reported by getAcl and whoAmI', async () => {
     await client.addAuth('digest', 'bob:secret');
     expect(await client.whoAmI()).toEqual([
       { scheme: 'ip', id: '127.0.0.1' },
@@ -125,13 +125,13 @@ describe('access', () => {
     await bob.close();
   });
 
-  test('a credential that is refused rejects connect', async () => {
+  test('connect fails if a credential is rejected', async () => {
     const attempt = connect({ endpoints: [client.endpoint ?? ''], auth: [{ scheme: 'digest', credential: 'no colon' }] });
     expect(await failureOf(attempt)).toMatchObject({ code: ErrorCode.AUTHFAILED, name: 'AUTHFAILED' });
   });
 });
 
-test('quotas are set, listed with their use, and removed; limits left out are none', async () => {
+test('sets, lists and removes quotas; omitted limits are unlimited', async () => {
   await client.create('/q/n', text('12345'), { parents: true });
   await client.setQuota('/q', { countHard: 10, bytesSoft: 100 });
   expect(await client.listQuotas()).toEqual([
@@ -142,7 +142,7 @@ test('quotas are set, listed with their use, and removed; limits left out are no
   expect(await failureOf(client.removeQuota('/q'))).toMatchObject({ name: 'NONODE' });
 });
 
-test('counts, own ephemerals and several reads at once', async () => {
+test('supports getAllChildrenNumber, getEphemerals and multiRead', async () => {
   await client.create('/c/d/e', text('deep'), { parents: true });
   await client.create('/c/mine', none, { ephemeral: true });
   expect(await client.getAllChildrenNumber('/c')).toMatchObject({ count: 3 });
@@ -160,7 +160,7 @@ test('counts, own ephemerals and several reads at once', async () => {
   ]);
 });
 
-test('a multi demands absence and reads what its own parts left', async () => {
+test('a multi supports checkNotExists and reads its own writes', async () => {
   const { results } = await client.multi([
     { type: 'checkNotExists', path: '/lock' },
     { type: 'create', path: '/lock', data: text('me'), kind: 'persistent', sequential: false },
@@ -171,7 +171,7 @@ test('a multi demands absence and reads what its own parts left', async () => {
 });
 
 describe('watches', () => {
-  test('are asked for and removed by type; the others stay', async () => {
+  test('checks and removes watches by type, leaving other types', async () => {
     await client.create('/w', none);
     await client.getData('/w', { watch: () => undefined });
     await client.addWatch('/w', () => undefined, { recursive: true });
@@ -185,7 +185,7 @@ describe('watches', () => {
     expect(server.tree.watches.size).toBe(0);
   });
 
-  test('one that is taken back takes no other with it, not one that is on its way either', async () => {
+  test('removing one listener keeps the others, including one still being added', async () => {
     const ignore = (): void => undefined;
     await client.create('/w', none);
     const first = await client.addWatch('/w', ignore);
@@ -209,7 +209,7 @@ describe('watches', () => {
     await client.close(1);
   });
 
-  test('are forgotten locally where no replica is connected', async () => {
+  test('removes watches locally while disconnected', async () => {
     await client.addWatch('/w', () => undefined);
     server.stop();
     while (client.state === 'CONNECTED') await new Promise((resolve) => setTimeout(resolve, 5));

@@ -25,7 +25,7 @@ async function withClient(work: (client: GroveClient) => Promise<void>): Promise
 }
 
 describe('the client over gRPC', () => {
-  test('does every operation and answers with its result', async () => {
+  test('returns the result of each operation', async () => {
     await withClient(async (client) => {
       expect(client.state).toBe('CONNECTED');
       expect((await client.create('/a', text('one'))).path).toBe('/a');
@@ -42,7 +42,7 @@ describe('the client over gRPC', () => {
     });
   });
 
-  test('rejects with the code, name and path of the error; a multi with the result of each part', async () => {
+  test('rejects with the error code, name and path, and per-part results for a multi', async () => {
     await withClient(async (client) => {
       await client.create('/a', text('one'));
       const failure: unknown = await client.setData('/a', text('x'), { version: 9 }).catch((error: unknown) => error);
@@ -61,7 +61,7 @@ describe('the client over gRPC', () => {
     });
   });
 
-  test('writes that took effect before the connection broke are not done twice', async () => {
+  test('does not repeat writes that were applied before the connection was lost', async () => {
     await withClient(async (client) => {
       await client.create('/n', text(''));
       server.breakAfterWrites = 7;
@@ -72,7 +72,7 @@ describe('the client over gRPC', () => {
     });
   });
 
-  test('says which endpoint refused where no session can be made', async () => {
+  test('names the failing endpoint if no session can be opened', async () => {
     server.stop();
     const failure: unknown = await connect({ endpoints: [endpoint], connectTimeoutMs: 300 }).catch((error: unknown) => error);
     expect(failure).toMatchObject({ code: ErrorCode.CONNECTIONLOSS });
@@ -81,7 +81,7 @@ describe('the client over gRPC', () => {
     );
   });
 
-  test('asks a replica for its state and its limits', async () => {
+  test('returns the status and limits of a replica', async () => {
     expect(await status(endpoint)).toMatchObject({ role: 'leader', digest: '00000000000000ab' });
     expect(await serverInfo(endpoint)).toMatchObject({ maxMultiParts: 100 });
   });
@@ -90,7 +90,7 @@ describe('the client over gRPC', () => {
 describe('a watch stream', () => {
   const event = (path: string, zxid: number): WatchEvent => ({ type: 'created', path, zxid, cursor: Uint8Array.of(zxid) });
 
-  test('goes on after the last event that was taken when the stream breaks', async () => {
+  test('resumes after the last consumed event', async () => {
     const stream = watchStream('/w', { endpoints: [endpoint], recursive: true, types: ['created'] });
     await stream.live();
     server.sendWatchResponse([event('/w/1', 20), event('/w/2', 21)], 21, Uint8Array.of(21));
@@ -108,7 +108,7 @@ describe('a watch stream', () => {
     expect(await stream.next()).toEqual({ value: undefined, done: true });
   });
 
-  test('ends with COMPACTED where the history is gone', async () => {
+  test('fails with COMPACTED if the history is no longer available', async () => {
     const stream = watchStream('/w', { endpoints: [endpoint], startCursor: Uint8Array.of(5) });
     await stream.live();
     const next = stream.next();
@@ -117,19 +117,19 @@ describe('a watch stream', () => {
   });
 });
 
-describe('a silent watch stream', () => {
+describe('an idle watch stream', () => {
   test.each([
     [undefined, 1_666],
     [300, 100],
     [Infinity, 715_827_882],
-  ])('with silenceMsMax %p asks for a word every %p ms', async (silenceMsMax, bookmarkIntervalMs) => {
+  ])('with silenceMsMax %p requests a bookmark every %p ms', async (silenceMsMax, bookmarkIntervalMs) => {
     const stream = watchStream('/w', { endpoints: [endpoint], ...(silenceMsMax !== undefined && { silenceMsMax }) });
     await stream.live();
     await stream.return();
     expect(server.watchRequests).toMatchObject([{ bookmarkIntervalMs }]);
   });
 
-  test('stays where it is while the replica speaks, and goes to another one when it does not, also where that knows no bookmarks', async () => {
+  test('stays connected while the replica sends messages and fails over when they stop', async () => {
     const stream = watchStream('/w', { endpoints: [endpoint], silenceMsMax: 600 });
     await stream.live();
     for (let round = 0; round < 8; round++) {

@@ -50,7 +50,7 @@ test.each([
   [[1, 2], 'an array'],
   [undefined, 'undefined'],
   [true, 'a boolean'],
-])('%p is refused everywhere, in words, and nothing is stored', async (value, name) => {
+])('every write rejects %p as data with a descriptive error and stores nothing', async (value, name) => {
   const data = value as unknown as DataInput;
   const refused = expect.objectContaining({
     message: expect.stringContaining(`the data of /no is ${name}; pass a string`) as string,
@@ -66,7 +66,7 @@ test.each([
   await expect(client.getData('/no')).rejects.toMatchObject({ code: ErrorCode.NONODE });
 });
 
-test('null is no data at all, which reads tell from empty data beside the empty array', async () => {
+test('reads distinguish null data from empty data', async () => {
   await client.create('/none', null);
   expect(await client.getData('/none')).toMatchObject({ data: Buffer.alloc(0), noData: true });
   await client.setData('/none', '');
@@ -84,12 +84,12 @@ test('bytes are not copied before they are encoded', () => {
   expect(bytesOf(five, 'it')).toBe(five);
 });
 
-describe('what is kept of a large message', () => {
+describe('memory retained from a large message', () => {
   const heldBytes = (bytes: Uint8Array): number => bytes.buffer.byteLength;
   /** Small buffers share Node's pool, whose size depends on the version. Allow a few bytes for alignment. */
   const poolBytesMax = Buffer.poolSize + 64;
 
-  test('is little where it is small: data, children, pages, parts of a multiRead', async () => {
+  test('is bounded for small data, children, pages and multiRead results', async () => {
     await client.create('/large', Buffer.alloc(500_000, 1));
     await client.create('/large/small', 'x');
     const parts = ['/large', '/large/small'].map((path) => ({ type: 'getData', path }) as const);

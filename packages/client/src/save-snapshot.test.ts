@@ -36,21 +36,21 @@ async function take(options = {}): Promise<string[]> {
   return taken;
 }
 
-test('a snapshot comes with its header and all chunks', async () => {
+test('returns the header and all chunks', async () => {
   server.snapshot = snapshot;
   expect((await saveSnapshot(endpoint)).header).toEqual(snapshot.header);
   expect(await take({ auth: [{ scheme: 'digest', credential: 'super:secret' }] })).toEqual(['one', 'two']);
   expect(server.snapshotUsers).toEqual(['', 'super:secret']);
 });
 
-test('one that breaks off, or that a replica cannot give, is an error', async () => {
+test('fails if the snapshot is interrupted or unsupported', async () => {
   server.snapshot = { ...snapshot, breaksAfter: 1 };
   await expect(take()).rejects.toMatchObject({ name: 'CONNECTIONLOSS', message: 'CONNECTIONLOSS: broken on purpose' });
   server.snapshot = null;
   await expect(take()).rejects.toMatchObject({ name: 'UNIMPLEMENTED' });
 });
 
-test('a replica that falls silent is given up, and the caller can end it', async () => {
+test('times out on a stalled replica and supports cancellation', async () => {
   server.snapshot = { ...snapshot, stopsAfter: 1 };
   await expect(take({ silenceMsMax: 100 })).rejects.toThrow(`${endpoint} sent nothing for 0.1 s`);
   const reason = new Error('enough');

@@ -55,11 +55,11 @@ async function* chunksOf(endpoint: string, parts: AsyncIterable<SavedSnapshotPar
     } else if (part.type === 'end' && part.chunks === chunks && part.bytes === bytes) return;
     else throw unreadable(endpoint);
   }
-  throw new GroveError(ErrorCode.CONNECTIONLOSS, '', `${endpoint} ended the snapshot before it was whole`);
+  throw new GroveError(ErrorCode.CONNECTIONLOSS, '', `${endpoint} closed the stream before the snapshot was complete`);
 }
 
 function unreadable(endpoint: string): GroveError {
-  return new GroveError(ErrorCode.MARSHALLINGERROR, '', `${endpoint} sent a snapshot that cannot be read`);
+  return new GroveError(ErrorCode.MARSHALLINGERROR, '', `${endpoint} sent a malformed snapshot`);
 }
 
 async function* receiveParts(

@@ -10,11 +10,11 @@ test.each([
   ['dns:///replica.test:7410', null],
   ['unix:/run/grove', null],
   ['replica.test:99999', null],
-])('%s is dialled as %j', (endpoint, place) => {
+])('parses %s as %j', (endpoint, place) => {
   expect(hostAndPort(endpoint)).toEqual(place);
 });
 
-test('endpoints and credentials that only grpc-js understands make a session too', async () => {
+test('opens a session with endpoints and credentials that only grpc-js supports', async () => {
   const server = new FakeServer();
   const endpoint = await server.listen();
   try {
@@ -28,7 +28,7 @@ test('endpoints and credentials that only grpc-js understands make a session too
   }
 });
 
-test('data of a small answer in a large frame may be kept, and holds no more than a few kilobytes', async () => {
+test('a small result from a large frame stays valid and retains only a few kilobytes', async () => {
   const server = new FakeServer();
   const client = await connect({ endpoints: [await server.listen()] });
   try {

@@ -63,7 +63,7 @@ export class SessionStream implements ClientConnection {
         onFault: (fault, bytes) => this.over(`a message of ${bytes} bytes is ${fault}`),
         onEnd: () => this.over('the stream ended'),
         // Deferred so that, if the connection was lost too, `onClosed` reports the actual cause first.
-        onLost: () => queueMicrotask(() => this.over('the stream was broken off')),
+        onLost: () => queueMicrotask(() => this.over('the stream was reset')),
       },
       metadata,
     );

@@ -28,7 +28,7 @@ export type TlsSettings = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'check
  */
 export function tlsCredentials(options: TlsOptions): ChannelCredentials {
   if ((options.cert === undefined) !== (options.key === undefined))
-    throw new TypeError('a certificate needs its key, and a key its certificate');
+    throw new TypeError('cert and key must be set together');
   const { serverName } = options;
   const [ca, cert, key] = [pem(options.ca), pem(options.cert), pem(options.key)];
   const check: TlsSettings['checkServerIdentity'] = (host, certificate) => checkServerIdentity(serverName ?? addressIn(host), certificate);

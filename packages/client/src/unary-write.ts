@@ -80,7 +80,7 @@ export async function writeOnce(
         const pauseMs = Math.max(error.retryAfterMs, Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** Math.min(round, 10)));
         if (Date.now() + pauseMs >= untilMs) {
           throw isUnknown
-            ? new GroveError(ErrorCode.OUTCOMEUNKNOWN, path, `no replica knew the outcome in time (last: ${error.message})`)
+            ? new GroveError(ErrorCode.OUTCOMEUNKNOWN, path, `timed out before any replica reported the outcome (last error: ${error.message})`)
             : error;
         }
         await delay(pauseMs);
@@ -110,7 +110,7 @@ function send(
       (error, response) => {
         const answer = response === undefined ? null : decodeUnaryResponse(kind, response);
         if (error !== null) reject(toGroveError(error, path));
-        else if (answer === null) reject(new GroveError(ErrorCode.MARSHALLINGERROR, path, 'an answer that cannot be read'));
+        else if (answer === null) reject(new GroveError(ErrorCode.MARSHALLINGERROR, path, 'the response could not be decoded'));
         else resolve(answer);
       },
     );

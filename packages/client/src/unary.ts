@@ -41,7 +41,7 @@ export function ask<T>(
       (error, response) => {
         const value = response === undefined ? null : decode(response);
         if (error !== null) reject(toGroveError(error, ''));
-        else if (value === null) reject(new GroveError(ErrorCode.MARSHALLINGERROR, '', `${endpoint} sent an answer that cannot be read`));
+        else if (value === null) reject(new GroveError(ErrorCode.MARSHALLINGERROR, '', `${endpoint} sent a response that could not be decoded`));
         else resolve(value);
       },
     );

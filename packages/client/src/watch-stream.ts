@@ -129,7 +129,7 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     if (event !== null) return Promise.resolve({ value: event, done: false });
     if (this.failure !== null) return Promise.reject(this.failure);
     if (this.isDone) return Promise.resolve({ value: undefined, done: true });
-    if (this.waiting !== null) return Promise.reject(new Error('next() was called before the last one was answered'));
+    if (this.waiting !== null) return Promise.reject(new Error('next() was called while a previous call was still pending'));
     return new Promise((resolve, reject) => (this.waiting = { resolve, reject }));
   }
 
@@ -210,14 +210,14 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     this.timer = setTimeout(() => {
       // The stream is paused by the consumer, so the replica is not at fault.
       if (this.nextEvent < this.events.length) this.watchSilence(endpoint);
-      else this.onLost(new GroveError(ErrorCode.CONNECTIONLOSS, this.path, `${endpoint} is silent`));
+      else this.onLost(new GroveError(ErrorCode.CONNECTIONLOSS, this.path, `${endpoint} stopped responding`));
     }, this.silenceMsMax);
   }
 
   private onResponse(bytes: Buffer, endpoint: string): void {
     const response = decodeWatchResponse(bytes);
     if (response === null) {
-      this.fail(new GroveError(ErrorCode.MARSHALLINGERROR, this.path, `${endpoint} sent a response that cannot be read`));
+      this.fail(new GroveError(ErrorCode.MARSHALLINGERROR, this.path, `${endpoint} sent a response that could not be decoded`));
       return;
     }
     this.rotation.succeeded();
@@ -262,7 +262,7 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     if (!this.isLive && this.currentCursor.length === 0) {
       // The watch was never established, so no events can have been missed.
     } else if (this.currentCursor.length === 0) {
-      this.fail(new GroveError(ErrorCode.COMPACTED, this.path, 'the stream broke before it had a cursor'));
+      this.fail(new GroveError(ErrorCode.COMPACTED, this.path, 'the stream was interrupted before it received a cursor'));
       return;
     }
     this.timer = setTimeout(() => this.dial(), this.rotation.failed());

@@ -13,7 +13,7 @@ export class EndpointRotation {
     private readonly backoffMsMin: number,
     private readonly backoffMsMax: number,
   ) {
-    if (endpoints.length === 0) throw new RangeError('at least one endpoint is needed');
+    if (endpoints.length === 0) throw new RangeError('at least one endpoint is required');
     const order = [...endpoints];
     // Shuffle so that clients with the same list do not all connect to the first replica.
     for (let last = order.length - 1; isShuffled && last > 0; last--) {

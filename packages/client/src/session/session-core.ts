@@ -199,7 +199,7 @@ export class SessionCore implements SessionResponseVisitor {
     }
     const { byteLength } = request;
     if (byteLength > OPERATION_BYTES_MAX) {
-      const message = `the request has ${byteLength} bytes, at most ${OPERATION_BYTES_MAX} can be sent`;
+      const message = `the request is ${byteLength} bytes, which exceeds the limit of ${OPERATION_BYTES_MAX}`;
       this.ports.clock.defer(() => request.answered(new Answer().showFailure(ErrorCode.DATATOOLARGE, message)));
       return;
     }
@@ -341,7 +341,7 @@ export class SessionCore implements SessionResponseVisitor {
   private giveUpIfOverdue(nowMs: number): boolean {
     const unusableMs = nowMs - this.unusableSinceMs;
     if (!(unusableMs >= this.options.giveUpAfterMs)) return false;
-    const message = `no replica could be used for ${Math.round(unusableMs / 1000)} s (${this.lastFailure || 'no answer'})`;
+    const message = `no replica was available for ${Math.round(unusableMs / 1000)} s (${this.lastFailure || 'no response'})`;
     this.finish('CLOSED', ErrorCode.CONNECTIONLOSS, message);
     return true;
   }
@@ -358,7 +358,7 @@ export class SessionCore implements SessionResponseVisitor {
       this,
       () => this.attempt === attempt,
       (isWhole) => {
-        if (!isWhole && this.attempt === attempt) this.onLost(`${attempt.endpoint} sent a frame that is no SessionResponse`);
+        if (!isWhole && this.attempt === attempt) this.onLost(`${attempt.endpoint} sent a malformed SessionResponse`);
         if (this.pending.peekUnsent() !== undefined) this.wantFlush();
       },
     );
@@ -369,7 +369,7 @@ export class SessionCore implements SessionResponseVisitor {
     if (attempt === null || attempt.isStarted) return;
     // Opening a session does not send `lastZxid`, so check here that a leaderless replica is not behind what the client has seen (P4).
     if (started.readOnly && started.zxid < this.lastZxid) {
-      this.onLost(`${attempt.endpoint} has no leader and is at zxid ${started.zxid}; ${this.lastZxid} was seen`);
+      this.onLost(`${attempt.endpoint} has no leader and is at zxid ${started.zxid}, but the client has seen ${this.lastZxid}`);
       return;
     }
     attempt.isStarted = true;
@@ -422,12 +422,12 @@ export class SessionCore implements SessionResponseVisitor {
     if (attempt === null) return;
     const request = this.pending.peekInFlight();
     if (request === undefined || request.id !== view.id) {
-      this.onLost(`${attempt.endpoint} answered request ${view.id}, the next was ${request?.id ?? 'none'}`);
+      this.onLost(`${attempt.endpoint} responded to request ${view.id}, expected ${request?.id ?? 'none'}`);
       return;
     }
     if (view.code === ErrorCode.GAP && request.isWrite) {
       // The replica is missing an earlier sequence number. Reconnect and resend all outstanding requests.
-      this.onLost(`${attempt.endpoint} misses a write before sequence ${request.sequence}`);
+      this.onLost(`${attempt.endpoint} is missing a write before sequence ${request.sequence}`);
       return;
     }
     if (this.order.holds(view.zxid, request.taker)) return;
@@ -494,7 +494,7 @@ export class SessionCore implements SessionResponseVisitor {
       case ErrorCode.SESSIONMOVED:
         // One of this client's abandoned attach requests may have been applied late. Attach again to take the session back.
         if (this.unansweredAttaches > 0) break;
-        this.finish('CLOSED', code, 'another connection has taken the session over');
+        this.finish('CLOSED', code, 'another connection has taken over the session');
         return;
       case ErrorCode.MARSHALLINGERROR:
       case ErrorCode.UNIMPLEMENTED:
@@ -544,7 +544,7 @@ export class SessionCore implements SessionResponseVisitor {
     if (attempt === null || !attempt.isStarted) {
       if (this.giveUpIfOverdue(nowMs)) return;
       if (attempt !== null && !isLate && nowMs - attempt.startedAtMs >= this.options.attemptTimeoutMs) {
-        this.onLost(`${attempt.endpoint}: no session within ${this.options.attemptTimeoutMs} ms`);
+        this.onLost(`${attempt.endpoint}: could not open a session within ${this.options.attemptTimeoutMs} ms`);
       }
       return;
     }
@@ -561,7 +561,7 @@ export class SessionCore implements SessionResponseVisitor {
     const silenceMs = Math.min(this.options.silenceMsMax, timeoutMs / 3);
     if (attempt.pingSentAtMs !== null) {
       if (!isLate && nowMs - Math.max(attempt.pingSentAtMs, attempt.lastFrameAtMs) >= silenceMs) {
-        this.onLost(`${attempt.endpoint}: silent for ${Math.round(silenceMs)} ms`);
+        this.onLost(`${attempt.endpoint}: no response for ${Math.round(silenceMs)} ms`);
       }
       return;
     }

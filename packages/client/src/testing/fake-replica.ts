@@ -90,13 +90,13 @@ export class FakeConnection {
       onAcknowledged: (sequence) => (this.acknowledged = sequence),
       onRequest: (bytes, request) => {
         const operation = decodeOperation(bytes, request.operationStart, request.operationEnd);
-        if (operation === null) throw new Error('the client sent an operation that cannot be read');
+        if (operation === null) throw new Error('the client sent a malformed operation');
         count++;
         this.requests.push({ id: request.id, sequence: request.sequence, operation, consistency: request.consistency });
       },
       onPing: (id) => this.pings.push(id),
     });
-    if (!isWhole) throw new Error('the client sent a frame that cannot be read');
+    if (!isWhole) throw new Error('the client sent a malformed frame');
     this.frames.push(count);
   }
 
@@ -173,7 +173,7 @@ export class FakeTransport implements ClientTransport {
 
   get last(): FakeConnection {
     const connection = this.connections[this.connections.length - 1];
-    if (connection === undefined) throw new Error('nothing was dialled');
+    if (connection === undefined) throw new Error('no connection was opened');
     return connection;
   }
 }

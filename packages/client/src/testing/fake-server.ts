@@ -166,7 +166,7 @@ export class FakeServer {
 
   private change(request: Buffer): number {
     const asked = decodeMembershipChange(request);
-    if (asked === null) throw new Error('the client sent a ChangeMembersRequest that cannot be read');
+    if (asked === null) throw new Error('the client sent a malformed ChangeMembersRequest');
     const { change, call } = asked;
     const users = call.credentials.map(({ credential }) => Buffer.from(credential).toString());
     this.changes.push({ ...change, users });
@@ -187,7 +187,7 @@ export class FakeServer {
 
   private onWatch(stream: ServerWritableStream<Buffer, Buffer>): void {
     const request = decodeWatchRequest(stream.request);
-    if (request === null) throw new Error('the client sent a WatchRequest that cannot be read');
+    if (request === null) throw new Error('the client sent a malformed WatchRequest');
     this.watchRequests.push(request);
     this.watchStreams.add(stream);
     stream.on('cancelled', () => this.watchStreams.delete(stream));
@@ -196,7 +196,7 @@ export class FakeServer {
 
   private onSaveSnapshot(stream: ServerWritableStream<Buffer, Buffer>): void {
     const call = decodeSaveSnapshotRequest(stream.request);
-    if (call === null) throw new Error('the client sent a SaveSnapshotRequest that cannot be read');
+    if (call === null) throw new Error('the client sent a malformed SaveSnapshotRequest');
     this.snapshotUsers.push(call.credentials.map(({ credential }) => Buffer.from(credential).toString()).join());
     const { snapshot } = this;
     if (snapshot === null) {
