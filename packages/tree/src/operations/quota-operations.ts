@@ -30,8 +30,8 @@ const TAG_COUNT = 0x18;
 const TAG_BYTES = 0x20;
 
 /**
- * setQuota, removeQuota and listQuotas: what ZooKeeper's shell does to the znodes of a quota, as one entry of the log. Their rights are
- * those on /zookeeper/quota, whose list is given to the znodes that are made here.
+ * Implements setQuota, removeQuota and listQuotas. A write makes the same changes to the quota znodes as ZooKeeper's shell, in a single log
+ * entry. Permissions are checked on /zookeeper/quota, and new quota znodes get a copy of its ACL.
  */
 export class QuotaOperations {
   private readonly decoder = new OperationDecoder();
@@ -47,7 +47,7 @@ export class QuotaOperations {
     private readonly encoder: AnswerEncoder,
   ) {}
 
-  /** Path → limits → NONODE → NOAUTH → nested, and what hinders the znodes below /zookeeper/quota. Not a part of a multi. */
+  /** Order of checks: path, limits, NONODE, NOAUTH, nested quotas, conflicts under /zookeeper/quota. Not allowed in a multi. */
   set(buffer: Uint8Array, operation: Operation): number {
     const { commands } = this;
     if (!commands.isValidPath(buffer, operation.pathStart, operation.pathEnd, false)) {
@@ -85,7 +85,7 @@ export class QuotaOperations {
     return this.write(statsZnodePath(path), utf8Bytes(statsText(this.quotas.countOf(entry), this.quotas.bytesOf(entry))));
   }
 
-  /** Path → NONODE (no quota there, whether there is a znode or not) → NOAUTH → nothing is below the limits. */
+  /** Order of checks: path, NONODE (no quota on the path, whether or not the znode exists), NOAUTH, children of the limits znode. */
   remove(buffer: Uint8Array, operation: Operation): number {
     if (!this.commands.isValidPath(buffer, operation.pathStart, operation.pathEnd, false)) {
       return this.commands.badArguments('invalid path');
@@ -111,7 +111,7 @@ export class QuotaOperations {
     if (stats !== 0 && columns.get(stats, Field.childCount) === 0) {
       this.commands.remove(stats);
     }
-    // As ZooKeeper's shell does it: what was made on the way goes again.
+    // Like ZooKeeper's shell, also remove ancestors that have become empty.
     while (above > LAST_RESERVED_ROW && columns.get(above, Field.childCount) === 0) {
       const parent = columns.get(above, Field.parent);
       this.commands.remove(above);
@@ -121,7 +121,7 @@ export class QuotaOperations {
     return ErrorCode.OK;
   }
 
-  /** A quota counts all that is below its path, so the rules must let the caller read all of that. */
+  /** A quota's usage reveals its entire subtree, so the policy must let the caller read all of it. */
   private isShown(path: string): boolean {
     const { rules } = this.access;
     if (rules.allowsRow(QUOTA_ROW, Right.read)) return true;
@@ -129,7 +129,7 @@ export class QuotaOperations {
     return (rules.at(bytes, 0, bytes.length) & (Right.read | Mark.hidesBelow)) === Right.read;
   }
 
-  /** Those on the path, above and below it, by path. Writes the result, or answers with another code than 0. */
+  /** Lists the quotas on, above and below the path, sorted by path. Writes the result, or returns a nonzero error code. */
   list(buffer: Uint8Array, operation: Operation): number {
     const { pathStart, pathEnd } = operation;
     if (pathEnd > pathStart && !this.commands.isValidPath(buffer, pathStart, pathEnd, false)) {
@@ -153,7 +153,7 @@ export class QuotaOperations {
     return ErrorCode.OK;
   }
 
-  /** Makes the znode, or sets its data. */
+  /** Creates the znode or replaces its data. */
   private write(path: string, data: Uint8Array): number {
     const row = this.rowOf(path);
     if (row !== 0) {
@@ -163,7 +163,7 @@ export class QuotaOperations {
     return this.commands.creation.make(utf8Bytes(path), data, this.store.columns.get(QUOTA_ROW, Field.acl));
   }
 
-  /** 0 where there is none. */
+  /** Returns the row of `path`, or 0. */
   private rowOf(path: string): number {
     const bytes = utf8Bytes(path);
     return this.commands.isValidPath(bytes, 0, bytes.length, false)
@@ -171,7 +171,7 @@ export class QuotaOperations {
       : 0;
   }
 
-  /** Null where they are not valid, or none. */
+  /** Returns null if the limits are missing or invalid. */
   private readLimits(buffer: Uint8Array, operation: Operation): QuotaLimits | null {
     const limits = [0, 0, 0, 0];
     this.decoder.open(buffer, operation.dataStart, operation.dataEnd);
@@ -189,7 +189,7 @@ export class QuotaOperations {
       : null;
   }
 
-  /** One QuotaUse of a ListQuotasResponse. */
+  /** Writes one QuotaUse of a ListQuotasResponse. */
   private putUse(entry: QuotaEntry): void {
     const { out, part, limits } = this;
     part.length = 0;
@@ -207,7 +207,7 @@ export class QuotaOperations {
   }
 }
 
-/** An int64 field: −1 is ten bytes. */
+/** Writes an int64 field. The value -1 takes ten bytes. */
 function putNumber(out: RecordWriter, tag: number, value: number): void {
   if (value === 0) {
     return;

@@ -17,19 +17,19 @@ import type { QuotaOperations } from './quota-operations';
 
 const NOBODY: readonly string[] = [];
 
-/** A quota is sorted among the others whenever they are listed, and written in words: as much as so many rows. */
+/** Cost of sorting and encoding one quota, in rows. */
 const ROWS_OF_A_QUOTA = 8;
-/** What a part of a multiRead costs beside its list. */
+/** Fixed cost of one multiRead part, in rows. */
 const ROWS_OF_A_PART = 8;
 
-/** Answers reads from the state as it is. */
+/** Serves reads from the current state. */
 export class Reader {
   private readonly results = new MultiResults();
   private readonly pages: PagedChildren;
-  /** In words, where the code alone does not say enough. */
+  /** Error message that supplements the code. */
   private reason = '';
   private rows = 0;
-  /** Of the list that the caller takes. */
+  /** Maximum size of a list that the current caller accepts. */
   private listBytesMax = LIST_BYTES_MAX;
 
   constructor(
@@ -69,7 +69,7 @@ export class Reader {
     out.answer = encoder.view();
   }
 
-  /** Writes the result and answers its code. */
+  /** Writes the result and returns the error code. */
   private answer(buffer: Uint8Array, operation: Operation, caller: ReadCaller): number {
     switch (operation.field) {
       case OperationField.exists:
@@ -149,7 +149,7 @@ export class Reader {
     return ErrorCode.OK;
   }
 
-  /** Paths of the session's own ephemerals that begin with the prefix, a plain text as in ZooKeeper. */
+  /** Lists the session's ephemeral znodes whose paths start with the prefix. As in ZooKeeper, this is a plain string prefix. */
   private ephemerals(buffer: Uint8Array, operation: Operation, sessionId: number): number {
     if (sessionId === 0) {
       return this.badArguments('ephemeral znodes belong to a session');
@@ -173,7 +173,7 @@ export class Reader {
     return this.encoder.pathsResult(operation.field, rows, this.listBytesMax) ? ErrorCode.OK : ErrorCode.LISTTOOLONG;
   }
 
-  /** Each part has its own code. What does not fit into one message with the parts before it is LISTTOOLONG or DATATOOLARGE. */
+  /** Each part gets its own code. A part that no longer fits in the response gets LISTTOOLONG or DATATOOLARGE. */
   private multiRead(buffer: Uint8Array, sessionId: number): number {
     const { encoder, results, commands } = this;
     const { parts, partCount } = this.decoder;
@@ -182,9 +182,9 @@ export class Reader {
       return this.badArguments('too many parts');
     }
     results.reset();
-    // Each looks up a path, and has a result of its own.
+    // Each part costs a path lookup and a result.
     this.rows = ROWS_OF_A_PART * partCount;
-    // Lists that fit have fewer children than bytes. Without this bound, every part could walk a list that is too long.
+    // Every child takes at least one byte, which bounds the total number of children. Otherwise each part could scan an oversized list.
     let childrenLeft = bytesMax;
     for (let i = 0; i < partCount; i += 1) {
       const part = parts[i];

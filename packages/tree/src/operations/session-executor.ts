@@ -13,7 +13,7 @@ const NO_CHANGES: readonly SessionChange[] = [];
 
 const NOBODY: readonly string[] = [];
 
-/** The entries that open, move and end sessions. Each method answers with an ErrorCode. */
+/** Applies the entries that open, attach, authenticate and expire sessions. Each handler returns an ErrorCode. */
 export class SessionExecutor {
   saver: SessionSaver | null = null;
   private changes: SessionChange[] = [];
@@ -34,7 +34,7 @@ export class SessionExecutor {
     return taken;
   }
 
-  /** SessionOpened: the session's id is the entry's zxid. */
+  /** Applies SessionOpened. The session ID is the entry's zxid. */
   open(zxid: number, entry: EntryView): number {
     const decoder = this.decoder;
     decoder.open(entry.buffer, entry.operationStart, entry.operationEnd);
@@ -63,9 +63,11 @@ export class SessionExecutor {
   }
 
   /**
-   * SessionAttached: raises the generation, so that writes which an older connection sent are refused. Whether what addAuth has proven makes
-   * a superuser is judged anew, by the setting of the replica that the session attaches to. SESSIONMOVED where another attach came before this
-   * one and behind its asking: a client that had given this one up would lose its session to a connection that is no more.
+   * Applies SessionAttached. Increments the generation, so that writes from older connections are rejected. Superuser status from addAuth
+   * is re-evaluated against the setting of the replica that the session attaches to.
+   *
+   * Returns SESSIONMOVED if another attach was applied after this one was requested. Otherwise an abandoned attach could move the session
+   * to a connection that no longer exists.
    */
   attach(entry: EntryView): number {
     const decoder = this.decoder;
@@ -112,8 +114,8 @@ export class SessionExecutor {
   }
 
   /**
-   * SessionAuthenticated: adds identities to the entry's session, for as long as it lives. BADARGUMENTS where they would be more than
-   * IDENTITIES_MAX: none is added then. ZooKeeper keeps identities with the connection; here they outlive it.
+   * Applies SessionAuthenticated, which adds identities for the lifetime of the session (ZooKeeper ties them to the connection). Returns
+   * BADARGUMENTS and adds none if the total would exceed IDENTITIES_MAX.
    */
   authenticate(entry: EntryView): number {
     const decoder = this.decoder;
@@ -148,21 +150,21 @@ export class SessionExecutor {
 
   private takeIdentity(): void {
     const identity = decodeUtf8(this.decoder.takeBytes());
-    // What is no text is nobody's identity.
+    // Ignore identities that are not valid UTF-8.
     if (identity !== null) {
       this.identities.push(identity);
     }
   }
 
-  /** Those just read, each once; what would be too many beside `others`, or too long, is left out. */
+  /** Returns the distinct identities just decoded. Drops any that are too long or, together with `others`, exceed the limit. */
   private takenIdentities(others: number): readonly string[] {
     const taken = [...new Set(this.identities)].filter((identity) => !isTooLong(identity)).slice(0, IDENTITIES_MAX - others);
     return taken.length === 0 ? NOBODY : taken;
   }
 
   /**
-   * SessionsExpired: sessions that have ended meanwhile are passed over, and so are those that were attached after the leader's
-   * decision: their clients were told that they are alive.
+   * Applies SessionsExpired. Skips sessions that have already ended, and sessions that attached after the leader's decision, because their
+   * clients were told that they are alive.
    */
   expire(entry: EntryView): number {
     const decoder = this.decoder;
@@ -190,7 +192,7 @@ export class SessionExecutor {
     return ErrorCode.OK;
   }
 
-  /** Deletes the session's ephemerals in the order of their creation, then the session. */
+  /** Deletes the session's ephemeral znodes in creation order, then the session itself. */
   end(session: Session, expired: boolean): void {
     this.saver?.beforeSessionChange(session);
     while (session.firstEphemeral !== 0) {
@@ -202,12 +204,12 @@ export class SessionExecutor {
   }
 }
 
-/** In UTF-16 units, of which each takes a byte at least. */
+/** Measures UTF-16 code units, each of which takes at least one byte. */
 function isTooLong(identity: string): boolean {
   return identity.length > (isLogin(identity) ? LOGIN_LENGTH_MAX : IDENTITY_BYTES_MAX);
 }
 
-/** `super:` is one of them where `superuser` is, and only there. */
+/** Returns the identities, with `super:` included only if they contain `superuser`. */
 function withSuperuser(added: readonly string[], superuser: string): readonly string[] {
   const others = added.filter((identity) => !isSuper(identity));
   return added.includes(superuser) && others.length < IDENTITIES_MAX ? [...others, `${SUPER_SCHEME}:`] : others;

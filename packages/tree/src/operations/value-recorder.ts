@@ -6,7 +6,7 @@ import type { AnswerEncoder } from './answer-encoder';
 
 const NO_WORDS = new Int32Array(0);
 
-/** Puts each change's values into the ring, at the moment at which the rows have them. */
+/** Copies the Stat and data of each change into the value ring while the row still holds them. */
 export class ValueRecorder {
   constructor(
     readonly ring: ValueRing,
@@ -14,7 +14,7 @@ export class ValueRecorder {
     private readonly encoder: AnswerEncoder,
   ) {}
 
-  /** Before a row's data is replaced, or the row goes. */
+  /** Must be called before a row's data is replaced or the row is deleted. */
   beforeReplacement(row: number): void {
     const { columns, arena } = this.store;
     const length = columns.get(row, Field.dataLength);
@@ -26,7 +26,7 @@ export class ValueRecorder {
     this.ring.keepPrevious(arena.wordsOf(ref), arena.offsetOf(ref) >>> 2, length);
   }
 
-  /** Together with each record of the history, in the same order. */
+  /** Must be called once per history record, in the same order. */
   changed(change: number, row: number): void {
     const { columns, arena } = this.store;
     if (change === ChangeNumber.deleted) {

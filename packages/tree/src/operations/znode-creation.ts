@@ -15,18 +15,18 @@ import type { CommandExecutor } from './command-executor';
 import type { Operation } from './operation';
 
 const SEQUENCE_DIGITS = 10;
-/** A sign can stand before the ten digits once the counter has wrapped. */
+/** After the counter wraps, a minus sign may precede the ten digits. */
 const SEQUENCE_CHARACTERS_MAX = 11;
 const ZERO = 0x30;
 const MINUS = 0x2d;
 const SLASH = 0x2f;
 const INITIAL_PATH_BYTES = 4096;
 
-/** The write create: of every kind, sequential or not, with its missing parents or without. */
+/** Implements create for all znode kinds, including sequential names and the creation of missing parents. */
 export class ZnodeCreation {
   private readonly aclRequest: AclRequest;
   private scratch = new Uint8Array(INITIAL_PATH_BYTES);
-  /** Stands at the end of the first missing parent, after `lowestAncestor`. */
+  /** After `lowestAncestor`, this scan is positioned at the end of the first missing parent. */
   private readonly parentScan = new PathScan();
   private missingEnd = 0;
   private missing = 0;
@@ -64,9 +64,9 @@ export class ZnodeCreation {
       commands.reason = this.aclRequest.reason;
       return ErrorCode.INVALIDACL;
     }
-    // The name of a sequential znode is not known yet: its parent's path decides first.
+    // A sequential name is not known yet, so check the parent path first.
     if (!this.access.rules.allows(buffer, pathStart, operation.sequential ? scan.parentEnd : pathEnd, Right.create)) {
-      // Clients make the parents of their path from the top down, and go on where one exists.
+      // Return NODEEXISTS for a visible znode, because clients create ancestors top-down and continue on that error.
       const isVisible = !operation.sequential && this.access.rules.allows(buffer, pathStart, pathEnd, VISIBLE);
       return isVisible && index.find(buffer, pathStart, pathEnd, scan.hash) !== 0 ? ErrorCode.NODEEXISTS : ErrorCode.NOAUTH;
     }
@@ -153,7 +153,7 @@ export class ZnodeCreation {
     return ErrorCode.OK;
   }
 
-  /** The policy, or an ErrorCode. It names superusers, so only a superuser may make it. */
+  /** Parses the initial access policy, or returns an ErrorCode. The policy names superusers, so only a superuser may create it. */
   private firstPolicy(buffer: Uint8Array, operation: Operation): Policy | number {
     if (!this.access.principal.isSuperuser) {
       return ErrorCode.NOAUTH;
@@ -164,8 +164,8 @@ export class ZnodeCreation {
   }
 
   /**
-   * A persistent znode of the tree's own accord, with its missing parents, all with this list: no right and no quota is asked. BADARGUMENTS
-   * where it cannot be.
+   * Creates an internal persistent znode and its missing parents with the given ACL, without checking permissions or quotas. Returns
+   * BADARGUMENTS if the znode cannot be created.
    */
   make(path: Uint8Array, data: Uint8Array, acl: number): number {
     const { commands, store } = this;
@@ -201,7 +201,7 @@ export class ZnodeCreation {
     return ErrorCode.OK;
   }
 
-  /** `moved`: how far the path lies from where its parent was looked for. */
+  /** `shift` is the offset of `path` relative to the buffer that was scanned for the parent. */
   private quotaFault(path: Uint8Array, start: number, end: number, moved: number): string {
     const { scan } = this.commands;
     const parentEnd = scan.parentEnd + moved;
@@ -209,8 +209,8 @@ export class ZnodeCreation {
   }
 
   /**
-   * The lowest row above a path whose parent [start, parentEnd) does not exist. From the top, going on with one hash, because a path can
-   * have half a million components.
+   * Returns the deepest existing ancestor of a path whose parent [start, parentEnd) does not exist. Walks down from the root with an
+   * incremental hash, because a path can have half a million components.
    */
   private lowestAncestor(buffer: Uint8Array, start: number, parentEnd: number): number {
     const scan = this.parentScan;
@@ -235,7 +235,7 @@ export class ZnodeCreation {
     return row;
   }
 
-  /** Persistent and empty, with the same access control list, from the top down. Answers the lowest one. */
+  /** Creates the missing parents top-down as empty persistent znodes with the given ACL. Returns the deepest one. */
   private makeParents(ancestor: number, buffer: Uint8Array, start: number, parentEnd: number, acl: number): number {
     const { commands, store, parentScan } = this;
     let parent = ancestor;
@@ -264,14 +264,14 @@ export class ZnodeCreation {
     }
   }
 
-  /** Moves the scan of parents from the end of one component to that of the next. */
+  /** Extends the parent scan by one path component. */
   private extendTo(buffer: Uint8Array, end: number, parentEnd: number): number {
     const next = componentEnd(buffer, end + 1, parentEnd);
     this.parentScan.extend(buffer, end, next);
     return next;
   }
 
-  /** Writes path and counter to the scratch, as `%010d` does, and hashes on. Returns the end. */
+  /** Writes the path and the counter (formatted as `%010d`) to the scratch buffer and extends the path hash. Returns the end position. */
   private appendSequence(buffer: Uint8Array, pathStart: number, pathEnd: number, counter: number): number {
     const length = pathEnd - pathStart;
     if (length + SEQUENCE_CHARACTERS_MAX > this.scratch.length) {
@@ -280,7 +280,7 @@ export class ZnodeCreation {
     const scratch = this.scratch;
     copyBytes(buffer, pathStart, pathEnd, scratch, 0);
     let rest = counter < 0 ? -counter : counter;
-    // A negative number of ten digits takes an eleventh character for its sign.
+    // A negative ten-digit number needs an eleventh character for the sign.
     const end = length + (counter <= -1_000_000_000 ? SEQUENCE_CHARACTERS_MAX : SEQUENCE_DIGITS);
     for (let at = end - 1; at >= length; at -= 1) {
       scratch[at] = ZERO + (rest % 10);
@@ -294,7 +294,10 @@ export class ZnodeCreation {
   }
 }
 
-/** Empty where kind, sequence and time to live go together (ZooKeeper's CreateMode and EphemeralType.validateTTL). */
+/**
+ * Returns an error message, or '' if kind, sequential flag and TTL are a valid combination (ZooKeeper's CreateMode and
+ * EphemeralType.validateTTL).
+ */
 function kindFault(operation: Operation): string {
   const { kind, ttlMs } = operation;
   if (kind < 0 || kind > RowKind.ttl) {
@@ -306,7 +309,7 @@ function kindFault(operation: Operation): string {
   return kind === RowKind.container && operation.sequential ? 'a container is not sequential' : '';
 }
 
-/** The position of the next slash from `start` on, or `end`. */
+/** Returns the position of the first slash at or after `start`, or `end`. */
 function componentEnd(bytes: Uint8Array, start: number, end: number): number {
   let at = start;
   while (at < end && bytes[at] !== SLASH) {

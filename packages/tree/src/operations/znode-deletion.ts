@@ -9,11 +9,11 @@ import { Right, type AccessCheck } from './access-check';
 import type { CommandExecutor } from './command-executor';
 import type { Operation } from './operation';
 
-/** The write delete: of one znode, or of all below it too. */
+/** Implements delete for a single znode or an entire subtree. */
 export class ZnodeDeletion {
-  /** Znodes that the last delete that succeeded removed. */
+  /** Number of znodes removed by the last successful delete. */
   deleted = 0;
-  /** Znodes that the subtree deletions of this entry removed. */
+  /** Number of znodes removed by subtree deletions in the current entry. */
   private deletedBySubtrees = 0;
 
   constructor(
@@ -22,7 +22,7 @@ export class ZnodeDeletion {
     private readonly access: AccessCheck,
   ) {}
 
-  /** For each entry anew. */
+  /** Resets the per-entry count. */
   begin(): void {
     this.deletedBySubtrees = 0;
   }
@@ -34,7 +34,7 @@ export class ZnodeDeletion {
     if (!commands.isValidPath(buffer, pathStart, pathEnd, false)) {
       return commands.badArguments('invalid path');
     }
-    // With something hidden or kept below, NOTEMPTY or a count would tell of it.
+    // If the policy hides or protects a descendant, NOTEMPTY or a deletion count would reveal it.
     const needed = operation.subtree ? Right.delete | Right.read : Right.delete;
     if ((this.access.rules.at(buffer, pathStart, pathEnd) & (needed | Mark.keepsBelow)) !== needed) {
       return ErrorCode.NOAUTH;
@@ -57,7 +57,7 @@ export class ZnodeDeletion {
       return ErrorCode.BADVERSION;
     }
     if (row === this.access.policyZnode.row) {
-      // It opens the whole tree, so it never happens by the way.
+      // Deleting the policy removes all access rules, so it must be explicit.
       if (commands.undo !== null) return commands.badArguments(POLICY_IN_MULTI);
       if (operation.version < 0) return commands.badArguments('the access policy is deleted only with its version');
       if (columns.get(row, Field.childCount) > 0) return ErrorCode.NOTEMPTY;
@@ -72,7 +72,7 @@ export class ZnodeDeletion {
     return ErrorCode.OK;
   }
 
-  /** As single deletes would do it, from the leaves up. Nothing is removed unless everything may be. */
+  /** Deletes a subtree from the leaves up, like a series of single deletes. Nothing is deleted unless all checks pass. */
   private deleteSubtree(root: number): number {
     const { commands } = this;
     const { columns } = this.store;
@@ -103,7 +103,7 @@ export class ZnodeDeletion {
     return ErrorCode.OK;
   }
 
-  /** DELETE on every znode that has children here. */
+  /** Checks the DELETE permission on every znode in the subtree that has children. */
   private allowsAllBelow(root: number): boolean {
     const { columns } = this.store;
     let row = root;

@@ -13,7 +13,7 @@ interface Named {
   readonly mzxid: number;
 }
 
-/** Container and TTL znodes whose time is up: the list for the leader, and the entry that it makes of it. */
+/** Lists expired container and TTL znodes for the leader, and applies the entry that deletes them. */
 export class ZnodeReaper {
   constructor(
     private readonly state: TreeState,
@@ -37,8 +37,8 @@ export class ZnodeReaper {
   }
 
   /**
-   * ZnodesReaped: each goes only where it still is the znode that was looked at, unmodified, and due by the entry's own time. What was
-   * made, changed or given children meanwhile is passed over.
+   * Applies ZnodesReaped. A znode is deleted only if it is unchanged since the leader listed it and has expired by the entry's timestamp.
+   * Znodes that were recreated, modified or given children are skipped.
    */
   apply(entry: EntryView): number {
     const named = this.decode(entry);
@@ -64,7 +64,7 @@ export class ZnodeReaper {
     return ErrorCode.OK;
   }
 
-  /** Null where the entry is malformed: then nothing of it is done. */
+  /** Returns null if the entry is malformed, in which case none of it is applied. */
   private decode(entry: EntryView): Named[] | null {
     const { decoder } = this;
     const messages: Uint8Array[] = [];

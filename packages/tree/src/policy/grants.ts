@@ -1,29 +1,29 @@
 import { Right } from '@grove/wire';
 import type { RulePaths } from './rule-paths';
 
-/** What the rules say of a path, as bits beside those of `Right`. */
+/** Flags that describe a path's descendants. They share a bit mask with `Permission`. */
 export const Mark = {
-  /** Something below may be read, so the path's name is shown although it may not be read itself. */
+  /** A descendant is readable, so this path's name is visible even if the path itself is not readable. */
   leads: 32,
-  /** Something below may not be read. */
+  /** A descendant is not readable. */
   hidesBelow: 64,
-  /** A rule denies reading or deleting something below. */
+  /** A rule denies reading or deleting a descendant. */
   keepsBelow: 128,
 } as const;
 
-/** The caller may know that the znode exists. */
+/** Bits that allow the caller to know that a znode exists. */
 export const VISIBLE = Right.read | Mark.leads;
 
-/** A rule, with its rights as bits. */
+/** A rule with its path as an index into RulePaths and its permissions as bits. */
 export interface PlacedRule {
   readonly place: number;
   readonly allow: number;
   readonly deny: number;
 }
 
-/** What the rules that concern one caller come to, worked out once for every place. */
+/** One caller's effective permissions, precomputed for every rule path. */
 export class Grants {
-  /** Places that the last `exceptionsBelow` looked at. */
+  /** Number of rule paths visited by the last `exceptionsBelow`. */
   visited = 0;
   private readonly bits: Uint8Array;
 
@@ -53,12 +53,15 @@ export class Grants {
     this.bits = bits;
   }
 
-  /** Bits of `Right` and `Mark` for the path bytes[start, end). */
+  /** Returns the `Permission` and `SubtreeFlag` bits for the path bytes[start, end). */
   at(bytes: Uint8Array, start: number, end: number): number {
     return this.atSpot(this.spotOf(bytes, start, end));
   }
 
-  /** Where a path lies among the rules, alike for all callers: twice its place, and one more where it is the place itself. */
+  /**
+   * Returns a path's match key, which is the same for all callers: twice the index of the deepest matching rule path, plus 1 for an exact
+   * match.
+   */
   spotOf(bytes: Uint8Array, start: number, end: number): number {
     return 2 * this.paths.find(bytes, start, end) + (this.paths.isExact ? 1 : 0);
   }
@@ -69,8 +72,8 @@ export class Grants {
   }
 
   /**
-   * The children of a path that differ from it: the hidden ones of a path that may be read, the visible ones of another. `deep`: also
-   * the topmost hidden paths further down.
+   * Returns the children whose visibility differs from the path's: hidden children of a readable path, or visible children of an unreadable
+   * one. With `deep`, also returns the topmost hidden paths further down.
    */
   exceptionsBelow(bytes: Uint8Array, start: number, end: number, deep: boolean): string[] {
     const top = this.paths.find(bytes, start, end);

@@ -7,17 +7,20 @@ import { ADMIN, Policy } from './policy';
 import { Principals } from './principals';
 
 const PATH = utf8Bytes(POLICY_PATH);
-/** A change of the policy is not undone. */
+/** A policy change cannot be rolled back, so it is not allowed in a multi. */
 export const POLICY_IN_MULTI = 'the access policy cannot be changed in a multi';
 
-/** The policy in force, which follows the data of its znode. So snapshots, backups and the digest need nothing of their own for it. */
+/**
+ * The current access policy, derived from the data of its znode. Snapshots, backups and the digest therefore need no special support for
+ * it.
+ */
 export class PolicyZnode {
-  /** 0: there is no policy. */
+  /** Row of the policy znode, or 0 if there is no policy. */
   row = 0;
   policy: Policy | null = null;
   principals = new Principals(null);
 
-  /** @throws Error where the stored policy is not valid: going on without it would open the tree. */
+  /** @throws Error if the stored policy is invalid, because running without it would disable access control. */
   constructor(private readonly store: ZnodeStore) {
     const { columns, arena, acls } = store;
     const row = store.rowOf(PATH);

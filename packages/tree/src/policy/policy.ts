@@ -6,12 +6,12 @@ import { QUOTA_ROOT } from '../state/quota-znodes';
 import { Grants, type PlacedRule } from './grants';
 import { RulePaths } from './rule-paths';
 
-/** In a rule or role: every caller that is not anonymous. */
+/** In a rule or role, matches every authenticated caller. */
 export const AUTHENTICATED = 'auth:';
 export const ADMIN = `role:${ADMIN_ROLE}`;
 const GRANTS_KEPT = 1_024;
 
-/** The access policy in the form in which callers are looked up. It never changes: a write makes another one. */
+/** The access policy, indexed for lookup by caller. Immutable: each write creates a new instance. */
 export class Policy {
   readonly admitsAnonymous: boolean;
   readonly users: ReadonlyMap<string, AccessUser>;
@@ -20,17 +20,17 @@ export class Policy {
   private readonly rolesOf = new Map<string, string[]>();
   private readonly blocks: AclIdentity[];
   private readonly grants = new Map<string, Grants>();
-  /** ZooKeeper's clients read the members by themselves. */
+  /** ZooKeeper clients read the cluster membership from this znode automatically. */
   private readonly showsConfig = { place: this.paths.add('/zookeeper/config'), allow: Right.read, deny: 0 };
   private readonly hidesPolicy = { place: this.paths.add(POLICY_PATH), allow: 0, deny: Right.all };
-  /** The znodes of quotas repeat names and sizes of the whole tree. */
+  /** Quota znodes reveal names and sizes from the entire tree. */
   private readonly hidesQuotas = { place: this.paths.add(QUOTA_ROOT), allow: 0, deny: Right.all };
-  /** Of a caller that is not admitted. */
+  /** The grants of a caller that is not admitted. */
   readonly noGrants: Grants;
 
   private constructor(
     document: AccessPolicy,
-    /** Of the write that made it. */
+    /** zxid of the write that set this policy. */
     readonly zxid: number,
   ) {
     this.admitsAnonymous = document.anonymous;
@@ -44,18 +44,18 @@ export class Policy {
     this.noGrants = new Grants(this.paths, []);
   }
 
-  /** The policy in a znode's data, or its first mistake. */
+  /** Parses and validates a policy. Returns the policy or the first error message. */
   static of(data: Uint8Array, zxid: number): Policy | string {
     const document = decodePolicy(data);
     return typeof document === 'string' ? document : (mistakeOf(document) ?? new Policy(document, zxid));
   }
 
-  /** A denial alone lets nobody in. */
+  /** Returns true if the identity has a role or an allow rule. A deny rule alone does not admit it. */
   admits(identity: string): boolean {
     return this.rolesOf.has(identity) || this.rulesOf.get(identity)?.some(({ allow }) => allow !== 0) === true;
   }
 
-  /** All names under which rules concern a caller with these identities, its roles included. */
+  /** Returns all subjects, including roles, whose rules apply to a caller with these identities. */
   subjectsOf(identities: readonly string[], isAnonymous: boolean): string[] {
     const caller = new IdentitySet(identities);
     const blocks = this.blocks.filter((block) => caller.matches(block));
@@ -63,7 +63,7 @@ export class Policy {
     return [...new Set([...own, ...own.flatMap((subject) => this.rolesOf.get(subject) ?? [])])];
   }
 
-  /** Callers whom the same rules concern share them. */
+  /** Returns the grants for these subjects. Callers with the same applicable rules share one instance. */
   grantsOf(subjects: readonly string[]): Grants {
     const ruled = subjects.filter((subject) => this.rulesOf.has(subject));
     const key = ruled.join('\n');
@@ -79,7 +79,10 @@ export class Policy {
   }
 }
 
-/** A denial for a misspelt role or user would deny nothing, so both must exist. */
+/**
+ * Returns the first validation error, or null. Referenced users and roles must exist, because a deny rule with a misspelled name would
+ * silently deny nothing.
+ */
 function mistakeOf({ users, roles, rules }: AccessPolicy): string | null {
   const known = new Set([...users.flatMap(({ name }) => [`user:${name}`, `sasl:${name}`]), ...roles.map(({ name }) => `role:${name}`)]);
   const faultOf = (who: string): string | null => {

@@ -6,18 +6,18 @@ import type { Grants } from './grants';
 import { ADMIN, type Policy } from './policy';
 
 export interface RuledPrincipal extends Principal {
-  /** Null: no rule limits it. */
+  /** Null if no rules restrict this principal. */
   readonly grants: Grants | null;
   readonly identitySet: IdentitySet;
 }
 
 const NOBODY: readonly string[] = [];
-/** Of the identities by which principals are remembered, together. */
+/** Maximum total length of the keys in the principal cache. */
 const KEY_LENGTH_KEPT = 1024 * 1024;
 
-/** Callers as one policy, or none, sees them. All that is remembered here goes with that policy. */
+/** Resolves identities to principals under one policy, or none. The caches are discarded with that policy. */
 export class Principals {
-  /** Sessions and streams keep their lists of identities, so a list finds its principal without being read. */
+  /** Cache keyed by array identity. Sessions and streams reuse their identity arrays, so a lookup need not read them. */
   private readonly byList = new WeakMap<readonly string[], { readonly session: readonly string[]; readonly principal: RuledPrincipal }>();
   private readonly byText = new Map<string, RuledPrincipal>();
   private keyLength = 0;
@@ -29,7 +29,7 @@ export class Principals {
     this.last = principalOf(NOBODY, policy);
   }
 
-  /** Of a session's identities and those of the call beside them. Neither list may ever change. */
+  /** Returns the principal for a session's identities plus those of the call. Neither array may be modified afterwards. */
   of(session: readonly string[], caller: readonly string[]): RuledPrincipal {
     if (session !== this.lastSession || caller !== this.lastCaller) {
       this.last = this.lookUp(session, caller);
@@ -74,7 +74,7 @@ function principalOf(proofs: readonly string[], policy: Policy | null): RuledPri
     }
     if (!isLogin(proof)) {
       identities.add(proof);
-      // Any password makes a digest: it proves something only where the policy gives it a role or a grant.
+      // Any password produces a digest, so a digest authenticates the caller only if the policy gives it a role or a grant.
       if (/^(x509|spiffe|super):/.test(proof) || (proof.startsWith('digest:') && policy?.admits(proof) === true)) isAnonymous = false;
       continue;
     }

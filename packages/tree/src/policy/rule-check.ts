@@ -4,29 +4,32 @@ import { Field, NumberField } from '../memory/znode-columns';
 import type { ZnodeStore } from '../state/znode-store';
 import { Mark, VISIBLE, type Grants } from './grants';
 
-/** Beyond it a multi takes no further part: hidden things add work, but no bytes that another limit would count. */
+/**
+ * Limit on the work spent filtering hidden znodes, after which a multi's remaining parts are rejected. This work produces no bytes, so no
+ * other limit covers it.
+ */
 export const HIDING_STEPS_MAX = 500_000;
 const STEPS_OF_A_LOOKUP = 16;
 
-/** What a Stat may tell in the place of the truth: it is computed from visible children alone. */
+/** Replacement Stat fields, computed from the visible children only. */
 export interface StatMask {
-  /** False: nothing of the znode itself is shown. */
+  /** If false, none of the znode's own fields are revealed. */
   readonly isRead: boolean;
   readonly childCount: number;
   readonly pzxid: number;
 }
 
 /**
- * What the rules let the caller at hand do and see. They are asked for a missing znode too, so that no error tells whether
- * something hidden exists.
+ * Evaluates the access policy for the current caller. Missing znodes are checked too, so that an error code never reveals whether a hidden
+ * znode exists.
  */
 export class RuleCheck {
-  /** One of the paths asked about since `begin` has something to hide. While it is false, Stats and lists are given as they are. */
+  /** True if a path checked since `begin` is unreadable or has hidden descendants. While false, Stats and child lists need no filtering. */
   mayHide = false;
-  /** What hiding has cost since `begin`, in rows. Equal on all replicas. */
+  /** Work spent on filtering since `begin`, in rows. Deterministic across replicas. */
   steps = 0;
   private grants: Grants | null = null;
-  /** The visible children that the walk at hand has not passed, oldest first. */
+  /** The visible children that the current iteration has not reached yet, oldest first. */
   private ways: number[] | null = null;
 
   constructor(private readonly store: ZnodeStore) {}
@@ -37,7 +40,7 @@ export class RuleCheck {
     this.steps = 0;
   }
 
-  /** Bits of `Right` and `Mark` for the path bytes[start, end). */
+  /** Returns the `Permission` and `SubtreeFlag` bits for the path bytes[start, end). */
   at(bytes: Uint8Array, start: number, end: number): number {
     return this.grants === null ? Right.all : this.noted(this.grants.at(bytes, start, end));
   }
@@ -47,7 +50,7 @@ export class RuleCheck {
     return bits;
   }
 
-  /** One of the bits in `right` is enough. */
+  /** Returns true if the policy grants any of the bits in `right`. */
   allows(bytes: Uint8Array, start: number, end: number, right: number): boolean {
     return this.grants === null || (this.at(bytes, start, end) & right) !== 0;
   }
@@ -68,7 +71,7 @@ export class RuleCheck {
     return spot;
   }
 
-  /** Begins a walk over siblings: this child or the next that the caller may see; 0 for none. Their parent was asked about. */
+  /** Starts iterating over siblings. Returns `child` or the next visible sibling, or 0. The parent must have been checked first. */
   firstVisible(child: number): number {
     this.ways = null;
     return this.visibleFrom(child);
@@ -82,7 +85,7 @@ export class RuleCheck {
     const { columns } = this.store;
     let row = child;
     for (; this.mayHide && row !== 0 && !this.allowsRow(row, VISIBLE); row = columns.get(row, Field.nextSibling)) {
-      // Below a readable parent each hidden child has a rule of its own. Below another one there may be millions.
+      // Under a readable parent, each hidden child has its own rule. Under an unreadable parent, millions of children may be hidden.
       const parent = columns.get(row, Field.parent);
       if (!this.allowsRow(parent, Right.read)) return this.wayAfter(parent, row);
       this.steps += 1;
@@ -90,7 +93,7 @@ export class RuleCheck {
     return row;
   }
 
-  /** The next sibling behind a hidden one, found from the rules. */
+  /** Finds the next visible sibling after a hidden one from the rules, without scanning the siblings. */
   private wayAfter(parent: number, hidden: number): number {
     const { columns } = this.store;
     const byAge = (one: number, other: number): number =>
@@ -102,14 +105,14 @@ export class RuleCheck {
     return next ?? 0;
   }
 
-  /** Of a znode that may be read. */
+  /** Counts the visible descendants of a readable znode. */
   visibleDescendants(row: number): number {
     const { columns } = this.store;
     const hidden = this.mayHide ? this.rowsOf(this.exceptionsBelow(row, true)) : [];
     return hidden.reduce((count, each) => count - 1 - columns.get(each, Field.descendants), columns.get(row, Field.descendants));
   }
 
-  /** Null: the Stat is shown as it is. That depends on the rules alone, not on which hidden children exist. */
+  /** Returns null if the Stat needs no masking. That depends only on the rules, not on which hidden children exist. */
   statMask(row: number): StatMask | null {
     const { columns } = this.store;
     const isRead = this.allowsRow(row, Right.read);

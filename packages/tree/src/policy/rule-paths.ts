@@ -1,27 +1,27 @@
 import { utf8Bytes } from '../memory/utf8';
 
 const SLASH = 0x2f;
-/** The words of a node of the trie. `place`: the number of the path that ends here; 0 for none. */
+/** Word layout of a trie node. `pathIndex` is the index of the rule path that ends at the node, or 0. */
 const Node = { byte: 0, firstChild: 1, nextSibling: 2, place: 3, words: 4 } as const;
 
-/** A path that a rule names, or one above it. */
+/** A path named by a rule, or an ancestor of such a path. */
 export interface Place {
   readonly path: string;
-  /** Lower than its own number; the root, 0, is its own parent. */
+  /** Index of the parent, always lower than this path's index. The root, 0, is its own parent. */
   readonly parent: number;
   readonly children: number[];
 }
 
-/** The paths of all rules, as a trie of bytes: a request's path is looked up without a string or a hash, however many rules there are. */
+/** A byte trie of all rule paths. A lookup needs no string or hash, regardless of the number of rules. */
 export class RulePaths {
   readonly places: Place[] = [{ path: '/', parent: 0, children: [] }];
-  /** Of the last `find`: the path is the place itself, and not below it. */
+  /** True if the last `find` matched a rule path exactly rather than as an ancestor. */
   isExact = false;
   private readonly numbers = new Map([['/', 0]]);
   private nodes = new Int32Array(1024);
   private used: number = Node.words;
 
-  /** The number of a valid path, which is added with all above it. */
+  /** Adds a valid path and its ancestors, and returns the path's index. */
   add(path: string): number {
     const known = this.numbers.get(path);
     if (known !== undefined) return known;
@@ -35,7 +35,7 @@ export class RulePaths {
     return number;
   }
 
-  /** The lowest place at or above the path bytes[start, end). */
+  /** Returns the index of the deepest rule path that is bytes[start, end) or one of its ancestors. */
   find(bytes: Uint8Array, start: number, end: number): number {
     const { nodes } = this;
     let place = 0;

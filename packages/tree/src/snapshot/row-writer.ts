@@ -4,17 +4,17 @@ import { Field, NumberField } from '../memory/znode-columns';
 import type { ZnodeStore } from '../state/znode-store';
 import { NO_DATA_FLAG, RecordType } from './snapshot-format';
 
-/** What a record of a znode takes at most beside path and data; a copy may reach 15 bytes beyond its end. */
+/** Maximum size of a znode record without its path and data, including the 15 bytes by which a copy may overrun. */
 const FIXED_BYTES_MAX = 160;
-/** Above this a view and `set` are faster. */
+/** Above this size, `subarray` and `set` are faster than a word loop. */
 const WORD_COPY_BYTES_MAX = 512;
 
 /**
- * Records of a snapshot, with those of znodes written in one go: there may be millions, and most of a snapshot's time went into asking for room and into copying
- * byte by byte.
+ * A RecordWriter with a fast path for znode records. A snapshot may contain millions of them, so each needs only one capacity check and is
+ * copied by words.
  */
 export class RowWriter extends RecordWriter {
-  /** The same memory as `bytes`. */
+  /** A view of `bytes`. */
   private view = new DataView(this.bytes.buffer);
   private viewed = this.bytes;
 
@@ -28,7 +28,7 @@ export class RowWriter extends RecordWriter {
     const { bytes, view } = this;
     let at = this.length;
     bytes[at] = RecordType.znode;
-    // Below the level of the format that has the flag there are no such rows.
+    // Null data cannot exist at feature levels whose snapshot format lacks this flag.
     bytes[at + 1] = (words[base + Field.kind] ?? 0) | (columns.hasNoData(row) ? NO_DATA_FLAG : 0);
     at = writeVarint(bytes, at + 2, pathLength);
     this.copy(arena, (words[base + Field.pathRef] ?? 0) >>> 0, pathLength, at);

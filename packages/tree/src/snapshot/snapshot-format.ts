@@ -2,20 +2,23 @@ import { Feature } from '../feature-level';
 import { RecordReader } from '../memory/record-codec';
 
 /**
- * The bytes of a snapshot (DESIGN.md): chunks, each a whole number of records, each record a type byte and fields in a
- * fixed order, written as `record-codec.ts` has it.
+ * The snapshot format (see DESIGN.md). A snapshot is a sequence of chunks that contain complete records. Each record is a type byte
+ * followed by fields in a fixed order, encoded by `record-codec.ts`.
  */
 
 /**
- * The first released format; that of a state in which a znode may have no data at all; and the same records under another number, so that a version
- * which would ignore the access policy refuses them. From `clockOffset` on, the header ends with the clock offsets.
+ * Snapshot format versions.
+ * - `first`: the first release.
+ * - `absentData`: adds null data.
+ * - `accessPolicy`: the same records, with a new number so that versions that would ignore the access policy reject the snapshot.
+ * - `clockOffset`: the header ends with the clock offsets.
  */
 export const SnapshotFormat = { first: 3, absentData: 4, accessPolicy: 5, clockOffset: 6 } as const;
 
-/** Of a znode's kind, from the format `absentData` on: it has no data at all. */
+/** Flag in a znode's kind byte that marks null data, from format `absentData` on. */
 export const NO_DATA_FLAG = 0x80;
 
-/** What a snapshot is written in at this replicated feature level. */
+/** Returns the snapshot format to write at a feature level. */
 export function snapshotFormatAt(featureLevel: number): number {
   if (featureLevel >= Feature.clockOffset) return SnapshotFormat.clockOffset;
   if (featureLevel >= Feature.accessPolicy) return SnapshotFormat.accessPolicy;
@@ -26,17 +29,22 @@ export function isKnownFormat(format: number): boolean {
   return format >= SnapshotFormat.first && format <= SnapshotFormat.clockOffset;
 }
 
-/** Every format begins like this one, with the header's type and the format's number: so each version knows what it cannot read. */
+/**
+ * The snapshot has an unsupported format. Every format starts with the header type and the format number, so any version can detect this.
+ */
 export class OtherSnapshotFormat extends Error {
   constructor(readonly format: number) {
     super(`it is of format ${format}, and this version of Grove reads formats ${SnapshotFormat.first} to ${SnapshotFormat.clockOffset}`);
   }
 }
 
-/** The first record is the header, the last one the end; history records come in their own order; otherwise the order is free. */
+/** The header comes first and the end record last. History records are in history order, and other records may come in any order. */
 export const RecordType = { header: 1, history: 2, session: 3, znode: 4, end: 5, acl: 6, requestId: 7 } as const;
 
-/** Why this first chunk of a snapshot cannot be read here; null where this version knows its format, or it says none. */
+/**
+ * Returns an error if a snapshot's first chunk declares an unsupported format. Returns null if the format is supported or cannot be
+ * determined.
+ */
 export function otherFormatOf(firstChunk: Uint8Array): OtherSnapshotFormat | null {
   const reader = new RecordReader(firstChunk);
   try {
@@ -48,7 +56,7 @@ export function otherFormatOf(firstChunk: Uint8Array): OtherSnapshotFormat | nul
   }
 }
 
-/** What the header says first, in every format that this version knows. */
+/** The leading header fields, common to all supported formats. */
 export interface SnapshotSummary {
   readonly format: number;
   readonly zxid: number;
@@ -58,7 +66,7 @@ export interface SnapshotSummary {
   readonly sessions: number;
 }
 
-/** Behind the header's type. Throws OtherSnapshotFormat. */
+/** Reads the summary that follows the header's type byte. Throws UnsupportedSnapshotFormatError. */
 export function readSummary(reader: RecordReader): SnapshotSummary {
   const format = reader.varint();
   if (!isKnownFormat(format)) throw new OtherSnapshotFormat(format);
@@ -72,7 +80,7 @@ export function readSummary(reader: RecordReader): SnapshotSummary {
   };
 }
 
-/** Of a snapshot whose first chunk this is; null where it does not begin with a header that this version knows. */
+/** Returns the summary from a snapshot's first chunk, or null if the chunk does not start with a supported header. */
 export function summaryOf(firstChunk: Uint8Array): SnapshotSummary | null {
   const reader = new RecordReader(firstChunk);
   try {

@@ -12,20 +12,20 @@ import { RowWriter } from './row-writer';
 import { RecordType, snapshotFormatAt } from './snapshot-format';
 
 /**
- * A snapshot keeps so much of the history, by its count: some 80,000 changes. Who resumes behind a restart of this replica was a moment
- * behind the end of the log, and what the log has after the snapshot comes on top (DESIGN.md, "Snapshots").
+ * Amount of change history kept in a snapshot: about 80,000 changes. That is enough for clients that resume after a restart of this
+ * replica, since they were nearly up to date and replaying the log adds more history (see DESIGN.md, "Snapshots").
  */
 export const SNAPSHOT_HISTORY_BYTES = 4 * 1024 * 1024;
 
-/** Copied-aside records are sealed into buffers of about this size. */
+/** Copy-on-write records are collected in buffers of about this size. */
 const ASIDE_BYTES = 64 * 1024;
 
 /**
- * A snapshot of the state at one zxid, written while the state goes on changing.
+ * Writes a snapshot of the state at one zxid while the state keeps changing.
  *
- * The cursor passes all sessions, then all rows. What it has not passed and is about to change or to vanish is
- * copied aside first, once; what came into being later is marked and passed over. The history's segments never change and
- * are simply kept; header, origins and checkpoints are small and are written at once.
+ * A cursor visits all sessions, then all rows. An unvisited item is copied once before it is changed or deleted (copy-on-write). Items
+ * created after the snapshot began are marked and skipped. History segments are immutable and are simply retained. The header, origins and
+ * checkpoints are small and are encoded immediately.
  */
 export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
   readonly zxid: number;
@@ -41,12 +41,15 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
   private requestIdSegment = 0;
   private readonly sessions: IterableIterator<Session>;
   private sessionsPassed = false;
-  /** Rows below this have been passed. */
+  /** Rows below this have been visited. */
   private rowCursor = 1;
-  /** Rows from here on were made after the snapshot began. */
+  /** Rows from here on were allocated after the snapshot began. */
   private readonly rowLimit: number;
 
-  /** Lists of lower numbers have been written; those from the limit on were made later. Lists without users are kept until the end. */
+  /**
+   * ACLs below the cursor have been written, and those from the limit on were created later. Unreferenced ACLs are retained until the
+   * snapshot ends.
+   */
   private aclCursor = 1;
   private readonly aclLimit: number;
 
@@ -56,7 +59,7 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
   private sealedAsideBytes = 0;
   private phase: 'header' | 'acls' | 'history' | 'requestIds' | 'sessions' | 'rows' | 'done' = 'header';
 
-  /** `number` tells this snapshot's marks from those of others; `ended` is called once. */
+  /** `number` distinguishes this snapshot's marks from those of others. `ended` is called exactly once. */
   constructor(
     private readonly state: TreeState,
     private readonly number: number,
@@ -168,7 +171,10 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
     }
   }
 
-  /** Before what names them, so that the loader need not hash anything twice: what is copied aside meanwhile waits. */
+  /**
+   * Writes the ACLs before any record that refers to them, so that the loader hashes each row only once. Copy-on-write records wait until
+   * this is done.
+   */
   private writeAcls(maxBytes: number): void {
     const { acls } = this.state.store;
     const out = this.out;
@@ -266,7 +272,7 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
     }
   }
 
-  /** Sealed buffers have all gone out by calls of their own: none can have been added within this one. */
+  /** Earlier calls have returned all sealed buffers, and none can be added during this call. */
   private writeEnd(): void {
     this.out.raw(this.aside.bytes, this.aside.length);
     this.out.byte(RecordType.end);

@@ -7,8 +7,8 @@ import { hashAnswer } from '../state/stored-answers';
 import { ROOT_ROW, type TreeState } from '../state/tree-state';
 
 /**
- * The digest computed from nothing but the stored bytes and fields, and a check of every link on the way: a broken one
- * throws an Error that names the znode. Slow; for tests.
+ * Recomputes the digest from the stored bytes and fields, and verifies every link and counter. Throws an Error that names the inconsistent
+ * znode. Slow, and intended for tests.
  */
 export function recomputeDigest(state: TreeState): string {
   const sum = new DigestSum();

@@ -11,13 +11,13 @@ import { RESERVED_PATHS, ROOT_ROW, TreeState } from '../state/tree-state';
 import type { TreeOptions } from '../types';
 import { RecordType, NO_DATA_FLAG, SnapshotFormat, readSummary } from './snapshot-format';
 
-/** A header may say anything: beyond so many the index grows as rows come. */
+/** Limit on index preallocation, since the header is not yet verified. Beyond it, the index grows on demand. */
 const RESERVED_ROWS_MAX = 1 << 23;
 
-/** Children that one call of `settle` puts in order, but for the last parent's: some milliseconds. */
+/** Approximate number of children sorted per `settle` call, which takes a few milliseconds. */
 const SETTLED_CHILDREN = 10_000;
 
-/** More lists than there can be znodes and records: a damaged number must not ask for memory. */
+/** Upper bound on ACL IDs, so that a corrupt ID cannot cause a huge allocation. */
 const ACL_NUMBER_MAX = 1 << 24;
 
 interface Header {
@@ -28,14 +28,14 @@ interface Header {
 }
 
 /**
- * While loading, `nextEphemeral` of a row that is no ephemeral counts the children that have been linked to it; nobody
- * reads the field of such a row until `finish`, which links container and TTL znodes by it.
+ * During loading, the `nextEphemeral` field of a non-ephemeral row counts the children linked to it so far. The field is otherwise unused
+ * until `finish` links container and TTL znodes through it.
  */
 const LINKED_CHILDREN = Field.nextEphemeral;
 
 /**
- * Builds the state from a snapshot's chunks, each znode linked as it comes: a parent that has not come yet is a
- * placeholder until then. All hashes are computed anew from the bytes, so that the digest proves the load.
+ * Builds the state from a snapshot's chunks. Each znode is linked on arrival, with a placeholder for a parent that has not arrived yet. All
+ * hashes are recomputed from the loaded bytes, so a matching digest verifies the load.
  */
 export class StateLoader {
   private readonly state: TreeState;
@@ -46,27 +46,27 @@ export class StateLoader {
   private ended = false;
   private placeholders = 0;
   private firstUnindexed = ROOT_ROW;
-  /** Rows whose linked children are not as many as their record says. */
+  /** Number of rows whose linked children differ from their recorded child count. */
   private incompleteParents = 0;
   private readonly ephemerals: number[] = [];
   private readonly reapable: number[] = [];
-  /** Rows whose children did not come in the order of their creation. */
+  /** Rows whose children arrived out of creation order. */
   private readonly unsortedParents = new Set<number>();
-  /** Their hashes lack the list's. */
+  /** Rows that arrived before their ACL and must be rehashed. */
   private readonly rowsBeforeTheirAcl: number[] = [];
   private answerWords = new Int32Array(1024);
-  /** The parent of the row before: siblings mostly come one after the other. */
+  /** The previous row's parent. Siblings usually arrive consecutively. */
   private lastParent = ROOT_ROW;
-  /** Where the path of the row before begins in the chunk; −1 where the next one is not compared with it. */
+  /** Offset of the previous row's path in the chunk, or -1 if it cannot be used for comparison. */
   private lastPathStart = -1;
-  /** Children of the last parent that it and those above it have not been told of, with what is below them and their bytes of data. */
+  /** Child, descendant and byte counts not yet added to `lastParent` and its ancestors. */
   private newChildren = 0;
   private newZnodes = 0;
   private newBytes = 0;
 
   constructor(protected readonly options: TreeOptions) {
     this.state = new TreeState(options, true);
-    // Where less history is kept than in the snapshot, records go again before the znodes come that use the same lists.
+    // Retain unreferenced ACLs. With a small history limit, history records may be evicted before the znodes that share their ACLs arrive.
     this.state.store.acls.keep();
     for (const path of RESERVED_PATHS) {
       const bytes = utf8Bytes(path);
@@ -79,7 +79,7 @@ export class StateLoader {
     this.addPart(chunk, 0, chunk.length);
   }
 
-  /** Takes the records of a chunk that begin from `start` on, about `bytes` of them, and answers where the next one begins: at the chunk's end none does. */
+  /** Loads about `bytes` bytes of records from offset `start`. Returns the offset of the next record, or the chunk length at the end. */
   addPart(chunk: Uint8Array, start: number, bytes: number): number {
     const reader = new RecordReader(chunk);
     reader.position = start;
@@ -122,7 +122,7 @@ export class StateLoader {
     return reader.position;
   }
 
-  /** New rows enter the index together, so that the processor waits for many buckets at a time. */
+  /** Indexes the new rows in one batch, which lets the CPU overlap the cache misses. */
   private indexed(): PathIndex {
     const { columns, index } = this.state.store;
     index.insertAll(this.firstUnindexed, columns.rowLimit);
@@ -131,7 +131,8 @@ export class StateLoader {
   }
 
   /**
-   * Behind the last chunk: does a part of what `finish` has to do, so that it takes no long turn. True: all that can be done in parts is done.
+   * Does part of the work of `finish` after the last chunk, to avoid blocking the event loop. Returns true once no incremental work is
+   * left.
    */
   settle(): boolean {
     const { columns } = this.state.store;
@@ -147,7 +148,7 @@ export class StateLoader {
     return true;
   }
 
-  /** Proves the digest; throws an Error that names what differs. */
+  /** Completes the load and verifies the counts and the digest. Throws an Error that names any mismatch. */
   finishState(zxid: number, digest: string): TreeState {
     const { state, header } = this;
     if (header === null || !this.ended) {
@@ -213,7 +214,7 @@ export class StateLoader {
     this.state.store.acls.restore(acl, reader.bytes, reader.blobStart, reader.blobEnd);
   }
 
-  /** A number of a list, which may come later. */
+  /** Reads an ACL ID. The ACL itself may arrive later. */
   private readAcl(reader: RecordReader): number {
     const acl = reader.varint();
     if (acl > ACL_NUMBER_MAX) {
@@ -268,7 +269,7 @@ export class StateLoader {
     const pathStart = reader.blobStart;
     const pathEnd = reader.blobEnd;
     const isSibling = this.scanPath(reader, pathStart, pathEnd);
-    // Without placeholders it can only be new, or there twice, which the digest tells: the index need not be asked.
+    // Skip the lookup if there are no placeholders: the path is either new or a duplicate, which the digest detects.
     let row = this.placeholders === 0 ? 0 : this.indexed().find(reader.bytes, pathStart, pathEnd, this.scan.hash);
     if (row === 0) {
       row = this.addPlaceholder(arena.store(reader.bytes, pathStart, pathEnd), pathEnd - pathStart, this.scan);
@@ -276,7 +277,7 @@ export class StateLoader {
       if (columns.get(row, Field.kind) !== RowKind.placeholder) {
         throw new Error(`znode ${readUtf8(reader.bytes, pathStart, pathEnd)} is in the snapshot twice`);
       }
-      // It may be above the last parent, or be it: from here on it has a parent of its own, which is told of all that is below.
+      // This row may be `lastParent` or its ancestor. Flush the pending counts before linking it, so that its parent gets the full totals.
       this.tellParent();
     }
     this.placeholders -= 1;
@@ -326,7 +327,7 @@ export class StateLoader {
     this.state.store.znodeCount += 1;
   }
 
-  /** True: the parent is that of the row before, for the paths are the same up to the last slash. */
+  /** Scans and validates a path. Returns true if it has the same parent as the previous row. */
   private scanPath(reader: RecordReader, start: number, end: number): boolean {
     const { scan } = this;
     const { bytes } = reader;
@@ -340,7 +341,7 @@ export class StateLoader {
     return mayBeSibling && scan.parentEnd - start === parentLength;
   }
 
-  /** The last parent becomes that of the scanned path: a placeholder where it has not come yet. */
+  /** Sets `lastParent` to the parent of the scanned path, creating a placeholder if that parent has not arrived yet. */
   private enterParent(bytes: Uint8Array, pathStart: number): void {
     const { parentEnd, parentHash } = this.scan;
     const { arena } = this.state.store;
@@ -355,7 +356,7 @@ export class StateLoader {
     }
   }
 
-  /** First among the children of the last parent, which is told of it with its siblings. */
+  /** Links the row as the first child of `lastParent`. The parent's counts are updated later, once per run of siblings. */
   private linkToParent(row: number): void {
     const { columns } = this.state.store;
     const parent = this.lastParent;
@@ -376,10 +377,7 @@ export class StateLoader {
     this.newBytes += (words[base + Field.dataLength] ?? 0) + columns.getNumber(row, NumberField.dataBelow);
   }
 
-  /**
-   * The last parent counts its new children, and those above it what is new below them: once for a run of siblings. To be called before
-   * any of these rows is linked itself.
-   */
+  /** Adds the pending counts to `lastParent` and its ancestors. Must be called before any of those rows is linked itself. */
   private tellParent(): void {
     if (this.newChildren === 0) {
       return;
@@ -395,7 +393,7 @@ export class StateLoader {
     this.newBytes = 0;
   }
 
-  /** Counts a row among the incomplete ones (`change` 1) or takes it out (−1), where it is one. */
+  /** Adds `change` (1 or -1) to `incompleteParents` if the row's children are incomplete. */
   private noteCompleteness(row: number, change: number): void {
     const { columns } = this.state.store;
     if (columns.get(row, Field.kind) !== RowKind.placeholder && columns.get(row, LINKED_CHILDREN) !== columns.get(row, Field.childCount)) {
@@ -417,7 +415,7 @@ export class StateLoader {
     return row;
   }
 
-  /** Rows come in any order; an owner's list is in the order of creation. */
+  /** Links each session's ephemeral znodes in creation order, since rows arrive in any order. */
   private linkEphemerals(): void {
     const { store } = this.state;
     const { columns } = store;
@@ -446,7 +444,7 @@ export class StateLoader {
   }
 }
 
-/** Whether so many bytes from either place on are the same, and are there. */
+/** Returns true if the `length` bytes at the two offsets are equal. */
 function sameBytes({ bytes, view }: RecordReader, one: number, other: number, length: number): boolean {
   let at = 0;
   for (; at + 4 <= length; at += 4) {

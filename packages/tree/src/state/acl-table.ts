@@ -5,16 +5,15 @@ import { readUtf8 } from '../memory/utf8';
 import { parseAnyIdentity, type AclIdentity } from './identity';
 
 /**
- * Every access control list that is in use, once, under a number: the znodes of one list share it, and so do the change records
- * that still know it. 0 is the open list (everybody everything), which is kept nowhere.
+ * Interns ACLs. Each distinct ACL is stored once under an ID and is reference counted by the znodes and change records that use it. ID 0 is
+ * the open ACL (`world:anyone`, all permissions) and is not stored.
  *
- * A list's bytes are its entries, one behind the other: rights (1 byte), length of the identity (2 bytes, little-endian), `scheme:id`
- * in UTF-8. Its number is this replica's own: the digest gets a hash of the bytes. Users are counted, and the last one's leaving frees the
- * list, so that memory follows what is in use and not what has ever been. Bytes lie in the arena, the rest in chunks of words; the
- * index is the path index's linear hashing, so that nothing is ever copied to grow.
+ * An ACL is encoded as a sequence of entries: permissions (1 byte), identity length (2 bytes, little-endian) and `scheme:id` in UTF-8. IDs
+ * are local to a replica, so the digest uses a hash of the bytes. The bytes are stored in the arena and the metadata in chunks. The index
+ * uses linear hashing like PathIndex, so growth copies nothing.
  */
 
-/** The most entries of one list, after `auth` is expanded, and its most bytes as above. */
+/** Limits on one ACL after `auth` is expanded: number of entries and encoded size. */
 export const ACL_ENTRIES_MAX = 256;
 export const ACL_BYTES_MAX = 32 * 1024;
 
@@ -23,21 +22,23 @@ const CHUNK_BITS = 12;
 const CHUNK_MASK = (1 << CHUNK_BITS) - 1;
 const STRIDE = 5;
 const Word = { bytesRef: 0, length: 1, hash: 2, users: 3, next: 4 } as const;
-/** Lists decoded for checks, and the bytes that they were decoded from; a bound, not a hit rate: few lists are in use at a time. */
+/**
+ * Limits on the cache of decoded ACLs: number of ACLs and total encoded size. They only bound memory, since few ACLs are in use at a time.
+ */
 const DECODED_MAX = 4096;
 export const DECODED_BYTES_MAX = 4 * 1024 * 1024;
 
 export interface AclEntry extends AclIdentity {
-  /** The sum of rights. */
+  /** Permission bits. */
   readonly rights: number;
 }
 
 const NO_ENTRIES: readonly AclEntry[] = [];
 
 export class AclTable {
-  /** Lists in use, the open one not counted. */
+  /** Number of stored ACLs, excluding the open ACL. */
   size = 0;
-  /** References below this have been used at some time. */
+  /** One more than the highest ID ever allocated. */
   limit = 1;
 
   private readonly chunks: Int32Array[] = [];
@@ -45,14 +46,14 @@ export class AclTable {
   private readonly heads: Int32Array[] = [new Int32Array(1 << CHUNK_BITS)];
   private levelMask = 255;
   private buckets = 256;
-  /** Lists without users that a snapshot still has to write; null while there is none. */
+  /** Unreferenced ACLs retained for a snapshot in progress, or null if there is no snapshot. */
   private kept: number[] | null = null;
   private readonly decoded = new Map<number, readonly AclEntry[]>();
   private decodedFromBytes = 0;
 
   constructor(private readonly arena: ByteArena) {}
 
-  /** The list bytes[0, length), made if it is new, with one user more. */
+  /** Returns the ID of the ACL bytes[0, length), storing it if it is new, and increments its reference count. */
   intern(bytes: Uint8Array, length: number): number {
     const hash = hashOf(bytes, 0, length);
     for (let ref = this.headOf(this.bucketOf(hash)); ref !== 0; ref = this.get(ref, Word.next)) {
@@ -92,17 +93,17 @@ export class AclTable {
     }
   }
 
-  /** What stands for the list in the digest: equal for equal lists, on every replica. */
+  /** Returns the ACL's hash for the digest. Equal ACLs have equal hashes on every replica. */
   hash(ref: number): number {
     return this.get(ref, Word.hash);
   }
 
-  /** Bytes of the list. */
+  /** Returns the ACL's encoded size in bytes. */
   length(ref: number): number {
     return this.get(ref, Word.length);
   }
 
-  /** The hash from the bytes alone, for audits. */
+  /** Recomputes the hash from the stored bytes, for audits. */
   recomputeHash(ref: number): number {
     const bytesRef = this.get(ref, Word.bytesRef) >>> 0;
     const start = this.arena.offsetOf(bytesRef);
@@ -113,19 +114,19 @@ export class AclTable {
     return ref > 0 && ref < this.limit ? this.get(ref, Word.users) : 0;
   }
 
-  /** Whether the number stands for a list. */
+  /** Returns true if an ACL with this ID exists. */
   has(ref: number): boolean {
     return ref > 0 && ref < this.limit && this.get(ref, Word.length) !== 0;
   }
 
-  /** Calls with the list's bytes [start, end). */
+  /** Calls `visit` with the ACL's encoded bytes [start, end). */
   bytes(ref: number, visit: (bytes: Uint8Array, start: number, end: number) => void): void {
     const bytesRef = this.get(ref, Word.bytesRef) >>> 0;
     const start = this.arena.offsetOf(bytesRef);
     visit(this.arena.bytesOf(bytesRef), start, start + this.get(ref, Word.length));
   }
 
-  /** The list's entries. Not of the open list. */
+  /** Returns the decoded entries. Must not be called for the open ACL. */
   entries(ref: number): readonly AclEntry[] {
     const known = this.decoded.get(ref);
     if (known !== undefined) {
@@ -145,12 +146,12 @@ export class AclTable {
     return entries;
   }
 
-  /** Bytes of the lists that are held decoded. */
+  /** Total encoded size of the ACLs in the decode cache. */
   get decodedBytes(): number {
     return this.decodedFromBytes;
   }
 
-  /** Keeps lists without users until `letGo`, for a snapshot that reads them. */
+  /** Retains unreferenced ACLs until `unpin`, so that a snapshot can read them. */
   keep(): void {
     this.kept ??= [];
   }
@@ -159,27 +160,27 @@ export class AclTable {
     const kept = this.kept ?? [];
     this.kept = null;
     for (const ref of kept) {
-      // One that was used again and left again is here twice.
+      // An ACL that was reused and released again is listed twice.
       if (this.get(ref, Word.length) !== 0 && this.get(ref, Word.users) === 0) {
         this.drop(ref);
       }
     }
   }
 
-  /** Makes room for the numbers of a snapshot up to this one: its lists may come after what names them. */
+  /** Reserves all IDs up to `ref`, since an ACL may arrive in a snapshot after the records that refer to it. */
   reserve(ref: number): void {
     while (this.limit <= ref) {
       this.addRow();
     }
   }
 
-  /** A list of a snapshot, under the number that it had; users that came before it stay. */
+  /** Restores an ACL from a snapshot under its original ID, keeping any references already counted. */
   restore(ref: number, bytes: Uint8Array, start: number, end: number): void {
     this.reserve(ref);
     this.fill(ref, bytes, start, end, hashOf(bytes, start, end));
   }
 
-  /** After all `restore` and `retain`, with `keep` before them: numbers that stand for nothing are free. Throws where something names one of them. */
+  /** Ends a restore that began with `pin` and frees the unused IDs. Throws if a referenced ACL is missing. */
   finishRestore(): void {
     this.kept = null;
     this.free = 0;

@@ -1,9 +1,9 @@
 /**
- * Addresses of IPv4 and IPv6 and blocks of them, read character by character: one log entry may hold a quarter of a million in its lists, and
- * every replica reads them all in one turn.
+ * Parses IPv4 and IPv6 addresses and CIDR blocks. The parser is hand-written for speed: the ACLs in one log entry may contain 250,000
+ * addresses, and every replica parses them all synchronously.
  */
 
-/** Bits [0, bits) of an address: 4 bytes for IPv4, 16 for IPv6. */
+/** A CIDR block: the first `bits` bits of an address of 4 bytes (IPv4) or 16 bytes (IPv6). */
 export interface AddressBlock {
   readonly bytes: readonly number[];
   readonly bits: number;
@@ -11,7 +11,7 @@ export interface AddressBlock {
 
 const V4_BYTES = 4;
 const V6_BYTES = 16;
-/** ::ffff:0:0/96, IPv4 mapped into IPv6. */
+/** Prefix length of IPv4-mapped IPv6 addresses (::ffff:0:0/96). */
 const MAPPED_PREFIX_BITS = 96;
 
 const DOT = 0x2e;
@@ -22,7 +22,7 @@ const LOWER_CASE_BIT = 0x20;
 const LOWER_A = 0x61;
 const LOWER_F = 0x66;
 
-/** An address, or `address/bits`; an IPv4 address mapped into IPv6 is one of IPv4. Null where it is neither. */
+/** Parses `address` or `address/bits`, or returns null. An IPv4-mapped IPv6 address is treated as IPv4. */
 export function parseBlock(text: string): AddressBlock | null {
   const slash = text.indexOf('/');
   const end = slash < 0 ? text.length : slash;
@@ -39,7 +39,7 @@ export function parseBlock(text: string): AddressBlock | null {
     : { bytes, bits };
 }
 
-/** Whether every address of `inner` is in `outer`. */
+/** Returns true if every address of `inner` is in `outer`. */
 export function contains(outer: AddressBlock, inner: AddressBlock): boolean {
   if (outer.bytes.length !== inner.bytes.length || inner.bits < outer.bits) {
     return false;
@@ -65,7 +65,7 @@ function isMapped(bytes: readonly number[]): boolean {
   return true;
 }
 
-/** One to three digits, at most `max`; −1 otherwise. */
+/** Parses one to three digits. Returns -1 if they are invalid or exceed `max`. */
 function decimal(text: string, start: number, end: number, max: number): number {
   if (end === start || end - start > 3) {
     return -1;
@@ -97,10 +97,10 @@ function parseV4(text: string, start: number, end: number): number[] | null {
   return bytes.length === V4_BYTES ? bytes : null;
 }
 
-/** Groups of four hexadecimal digits, the last four bytes perhaps as IPv4. A zone is refused: it names an interface of one machine. */
+/** Parses an IPv6 address, which may end in IPv4 notation. Zone IDs are rejected because they are specific to one machine. */
 function parseV6(text: string, end: number): number[] | null {
   const bytes: number[] = [];
-  // Where `::` stands; −1 for nowhere.
+  // Byte position of `::`, or -1.
   let gap = -1;
   let at = 0;
   if (text.charCodeAt(0) === COLON && text.charCodeAt(1) === COLON && end >= 2) {
@@ -165,7 +165,7 @@ function parseV6(text: string, end: number): number[] | null {
   return whole;
 }
 
-/** The digit's value; −1 where it is none. */
+/** Returns the value of a hexadecimal digit, or -1. */
 function hexadecimal(code: number): number {
   if (code >= ZERO && code <= NINE) {
     return code - ZERO;

@@ -5,20 +5,21 @@ import type { ChangeKind, ChangeRecord, HistoryApi } from '../types';
 import type { AclTable } from './acl-table';
 
 /**
- * What changed, oldest first: zxid, ordinal within it, kind, path, the access control lists of the znode and of its parent as they were at
- * the change, and the part of the entry that holds the value. The log's commands cannot be replayed into this without the state of their time.
+ * The recent changes, oldest first. A record holds the zxid, ordinal, kind and path of a change, the ACLs of the znode and its parent at
+ * that time, and the part of the entry that contains the value. The log alone cannot provide this, because replaying a command needs the
+ * state at its zxid.
  *
- * Segments of some thousand records are filled one after the other and dropped from the front. A record never changes
- * once written, so a snapshot reads the segments that it found without copying anything aside.
+ * Records are appended to segments of a few thousand and dropped from the front. They are immutable, so a snapshot can read the segments
+ * without copying them.
  */
 
 const SEGMENT_RECORDS = 4096;
 const SEGMENT_PATH_BYTES = 128 * 1024;
-/** What a record counts besides its path. */
+/** Bytes charged per record in addition to its path. */
 const RECORD_BYTES = 32;
 
 const KINDS: readonly ChangeKind[] = ['created', 'deleted', 'dataChanged', 'aclChanged'];
-/** Numbers of the kinds in the columns and in snapshots. */
+/** Numeric codes of the change kinds, in memory and in snapshots. */
 export const ChangeNumber = { created: 0, deleted: 1, dataChanged: 2, aclChanged: 3 } as const;
 
 export class HistorySegment {
@@ -26,7 +27,7 @@ export class HistorySegment {
   readonly ordinals = new Int32Array(SEGMENT_RECORDS);
   readonly kinds = new Uint8Array(SEGMENT_RECORDS);
   readonly parts = new Int32Array(SEGMENT_RECORDS);
-  /** Numbers of the lists that held at the change: of the znode, and of its parent. A record held is a user of them. */
+  /** ACL IDs of the znode and its parent at the time of the change. Each retained record holds a reference to both. */
   readonly aclRefs = new Int32Array(SEGMENT_RECORDS);
   readonly parentAclRefs = new Int32Array(SEGMENT_RECORDS);
   readonly pathEnds = new Int32Array(SEGMENT_RECORDS);
@@ -53,7 +54,7 @@ export class HistorySegment {
   }
 }
 
-/** The positions [start, end); of the zxids from firstZxid on, all changes are among them. */
+/** The history positions [start, end), which include every change from `firstZxid` on. */
 export interface HistoryTail {
   readonly segments: readonly HistorySegment[];
   readonly start: number;
@@ -65,7 +66,7 @@ export class ChangeHistory implements HistoryApi {
   oldestPosition = 0;
   nextPosition = 0;
   firstZxid = 1;
-  /** Path bytes and RECORD_BYTES for each record held. */
+  /** Total size of the retained records: their path bytes plus RECORD_BYTES each. */
   heldBytes = 0;
 
   private segments: HistorySegment[] = [];
@@ -140,7 +141,9 @@ export class ChangeHistory implements HistoryApi {
     return low;
   }
 
-  /** The newest segments as they are now that have `maxBytes` together, at least one of those that are held: what a snapshot keeps. */
+  /**
+   * Returns the newest segments that add up to at least `maxBytes`, or all of them if the history is smaller. A snapshot stores this tail.
+   */
   tail(maxBytes: number): HistoryTail {
     let first = this.segments.length;
     let bytes = 0;
@@ -159,7 +162,7 @@ export class ChangeHistory implements HistoryApi {
     return { segments: this.segments.slice(first), start: start.firstPosition, end: this.nextPosition, firstZxid };
   }
 
-  /** Calls with the number of each list that a record uses, once for each use. */
+  /** Calls `visit` once for each ACL reference held by a record. */
   forEachAcl(visit: (acl: number) => void): void {
     for (let position = this.oldestPosition; position < this.nextPosition; position += 1) {
       const { acl, parentAcl } = this.at(position);
@@ -181,9 +184,9 @@ export class ChangeHistory implements HistoryApi {
     while (this.oldestPosition < first) this.dropOldest();
   }
 
-  /** Returns the oldest position from which the ACLs that nothing but records references take at most `maxAclBytes`. */
+  /** Returns the oldest position from which the ACLs referenced only by history records take at most `maxAclBytes`. */
   private firstPositionWithin(maxAclBytes: number): number {
-    // In order of their newest record, newest first.
+    // ACL usage, ordered by most recent reference first.
     const uses = new Map<number, { count: number; readonly lastPosition: number }>();
     const count = (acl: number, position: number): void => {
       if (acl === 0) return;
@@ -205,13 +208,13 @@ export class ChangeHistory implements HistoryApi {
     return this.oldestPosition;
   }
 
-  /** Nothing is held of what was before this zxid. */
+  /** Drops all records. The history restarts at `firstZxid`. */
   forgetAll(firstZxid: number): void {
     while (this.oldestPosition < this.nextPosition) this.dropOldest();
     this.firstZxid = firstZxid;
   }
 
-  /** Begins an empty history where another one's tail began. */
+  /** Starts an empty history at the position where a snapshot's history tail begins. */
   restoreStart(oldestPosition: number, firstZxid: number): void {
     this.segments = [];
     this.oldestPosition = oldestPosition;

@@ -1,7 +1,7 @@
 import type { RecordReader, RecordWriter } from '../memory/record-codec';
 import type { ItemHasher } from './digest';
 
-/** Beyond this many, the two oldest periods are merged. */
+/** Maximum number of periods. Beyond it, the two oldest are merged. */
 export const OFFSET_PERIODS_MAX = 1_024;
 
 interface Period {
@@ -11,15 +11,15 @@ interface Period {
 }
 
 /**
- * The differences between timestamps and log time, now and before each clock correction. They convert a znode's stored timestamp
- * into the current time scale, so a correction changes no znode and no znode's age. Replicated; empty below feature level 4.
+ * The offset between timestamps and log time, now and before each clock correction. The offsets convert a znode's stored timestamp to the
+ * current time scale, so a correction changes neither a znode nor its age. Replicated, and empty below feature level 4.
  */
 export class ClockOffsets {
   currentMs = 0;
   /** Oldest first. */
   private readonly periods: Period[] = [];
 
-  /** Entries from `zxid` on have this offset. */
+  /** Sets the offset for entries from `zxid` on. */
   set(zxid: number, offsetMs: number): void {
     if (offsetMs === this.currentMs) return;
     const { periods } = this;

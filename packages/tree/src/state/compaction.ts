@@ -1,21 +1,21 @@
 import { Field } from '../memory/znode-columns';
 import type { ZnodeStore } from './znode-store';
 
-/** Rows that one step looks at, and bytes that it moves: a millisecond or two. */
+/** Limits on the rows visited and bytes moved per step, which takes 1 to 2 ms. */
 const ROWS_PER_STEP = 20_000;
 const MOVED_BYTES_PER_STEP = 1024 * 1024;
-/** It begins where so much is free among what is used, and so large a part of that. */
+/** Compaction starts once fragmented free space reaches both this size and this fraction of the used space. */
 const FREE_BYTES_MIN = 16 * 1024 * 1024;
 const FREE_SHARE_MIN = 1 / 8;
 
 /**
- * Moves the paths and data of znodes together, so that the room that deletions left among them is good for data of any length. Without it a tree that was filled
- * with one length, thinned out and filled with another would take twice its memory.
+ * Defragments the arena by moving paths and data, so that space freed by deletions can hold values of any length. Otherwise a tree that is
+ * thinned out and refilled with values of another length could take twice the memory.
  *
- * Only references in rows change, which are this replica's own: to be called between two entries.
+ * Only local references in rows change. Steps must run between entries.
  */
 export class Compaction {
-  /** The next row to look at; 0: nothing is being moved. */
+  /** The next row to visit, or 0 if no compaction is in progress. */
   private row = 0;
 
   constructor(private readonly store: ZnodeStore) {}
