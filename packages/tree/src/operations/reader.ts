@@ -93,7 +93,7 @@ export class Reader {
       case OperationField.multiRead:
         return this.multiRead(buffer, caller.sessionId);
       default:
-        this.reason = 'not a read';
+        this.reason = 'the operation is not a read';
         return ErrorCode.UNIMPLEMENTED;
     }
   }
@@ -135,10 +135,10 @@ export class Reader {
       return encoder.childrenResult(field, row, this.listBytesMax) ? ErrorCode.OK : ErrorCode.LISTTOOLONG;
     }
     if (pageSize < 0) {
-      return this.badArguments('a page has at least one child');
+      return this.badArguments('the page size must not be negative');
     }
     if (operation.watch && pageTokenEnd > pageTokenStart) {
-      return this.badArguments('the watch is set with the first page');
+      return this.badArguments('a watch can only be set with the first page');
     }
     const fault = pages.encode(buffer, operation, row, encoder);
     this.rows = pages.rows;
@@ -152,7 +152,7 @@ export class Reader {
   /** Lists the session's ephemeral znodes whose paths start with the prefix. As in ZooKeeper, this is a plain string prefix. */
   private ephemerals(buffer: Uint8Array, operation: Operation, sessionId: number): number {
     if (sessionId === 0) {
-      return this.badArguments('ephemeral znodes belong to a session');
+      return this.badArguments('getEphemerals requires a session');
     }
     const session = this.state.sessions.get(sessionId);
     if (session === undefined) {

@@ -31,7 +31,7 @@ export class PolicyZnode {
     const start = arena.offsetOf(dataRef);
     const data = arena.bytesOf(dataRef).subarray(start, start + columns.get(row, Field.dataLength));
     const policy = Policy.of(data, columns.getNumber(row, NumberField.mzxid));
-    if (typeof policy === 'string') throw new Error(`the stored access policy is not valid: ${policy}`);
+    if (typeof policy === 'string') throw new Error(`the stored access policy is invalid: ${policy}`);
     this.set(row, policy);
   }
 

@@ -34,7 +34,7 @@ export function isKnownFormat(format: number): boolean {
  */
 export class OtherSnapshotFormat extends Error {
   constructor(readonly format: number) {
-    super(`it is of format ${format}, and this version of Grove reads formats ${SnapshotFormat.first} to ${SnapshotFormat.clockOffset}`);
+    super(`the snapshot has format ${format}, but this version of Grove reads only formats ${SnapshotFormat.first} to ${SnapshotFormat.clockOffset}`);
   }
 }
 

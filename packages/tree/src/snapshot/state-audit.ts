@@ -15,7 +15,7 @@ export function recomputeDigest(state: TreeState): string {
   const hasher = new ItemHasher();
   const znodes = auditZnodes(state, sum, hasher);
   if (znodes !== state.store.znodeCount) {
-    throw new Error(`${znodes} znodes are linked and ${state.store.znodeCount} are counted`);
+    throw new Error(`found ${znodes} znodes, but the stored count is ${state.store.znodeCount}`);
   }
   auditSessions(state, sum, hasher);
   state.requestIds.auditInto(sum, hasher);
@@ -50,7 +50,7 @@ function auditZnodes(state: TreeState, sum: DigestSum, hasher: ItemHasher): numb
     const valid = scan.scan(bytes, start, end, false);
     const parent = scan.parentEnd === start ? ROOT_ROW : index.find(bytes, start, scan.parentEnd, scan.parentHash);
     if (!valid || index.find(bytes, start, end, scan.hash) !== row || (row !== ROOT_ROW && parent !== record[Field.parent])) {
-      throw new Error(`the index is broken at ${path}`);
+      throw new Error(`the path index is inconsistent at ${path}`);
     }
     let children = 0;
     let descendants = 0;
@@ -58,10 +58,10 @@ function auditZnodes(state: TreeState, sum: DigestSum, hasher: ItemHasher): numb
     let previous = 0;
     for (let child = columns.get(row, Field.firstChild); child !== 0; child = columns.get(child, Field.nextSibling)) {
       if (columns.get(child, Field.parent) !== row || columns.get(child, Field.previousSibling) !== previous) {
-        throw new Error(`the list of children is broken below ${path}`);
+        throw new Error(`the child list of ${path} is inconsistent`);
       }
       if (previous !== 0 && compareCreation(columns, child, previous) >= 0) {
-        throw new Error(`the children of ${path} are not newest first`);
+        throw new Error(`the children of ${path} are not ordered newest first`);
       }
       previous = child;
       children += 1;
@@ -69,10 +69,10 @@ function auditZnodes(state: TreeState, sum: DigestSum, hasher: ItemHasher): numb
       dataBelow += columns.get(child, Field.dataLength) + columns.getNumber(child, NumberField.dataBelow);
     }
     if (descendants !== record[Field.descendants]) {
-      throw new Error(`${descendants} znodes are below ${path} and ${record[Field.descendants]} are counted`);
+      throw new Error(`found ${descendants} descendants of ${path}, but the stored count is ${record[Field.descendants]}`);
     }
     if (dataBelow !== columns.getNumber(row, NumberField.dataBelow)) {
-      throw new Error(`${dataBelow} bytes are below ${path} and ${columns.getNumber(row, NumberField.dataBelow)} are counted`);
+      throw new Error(`found ${dataBelow} bytes of data below ${path}, but the stored count is ${columns.getNumber(row, NumberField.dataBelow)}`);
     }
     record[Field.pathHash] = scan.hash;
     record[Field.pathHashSecond] = scan.hashSecond;
@@ -92,7 +92,7 @@ function auditZnodes(state: TreeState, sum: DigestSum, hasher: ItemHasher): numb
     const acl = record[Field.acl] ?? 0;
     if (acl !== 0) {
       if (!acls.has(acl)) {
-        throw new Error(`the access control list ${acl} of ${path} is not there`);
+        throw new Error(`ACL ${acl} of ${path} does not exist`);
       }
       users.set(acl, (users.get(acl) ?? 0) + 1);
       hasher.word(acls.recomputeHash(acl));
@@ -102,7 +102,7 @@ function auditZnodes(state: TreeState, sum: DigestSum, hasher: ItemHasher): numb
   }
   for (let acl = 1; acl < acls.limit; acl += 1) {
     if (acls.users(acl) !== (users.get(acl) ?? 0)) {
-      throw new Error(`access control list ${acl} has ${users.get(acl) ?? 0} users and ${acls.users(acl)} are counted`);
+      throw new Error(`found ${users.get(acl) ?? 0} references to ACL ${acl}, but the stored count is ${acls.users(acl)}`);
     }
   }
   state.quotas.audit(rows);
@@ -128,13 +128,13 @@ function auditSessions(state: TreeState, sum: DigestSum, hasher: ItemHasher): vo
     for (let row = session.firstEphemeral; row !== 0; row = columns.get(row, Field.nextEphemeral)) {
       const czxid = columns.getNumber(row, NumberField.czxid);
       if (columns.getNumber(row, NumberField.owner) !== session.id || czxid < before) {
-        throw new Error(`the list of ephemerals of session ${session.id} is broken`);
+        throw new Error(`the ephemeral znode list of session ${session.id} is inconsistent`);
       }
       before = czxid;
       count += 1;
     }
     if (count !== session.ephemeralCount) {
-      throw new Error(`session ${session.id} has ${count} ephemerals linked and ${session.ephemeralCount} counted`);
+      throw new Error(`found ${count} ephemeral znodes of session ${session.id}, but the stored count is ${session.ephemeralCount}`);
     }
   }
 }

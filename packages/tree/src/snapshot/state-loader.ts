@@ -90,7 +90,7 @@ export class StateLoader {
     while (reader.position < end) {
       const type = reader.byte();
       if ((type === RecordType.header) !== (this.header === null) || this.ended) {
-        throw new Error(`snapshot record of type ${type} is out of place`);
+        throw new Error(`unexpected snapshot record of type ${type}`);
       }
       switch (type) {
         case RecordType.znode:
@@ -115,7 +115,7 @@ export class StateLoader {
           this.ended = true;
           break;
         default:
-          throw new Error(`snapshot record of unknown type ${type}`);
+          throw new Error(`unknown snapshot record type ${type}`);
       }
     }
     this.indexed();
@@ -152,7 +152,7 @@ export class StateLoader {
   finishState(zxid: number, digest: string): TreeState {
     const { state, header } = this;
     if (header === null || !this.ended) {
-      throw new Error('the snapshot is not complete');
+      throw new Error('the snapshot is incomplete');
     }
     this.tellParent();
     expectEqual('zxid', zxid, header.zxid);
@@ -209,7 +209,7 @@ export class StateLoader {
     const acl = this.readAcl(reader);
     reader.blob();
     if (acl === 0 || reader.blobEnd === reader.blobStart || this.state.store.acls.has(acl)) {
-      throw new Error(`access control list ${acl} of the snapshot is malformed or there twice`);
+      throw new Error(`ACL ${acl} in the snapshot is malformed or duplicated`);
     }
     this.state.store.acls.restore(acl, reader.bytes, reader.blobStart, reader.blobEnd);
   }
@@ -218,7 +218,7 @@ export class StateLoader {
   private readAcl(reader: RecordReader): number {
     const acl = reader.varint();
     if (acl > ACL_NUMBER_MAX) {
-      throw new Error(`access control list ${acl} of the snapshot cannot be`);
+      throw new Error(`ACL ID ${acl} in the snapshot is out of range`);
     }
     if (acl !== 0) this.state.store.acls.reserve(acl);
     return acl;
@@ -315,7 +315,7 @@ export class StateLoader {
     if (words[base + LINKED_CHILDREN] !== words[base + Field.childCount]) this.noteCompleteness(row, 1);
     if (kind === RowKind.ephemeral) {
       if (words[base + Field.firstChild] !== 0) {
-        throw new Error('an ephemeral znode of the snapshot has children');
+        throw new Error('an ephemeral znode in the snapshot has children');
       }
       this.ephemerals.push(row);
     } else if (ReapableZnodes.isKind(kind)) {
@@ -336,7 +336,7 @@ export class StateLoader {
       this.lastPathStart >= 0 && end - start > parentLength && sameBytes(reader, this.lastPathStart, start, parentLength + 1);
     const isAllowed = mayBeSibling ? scan.scanSibling(bytes, start, end, parentLength) : scan.scan(bytes, start, end, false);
     if (!isAllowed) {
-      throw new Error('the snapshot holds a znode with an invalid path');
+      throw new Error('the snapshot contains a znode with an invalid path');
     }
     return mayBeSibling && scan.parentEnd - start === parentLength;
   }
@@ -427,7 +427,7 @@ export class StateLoader {
     for (const row of this.ephemerals) {
       const session = store.ownerOf(row);
       if (session === undefined) {
-        throw new Error(`the owner ${columns.getNumber(row, NumberField.owner)} of an ephemeral znode is not in the snapshot`);
+        throw new Error(`session ${columns.getNumber(row, NumberField.owner)} owns an ephemeral znode but is not in the snapshot`);
       }
       store.appendEphemeral(row, session);
     }
@@ -462,7 +462,7 @@ function sameBytes({ bytes, view }: RecordReader, one: number, other: number, le
 
 function expectEqual(what: string, expected: number | string, actual: number | string): void {
   if (expected !== actual) {
-    throw new Error(`the loaded snapshot differs: ${what} should be ${expected} and is ${actual}`);
+    throw new Error(`snapshot verification failed for ${what}: expected ${expected}, got ${actual}`);
   }
 }
 

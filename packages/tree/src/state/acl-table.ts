@@ -89,7 +89,7 @@ export class AclTable {
         this.kept.push(ref);
       }
     } else if (users < 0) {
-      throw new RangeError(`access control list ${ref} was released more often than it was retained`);
+      throw new RangeError(`ACL ${ref} was released more often than it was retained`);
     }
   }
 
@@ -187,7 +187,7 @@ export class AclTable {
     for (let ref = this.limit - 1; ref > 0; ref -= 1) {
       if (this.get(ref, Word.length) === 0) {
         if (this.get(ref, Word.users) !== 0) {
-          throw new Error(`access control list ${ref} is not in the snapshot`);
+          throw new Error(`ACL ${ref} is missing from the snapshot`);
         }
         this.set(ref, Word.next, this.free);
         this.free = ref;
@@ -292,7 +292,7 @@ export class AclTable {
   private get(ref: number, word: number): number {
     const value = this.chunks[ref >>> CHUNK_BITS]?.[(ref & CHUNK_MASK) * STRIDE + word];
     if (value === undefined) {
-      throw notThere('access control list', ref);
+      throw notThere('ACL', ref);
     }
     return value;
   }
@@ -300,7 +300,7 @@ export class AclTable {
   private set(ref: number, word: number, value: number): void {
     const chunk = this.chunks[ref >>> CHUNK_BITS];
     if (chunk === undefined) {
-      throw notThere('access control list', ref);
+      throw notThere('ACL', ref);
     }
     chunk[(ref & CHUNK_MASK) * STRIDE + word] = value;
   }
@@ -322,7 +322,7 @@ function decodeAcl(bytes: Uint8Array, start: number, end: number): readonly AclE
     at += 3;
     const identity = parseAnyIdentity(readUtf8(bytes, at, at + length));
     if (identity === null) {
-      throw new Error('an access control list holds an identity of no known form');
+      throw new Error('an ACL contains an invalid identity');
     }
     entries.push({ rights, ...identity });
     at += length;
