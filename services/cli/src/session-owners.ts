@@ -5,13 +5,13 @@ import type { Context } from './context';
 import { questionOptions } from './every-replica';
 
 export interface KnownSessions {
-  /** By their ids. */
+  /** Sorted by ID. */
   readonly sessions: readonly KnownSession[];
-  /** Replicas whose clients are told without their state: they did not answer. */
+  /** Replicas that did not respond. Their clients are listed without connection details. */
   readonly missing: readonly AskedReplica[];
 }
 
-/** Asks all of them at once, and puts together what they say. */
+/** Lists the sessions on all replicas in parallel and merges the results. */
 export async function knownSessions(context: Context, asked: readonly AskedReplica[], filter: SessionsFilter): Promise<KnownSessions> {
   const missing: AskedReplica[] = [];
   const lists = await Promise.all(

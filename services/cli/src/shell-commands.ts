@@ -10,7 +10,7 @@ import { readLine } from './shell/words';
 import { ZnodePaths } from './shell/znode-paths';
 import type { Terminal } from './terminal';
 
-/** The declarations of `grove shell` and `grove completion`. */
+/** Declares `grove shell` and `grove completion`. */
 
 const shellForm = `
   Tab      completes verbs, options, paths of znodes and names of files; twice: shows them
@@ -29,7 +29,7 @@ Paths come from the cluster that --endpoints in the line or GROVE_ENDPOINTS name
 export interface ShellCommandsOptions {
   readonly context: () => Context;
   readonly terminal: Terminal;
-  /** What stood beside the word \`shell\` holds for each line. */
+  /** Runs one line with the global options that were given to `grove shell`. */
   readonly runLine: RunLine;
   readonly end: (exitCode: number) => void;
 }
@@ -51,11 +51,11 @@ export function addShellCommands(program: Command, { context, terminal, runLine,
     .addOption(new Option('--line <text>', 'instead of the words: the line as it was typed, for bash'))
     .action(async (words: readonly string[], { line }: { readonly line?: string }) => {
       const before = (line === undefined ? words : readLine(line).words).slice(0, -1);
-      // Options in the line say which cluster is meant.
+      // Parse the global options in the line to find the cluster.
       try {
         program.parseOptions([...before]);
       } catch {
-        // One that is no good completes nothing, and stands in nobody's way.
+        // An invalid option must not break completion.
       }
       await using paths = new ZnodePaths(context);
       const sources = { paths: paths.of, files: localFiles };

@@ -4,7 +4,7 @@ import { inspectBackup, verifyBackup } from './verbs/snapshot-inspect';
 import { restoreBackup } from './verbs/snapshot-restore';
 import { saveBackup } from './verbs/snapshot-save';
 
-/** The declarations of `grove snapshot …`. */
+/** Declares `grove snapshot` and its subcommands. */
 
 const saveForm = `
 The file holds everything: data, access control lists, password hashes, sessions. Only its owner may read it (mode 0600); keep it like a secret. It
@@ -44,7 +44,6 @@ Examples:
   grove snapshot restore FILE /app /app-yesterday  beside the present one, to compare
 The whole tree into a new cluster, after all replicas have lost their data: grove-replica recover --from FILE.`;
 
-/** `verb` wraps a verb as all others are. */
 export function addSnapshotCommands(
   parent: Command,
   verb: (work: (context: Context, ...args: never[]) => Promise<unknown>) => (...args: unknown[]) => Promise<void>,

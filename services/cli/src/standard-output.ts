@@ -7,7 +7,7 @@ let closedPipeLoss: string | null = null;
 let lastWrite: Promise<void> = Promise.resolve();
 let isFile: boolean | undefined;
 
-/** From now on, a closed pipe is a failure too. `loss` completes the error message. */
+/** Makes a closed pipe a failure from now on. `loss` is appended to the error message. */
 export function failOnClosedPipe(loss: string): void {
   closedPipeLoss = loss;
 }
@@ -26,7 +26,7 @@ export function writeOutput(data: string | Uint8Array): void {
     return;
   }
   try {
-    // process.stdout ignores a short write to a file, which is how a disk that fills up reports the first lost bytes.
+    // process.stdout ignores a short write to a file, which is the first sign of a full disk.
     writeFileSync(1, data);
   } catch (error) {
     exitOnOutputError(error as NodeJS.ErrnoException);

@@ -2,25 +2,25 @@ import { fstatSync } from 'node:fs';
 import { cutTo } from './screen/text-width';
 import { failOnClosedPipe, outputFlushed, writeOutput } from './standard-output';
 
-/** Where a command reads and writes: the process's own streams, or a test's. */
+/** The I/O of a command: the process's standard streams, or fakes in tests. */
 export interface Terminal {
   out(text: string | Uint8Array): void;
   /** Like `out`, for output that is useless if truncated: applies backpressure, and a closed pipe is a failure. */
   readonly outRequired?: (bytes: Uint8Array) => Promise<void>;
-  /** One line on stderr. */
+  /** Writes one line to stderr. */
   note(line: string): void;
-  /** A line on stderr that the next one replaces; nothing where stderr is no terminal. */
+  /** Shows a status line on stderr, replacing the previous one. Does nothing unless stderr is a TTY. */
   progress(line: string): void;
-  /** stdout is looked at by a person. */
+  /** True if stdout is a TTY. */
   readonly isInteractive: boolean;
-  /** So is stderr. */
+  /** True if stderr is a TTY. */
   readonly isNoteInteractive?: boolean;
-  /** It can show colours, and they are wanted. */
+  /** True if colors are supported and not disabled. */
   readonly hasColors?: boolean;
-  /** stdin is a pipe or a file: somebody may mean what is in it. */
+  /** True if stdin is a pipe, file or socket, and so may contain input. */
   readonly hasInput?: boolean;
   readStdin(): Promise<Uint8Array>;
-  /** Resolves at the first Ctrl-C or request to end. */
+  /** Resolves at the first SIGINT, SIGTERM or SIGHUP. */
   readonly interrupted: Promise<void>;
 }
 
@@ -47,13 +47,13 @@ export function processTerminal(): Terminal {
     progress: (line) => {
       if (!process.stderr.isTTY) return;
       clear();
-      // A line that goes over the edge could not be taken back.
+      // Truncate the line, because a wrapped line cannot be erased.
       process.stderr.write(cutTo(line, (process.stderr.columns || 80) - 1));
       hasProgress = line !== '';
     },
     isInteractive: process.stdout.isTTY,
     isNoteInteractive: process.stderr.isTTY,
-    // See no-color.org; hasColors() knows the kinds of terminals.
+    // See no-color.org for NO_COLOR. hasColors() checks the terminal type.
     hasColors: process.stdout.isTTY && !process.env['NO_COLOR'] && process.stdout.hasColors(),
     get hasInput() {
       const input = fstatSync(0);

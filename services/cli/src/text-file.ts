@@ -1,13 +1,13 @@
 import { usage } from './failure';
 
-/** First bytes by which files say how their text is encoded. */
+/** Byte order marks. */
 const marks = [
   { encoding: 'utf-8', bytes: [0xef, 0xbb, 0xbf] },
   { encoding: 'utf-16le', bytes: [0xff, 0xfe] },
   { encoding: 'utf-16be', bytes: [0xfe, 0xff] },
 ] as const;
 
-/** The text of a file as people save it: UTF-8, or UTF-16 as Windows writes it, with or without a mark. `what`: for the error where it is neither. */
+/** Decodes a text file in UTF-8 or UTF-16, with or without a byte order mark. `what` names the file in errors. */
 export function textOfFile(bytes: Uint8Array, what: string): string {
   try {
     return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
@@ -18,7 +18,7 @@ export function textOfFile(bytes: Uint8Array, what: string): string {
 
 const PEM_START = '-----BEGIN ';
 
-/** Certificates or a key in PEM, as people save and copy them. What stands around them may be in any encoding. */
+/** Normalizes the encoding, line endings and indentation of a PEM file. Text around the PEM blocks may be in any encoding. */
 export function pemOfFile(bytes: Uint8Array, what: string): Uint8Array {
   const encoding = encodingOf(bytes);
   const text = encoding === 'utf-8' ? Buffer.from(bytes).toString('latin1') : new TextDecoder(encoding).decode(bytes);
@@ -33,7 +33,7 @@ export function pemOfFile(bytes: Uint8Array, what: string): Uint8Array {
 function encodingOf(bytes: Uint8Array): string {
   const marked = marks.find((mark) => mark.bytes.every((byte, at) => bytes[at] === byte));
   if (marked !== undefined) return marked.encoding;
-  // The first character of what is read here is one of ASCII, so that one of its two bytes in UTF-16 is 0.
+  // These files start with an ASCII character, so in UTF-16 one of the first two bytes is 0.
   const [first, second] = bytes;
   if (first === 0 && second !== undefined && second !== 0) return 'utf-16be';
   return second === 0 && first !== undefined && first !== 0 ? 'utf-16le' : 'utf-8';

@@ -7,12 +7,12 @@ import { textWidth } from './text-width';
 import { textOfBytes, visible, visibleInLine } from './visible';
 
 /**
- * What a verb writes to. A program gets it byte for byte; for a person at a terminal it is made safe to look at, columns stand one below the other,
- * and there are colours.
+ * The output of a subcommand. A pipe receives the bytes unchanged. At a terminal, control characters are escaped, columns are aligned by
+ * display width, and colors are applied.
  */
 export interface Screen extends Omit<Terminal, 'out' | 'note'> {
   out(...content: readonly (Piece | Uint8Array | Table)[]): void;
-  /** One line on stderr. */
+  /** Writes one line to stderr. */
   note(...line: readonly Piece[]): void;
 }
 

@@ -1,9 +1,9 @@
 import type { Piece } from './piece';
 
-/** Columns as wide as their widest cell. */
+/** A table whose columns are as wide as their widest cell. */
 export interface Table {
   readonly rows: readonly (readonly Piece[])[];
-  /** Of the columns so far: who gives the same array to the next table keeps them in their places. */
+  /** Column widths so far. Pass the same array to the next table to keep the columns aligned. */
   readonly widths: number[];
 }
 
@@ -11,7 +11,7 @@ export function table(rows: readonly (readonly Piece[])[], widths: number[] = []
   return { rows, widths };
 }
 
-/** A cell as it is written, and the columns that it takes. */
+/** A rendered cell and its display width. */
 export interface Cell {
   readonly text: string;
   readonly width: number;

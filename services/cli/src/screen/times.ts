@@ -1,10 +1,10 @@
-/** Of this machine's time zone, to the millisecond. */
+/** Formats the local time of day with milliseconds. */
 export function clockTime(ms: number): string {
   const date = new Date(ms);
   return `${twoDigits(date.getHours())}:${twoDigits(date.getMinutes())}:${twoDigits(date.getSeconds())}.${String(date.getMilliseconds()).padStart(3, '0')}`;
 }
 
-/** Of this machine's time zone, to the second. */
+/** Formats the local date and time with seconds. */
 export function dateAndTime(ms: number): string {
   const date = new Date(ms);
   return `${date.getFullYear()}-${twoDigits(date.getMonth() + 1)}-${twoDigits(date.getDate())} ${clockTime(ms).slice(0, 8)}`;

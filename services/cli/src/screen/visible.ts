@@ -1,12 +1,9 @@
-/**
- * What could move the cursor, change colours or turn the direction of writing, so that a terminal shows something else than what is there. Line ends
- * and tabs do no harm.
- */
+/** Characters that could move the cursor, change colors or reverse the text direction, and so falsify what a terminal shows. */
 const UNSAFE = /\r\n|[\p{Cc}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/gu;
 const UNSAFE_IN_LINE = new RegExp(UNSAFE.source.replace('\\r\\n|', ''), 'gu');
 const NAMED: Readonly<Record<string, string>> = { '\n': String.raw`\n`, '\r': String.raw`\r`, '\t': String.raw`\t` };
 
-/** Characters that are well written in UTF-8, each of two bytes or more, and single bytes that are none; as latin1 shows them. */
+/** In latin1-decoded data, matches a valid multi-byte UTF-8 sequence or a single invalid byte. */
 const BYTES =
   /(?:[\xc2-\xdf]|\xe0[\xa0-\xbf]|[\xe1-\xec\xee\xef][\x80-\xbf]|\xed[\x80-\x9f]|\xf0[\x90-\xbf][\x80-\xbf]|[\xf1-\xf3][\x80-\xbf]{2}|\xf4[\x80-\x8f][\x80-\xbf])[\x80-\xbf]|[\x80-\xff]/g;
 
@@ -19,7 +16,7 @@ function hex(number: number, digits: number): string {
   return number.toString(16).padStart(digits, '0');
 }
 
-/** Text as a terminal may get it: what it would obey is written out. */
+/** Escapes the characters that a terminal would interpret, except newlines and tabs. */
 export function visible(text: string): string {
   return text.replace(UNSAFE, (found) => {
     if (found === '\r\n') return '\n';
@@ -27,12 +24,12 @@ export function visible(text: string): string {
   });
 }
 
-/** The same for a part of a line, which has no end of line in it. */
+/** Like `escapeControls`, but also escapes newlines and tabs. */
 export function visibleInLine(text: string): string {
   return text.replace(UNSAFE_IN_LINE, escaped);
 }
 
-/** Data as text; bytes that are none are written out. */
+/** Decodes UTF-8 and escapes invalid bytes as `\xNN`. */
 export function textOfBytes(data: Uint8Array): string {
   return Buffer.from(data.buffer, data.byteOffset, data.byteLength)
     .toString('latin1')

@@ -1,21 +1,21 @@
 import type { Command, Option } from 'commander';
 import { quoted, readLine } from './words';
 
-/** Those that begin so. */
+/** Returns the names that start with the given prefix. */
 export type NamesOf = (beginning: string) => Promise<readonly string[]>;
 
 export interface CompletionSources {
-  /** Znodes. */
+  /** Znode paths. */
   readonly paths: NamesOf;
-  /** Files and folders here, these with / at the end. */
+  /** Local files and directories. Directories end with /. */
   readonly files: NamesOf;
 }
 
-/** Arguments and values by their names in the help. */
+/** The argument names, as shown in the help, that take a znode path or a local file. */
 const PATHS: ReadonlySet<string> = new Set(['path', 'target']);
 const FILES: ReadonlySet<string> = new Set(['file', 'dir', 'folder']);
 
-/** What the last word can become. `words`: all behind the program's name, the last one may be empty. */
+/** Returns the completions of the last word. `words` excludes the program name, and its last element may be empty. */
 export async function candidatesOf(program: Command, words: readonly string[], { paths, files }: CompletionSources): Promise<string[]> {
   const last = words[words.length - 1] ?? '';
   const before = words.slice(words[0] === 'help' && words.length > 1 ? 1 : 0, -1);
@@ -41,7 +41,7 @@ export async function candidatesOf(program: Command, words: readonly string[], {
   return last === '' ? ['/'] : [...(await paths(last))].sort();
 }
 
-/** What the next word is: the value of an option, or an argument of a command. */
+/** The role of the next word: the value of an option, or an argument of a command. */
 interface Place {
   readonly command: Command;
   readonly option: Option | null;
@@ -65,24 +65,24 @@ function placeBehind(program: Command, words: readonly string[]): Place {
   return { command, option, position };
 }
 
-/** The verb's own come first: `--version` is a znode's behind one. */
+/** The subcommand's options come first, so that they take precedence over global options. */
 function optionsOf(program: Command, command: Command): readonly Option[] {
   return command === program ? program.options : [...command.options, ...program.options];
 }
 
-/** The word that is being typed, and what it can become, both as they are typed. */
+/** The word being typed and its completions, both with shell quoting. */
 export interface Completion {
   readonly typed: string;
   readonly found: readonly string[];
   readonly isQuoted: boolean;
 }
 
-/** `line`: what stands before the cursor, without the program's name. */
+/** `line` is the text before the cursor, without the program name. */
 export async function completionOf(program: Command, line: string, sources: CompletionSources): Promise<Completion> {
   const { words, quote, isInWord } = readLine(line);
   const all = isInWord ? words : [...words, ''];
   const found = await candidatesOf(program, all, sources);
-  // Below a path or a folder it goes on.
+  // Add no trailing space after a znode path or a directory, because it can be continued.
   const end = (word: string): string => (/^\/|\/$/.test(word) ? '' : `${quote ?? ''} `);
   return {
     typed: quoted(all[all.length - 1] ?? '', quote),
@@ -91,13 +91,13 @@ export async function completionOf(program: Command, line: string, sources: Comp
   };
 }
 
-/** For bash, which takes a word to begin behind these unless it is quoted. */
+/** Strips the part up to the last : or =, which bash treats as word breaks outside quotes. */
 export function behindBreaks({ typed, found, isQuoted }: Completion): readonly string[] {
   const start = isQuoted ? 0 : Math.max(typed.lastIndexOf(':'), typed.lastIndexOf('=')) + 1;
   return found.map((each) => each.slice(start));
 }
 
-/** For a list to choose from: what stands before the last / is the same for all. */
+/** Strips the common directory prefix, for display in a list of candidates. */
 export function behindFolder({ typed, found }: Completion): { readonly typed: string; readonly found: string[] } {
   const start = typed.lastIndexOf('/') + 1;
   return { typed: typed.slice(start), found: found.map((each) => each.slice(start)) };

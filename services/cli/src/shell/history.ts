@@ -3,13 +3,13 @@ import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 export const HISTORY_MAX = 1_000;
 
 /**
- * Lines of earlier shells. Nobody else may read them, for there can be data and passwords in them; a line that begins with a space is not kept. Where the file
- * cannot be read or written there is no history.
+ * The shell's history file. Only its owner can read it, because lines can contain data and passwords. Lines that start with a space are not
+ * saved. I/O errors are ignored.
  */
 export class History {
   constructor(private readonly file: string) {}
 
-  /** The newest first. */
+  /** Returns the lines, newest first. */
   read(): string[] {
     try {
       const lines = readFileSync(this.file, 'utf8')
@@ -27,7 +27,7 @@ export class History {
     try {
       appendFileSync(this.file, `${line}\n`, { mode: 0o600 });
     } catch {
-      // See above.
+      // History is best effort.
     }
   }
 }

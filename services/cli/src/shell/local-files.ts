@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import type { NamesOf } from './completion';
 
-/** Files and folders of this machine; hidden ones where a dot was typed. */
+/** Completes local files and directories. Hidden entries are offered only after a dot is typed. */
 export const localFiles: NamesOf = async (beginning) => {
   const folder = beginning.slice(0, beginning.lastIndexOf('/') + 1);
   const name = beginning.slice(folder.length);

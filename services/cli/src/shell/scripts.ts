@@ -1,4 +1,4 @@
-/** What makes a shell complete the verbs, options and paths of `grove`; each asks `grove complete`. */
+/** Shell completion scripts. Each one calls `grove complete`. */
 export const completionScripts = {
   bash: `# eval "$(grove completion bash)", in ~/.bashrc
 _grove() {

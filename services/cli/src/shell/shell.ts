@@ -18,12 +18,12 @@ const PROMPT = 'grove> ';
 const CONTINUATION_PROMPT = '> ';
 const USAGE_ERROR = 2;
 
-/** Runs the words of a line as a command of its own. */
+/** Runs one line as a separate command and returns its exit code. */
 export type RunLine = (words: readonly string[], terminal: Terminal) => Promise<number>;
 
 /**
- * The verbs at a prompt, with history and completion. Ctrl-C ends what a line does, or clears it; Ctrl-D, `exit` and `quit` end the shell. Answers the exit code of
- * the last line.
+ * Runs the interactive shell. Ctrl-C interrupts the running command or clears the line. Ctrl-D, `exit` and `quit` leave the shell. Returns
+ * the exit code of the last command.
  */
 export async function shell(terminal: Terminal, context: () => Context, program: Command, runLine: RunLine): Promise<number> {
   const { stdin, stdout } = process;
@@ -88,7 +88,7 @@ export async function shell(terminal: Terminal, context: () => Context, program:
     } else if (verb === 'shell') note('grove: this is the shell');
     else if (verb !== undefined) {
       history.add(line);
-      // The terminal is the command's until it ends: Ctrl-C comes as a signal then.
+      // Leave raw mode while the command runs, so that Ctrl-C arrives as SIGINT.
       if (isOpen) lines.pause();
       if (isTyped) stdin.setRawMode(false);
       const interrupted = new Promise<void>((resolve) => (interrupt = resolve));
@@ -100,19 +100,19 @@ export async function shell(terminal: Terminal, context: () => Context, program:
     if (isOpen) lines.prompt();
   }
   lines.close();
-  // Behind Ctrl-D the cursor is still in the prompt's line.
+  // After Ctrl-D, the cursor is still on the prompt line.
   if (isTyped && !isLeft) stdout.write('\n');
   if (continued === null) return exitCode;
   note('grove: the input ends after a backslash, so the last command was not run; write \\\\ for a literal backslash');
   return USAGE_ERROR;
 }
 
-/** What was typed stays to be seen, and is gone: by the method that Node's own REPL uses for it. */
+/** Discards the current input but leaves it on screen, using the same method as Node's REPL. */
 function dropLine(lines: Interface): void {
   (lines as Interface & { readonly clearLine: () => void }).clearLine();
 }
 
-/** The standard input is the shell's own. */
+/** Returns a terminal for one command. The command cannot read stdin, which belongs to the shell. */
 function atPrompt(terminal: Terminal, interrupted: Promise<void>): Terminal {
   return {
     ...terminal,

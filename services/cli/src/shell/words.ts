@@ -1,11 +1,11 @@
 export type Quote = '"' | "'";
 
-/** A line as it was typed so far. */
+/** A parsed, possibly incomplete, command line. */
 export interface TypedLine {
   readonly words: readonly string[];
-  /** That of the last word, where it is open. */
+  /** The unterminated quote of the last word, if any. */
   readonly quote: Quote | null;
-  /** The last word may go on: no space is behind it. */
+  /** True if no space follows the last word. */
   readonly isInWord: boolean;
   /** The line ends with a backslash that joins it to the next one. */
   readonly isContinued: boolean;
@@ -15,7 +15,7 @@ export interface TypedLine {
 const BLANKS = ' \t\r\n';
 const ESCAPED_IN_DOUBLE_QUOTES = '$`"\\';
 
-/** Splits a line as a Unix shell would, without variables and patterns. */
+/** Splits a line like a Unix shell, without variable expansion or globbing. */
 export function readLine(line: string): TypedLine {
   const words: string[] = [];
   let word: string | null = null;
@@ -42,16 +42,16 @@ export function readLine(line: string): TypedLine {
   return { words, quote, isInWord: word !== null, isContinued };
 }
 
-/** The words of a whole line. Null: a quote is open. */
+/** Returns the words of a complete line, or null if a quote is unterminated. */
 export function wordsOf(line: string): readonly string[] | null {
   const { words, quote } = readLine(line);
   return quote === null ? words : null;
 }
 
-/** All that means something to a Unix shell, or might. */
+/** Characters that may be special to a Unix shell. */
 const SPECIAL = /[^\p{L}\p{M}\p{N}_\-./:=@%+,]/gu;
 
-/** A word as it is typed, behind an open quote or without one; `readLine` reads it back. */
+/** Escapes a word for use inside an open quote, or outside quotes. The inverse of `readLine`. */
 export function quoted(word: string, quote: Quote | null = null): string {
   if (quote === "'") return word.replaceAll("'", String.raw`'\''`);
   return word.replaceAll(quote === null ? SPECIAL : /["\\$`]/g, String.raw`\$&`);

@@ -3,12 +3,12 @@ import type { GroveClient } from '@grove/client';
 import type { Context } from '../context';
 import type { NamesOf } from './completion';
 
-/** Nobody chooses among more. */
+/** Maximum number of candidates. */
 const SHOWN_MAX = 100;
-/** Whoever presses a key waits no longer. */
+/** Time limit for one completion. */
 const PATIENCE_MS = 1_500;
 
-/** Paths of the cluster, for completion: by one session, which begins with the first question. */
+/** Completes znode paths, using one session that is opened on first use. */
 export class ZnodePaths implements AsyncDisposable {
   private client: Promise<GroveClient> | null = null;
 
@@ -21,7 +21,7 @@ export class ZnodePaths implements AsyncDisposable {
     try {
       const client = await (this.client ??= this.connect());
       const shown: string[] = [];
-      /** Of all, also those that are not shown: no more may be typed for the one who asks. */
+      /** Common prefix of all matches, including those over the limit. The shell must not complete beyond it. */
       let common: string | null = null;
       let isCut = false;
       for await (const child of client.children(parent)) {
@@ -35,7 +35,7 @@ export class ZnodePaths implements AsyncDisposable {
       if (isCut && common !== null) shown.push(common);
       return shown.map((each) => `${parent === '/' ? '' : parent}/${each}`);
     } catch {
-      // No cluster, no such znode, no right: there is nothing to offer, and the next question may fare better.
+      // Offer nothing if the cluster is unreachable or the znode is missing or unreadable. The next request reconnects.
       await this[Symbol.asyncDispose]();
       return [];
     }

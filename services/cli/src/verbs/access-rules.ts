@@ -33,7 +33,7 @@ export function revoke(context: Context, path: string, who: string, text = 'all'
   });
 }
 
-/** A rule with nothing left goes. */
+/** Removes permissions from a rule, and drops the rule if it becomes empty. */
 export function withoutRights(
   rules: readonly AccessRule[],
   path: string,

@@ -11,7 +11,9 @@ export interface PasswordOptions {
   readonly sasl?: boolean;
 }
 
-/** Hands `store` the given password or a new one, and prints a new one when it is stored. */
+/**
+ * Calls `store` with the password from --password-file, or with a generated one. A generated password is printed after it has been stored.
+ */
 export async function withPassword(
   { terminal, output }: Context,
   name: string,

@@ -5,7 +5,7 @@ import type { Context } from '../context';
 import { json, statTable, table } from '../format';
 import { walkTree } from '../walk-tree';
 
-/** The verbs of access control. */
+/** Implements `grove getAcl`, `setAcl` and `whoami`. */
 
 export async function getAcl(context: Context, path: string, options: { readonly stat?: boolean }): Promise<void> {
   checkPath(path);
@@ -41,7 +41,10 @@ export async function setAcl(
   });
 }
 
-/** The lists of the znode and of all below it, children before their parents: a list that shuts out the caller comes last. */
+/**
+ * Sets the ACL of a whole subtree and returns the number of znodes. Children go before their parents, because the new ACL may lock out the
+ * caller.
+ */
 async function setBelow(client: GroveClient, path: string, acl: ReturnType<typeof parseAcl>): Promise<number> {
   const paths: string[] = [];
   await walkTree(client, path, (found) => {

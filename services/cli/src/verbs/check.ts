@@ -11,7 +11,7 @@ import type { Piece } from '../screen/piece';
 
 const LOOK_AGAIN_MS = 100;
 
-/** Says in words what is wrong. Answers the exit code: 1 where something is a problem now. */
+/** Prints the cluster's health findings. Returns exit code 1 if any has the severity `problem`. */
 export async function check(context: Context): Promise<number> {
   const cluster = await unlessInterrupted(context.terminal, look(context));
   const findings = judgeCluster(cluster);
@@ -21,7 +21,7 @@ export async function check(context: Context): Promise<number> {
   return isWell ? 0 : 1;
 }
 
-/** Where a superuser is set it alone may ask. */
+/** Throws if no replica returned diagnostics and at least one required the superuser. */
 export function refuseUnlessSuperuser(asked: readonly AskedReplica[]): void {
   const refusals = asked.filter(({ silence }) => silence?.kind === 'refuses');
   if (refusals.length === 0 || asked.some(({ examination }) => examination !== null)) return;
@@ -29,8 +29,8 @@ export function refuseUnlessSuperuser(asked: readonly AskedReplica[]): void {
 }
 
 /**
- * Looks, and where there is no leader or somebody is behind, looks again for as long as that may last in a cluster that works: an election, or a
- * few writes on their way.
+ * Probes all replicas. If there is no leader or a replica lags, keeps polling for as long as an election or writes in flight can take in a
+ * healthy cluster.
  */
 async function look(context: Context): Promise<WholeCluster> {
   let asked = await askEveryReplica(context);
@@ -40,7 +40,7 @@ async function look(context: Context): Promise<WholeCluster> {
   const again = async (each: AskedReplica): Promise<AskedReplica> =>
     isAnswering(each) ? askReplica(context, each.endpoint, each.replica) : each;
   const untilMs = Date.now() + ANSWER_MS;
-  // Who hung may have led: the others have seen another leader since, or are about to.
+  // If a replica failed, always poll again: it may have been the leader, and the others may have elected a new one since.
   let isNew = asked.every(({ silence }) => silence === null);
   while (!isNew || ((wholeOf(asked).leader === 0 || behind().length > 0) && Date.now() < untilMs)) {
     if (isNew) await sleep(LOOK_AGAIN_MS);

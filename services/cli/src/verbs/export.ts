@@ -13,16 +13,16 @@ import { ExportLayout, PATH_FILE_SUFFIX } from '../long-names';
 import { Progress } from '../screen/progress';
 import { walkTree } from '../walk-tree';
 
-/** Files being read and written at a time. */
+/** Number of files exported in parallel. */
 const FILES_AT_A_TIME = 64;
 
-/** Writes a subtree as folders and files, byte for byte what was imported. */
+/** Writes a subtree as directories and files. The inverse of `importDirectory`. */
 export async function exportFolder(context: Context, path: string, folder: string, options: { readonly force?: boolean }): Promise<void> {
   checkPath(path);
   const { terminal } = context;
   await checkFolder(folder, options.force === true);
   const counts = await withClient(context, async (client) => {
-    // This replica may be behind what was acknowledged elsewhere; one without a leader cannot know.
+    // Sync first, because the replica may lag behind acknowledged writes. A replica without a leader cannot sync.
     if (client.state !== 'CONNECTED_READ_ONLY') await client.sync();
     const layout = new ExportLayout(folder);
     const { folders, files } = await plan(client, path, layout);
@@ -61,18 +61,18 @@ async function checkFolder(folder: string, isForced: boolean): Promise<void> {
   if (names.length > 0 && !isForced) throw new Failure(`${folder} is not empty: name another folder, or --force to write into it`);
 }
 
-/** A znode with data, and where its data goes. Both are relative. */
+/** A znode with data and its output file. Both paths are relative. */
 interface ExportedFile {
   readonly znode: string;
   readonly file: string;
 }
 
-/** What is below `path`: folders ('' is the top) with parents first, and files. */
+/** Lists the directories (parents first; '' is the top) and files to write for the subtree at `path`. */
 async function plan(client: GroveClient, path: string, layout: ExportLayout): Promise<{ folders: string[]; files: ExportedFile[] }> {
   const folders: string[] = [];
   const files: ExportedFile[] = [];
   await walkTree(client, path, ({ path: each, stat }) => {
-    // It holds hashes of passwords, and an administrator would not expect them among the files.
+    // Skip the access policy, which contains password hashes that do not belong in an export.
     if (each === POLICY_PATH && stat.numChildren === 0) return;
     const below = each.slice(path === '/' ? 0 : path.length);
     const znode = below === '/' ? '' : below;
@@ -87,7 +87,7 @@ async function plan(client: GroveClient, path: string, layout: ExportLayout): Pr
   return { folders, files };
 }
 
-/** Null where it was deleted since the walk. */
+/** Returns null if the znode was deleted after the walk. */
 async function dataOf(client: GroveClient, path: string): Promise<Uint8Array | null> {
   try {
     return (await client.getData(path)).data;

@@ -9,10 +9,10 @@ import type { Place } from '../lock-queue';
 import { colored } from '../screen/piece';
 import type { Table } from '../screen/table';
 
-/** Also without a change: a session that has ended is noticed by asking. */
+/** Poll even without watch events, because only a request detects an expired session. */
 const LOOK_EVERY_MS = 5_000;
 
-/** Prints who holds and who waits; with `follow` again after every change, until Ctrl-C. */
+/** Prints a lock's holders and waiters. With `follow`, prints them again after every change until Ctrl-C. */
 export async function holders(context: Context, path: string, options: { readonly follow?: boolean }): Promise<void> {
   checkPath(path);
   const addresses = new HolderAddresses(context, path);
@@ -30,13 +30,13 @@ export async function holders(context: Context, path: string, options: { readonl
       await withClient(context, work, 'work');
       return;
     } catch (error) {
-      // A new session goes on where the last one ended.
+      // If the session expired, continue with a new one.
       if (!(error instanceof GroveError && error.code === ErrorCode.SESSIONEXPIRED)) throw error;
     }
   }
 }
 
-/** Somebody with the address of the client behind it; empty: not known. */
+/** A queue entry with its client's address, which is empty if unknown. */
 type Holder = Place & { readonly address: string };
 
 async function readHolders(client: GroveClient, path: string, addresses: HolderAddresses): Promise<readonly Holder[]> {

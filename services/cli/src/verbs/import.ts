@@ -11,16 +11,16 @@ import { scanFolder } from '../scan-folder';
 import type { ScannedEntry } from '../scan-folder';
 import { Progress } from '../screen/progress';
 
-/** Files being read and written at a time: fills frames, and bounds the memory to so many files. */
+/** Number of files imported in parallel. It is enough to fill frames, and bounds memory use. */
 const FILES_AT_A_TIME = 64;
-/** Folders are small. */
+/** Directories have no data, so more can be in flight. */
 const FOLDERS_AT_A_TIME = 1_000;
 
 const NO_DATA = new Uint8Array(0);
 
 /**
- * Makes a znode of every file and folder of a directory. All writes belong to one session, which sends again what a lost
- * replica left unanswered: each happens once, also when the leader is lost in the middle.
+ * Creates a znode for every file and subdirectory. All writes use one session, which resends unanswered requests after a failover, so each
+ * write is applied exactly once.
  */
 export async function importFolder(context: Context, folder: string, path: string, options: { readonly force?: boolean }): Promise<void> {
   checkPath(path);
@@ -39,7 +39,7 @@ export async function importFolder(context: Context, folder: string, path: strin
     await checkTarget(client, path, options.force === true);
     await checkKinds(client, path, entries, znodeOf, terminal.note);
     await makeParents(client, path);
-    // A session's requests take effect in the order sent: parents are on their way before their children.
+    // A session's requests are applied in order, so pipelined writes still create parents before children.
     await inParallel(folders, FOLDERS_AT_A_TIME, async (entry) => {
       await putFolder(client, znodeOf(entry));
       progress.advance();
@@ -56,7 +56,7 @@ export async function importFolder(context: Context, folder: string, path: strin
   else terminal.out(`${files.length} files and ${folders.length} folders, ${bytes} bytes, are now below ${path}\n`);
 }
 
-/** Before anything is written: a file that is too large would leave half a directory behind. */
+/** Checks sizes before the first write, so that an oversized file does not cause a partial import. */
 async function checkSizes(context: Context, client: GroveClient, files: readonly ScannedEntry[]): Promise<void> {
   const endpoint = client.endpoint;
   if (endpoint === null) return;
@@ -68,7 +68,7 @@ async function checkSizes(context: Context, client: GroveClient, files: readonly
   );
 }
 
-/** Like `mkdir -p`, for what is above the target. */
+/** Creates the target's missing ancestors, like `mkdir -p`. */
 async function makeParents(client: GroveClient, path: string): Promise<void> {
   for (let end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) await putFolder(client, path.slice(0, end));
 }
@@ -81,7 +81,7 @@ async function checkTarget(client: GroveClient, path: string, isForced: boolean)
   }
 }
 
-/** Before anything is written: refuses ephemeral targets, and reports files that go into znodes which are deleted automatically. */
+/** Runs before the first write. Rejects ephemeral targets, and warns about files whose target is a container or TTL znode. */
 async function checkKinds(
   client: GroveClient,
   path: string,
@@ -116,7 +116,7 @@ async function putFile(client: GroveClient, path: string, data: Uint8Array, isFo
       await client.create(path, data);
       return;
     }
-    // An empty file: its data has been set, to nothing. See file-kind.ts.
+    // Mark an empty file by setting its data once. See file-kind.ts.
     await client.multi([
       { type: 'create', path, data, kind: 'persistent', sequential: false },
       { type: 'setData', path, data, version: null },
@@ -127,7 +127,7 @@ async function putFile(client: GroveClient, path: string, data: Uint8Array, isFo
   }
 }
 
-/** The folder is a znode already. */
+/** Sets the data of a directory's znode, which already exists. */
 async function putDataOfFolder(client: GroveClient, path: string, data: Uint8Array, isForced: boolean): Promise<void> {
   const found = isForced ? null : await client.exists(path);
   if (found !== null && found.dataLength > 0) throw new Failure(`${path} has data already: --force replaces it`);
@@ -138,7 +138,7 @@ function isNodeExists(error: unknown): boolean {
   return error instanceof GroveError && error.code === ErrorCode.NODEEXISTS;
 }
 
-/** A multi does not say its path. */
+/** Adds the path to an error from a multi, which has none. */
 function withPath(error: unknown, path: string): unknown {
   return error instanceof GroveError && error.path === '' ? new GroveError(error.code, path) : error;
 }

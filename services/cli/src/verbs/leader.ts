@@ -5,16 +5,16 @@ import { askEveryReplica } from '../every-replica';
 import { Failure } from '../failure';
 import { json } from '../format';
 
-/** The leader may wait for the other one to catch up, and for an election. */
+/** Allows time for the new leader to catch up and win the election. */
 const TRANSFER_MS = 10_000;
 
-/** Prints which replica leads. */
+/** Prints the current leader. */
 export async function leader(context: Context): Promise<void> {
   const { replica, endpoint } = await unlessInterrupted(context.terminal, leaderOf(context));
   context.terminal.out(context.output === 'json' ? json({ leader: replica, endpoint }) : `replica ${replica} leads, at ${endpoint}\n`);
 }
 
-/** Lets another replica lead: this one, or the one that is least behind. */
+/** Transfers leadership to replica `to`, or by default to the most up-to-date voter. */
 export async function transferLeader(context: Context, to: number | undefined): Promise<void> {
   const { terminal, auth, connection, output } = context;
   const { replica, endpoint } = await unlessInterrupted(terminal, leaderOf(context));

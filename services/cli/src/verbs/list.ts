@@ -13,14 +13,14 @@ export interface ListVerbOptions {
   readonly long?: boolean;
 }
 
-/** A child by its name, or a znode below by its path. */
+/** `name` is a child's name, or a full path in a recursive listing. */
 interface Listed {
   readonly name: string;
-  /** Null: the caller may not read it. */
+  /** Null if the caller may not read the znode. */
   readonly stat: Stat | null;
 }
 
-/** Lines that are laid out together. */
+/** Number of rows formatted in one batch. */
 const LINES_AT_A_TIME = 1_000;
 
 export async function list(context: Context, path: string, options: ListVerbOptions): Promise<void> {
@@ -51,7 +51,7 @@ async function listChildren({ terminal, output }: Context, client: GroveClient, 
   let own: Stat | null = null;
   for await (const { children, stat } of client.getChildrenPages(path, { withStat: isLong })) {
     own = stat;
-    // Long lines of many children are not held until all are there: they come as the replica has them, the newest first.
+    // To bound memory, print a long listing with several pages as it arrives, in the server's order (newest first).
     if (isLong && output === 'table' && stat !== null && stat.numChildren > children.length) printLong(terminal, children, widths);
     else for (const child of children) found.push(child);
   }
@@ -72,7 +72,7 @@ function byName(one: Listed, other: Listed): number {
 
 const HEAD = ['VERSION', 'BYTES', 'CHILDREN', 'KIND', 'CHANGED', 'NAME'];
 
-/** `widths`: of the columns so far; empty where nothing was printed yet. */
+/** `widths` holds the column widths so far, and is empty before the first row is printed. */
 function printLong(terminal: Context['terminal'], listed: readonly Listed[], widths: number[] = []): void {
   const row = ({ name, stat }: Listed): readonly Piece[] => {
     if (stat === null) return ['-', '-', '-', '-', '-', name];

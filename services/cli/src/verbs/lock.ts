@@ -9,10 +9,10 @@ import { duration, readQueue, shownName } from '../lock-queue';
 import { explainNoSession } from '../no-session';
 import { runCommand } from '../run-command';
 
-/** The verbs that run a command while they hold something. */
+/** Implements `grove lock` and `grove elect`. */
 
 interface WaitingOptions {
-  /** Seconds. */
+  /** Maximum wait in seconds. */
   readonly wait?: number;
   readonly name?: string;
 }
@@ -26,10 +26,10 @@ export interface ElectOptions extends WaitingOptions {
   readonly once?: boolean;
 }
 
-/** EX_TEMPFAIL of sysexits.h: nothing is wrong, try again later. */
+/** EX_TEMPFAIL from sysexits.h: a temporary failure, so try again later. */
 const NOT_HAD = 75;
 
-/** Who gets it at once need not read that it waited. */
+/** Waits shorter than this are not reported. */
 const QUIET_MS = 500;
 const LOOK_EVERY_MS = 2_000;
 const CLOSE_MS_MAX = 2_000;
@@ -71,12 +71,12 @@ async function holdAndRun(
   try {
     for (;;) {
       const hold = await withProgress(context, grove, path, acquire(grove, waiting));
-      // Ctrl-C came together with the lock.
+      // Ctrl-C may have arrived just as the lock was acquired.
       stopping.signal.throwIfAborted();
       const code = await runCommand(command, {
         environment: { GROVE_LOCK_PATH: path, GROVE_LOCK_TOKEN: String(hold.token), GROVE_LOCK_ZNODE: hold.znode },
         signal: hold.signal,
-        // The signal fires when a third of the session's timeout is left: the command is gone before somebody else holds the lock.
+        // The signal fires with a third of the session timeout left, so the command is killed before another client can acquire the lock.
         graceMs: grove.client.sessionTimeoutMs / 4,
         note: (line) => terminal.note(line),
       });
@@ -84,7 +84,7 @@ async function holdAndRun(
       const lost = `${explain(hold.signal.reason)}. The command has ended (exit code ${code})`;
       if (isOnce || stopping.signal.aborted) throw new Failure(lost);
       terminal.note(`grove: ${lost}; standing for election again`);
-      // Not awaited: that may take until a replica answers. The next place is asked for behind it.
+      // Not awaited, because it can block until a replica is reachable. The next acquire is ordered after it.
       hold.release().catch(() => undefined);
     }
   } catch (error) {
@@ -92,7 +92,7 @@ async function holdAndRun(
     terminal.note(`grove: ${path} was not free${wait === 0 ? '' : ` within ${wait} s`}${await heldBy(grove, path)}`);
     return NOT_HAD;
   } finally {
-    // It ends the session, and with it all that is held. Where no replica answers, the session expires by itself.
+    // Closing the session releases the lock. If no replica is reachable, the session expires instead.
     await Promise.race([grove.close(), sleep(CLOSE_MS_MAX, undefined, { ref: false })]);
   }
 }
@@ -116,7 +116,7 @@ async function connected(context: Context, stopping: AbortSignal): Promise<Recip
   return Promise.race([connecting, interrupted]);
 }
 
-/** Says who is waited for, first in a line that stays, for logs, then in one that changes. */
+/** Reports the current holder while waiting: once as a permanent line for logs, then as a progress line. */
 async function withProgress(context: Context, grove: Recipes, path: string, acquired: Promise<Hold>): Promise<Hold> {
   const { terminal } = context;
   const done = new AbortController();
@@ -131,7 +131,7 @@ async function withProgress(context: Context, grove: Recipes, path: string, acqu
       await sleep(LOOK_EVERY_MS, undefined, { signal: done.signal });
     }
   };
-  // Whoever waits is told by the wait itself what is wrong.
+  // Ignore errors here, because the acquire call reports them.
   tell().catch(() => undefined);
   const stopReporting = reportOutages(context, grove, path);
   try {
@@ -143,7 +143,7 @@ async function withProgress(context: Context, grove: Recipes, path: string, acqu
   }
 }
 
-/** A waiter outlasts an outage of any length, so it reports when one begins and ends. Returns a function that stops the reports. */
+/** Reports when an outage begins and ends, because a waiter keeps waiting through it. Returns a function that stops the reports. */
 function reportOutages({ terminal, endpoints }: Context, grove: Recipes, path: string): () => void {
   let wasReachable = true;
   const timer = setInterval(() => {
@@ -181,7 +181,7 @@ function ownName(): string {
   try {
     user = userInfo().username;
   } catch {
-    // In a container the user may have a number alone.
+    // In a container, the UID may have no user name.
     user = String(process.getuid?.() ?? 'unknown');
   }
   return `${user}@${hostname()}:${process.pid}`;

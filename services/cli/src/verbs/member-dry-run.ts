@@ -4,7 +4,10 @@ import type { Context } from '../context';
 import { json, table } from '../format';
 import { partOf } from './member-part';
 
-/** What a change of the members would lead to. Answers the exit code: 1 where it would be refused, or leave no majority that answers. */
+/**
+ * Prints the result of a dry run. Returns exit code 1 if the membership change would be rejected, for example because it would leave no
+ * quorum.
+ */
 export function tellDryRun({ terminal, output }: Context, membership: Membership, dryRun: DryRun): number {
   const { lines, isSafe } = judged(membership.members, dryRun);
   if (output === 'json') terminal.out(json({ ...membership, isSafe }));

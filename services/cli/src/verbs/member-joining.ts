@@ -6,16 +6,16 @@ import { explain } from '../failure';
 import { Progress } from '../screen/progress';
 
 const LOOK_EVERY_MS = 500;
-/** One that runs already is found by then. */
+/** A replica that is already running makes contact within this time. */
 const STARTED_MS = 3_000;
-/** Entries of the log: who is no more behind follows the others, while they write. */
+/** An observer that lags by fewer log entries than this counts as caught up. */
 const IN_STEP = 1_000;
 
 type Member = Membership['members'][number] & DryRun['members'][number];
 
 /**
- * At a terminal, shows how far the copies of added replicas are, until all of them are in step. The cluster sees to that by itself: Ctrl-C, or a
- * failure here, ends nothing but the looking. Of one that does not run yet it only says so.
+ * At a terminal, shows the progress of added replicas until they have caught up. This only observes: Ctrl-C or an error here does not
+ * affect the join. Returns early if none of the remaining replicas is running.
  */
 export async function showJoining(context: Context, replicas: readonly number[], options: MembershipOptions): Promise<void> {
   const { terminal } = context;
@@ -33,7 +33,7 @@ export async function showJoining(context: Context, replicas: readonly number[],
 
 async function look({ terminal, endpoints }: Context, replicas: readonly number[], options: MembershipOptions): Promise<void> {
   const startMs = performance.now();
-  /** Of those that are copying, since when they are the same. */
+  /** Progress of the replicas that are catching up. It is reset when that set changes. */
   let copying = { names: '', from: 0, progress: new Progress(terminal, '') };
   for (;;) {
     const members = await statesOf(endpoints, replicas, options);
@@ -60,7 +60,7 @@ async function look({ terminal, endpoints }: Context, replicas: readonly number[
   }
 }
 
-/** A change of nothing that is not done tells who is heard, and how far behind. */
+/** Gets each member's reachability and lag from a dry run of an empty membership change. */
 async function statesOf(endpoints: readonly string[], replicas: readonly number[], options: MembershipOptions): Promise<readonly Member[]> {
   const nothing = { version: null, joining: [], leaving: [], members: null, dryRun: true };
   const { members, dryRun } = await changeMembers(endpoints, nothing, options);

@@ -1,6 +1,6 @@
 import type { ClusterMember } from '@grove/client';
 
-/** A member's part in the cluster, in a word. */
+/** Returns a member's role for the PART column. */
 export function partOf({ voter, observer, replaced, incarnation }: ClusterMember): string {
   if (replaced === true) return 'replaced';
   if (voter) return 'voter';

@@ -7,11 +7,11 @@ import { tellDryRun } from './member-dry-run';
 import { showJoining } from './member-joining';
 import { partOf } from './member-part';
 
-/** The verbs of members: who belongs to the cluster, and who is to. */
+/** Implements the `grove member` subcommands. */
 
 export interface MemberOptions {
   readonly version?: number;
-  /** Only what would be done is told. */
+  /** Print the outcome without changing anything. */
   readonly dryRun?: boolean;
 }
 
@@ -23,7 +23,7 @@ export interface AddOptions extends MemberOptions {
 type Edit = Pick<MembershipChange, 'joining' | 'leaving' | 'observing' | 'promoting' | 'replacing'>;
 
 const NOTHING: Edit = { joining: [], leaving: [] };
-/** As often as the membership may change between the look at it and the change, of which each is made from what was seen. */
+/** Maximum attempts if the membership changes between reading and updating it. */
 const ATTEMPTS = 10;
 
 export async function listOfMembers(context: Context): Promise<void> {
@@ -62,7 +62,7 @@ export function promoteMembers(context: Context, texts: readonly string[], optio
   return changed(context, options, () => ({ ...NOTHING, promoting: texts.map(parseNumber) }));
 }
 
-/** They keep their addresses. */
+/** Turns voters into observers. Their addresses stay the same. */
 export function demoteMembers(context: Context, texts: readonly string[], options: MemberOptions): Promise<number> {
   return changed(context, options, ({ members }) => ({
     ...NOTHING,
@@ -74,14 +74,17 @@ export function demoteMembers(context: Context, texts: readonly string[], option
   }));
 }
 
-/** Once raised it stays so; sent again it changes nothing. */
+/** Raises the feature level. The operation is irreversible and idempotent. */
 export async function raiseLevel(context: Context, level: string | undefined, { dryRun = false }: MemberOptions): Promise<number> {
   if (level !== undefined && !/^[1-9][0-9]{0,8}$/.test(level)) throw usage(`"${level}" is no feature level: a number from 1 on`);
   const change = { version: null, ...NOTHING, members: null, featureLevel: level === undefined ? -1 : Number(level), dryRun };
   return tell(context, await changeMembers(context.endpoints, change, optionsOf(context)));
 }
 
-/** Every attempt names the version that it was made from, so that none is done twice, or upon what nobody has seen. */
+/**
+ * Applies a membership edit with optimistic concurrency. Each attempt is conditional on the version it read, so no edit is applied twice or
+ * to a membership it has not seen.
+ */
 async function changed(context: Context, { version, dryRun = false }: MemberOptions, editOf: (now: Membership) => Edit): Promise<number> {
   const options = optionsOf(context);
   for (let attempt = 1; ; attempt += 1) {
@@ -96,7 +99,7 @@ async function changed(context: Context, { version, dryRun = false }: MemberOpti
   }
 }
 
-/** The exit code. */
+/** Prints the result and returns the exit code. */
 function tell(context: Context, membership: Membership): number {
   if (membership.dryRun !== undefined) return tellDryRun(context, membership, membership.dryRun);
   show(context, membership);
@@ -112,7 +115,7 @@ function optionsOf(context: Context): MembershipOptions {
   return { timeoutMs: context.timeoutMs, auth: context.auth, ...context.connection };
 }
 
-/** `N=HOST:PEERPORT[/HOST:CLIENTPORT]`, as a replica's own --members has it; the server judges the addresses. */
+/** Parses `N=HOST:PEERPORT[/HOST:CLIENTPORT]`, the syntax of the replica's --members setting. The server validates the addresses. */
 function parseMember(text: string): MemberAddress {
   const [, number = '', peerAddress = '', clientAddress] = /^([1-9])=([^/,\s]+)(?:\/([^/,\s]+))?$/.exec(text) ?? [];
   const [, host = '', port = ''] = /^(.+):([0-9]{1,5})$/.exec(peerAddress) ?? [];

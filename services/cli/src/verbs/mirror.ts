@@ -14,11 +14,11 @@ import { isReserved, parseZooKeeperAddress } from '../zookeeper/address';
 export interface MirrorVerbOptions {
   readonly once?: boolean;
   readonly delete?: boolean;
-  /** Every znode's list, as text. */
+  /** If set, replaces the ACL of every copied znode. */
   readonly acl?: string;
 }
 
-/** Copies a ZooKeeper's subtree into Grove and follows its changes. */
+/** Copies a ZooKeeper subtree into Grove and follows its changes. */
 export function importFromZooKeeper(
   context: Context,
   address: string,
@@ -29,7 +29,7 @@ export function importFromZooKeeper(
   return mirror(context, address, path, auth, options, 'import');
 }
 
-/** The way back. */
+/** Copies a Grove subtree into ZooKeeper and follows its changes. */
 export function exportToZooKeeper(
   context: Context,
   address: string,
@@ -102,7 +102,7 @@ function notCopied({ occupied }: Tally): string {
   );
 }
 
-/** What a copy does not have. */
+/** Returns notes about znodes that were skipped or kept. */
 function remarks(tally: Tally): string[] {
   return [
     ...(tally.ephemerals > 0

@@ -10,7 +10,7 @@ import { json, jsonData } from '../format';
 import { jsonOfFile } from '../json-file';
 import { checkFields } from '../multi-fields';
 
-/** `[{"op": "create" | "delete" | "set" | "check" | …, "path": …, "data"?: …, "version"?: …, …}, …]`; `grove multi --help` has all of it. */
+/** Parses the JSON input of `grove multi`. See `grove multi --help` for the format. */
 export function parseMulti(value: unknown): MultiPart[] {
   if (!Array.isArray(value) || value.length === 0) throw usage('the parts must be a JSON list with at least one part');
   return value.map((part: unknown, index) => parsePart(part, index + 1));
@@ -72,7 +72,7 @@ function createFields(part: Readonly<Record<string, unknown>>, number: number): 
   };
 }
 
-/** What a part answered, with data as JSON can hold it. */
+/** Converts a part's result for JSON output. */
 function jsonResult({ code, result }: MultiPartResult): unknown {
   return { code, result: result?.type === 'getData' ? { ...result, ...jsonData(result.data) } : result };
 }

@@ -4,7 +4,7 @@ import type { Context } from '../context';
 import { usage } from '../failure';
 import { json, table } from '../format';
 
-/** The verbs of quotas: limits of a subtree, its root included. */
+/** Implements the `grove quota` subcommands. A quota covers a subtree, including its root. */
 
 export async function setQuota(
   context: Context,

@@ -7,10 +7,10 @@ import { json, table } from '../format';
 import { knownSessions } from '../session-owners';
 import { refuseUnlessSuperuser } from './check';
 
-/** Paths that a line names; JSON has up to 100. */
+/** Number of paths shown per row. JSON output has up to 100. */
 const PATHS_SHOWN = 3;
 
-/** Prints who is connected, and what it owns; with a path only those who own something there. */
+/** Prints the sessions and their ephemeral znodes. With a path, prints only sessions that own an ephemeral znode at or below it. */
 export async function sessions(context: Context, path: string | undefined): Promise<void> {
   const { terminal } = context;
   if (path !== undefined) checkPath(path);

@@ -8,7 +8,7 @@ import { backupPackage, loadBackup } from '../load-backup';
 import { parentOf } from '../mirror/side';
 import { isReserved } from '../zookeeper/address';
 
-/** The verbs that look into a backup, without a cluster. */
+/** Implements `grove snapshot inspect` and `verify`, which need no cluster. */
 
 export interface InspectVerbOptions {
   readonly recursive?: boolean;
@@ -16,9 +16,9 @@ export interface InspectVerbOptions {
 }
 
 const LARGEST = 10;
-/** A subtree with so much of it below one child says no more than that child. */
+/** A subtree is left out of the largest subtrees if one child holds at least this fraction of it. */
 const MOSTLY = 0.9;
-/** Of a znode's data beside its other fields; --data prints it all. */
+/** Length of the data preview. --data prints all of the data. */
 const PREVIEW_CHARACTERS = 200;
 
 export async function verifyBackup(context: Context, file: string): Promise<void> {

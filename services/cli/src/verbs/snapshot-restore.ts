@@ -9,7 +9,7 @@ import { writeRestored } from '../restore/write-restored';
 import { Progress } from '../screen/progress';
 import { isReserved } from '../zookeeper/address';
 
-/** The verb that puts a subtree of a backup into a running cluster. */
+/** Implements `grove snapshot restore`. */
 
 export interface RestoreVerbOptions {
   readonly force?: boolean;

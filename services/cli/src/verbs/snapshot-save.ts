@@ -13,7 +13,7 @@ import { backupPackage } from '../load-backup';
 import { Progress } from '../screen/progress';
 import type { Terminal } from '../terminal';
 
-/** The verb that saves a running cluster to a file. */
+/** Implements `grove snapshot save`. */
 
 export interface SaveVerbOptions {
   readonly force?: boolean;
@@ -23,7 +23,7 @@ export interface SaveVerbOptions {
 
 const STATUS_MS_MAX = 3_000;
 
-/** Another replica would say the same. Not so NOAUTH: each knows a superuser by its own settings. */
+/** Errors that every replica would return. NOAUTH is not one, because the superuser is configured per replica. */
 const FINAL: ReadonlySet<number> = new Set([ErrorCode.AUTHFAILED, ErrorCode.BADARGUMENTS]);
 
 interface Saved {
@@ -48,7 +48,7 @@ export async function saveBackup(context: Context, file: string | undefined, opt
   const { backupName, keepNewest } = await backupPackage();
   const startMs = performance.now();
   if (dir !== undefined) await mkdir(dir, { recursive: true });
-  // In a folder the name has the second and the zxid: what has the same is the same.
+  // A generated name contains the time and the zxid, so a file with the same name has the same content and can be replaced.
   const fileOf = (header: SavedSnapshotHeader): string => file ?? join(dir ?? '', backupName(header, Date.now()));
   const saved = await interruptible(terminal, async (signal) => {
     const stream = file === undefined ? null : await openBackupStream(terminal, file, signal);
@@ -99,18 +99,18 @@ export async function saveBackup(context: Context, file: string | undefined, opt
   for (const name of retained.deleted) terminal.out(`deleted ${name}\n`);
 }
 
-/** Ctrl-C ends the work by the signal, and is told when it has cleaned up. */
+/** Aborts the work through its signal on Ctrl-C, and rejects only after the work has cleaned up. */
 async function interruptible<T>(terminal: Terminal, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController();
   void terminal.interrupted.then(() => controller.abort(new Interrupted()));
   return work(controller.signal);
 }
 
-/** From the first replica that gives one whole. */
+/** Tries the replicas in order until one delivers a complete snapshot. */
 async function saveFromOne(context: Context, { fileOf, replaces, stream }: Destination, signal: AbortSignal): Promise<Saved> {
   const { terminal, auth, connection } = context;
   const { BackupError, streamBackup, writeBackup } = await backupPackage();
-  /** Endpoints by what they failed with: mostly it is the same. */
+  /** Endpoints grouped by error message, which is usually the same for all. */
   const failures = new Map<string, string[]>();
   for (const endpoint of await followersFirst(context)) {
     signal.throwIfAborted();
@@ -142,7 +142,7 @@ function told(failures: ReadonlyMap<string, readonly string[]>): string {
   return Array.from(failures, ([message, endpoints]) => `${endpoints.join(', ')}: ${message}`).join('; ');
 }
 
-/** The leader has the most to do, so it comes last of those that answer; those that do not answer come behind it. */
+/** Orders the endpoints by preference: followers, the leader, replicas without a leader, and unreachable replicas. */
 async function followersFirst({ endpoints, timeoutMs, connection }: Context): Promise<readonly string[]> {
   const ranked = await Promise.all(
     endpoints.map(async (endpoint) => {

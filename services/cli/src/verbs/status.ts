@@ -6,7 +6,7 @@ import { json, table } from '../format';
 import { colored } from '../screen/piece';
 import type { Piece } from '../screen/piece';
 
-/** Asks every endpoint. Answers the exit code: 1 where one of them did not answer. */
+/** Prints the status of every endpoint. Returns exit code 1 if any did not respond. */
 export async function status(context: Context): Promise<number> {
   const rows = await Promise.all(
     context.endpoints.map(async (endpoint): Promise<{ endpoint: string; status: ReplicaStatus | null; error: string | null }> => {

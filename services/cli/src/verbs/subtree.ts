@@ -7,9 +7,9 @@ import { json, table } from '../format';
 import { Progress } from '../screen/progress';
 import { joinPath, walkTree } from '../walk-tree';
 
-/** The verbs that work on everything below a znode. */
+/** Implements `grove deleteall`, `getAllChildrenNumber` and `getEphemerals`. */
 
-/** How often a subtree is gone through again because somebody made a znode in it meanwhile. */
+/** Maximum number of passes if other clients keep creating znodes in the subtree. */
 const DELETE_ROUNDS = 5;
 
 const OF_THE_CLUSTER: ReadonlySet<string> = new Set(['/zookeeper', '/zookeeper/quota', '/zookeeper/config']);
@@ -17,7 +17,7 @@ const OF_THE_CLUSTER: ReadonlySet<string> = new Set(['/zookeeper', '/zookeeper/q
 export async function deleteAll(context: Context, path: string): Promise<void> {
   checkPath(path);
   if (path === '/') throw new Failure('the root cannot be deleted; name a subtree', 2);
-  // Part by part it would lose the quotas before it fails.
+  // Reject this early: the child-by-child fallback would delete the quotas before failing.
   if (OF_THE_CLUSTER.has(path)) throw new Failure(`${path} belongs to the cluster and cannot be deleted`, 2);
   const progress = new Progress(context.terminal, 'deleted');
   await withClient(context, (client) => deleteWhole(client, path, progress));
@@ -29,7 +29,7 @@ function isError(error: unknown, code: number): boolean {
   return error instanceof GroveError && error.code === code;
 }
 
-/** In one write, or, where that would be more than the server does in one, child by child. `progress` counts the znodes. */
+/** Deletes a subtree in one write, or child by child if it exceeds the server's limit. */
 async function deleteWhole(client: GroveClient, path: string, progress: Progress): Promise<void> {
   for (let round = 1; ; round++) {
     try {
@@ -38,7 +38,7 @@ async function deleteWhole(client: GroveClient, path: string, progress: Progress
     } catch (error) {
       if (!isError(error, ErrorCode.BADARGUMENTS)) throw error;
       const { stat } = await client.getChildren(path).catch(() => ({ stat: null }));
-      // Not its size, then: a path that cannot be deleted.
+      // A leaf cannot be too large, so the path itself is not deletable.
       if (stat?.numChildren === 0) throw error;
       if (round === DELETE_ROUNDS) throw new Failure(`${path}: others keep making znodes in it; nothing but those is left`);
     }
@@ -58,7 +58,7 @@ async function deleteChild(client: GroveClient, parent: string, child: Child, pr
     if (child.stat?.numChildren === 0) progress.advance((await client.delete(path, { subtree: true })).deleted);
     else await deleteWhole(client, path, progress);
   } catch (error) {
-    // Somebody else was first.
+    // Another client has already deleted it.
     if (!isError(error, ErrorCode.NONODE)) throw error;
   }
 }
@@ -69,7 +69,7 @@ export async function getAllChildrenNumber(context: Context, path: string): Prom
   context.terminal.out(context.output === 'json' ? json({ path, count }) : `${count}\n`);
 }
 
-/** Every session's, or one's: a command has a session of its own, which owns none. */
+/** Lists the ephemeral znodes of all sessions, or of `options.session`. The command's own session has none. */
 export async function getEphemerals(context: Context, path = '/', options: { readonly session?: number }): Promise<void> {
   checkPath(path);
   const found: { path: string; session: number }[] = [];

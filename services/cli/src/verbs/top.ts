@@ -7,10 +7,10 @@ import { Failure } from '../failure';
 import { json, table } from '../format';
 import { refuseUnlessSuperuser } from './check';
 
-/** Each replica is asked for more than is shown: a path may have a little at each, and much in all. */
+/** Request more rows than are shown: a path can rank low on each replica but high in total. */
 const ASKED = 100;
 
-/** Prints who reads and writes most, and what. */
+/** Prints the busiest clients and paths. */
 export async function top(context: Context, { count }: { readonly count: number }): Promise<void> {
   const { terminal } = context;
   const { told, missing } = await unlessInterrupted(terminal, everyTraffic(context));

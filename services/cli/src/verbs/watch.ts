@@ -14,7 +14,7 @@ const words = {
   childrenChanged: colored('cyan', 'children changed'),
 } as const;
 
-/** Of a value, at a terminal. */
+/** At a terminal, values are truncated to this length. */
 const SHOWN_CHARACTERS = 500;
 
 export interface WatchVerbOptions {
@@ -25,7 +25,7 @@ export interface WatchVerbOptions {
   readonly time?: boolean;
 }
 
-/** Prints changes until Ctrl-C, or until `count` of them. */
+/** Prints events until Ctrl-C, or until `count` events have been printed. */
 export async function watch(context: Context, path: string, options: WatchVerbOptions): Promise<void> {
   checkPath(path);
   const { terminal, output } = context;
@@ -42,7 +42,7 @@ export async function watch(context: Context, path: string, options: WatchVerbOp
   stream.live().then(
     () => terminal.progress('watching; Ctrl-C ends it'),
     () => {
-      // The loop below says why.
+      // The loop below reports the error.
     },
   );
   let left = options.count ?? Infinity;
@@ -93,7 +93,7 @@ function writtenValue(data: Uint8Array): string {
   return JSON.stringify(jsonData(data).data);
 }
 
-/** For a person: bytes that are no text are written out, and much is not shown whole. */
+/** Formats a value for a terminal: escapes binary bytes and truncates long data. */
 function shownValue(data: Uint8Array): string {
   const text = textOfBytes(data.subarray(0, SHOWN_CHARACTERS));
   return `"${visibleInLine(text)}"${data.length > SHOWN_CHARACTERS ? ` … (${megabytes(data.length)})` : ''}`;
