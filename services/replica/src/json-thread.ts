@@ -2,39 +2,39 @@ import { GrpcStatus } from '@grove/wire';
 import { AskedThread, QuestionTooLarge, threadProgram } from './asked-thread';
 import type { JsonAnswer, JsonQuestion, JsonTask } from './json-worker';
 
-/** The next call is to find it, from a script too that asks each minute. */
+/** Long enough to keep the worker running for a script that polls every minute. */
 const LINGER_MS = 300_000;
-/** For lists as long as a message may be, each item an object. */
+/** Enough for a maximum-size message that consists of a list of objects. */
 const HEAP_MEGABYTES_MAX = 512;
-/** What a question costs beside its bytes. */
+/** Estimated memory overhead of a queued conversion. */
 const QUESTION_BYTES = 256;
-/** While so much waits for the thread, nobody is to send it more. */
+/** Queue size above which callers must apply backpressure. */
 const FULL_BYTES = 4 * 1024 * 1024;
 
-/** Questions at the thread at a time: Node hands on all answers that are there in one turn of the event loop, however many. */
+/** Limit on conversions in flight, because Node.js delivers all available results in a single event loop iteration. */
 const ASKED_MAX = 64;
 
-/** Other bytes, or why there are none, as a call fails with it. */
+/** The converted bytes, or the gRPC status that the call should fail with. */
 export type Converted = { readonly bytes: Buffer } | { readonly code: number; readonly details: string };
 
 export interface JsonThreadOptions {
   readonly file?: string;
   readonly lingerMs?: number;
   readonly heapMegabytesMax?: number;
-  /** It ended by itself, for this reason. */
+  /** Called with the reason if the worker exits unexpectedly. */
   readonly lost?: (reason: string) => void;
 }
 
 /**
- * Messages of the protocol as JSON and back, by a thread (`json-worker.ts`): a long list, or a text made to take long, would hold up the event loop, and with it the
- * leader's heartbeats.
+ * Converts messages between protobuf and JSON in a worker thread (`json-worker.ts`). A large or malicious message would otherwise block the
+ * event loop and delay the leader's heartbeats.
  */
 export class JsonThread {
   private readonly thread: AskedThread<Pick<JsonQuestion, 'task' | 'path'>, JsonAnswer>;
   private waitingBytes = 0;
   private asked = 0;
   private readonly requests: (() => void)[] = [];
-  /** These go first: behind the requests they would pile up, as each request that is converted makes another. */
+  /** Responses have priority. They would otherwise accumulate, because every converted request produces a response. */
   private readonly answers: (() => void)[] = [];
 
   constructor(options: JsonThreadOptions = {}) {
@@ -51,8 +51,9 @@ export class JsonThread {
   }
 
   /**
-   * `path`: the method that the message is of. `bytes` stay as they are until the answer. `isWanted` is asked when it is this one's turn. Requests are answered in their order, and so is all
-   * else. Never rejects.
+   * Converts a message of the method at `path`. Never rejects. The caller must not modify `bytes` until the promise resolves. `isWanted` is
+   * checked just before the conversion starts.
+   * Requests complete in order relative to each other, and so do all other tasks.
    */
   async convert(task: JsonTask, path: string, bytes: Uint8Array, isWanted: () => boolean): Promise<Converted> {
     const costBytes = QUESTION_BYTES + bytes.length;
@@ -74,14 +75,14 @@ export class JsonThread {
       return { code: GrpcStatus.UNAVAILABLE, details };
     } finally {
       this.waitingBytes -= costBytes;
-      // The next one takes its place, so that nobody comes between.
+      // Pass the slot directly to the next task, so that no new task can overtake it.
       const next = this.answers.shift() ?? this.requests.shift();
       if (next === undefined) this.asked -= 1;
       else next();
     }
   }
 
-  /** Ends the thread; what it has not answered fails. */
+  /** Terminates the worker. Pending conversions fail. */
   close(): void {
     this.thread.close();
   }

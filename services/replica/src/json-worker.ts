@@ -18,32 +18,32 @@ import { clientDescriptors } from './proto-files';
 import { giveWay } from './thread-priority';
 
 /**
- * What is wanted: a request in JSON as its bytes, the bytes of a response in JSON, or the details of an encoded google.rpc.Status as Connect has them in
- * an error.
+ * The conversion to perform: a JSON request to protobuf, a protobuf response to JSON, or an encoded google.rpc.Status to Connect's error
+ * details.
  */
 export type JsonTask = 'request' | 'response' | 'details';
 
 export interface JsonQuestion {
   readonly id: number;
   readonly task: JsonTask;
-  /** `/package.Service/Method`. */
+  /** The method path, `/package.Service/Method`. */
   readonly path: string;
   readonly bytes: Uint8Array<ArrayBuffer>;
 }
 
 export interface JsonAnswer {
   readonly id: number;
-  /** Null: there is a problem. */
+  /** Null if the conversion failed. */
   readonly bytes: Uint8Array<ArrayBuffer> | null;
-  /** In words; empty where there is none. */
+  /** The error message, or empty on success. */
   readonly problem: string;
 }
 
-/** As what serves clients, though after the event loop. */
+/** Slightly lower priority than the event loop, because this thread also serves clients. */
 const NICE = 5;
-/** Of what a stranger says, repeated to him. */
+/** Maximum length of an error message, which may quote client input. */
 const PROBLEM_LETTERS_MAX = 512;
-/** What is 0, empty or false is there too: a script need not know what could be left out. */
+/** Emit fields that have default values, so that scripts do not have to handle missing fields. */
 const jsonOptions = { alwaysEmitImplicit: true };
 
 class Converter {
@@ -60,7 +60,7 @@ class Converter {
     }
   }
 
-  /** @throws Error with words for the caller */
+  /** Throws an error whose message is suitable for the client. */
   convert({ task, path, bytes }: JsonQuestion): Uint8Array {
     if (task === 'details') return encoded(this.details(bytes));
     const method = this.methods.get(path);
@@ -73,7 +73,7 @@ class Converter {
     return toBinary(method.input, message);
   }
 
-  /** What a caller would have to look up, where the library has told him that there is no such name. */
+  /** Returns a suffix that lists the valid field or enum names for a decoding error, or an empty string. */
   known(problem: string): string {
     const [, kind, name = ''] = /^cannot decode (enum|message) (\S+) from JSON: /.exec(problem) ?? [];
     const type = kind === undefined ? undefined : this.registry.get(name);
@@ -94,7 +94,7 @@ class Converter {
   }
 }
 
-/** Nothing is a request without fields. */
+/** Parses a JSON request. An empty body is treated as `{}`. */
 function parsed(bytes: Uint8Array): { readonly text: string; readonly value: JsonValue } {
   let text: string;
   try {
@@ -114,7 +114,7 @@ function encoded(value: JsonValue): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(value));
 }
 
-/** Turns JSON into messages and back, beside the event loop (`json-thread.ts` starts it). */
+/** Entry point of the worker thread that `json-thread.ts` starts. */
 function answerQuestions(): void {
   if (parentPort === null) throw new Error('this file runs in a worker thread');
   const port = parentPort;
@@ -123,7 +123,7 @@ function answerQuestions(): void {
   port.on('message', (question: JsonQuestion) => {
     let answer: JsonAnswer;
     try {
-      // A copy of its own: what is posted is handed over with all of its memory.
+      // Copy the result, because transferring it gives away its entire underlying buffer.
       answer = { id: question.id, bytes: new Uint8Array(converter.convert(question)), problem: '' };
     } catch (error) {
       const problem = error instanceof Error ? error.message : String(error);

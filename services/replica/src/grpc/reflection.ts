@@ -9,17 +9,17 @@ import { StreamLimit } from './stream-limit';
 const METHOD = 'ServerReflectionInfo';
 const services = ['grpc.reflection.v1.ServerReflection', 'grpc.reflection.v1alpha.ServerReflection'] as const;
 
-/** Tools ask one at a time; a request names a symbol or a file. */
+/** Low limits are enough: tools send one request at a time, and each names only a symbol or a file. */
 const STREAMS_MAX = 64;
 const REQUEST_BYTES_MAX = 64 * 1024;
-/** What a request that waits costs beside its bytes. */
+/** Estimated memory overhead of a queued request. */
 const REQUEST_COST_BYTES = 128;
-/** Of one stream, waiting behind the one that is being answered. */
+/** Limit on queued requests per stream. */
 const WAITING_BYTES_MAX = 256 * 1024;
 
 /**
- * Server reflection, by which tools find out what a server can do. Few servers are ever asked, and to answer takes a parser of protocol files
- * and long turns: all of that is a thread's, which the first question starts. Here messages stay bytes.
+ * Implements gRPC server reflection. It is rarely used and needs a slow .proto parser, so the work runs in a worker thread that starts on
+ * the first request. This class only forwards bytes.
  */
 export class Reflection {
   private readonly limit = new StreamLimit(STREAMS_MAX);
@@ -35,7 +35,7 @@ export class Reflection {
     }
   }
 
-  /** Ends the streams and the thread at once: an answer that still has to be loaded is not worth a slower end. */
+  /** Ends all streams and the worker immediately, so that pending requests do not delay shutdown. */
   close(): void {
     this.closed = true;
     for (const stream of this.streams) stream.goDown();
@@ -59,7 +59,7 @@ export class Reflection {
   }
 }
 
-/** One stream of questions, answered one behind the other. */
+/** One reflection stream. Its requests are handled sequentially. */
 class ReflectionStream implements CallHandler {
   private isOver = false;
   private asking = false;
@@ -67,7 +67,7 @@ class ReflectionStream implements CallHandler {
   private waiting: Buffer[] = [];
   private waitingBytes = 0;
 
-  /** `left` is called once, when nothing of this stream is held any more. */
+  /** `left` is called once, after the stream has released all its resources. */
   constructor(
     private readonly call: Call,
     private readonly ask: (request: Buffer) => Promise<Uint8Array | null>,
@@ -129,7 +129,7 @@ class ReflectionStream implements CallHandler {
       });
   }
 
-  /** A stream that was over meanwhile is left only now: what it asked was held as long. */
+  /** If the stream ended while a request was in flight, it is released only now, because the request held memory until this point. */
   private settled(goOn: () => void): void {
     this.asking = false;
     if (this.isOver) this.left();

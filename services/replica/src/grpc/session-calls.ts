@@ -14,7 +14,9 @@ import { version } from '../version';
 import { retryAfterMs } from './call-failure';
 import type { UnaryHandler, UnaryReply } from './unary-method';
 
-/** OpenSession, KeepAlive, CloseSession and GetServerInfo: for callers without the Session stream. */
+/**
+ * Returns the unary handlers for OpenSession, KeepAlive, CloseSession and GetServerInfo, for clients that do not use the Session stream.
+ */
 export function sessionCalls(engine: EngineApi, options: EngineOptions): Readonly<Record<string, UnaryHandler>> {
   return {
     OpenSession: (bytes, reply, caller) => {

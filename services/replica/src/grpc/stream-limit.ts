@@ -1,10 +1,10 @@
-/** Bounds how many streams clients may hold open at this replica. */
+/** Limits the number of open client streams on this replica. */
 export class StreamLimit {
   private open = 0;
 
   constructor(private readonly max: number) {}
 
-  /** False where there are too many already. */
+  /** Reserves a slot. Returns false if the limit is reached. */
   enter(): boolean {
     if (this.open >= this.max) return false;
     this.open += 1;

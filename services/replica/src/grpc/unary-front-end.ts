@@ -24,8 +24,8 @@ const kinds: { readonly [Kind in UnaryKind as Capitalize<Kind>]: Kind } = {
 };
 
 /**
- * The operations as unary RPCs. The request is split into its options and the bytes of the operation, which travel on as
- * the client encoded them; they are decoded where they are applied.
+ * Returns the unary handlers for znode operations. Each request is split into its options and the encoded operation, which is passed on
+ * unchanged and decoded only when it is executed.
  */
 export function operationCalls(engine: EngineApi): Readonly<Record<string, UnaryHandler>> {
   const handlers: Record<string, UnaryHandler> = {};
@@ -57,14 +57,14 @@ export function operationCalls(engine: EngineApi): Readonly<Record<string, Unary
   return handlers;
 }
 
-/** A failed multi is about its failing part, where the answer says which. */
+/** For a failed multi, reports the path of the failing operation if the result identifies it. */
 function failureOf(kind: UnaryKind, request: Uint8Array, answer: NonNullable<ReturnType<typeof answerToUnaryResponse>>): FailureFacts {
   const part = kind === 'multi' ? failingPart(answer.response) : null;
   if (part === null) return { ...answer, path: pathOf(kind, request) };
   return { ...answer, path: pathOfPart(request, part), multi: { part, response: answer.response } };
 }
 
-/** The path that a failed call was about: field 1 of a request where it is a text. A multi and a multiRead have many, whoAmI has none. */
+/** Returns the path of a request (string field 1). Returns an empty string for multi, multiRead and whoAmI, which have no single path. */
 function pathOf(kind: UnaryKind, request: Uint8Array): string {
   if (kind === 'multi' || kind === 'multiRead') return '';
   const reader = new ByteReader(request);

@@ -5,20 +5,20 @@ import { callFailure, type FailureFacts } from './call-failure';
 import { singleRequest, type Method } from './grpc-call';
 import { PartStream } from './part-stream';
 
-/** How a call with one request is answered: exactly one of these is called, once. */
+/** Responds to a call that has one request. The handler must call exactly one of these methods, once. */
 export interface UnaryReply {
   ok(response: Uint8Array): void;
   failed(facts: FailureFacts): void;
-  /** The message is not what the method takes. */
+  /** Fails the call because the request could not be decoded. */
   malformed(): void;
-  /** By a stream of parts, which `open` begins. */
+  /** Responds with a stream of parts, which `open` starts. */
   parts(open: (sink: PartSink) => { cancel(): void }): void;
 }
 
-/** `request` may be kept. */
+/** The handler may retain `request`. */
 export type UnaryHandler = (request: Buffer, reply: UnaryReply, caller: Caller) => void;
 
-/** A method that takes one request: bounds the message, measures, turns failures into statuses. */
+/** Creates a method that takes one request. It enforces the size limit, records metrics, and converts failures to gRPC statuses. */
 export function unaryMethod(name: string, handler: UnaryHandler, messageBytesMax: number, clock: Clock, metrics: Metrics): Method {
   return singleRequest((request, call) => {
     const startMs = clock.nowMs();
@@ -47,7 +47,7 @@ export function unaryMethod(name: string, handler: UnaryHandler, messageBytesMax
           retryAfterMs: 0,
         }),
       parts: (open) => {
-        // How long it takes is the caller's affair.
+        // Do not record latency, because a stream's duration depends on the client.
         stream = new PartStream(call, countCall, open);
       },
     };

@@ -6,10 +6,10 @@ import { callFailure, retryAfterMs } from './call-failure';
 import { singleRequest, type Call, type CallFailure, type Method } from './grpc-call';
 import type { StreamLimit } from './stream-limit';
 
-/** What a stream that has been ended may take to carry its last responses to the client. */
+/** Time allowed to deliver the remaining responses after a stream is ended. */
 const endGraceMs = 5_000;
 
-/** The Watch RPC: a stream of changes for any generated client. */
+/** Implements the Watch RPC, which streams changes to any gRPC client. */
 export function watchMethod(engine: EngineApi, limit: StreamLimit, metrics: Metrics): Method {
   return singleRequest((bytes, call) => {
     const request = decodeWatchRequest(bytes);
@@ -23,7 +23,6 @@ export function watchMethod(engine: EngineApi, limit: StreamLimit, metrics: Metr
   });
 }
 
-/** One Watch call. */
 class WatchStream implements WatchSink {
   private readonly backlog: WriteBacklog;
   private readonly watch: { cancel(): void };
@@ -88,7 +87,7 @@ class WatchStream implements WatchSink {
 }
 
 function endStatus(code: number, message: string, path: string, waitMs: number): CallFailure {
-  // A server that goes down is no error of the watch: the client goes on elsewhere, by its cursor.
+  // A shutdown is not a watch error. UNAVAILABLE makes the client resume from its cursor on another replica.
   if (code === ErrorCode.OK) return { code: GrpcStatus.UNAVAILABLE, details: message === '' ? 'this replica is going down' : message };
   return callFailure({ code, message, path, zxid: 0, retryAfterMs: waitMs });
 }

@@ -1,7 +1,7 @@
 import type { DiagnosisApi, DiagnosisCaller } from '@grove/engine';
 import type { UnaryReply } from './unary-method';
 
-/** Runs `then` for a caller that may diagnose the cluster, and refuses any other. */
+/** Authorizes the caller for an administrative operation. Runs `then` if it is permitted, and fails the call otherwise. */
 export function whenPermitted(
   diagnosis: DiagnosisApi,
   call: DiagnosisCaller,

@@ -2,19 +2,19 @@ import type { ByteCall, HeaderField } from '@grove/http2';
 import { encodeStatusMessage } from '../connections/status-message';
 import type { ConnectError } from './connect-error';
 
-/** How a call's messages and its end are put into the body of an answer. */
+/** Writes a call's messages and final status to an HTTP response. */
 export interface Answer {
-  /** In the caller's encoding. `written` when it has left the process, or never. */
+  /** Writes a message that is already in the client's encoding. `written` is called if and when it has left the process. */
   message(bytes: Buffer, written?: () => void): void;
-  /** Null: the call did what it was to do. `sent` when all is on its way. */
+  /** Ends the response. `error` is null on success. `sent` is called after everything has been sent. */
   end(error: ConnectError | null, sent: () => void): void;
 }
 
-/** Makes answers of one form; `fields` go with each. */
+/** Creates a response writer for one protocol. `fields` are additional response headers. */
 export type AnswerForm = (call: ByteCall, fields: readonly HeaderField[]) => Answer;
 
 const newline = Buffer.from('\n');
-/** Flags of the last message of a stream: Connect's and gRPC-Web's. */
+/** Flags that mark the last message of a stream, in Connect and in gRPC-Web. */
 const END_OF_STREAM = 0x02;
 const TRAILERS = 0x80;
 
@@ -22,7 +22,7 @@ function field(name: string, value: string): HeaderField {
   return { name, value };
 }
 
-/** A whole answer: a status of HTTP, and a body. */
+/** Sends a complete HTTP response. */
 export function answerWhole(
   call: ByteCall,
   status: number,
@@ -42,7 +42,7 @@ export function answerWhole(
   call.end([], sent);
 }
 
-/** One message is the whole body, a failure is a status of HTTP (Connect protocol, "Unary-Response"). */
+/** Unary format: the body is one message, and a failure sets the HTTP status (Connect protocol, "Unary-Response"). */
 export function singleAnswer(type: string): AnswerForm {
   const end = type === 'application/json' ? newline : Buffer.alloc(0);
   return (call, fields) => {
@@ -61,7 +61,7 @@ export function singleAnswer(type: string): AnswerForm {
   };
 }
 
-/** A stream whose status is always 200, since it is told before the end is known. */
+/** Streaming format. The HTTP status is always 200, because it is sent before the outcome is known. */
 function streamAnswer(type: string, send: (call: ByteCall, bytes: Buffer, written?: () => void) => void, last: LastPart): AnswerForm {
   return (call, fields) => {
     let hasBegun = false;
@@ -87,7 +87,10 @@ function streamAnswer(type: string, send: (call: ByteCall, bytes: Buffer, writte
 
 type LastPart = (error: ConnectError | null) => Buffer;
 
-/** Messages with a prefix of five bytes each; the last one is the end, in JSON (Connect protocol, "Streaming-Response"). */
+/**
+ * Connect streaming format: each message has a five-byte prefix, and the last one holds the status as JSON (Connect protocol,
+ * "Streaming-Response").
+ */
 export function envelopes(type: string): AnswerForm {
   return streamAnswer(
     type,
@@ -96,14 +99,14 @@ export function envelopes(type: string): AnswerForm {
   );
 }
 
-/** One message a line, for people and scripts; a failure is the last line. */
+/** Newline-delimited JSON format. An error is sent as the last line. */
 export const lines: AnswerForm = streamAnswer(
   'application/x-ndjson',
   (call, bytes, written) => call.sendBytes(Buffer.concat([bytes, newline]), written),
   (error) => Buffer.from(error === null ? '' : `{"error":${error.json}}\n`),
 );
 
-/** gRPC-Web: gRPC's trailers are a last message. */
+/** gRPC-Web format: the trailers are sent as the last message. */
 export const grpcWeb: AnswerForm = streamAnswer(
   'application/grpc-web+proto',
   (call, bytes, written) => call.sendMessage(bytes, written),

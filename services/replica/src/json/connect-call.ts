@@ -10,44 +10,44 @@ import { FaultScope } from '../process/fault-scope';
 import type { Answer } from './answer';
 import { connectError, type ConnectError } from './connect-error';
 
-/** What all calls share. */
+/** Dependencies shared by all calls. */
 export interface ConnectSurroundings {
   readonly decompression: Decompression;
   readonly deadlines: Deadlines;
   readonly thread: JsonThread;
-  /** Requests that wait to be decompressed or converted. */
+  /** Total size of the requests waiting for decompression or conversion, and its limit. */
   readonly requests: { bytes: number; readonly bytesMax: number };
 }
 
-/** How a call came: its method, and how its messages are written. */
+/** A call's method and encoding. */
 export interface ConnectRequest {
   readonly path: string;
   readonly isJson: boolean;
-  /** Its one message is the body; otherwise each has a prefix. */
+  /** True if the body is a single message, false if it contains length-prefixed messages. */
   readonly isWhole: boolean;
-  /** It hears of errors in JSON, with their details. */
+  /** True if errors and their details are sent as JSON. */
   readonly hasJsonErrors: boolean;
   readonly compression: string;
-  /** Null: it waits as long as it takes. */
+  /** Null if the call has no deadline. */
   readonly timeoutMs: number | null;
-  /** The largest message that is taken. */
+  /** Maximum accepted message size, in bytes. */
   readonly messageBytesMax: number;
 }
 
-/** What the end of a call may take to leave for a caller whose deadline has passed. */
+/** Time allowed to deliver the final status after the deadline has passed. */
 const LATE_MS_MAX = 1_000;
 
 const nobody: CallHandler = { onMessage: () => undefined, onEnd: () => undefined, onGone: () => undefined };
 
-/** A call by Connect's protocol, or in plain JSON. Methods see what they see of a call of gRPC. */
+/** A Connect, gRPC-Web or plain JSON call. Methods see the same interface as for a gRPC call. */
 export class ConnectCall implements Call, CallEvents, Expiring {
   isOver = false;
   deadlineMs = Infinity;
   private handler = nobody;
-  /** Its method has ended it; that waits for its turn. */
+  /** True once the call has been ended, even if the final status is still queued. */
   private isEnding = false;
   private hasEnded = false;
-  /** Messages are converted beside the event loop, and go on in their order. An exception in either chain aborts the call. */
+  /** These promise chains preserve message order across asynchronous conversions. An exception in either one aborts the call. */
   private received = Promise.resolve();
   private sent = Promise.resolve();
   private readonly scope = new FaultScope(() => this.abort());
@@ -60,7 +60,7 @@ export class ConnectCall implements Call, CallEvents, Expiring {
     private readonly surroundings: ConnectSurroundings,
   ) {}
 
-  /** Hands the call to its method; undefined: there is none. */
+  /** Dispatches the call to `method`, which is undefined for an unknown path. */
   begin(method: Method | undefined): void {
     const { path, isJson, isWhole, compression, timeoutMs } = this.request;
     if (isWhole) this.call.takeBody();
@@ -82,7 +82,6 @@ export class ConnectCall implements Call, CallEvents, Expiring {
     }
   }
 
-  /** The caller waits no longer. */
   expire(): void {
     this.fail({ code: GrpcStatus.DEADLINE_EXCEEDED, details: 'the deadline of the call has passed' });
     setTimeout(() => this.abort(), LATE_MS_MAX).unref();
@@ -145,7 +144,7 @@ export class ConnectCall implements Call, CallEvents, Expiring {
   }
 
   private receive(message: Buffer, isCompressed: boolean): void {
-    // Nothing more of the connection is read while much waits already.
+    // Backpressure: stop reading the connection during decompression or while the conversion queue is full.
     const goOn = isCompressed || this.surroundings.thread.isFull ? this.call.hold() : null;
     const binary = this.binaryOf(message, isCompressed);
     this.received = this.after(this.received, async () => {
@@ -157,7 +156,7 @@ export class ConnectCall implements Call, CallEvents, Expiring {
     });
   }
 
-  /** Never rejects. */
+  /** Decompresses a request and converts it to protobuf. Never rejects. */
   private async binaryOf(message: Buffer, isCompressed: boolean): Promise<Buffer | CallFailure> {
     const plain = isCompressed ? await this.counted(message, () => this.decompressed(message)) : message;
     if ('code' in plain || !this.request.isJson) return plain;
@@ -167,7 +166,7 @@ export class ConnectCall implements Call, CallEvents, Expiring {
     });
   }
 
-  /** Refuses `message` where too much of all callers waits already. */
+  /** Counts `message` against the shared queue limit while `work` runs. Returns a failure if the limit would be exceeded. */
   private async counted(message: Buffer, work: () => Promise<Buffer | CallFailure>): Promise<Buffer | CallFailure> {
     const { requests } = this.surroundings;
     if (requests.bytes + message.length > requests.bytesMax) return this.faultOf('no room', message.length);
@@ -219,7 +218,7 @@ export class ConnectCall implements Call, CallEvents, Expiring {
     this.answer.end(error, this.over);
   }
 
-  /** Behind what was sent before. */
+  /** Queues `send` after all earlier output. */
   private inTurn(send: () => void | Promise<void>): void {
     this.sent = this.after(this.sent, () => (this.isOver ? undefined : send()));
   }

@@ -10,14 +10,14 @@ import { ConnectCall, type ConnectSurroundings } from './connect-call';
 import { connectError } from './connect-error';
 import { pageFields, preflightFields } from './pages';
 
-/** How calls of one content type are read and answered. */
+/** How requests of one content type are decoded and answered. */
 interface Form {
   readonly isJson: boolean;
-  /** The body is the message. */
+  /** True if the body is a single message without a length prefix. */
   readonly isWhole: boolean;
   readonly hasJsonErrors: boolean;
   readonly answer: AnswerForm;
-  /** Where the request says how messages are compressed, and how long the caller waits. */
+  /** Names of the headers that carry the compression and the timeout. */
   readonly compression: string;
   readonly timeout: string;
 }
@@ -41,22 +41,22 @@ const forms: ReadonlyMap<string, Form> = new Map([
   ['application/grpc-web', web],
   ['application/grpc-web+proto', web],
 ]);
-/** A stream for whoever speaks no protocol. */
+/** Streaming over plain JSON, for clients without a Connect library. */
 const lineForm: Form = { ...single, isJson: true, answer: lines };
 
-/** Above so much that waits, of all callers, requests are refused. */
+/** Limit on queued request bytes across all clients. Further requests are rejected. */
 const WAITING_BYTES_MAX = 64 * 1024 * 1024;
-/** Of what a stranger says, repeated to him. */
+/** Maximum length of client input quoted in an error message. */
 const LETTERS_MAX = 256;
-/** What may stand in an address that is repeated. */
+/** Host values that are safe to echo in a response. */
 const hostText = /^[\w.:[\]-]{1,255}$/;
 const connectTimeout = /^\d{1,10}$/;
 
-/** JSON over HTTP, Connect's protocol and gRPC-Web, for all methods that there are over gRPC. */
+/** Serves the gRPC methods over JSON, Connect and gRPC-Web. */
 export class ConnectCalls {
   private readonly surroundings: ConnectSurroundings;
 
-  /** `origins`: whose pages may call from a browser. `threadLost`: the thread that converts has ended by itself, for this reason. */
+  /** `origins` lists the allowed browser origins. `threadLost` is called with the reason if the conversion worker exits unexpectedly. */
   constructor(
     private readonly origins: ReadonlySet<string>,
     threadLost: (reason: string) => void,
@@ -70,12 +70,13 @@ export class ConnectCalls {
     };
   }
 
-  /** Takes a request in. */
+  /** Handles a non-gRPC request. */
   readonly take = (request: OtherRequest): CallEvents => {
     const { call, headers, isCut } = request;
     if (isCut) return new Refusal(call, 431, 'text/plain', 'more header fields than are taken');
     const origin = headers.get('origin');
-    // Every page that a browser shows can send requests here, with the browser's certificate too, and under a name of its own for this address.
+    // Any web page can send requests to this port, with the user's client certificate and under its own hostname (DNS rebinding), so the
+    // origin must be checked.
     if (origin !== undefined && !this.origins.has(origin)) {
       const details = `pages of ${origin.slice(0, LETTERS_MAX)} may not call this replica; --browser-origins names those that may`;
       return refusal(call, GrpcStatus.PERMISSION_DENIED, details);
@@ -90,7 +91,7 @@ export class ConnectCalls {
     return this.open(request, fields);
   };
 
-  /** Ends the thread that converts. */
+  /** Terminates the conversion worker. */
   close(): void {
     this.surroundings.thread.close();
   }
@@ -138,7 +139,7 @@ function refusal(call: ByteCall, code: number, details: string, status?: number,
   return new Refusal(call, status ?? httpStatus, 'application/json', json, fields);
 }
 
-/** A request that is not even a call: it gets its answer when something of its body, or its end, has come. */
+/** Sends a fixed HTTP response without calling a method, as soon as the request's first body data or its end arrives. */
 class Refusal implements CallEvents {
   private isOver = false;
 
@@ -169,6 +170,6 @@ class Refusal implements CallEvents {
   }
 
   onLost(): void {
-    // Nothing is kept of it.
+    // There is nothing to clean up.
   }
 }

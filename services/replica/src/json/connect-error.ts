@@ -1,7 +1,7 @@
 import { GrpcStatus } from '@grove/wire';
 import type { CallFailure } from '../grpc/grpc-call';
 
-/** gRPC's status codes as Connect names them, and the status of HTTP that goes with each (Connect protocol, "Error Codes"). */
+/** Maps gRPC status codes to Connect error names and HTTP statuses (Connect protocol, "Error Codes"). */
 const codes: Readonly<Record<number, readonly [name: string, httpStatus: number]>> = {
   1: ['canceled', 499],
   2: ['unknown', 500],
@@ -21,7 +21,7 @@ const codes: Readonly<Record<number, readonly [name: string, httpStatus: number]
   16: ['unauthenticated', 401],
 };
 
-/** How a call has failed, in the words of each protocol. */
+/** A call failure in its gRPC, HTTP and JSON forms. */
 export interface ConnectError {
   readonly failure: CallFailure;
   readonly httpStatus: number;
@@ -29,7 +29,7 @@ export interface ConnectError {
   readonly json: string;
 }
 
-/** `details`: a list in JSON, of what the failure's google.rpc.Status carries. */
+/** `details` is the JSON array of the details in the failure's google.rpc.Status. */
 export function connectError(failure: CallFailure, details?: string): ConnectError {
   const [code, httpStatus] = codes[failure.code] ?? codes[GrpcStatus.UNKNOWN] ?? ['unknown', 500];
   const words = JSON.stringify({ code, message: failure.details });

@@ -18,7 +18,7 @@ export function validateValues(type: DescMessage, json: JsonValue): void {
   }
 }
 
-/** Never quotes a string, which may be a credential. */
+/** Returns an error message, or null if the value is valid. It never quotes a string, which may be a credential. */
 function problemOf(field: DescField, value: JsonValue): string | null {
   if (field.enum !== undefined && typeof value === 'number') {
     const { values } = field.enum;

@@ -11,19 +11,19 @@ export interface KeeperParts {
   readonly statefulSet: StatefulSet;
   readonly volume: PodVolume;
   readonly logger: Logger;
-  /** Whether this replica answers at the address. */
+  /** Returns true if the given replica responds at the address. */
   isThere(replica: number, peerAddress: string): Promise<boolean>;
-  /** Ends this process in order; the kubelet starts it again. */
+  /** Shuts down gracefully so that the kubelet restarts the process. */
   restart(): void;
   readonly nowMs: () => number;
 }
 
-/** The first pod asks for so long how many are to form a cluster, and waits then to be taken into one that there is. */
+/** How long the first pod tries to read the replica count for bootstrapping. After that, it waits to join an existing cluster. */
 const FOUNDING_MS = 3_000;
 const FOUNDING_EVERY_MS = 250;
-/** What fails for so many looks is said: an API server that is restarted is none of an operator's cares. */
+/** Consecutive API failures before a warning is logged, so that an API server restart does not cause one. */
 const FAILURES_SAID = 3;
-/** A cluster without a leader for so many looks is asked whether it can have one. */
+/** Consecutive checks without a leader before diagnosing whether a quorum is possible. */
 const LEADERLESS_LOOKS = 5;
 const LEAVE_AGAIN_MS = 100;
 const ASK_MS = 3_000;
@@ -33,14 +33,14 @@ const CALL = {
   sessionSecret: new Uint8Array(0),
   linearizable: false,
   minZxid: 0,
-  // Nobody's request: the StatefulSet says who belongs to the cluster.
+  // An internal request that needs no authorization, because the StatefulSet defines the membership.
   isOwn: true,
 } as const;
 const NO_CHANGE: MembershipChange = { version: null, joining: [], leaving: [], members: null };
 
 /**
- * Keeps the members the pods that the StatefulSet is to have. The API is asked when the first cluster forms, by the leader every few seconds, and by a pod that goes
- * down; without an answer nothing changes.
+ * Reconciles cluster membership with the StatefulSet's replica count. The count is read at bootstrap, periodically by the leader, and by a
+ * pod that is shutting down. If the Kubernetes API is unavailable, membership does not change.
  */
 export class MemberKeeper {
   private readonly counter: ReplicaCounter;
@@ -58,7 +58,7 @@ export class MemberKeeper {
     this.replica = parts.statefulSet.ordinal + 1;
   }
 
-  /** The options with which this pod begins: the first one forms the cluster, with as many as the StatefulSet has then. */
+  /** Returns this pod's engine options. The first pod bootstraps the cluster with the StatefulSet's current replica count. */
   async founding(options: EngineOptions): Promise<EngineOptions> {
     const { statefulSet, volume, nowMs } = this.parts;
     if (!statefulSet.forms) return options;
@@ -80,7 +80,7 @@ export class MemberKeeper {
     if (this.timer !== null) clearInterval(this.timer);
   }
 
-  /** On the way down, when the clients have gone: a pod that the StatefulSet has no more leaves the members first. */
+  /** Removes this replica from the cluster if its pod was scaled away. Called during shutdown, after clients have been drained. */
   async leave(untilMs: number): Promise<void> {
     const { engine, replica } = this;
     const { logger, nowMs } = this.parts;
@@ -113,7 +113,10 @@ export class MemberKeeper {
     this.parts.logger.log('info', 'is no member any more');
   }
 
-  /** A restart waits a little too where the API is away: of a pod that is gone for good a dead voter would be left. */
+  /**
+   * Reads the replica count during shutdown, retrying until `untilMs`. This can delay a plain restart, but avoids leaving a dead voter
+   * behind after a scale-down.
+   */
   private async wantedAtTheEnd(untilMs: number): Promise<number | null> {
     const { logger, nowMs } = this.parts;
     for (;;) {
@@ -151,14 +154,14 @@ export class MemberKeeper {
     }
   }
 
-  /** There is a cluster: this pod must not begin another one in a later life either, when nobody may answer. */
+  /** Records on disk that a cluster exists, so that this pod never bootstraps another one after a restart, even if no peer responds. */
   private neverForms(): void {
     if (!this.mayForm) return;
     this.mayForm = false;
     this.parts.volume.founders = null;
   }
 
-  /** One step of the leader; whether there may be another. */
+  /** Makes one membership change as the leader. Returns true if it succeeded, in which case another may be needed. */
   private async lead(engine: EngineApi): Promise<boolean> {
     const { logger, statefulSet } = this.parts;
     const wanted = await this.wanted();
@@ -190,8 +193,8 @@ export class MemberKeeper {
   }
 
   /**
-   * Nobody has formed a cluster. Pods that were to be founders and are wanted no more would be waited for without end; and the API may have been away when this pod
-   * began.
+   * Before bootstrap, restarts the process if the replica count has decreased or was unknown at startup. Otherwise, bootstrap would wait
+   * forever for pods that no longer exist.
    */
   private async reconsiderFounding(): Promise<void> {
     const { statefulSet, volume, logger, restart } = this.parts;
@@ -221,7 +224,7 @@ export class MemberKeeper {
     );
   }
 
-  /** The replicas that there are to be; null: not known, or none, which stops the cluster and changes no member. */
+  /** Returns the desired replica count, or null if it is unknown or 0. Scaling to 0 stops the cluster without changing its membership. */
   private async wanted(): Promise<number | null> {
     const { logger } = this.parts;
     const count = await this.counter.ask();
@@ -241,7 +244,7 @@ export class MemberKeeper {
     return null;
   }
 
-  /** Somebody may have added a member by hand, under a number that a pod would have: it is where he says. */
+  /** A member with a pod's ID may have been added manually at another address, so the address decides whether it is a pod. */
   private observed({ replica, voter, peerAddress }: Membership['members'][number]): ObservedMember {
     const { name, service } = this.parts.statefulSet;
     const host = `${name}-${replica - 1}.${service}`;

@@ -1,18 +1,18 @@
-/** A member of the cluster, as the decision needs it. Numbers are those of replicas: the pod's ordinal plus one. */
+/** A cluster member as seen by the reconciler. Its replica ID is the pod's ordinal plus one. */
 export interface ObservedMember {
   readonly replica: number;
   readonly votes: boolean;
-  /** It is the pod of its number. Another one was added by hand, and is left alone. */
+  /** False for a member that was added manually at another address. The reconciler never removes those. */
   readonly isPod: boolean;
 }
 
 export interface Observed {
-  /** The replicas that the StatefulSet is to have; null: not known. */
+  /** The StatefulSet's desired replica count, or null if it is unknown. */
   readonly wanted: number | null;
   readonly members: readonly ObservedMember[];
-  /** Replicas that answer at their addresses, members or not. */
+  /** Replicas that respond at their addresses, whether or not they are members. */
   readonly answering: ReadonlySet<number>;
-  /** The pod that goes down and asks whether it is to leave; null: the leader asks what is to be done. */
+  /** The ID of the pod that is shutting down and deciding whether to leave, or null if the leader is deciding. */
   readonly leaving: number | null;
 }
 
@@ -21,16 +21,16 @@ export interface Step {
   readonly replica: number;
 }
 
-/** Whether the members are the pods that are wanted; then nobody needs to be asked whether he is there. */
+/** Returns true if membership already matches the desired pods, so that no reachability check is needed. */
 export function isAsWanted({ wanted, members }: Pick<Observed, 'wanted' | 'members'>): boolean {
   if (wanted === null || wanted < 1) return true;
   return missing(wanted, members).length === 0 && !members.some((member) => isBeyond(member, wanted));
 }
 
 /**
- * The next change that brings the members to the pods that the StatefulSet is to have, or null. A pod that goes down for good leaves by itself, when its clients have
- * gone; the leader removes it only where it has ended without that. None is removed where the voters that are left and answer would be no majority. With 0 replicas the cluster is
- * stopped, and goes on with all its members when there are some again.
+ * Returns the next membership change toward the desired pods, or null if there is none.
+ * A pod that is scaled away removes itself after draining its clients. The leader removes it only if it exited without doing so. A member
+ * is never removed unless the remaining reachable voters form a majority. A count of 0 stops the cluster and keeps all members.
  */
 export function nextStep(observed: Observed): Step | null {
   const { wanted, members, answering, leaving } = observed;

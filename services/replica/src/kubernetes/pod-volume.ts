@@ -5,17 +5,17 @@ import type { Configuration } from '../configuration/configuration';
 import { blockBytes } from '../disk/block-size';
 import { partsOf } from '../recovery/new-volume';
 
-/** Lies in the folder of a replica that has left the members: what is beside it is of a member that is none any more. */
+/** Marker file in the data directory of a replica that has left the cluster. The data next to it is obsolete. */
 const LEFT = 'left-the-members';
-/** Lies in the folder of the pod that is to form the cluster, with how many members, until there is one. */
+/** File that holds the initial member count on the pod that bootstraps the cluster. It is deleted once the cluster exists. */
 const FOUNDERS = 'founders';
 const SET_ASIDE = 'removed-';
 
-/** What a pod keeps on its volume beside the replica's data. All of it happens before the stores are open, or is one small file. */
+/** Manages the marker files that a pod keeps in its data directory. The stores' files are moved only before the stores are opened. */
 export class PodVolume {
   constructor(private readonly dataDir: string) {}
 
-  /** Of the pod that forms the cluster, where nothing was ever stored here: how many are to is to be found out. */
+  /** On the bootstrapping pod, if the data directory is empty, records that the initial member count is still to be determined. */
   expectFounders(): void {
     if (this.founders === null && partsOf(this.dataDir).length === 0) this.founders = 0;
   }
@@ -24,7 +24,7 @@ export class PodVolume {
     writeFileSync(join(this.dataDir, LEFT), '');
   }
 
-  /** With how many members this pod begins the cluster; 0: that is not decided; null: there is one already. */
+  /** The number of initial members to bootstrap with: 0 if not yet determined, or null if a cluster already exists. */
   get founders(): number | null {
     const file = join(this.dataDir, FOUNDERS);
     const count = existsSync(file) ? Number(readFileSync(file, 'utf8')) : null;
@@ -39,8 +39,9 @@ export class PodVolume {
   }
 
   /**
-   * The data of a replica that had left the members makes room for a new beginning. The newest such data is kept, while there is as much free space again and the reserve. Answers
-   * where it is; null: there was none; '' where it was deleted.
+   * If this replica has left the cluster, moves its old data aside so that it can rejoin with an empty data directory. Only the latest copy
+   * is kept, and only if free space covers its size plus the reserve.
+   * Returns the new location, '' if the data was deleted, or null if the replica had not left.
    */
   setAsideWhereLeft(reserveBytes: number, nowMs: number): string | null {
     const { dataDir } = this;
@@ -64,7 +65,7 @@ function bytesOf(folder: string): number {
   return entries.reduce((sum, entry) => sum + (entry.isFile() ? statSync(join(entry.parentPath, entry.name)).size : 0), 0);
 }
 
-/** Before the stores are open. */
+/** Prepares a pod's data directory. Must be called before the stores are opened. */
 export function preparePodVolume({ statefulSet, dataDir, engine }: Configuration, logger: Logger): void {
   if (statefulSet === null) return;
   const volume = new PodVolume(dataDir);

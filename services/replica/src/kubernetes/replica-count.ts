@@ -3,31 +3,31 @@ import { join } from 'node:path';
 import type { StatefulSet } from '../configuration/stateful-set';
 import { httpGet, type Reply } from '../connections/http-get';
 
-/** What the API says of the StatefulSet. */
+/** The result of reading the StatefulSet from the Kubernetes API. */
 export type ReplicaCount =
   | { readonly type: 'wanted'; readonly replicas: number }
-  /** It was deleted, or is just being. */
+  /** The StatefulSet was deleted or is being deleted. */
   | { readonly type: 'deleted' }
-  /** Nothing that could be relied on: what is wrong, and what to do. */
+  /** No reliable result. `problem` gives the cause and the remedy. */
   | { readonly type: 'unknown'; readonly problem: string };
 
 const TIMEOUT_MS = 5_000;
-/** A StatefulSet has some tens of KiB, most of them who changed what. */
+/** A StatefulSet is typically tens of KiB, mostly managed fields. */
 const BODY_BYTES_MAX = 4 * 1024 * 1024;
 
-/** Asks the API server how many replicas the StatefulSet is to have. */
+/** Reads the StatefulSet's desired replica count from the API server. */
 export class ReplicaCounter {
-  /** Of the newest answer: an older one, from a server that is behind, counts no more. */
+  /** The newest generation seen. Older responses from a lagging API server are ignored. */
   private newest: { readonly uid: string; readonly generation: number } | null = null;
 
   constructor(private readonly statefulSet: StatefulSet) {}
 
-  /** Never rejects. */
+  /** Fetches the replica count. Never rejects. */
   async ask(): Promise<ReplicaCount> {
     const { accountDir } = this.statefulSet;
     let account: readonly [string, string, string];
     try {
-      // Each time: the kubelet renews the token every hour.
+      // Read the files every time, because the kubelet rotates the token hourly.
       const [token, ca, namespace] = await Promise.all(
         ['token', 'ca.crt', 'namespace'].map((file) => readFile(join(accountDir, file), 'utf8')),
       );

@@ -4,12 +4,12 @@ import { usableHost } from '../configuration/listen-host';
 import { PODS_MAX } from '../configuration/stateful-set';
 import { HttpEndpoints } from '../process/http';
 
-/** A pod beyond as many members as a cluster may have. */
+/** Returns true if this pod's ordinal exceeds the maximum cluster size. */
 export function isSpare({ statefulSet }: Configuration): boolean {
   return statefulSet !== null && statefulSet.ordinal >= PODS_MAX;
 }
 
-/** It lives, is never ready, and says why: to end would be a crash without end. */
+/** Stays alive but never becomes ready, and reports why. Exiting would cause a crash loop. */
 export function runSparePod({ statefulSet, listenHost, httpPort }: Configuration, logger: Logger): void {
   const reason = `a cluster has at most ${PODS_MAX} replicas, and this pod has nothing to do: kubectl scale statefulset ${statefulSet?.name ?? ''} --replicas=${PODS_MAX}`;
   logger.log('error', reason);
