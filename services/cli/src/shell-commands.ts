@@ -13,18 +13,27 @@ import type { Terminal } from './terminal';
 /** Declares `grove shell` and `grove completion`. */
 
 const shellForm = `
-  Tab      completes verbs, options, paths of znodes and names of files; twice: shows them
-  Ctrl-C   ends what a line does, or drops the line; Ctrl-D, exit and quit end the shell
-  ↑ ↓      earlier lines, from ~/.grove_history; Ctrl-R is not there. A line that begins with a space is not kept
-Words are split as in a Unix shell: 'two words', "it's", two\\ words. Options of \`grove shell\` hold for each line: grove --auth digest:bob:secret shell.
-Nothing is expanded. A backslash at the end of a line continues the command; quotes cannot span lines otherwise.
-Lines can come from a file, too: grove shell < FILE. The exit code is that of the last one.`;
+Keys:
+  Tab      complete commands, options, znode paths and file names; press twice to list the candidates
+  Ctrl-C   interrupt the running command, or discard the current line
+  Ctrl-D   leave the shell (or type exit or quit)
+  ↑ ↓      browse the history in ~/.grove_history; lines that start with a space are not saved
+
+Ctrl-R (history search) is not supported.
+
+Words are split as in a Unix shell ('two words', "it's", two\\ words), but nothing is expanded. A backslash at
+the end of a line continues the command; otherwise, quotes cannot span lines.
+
+Global options apply to every line: grove --auth digest:bob:secret shell
+To run commands from a file, use grove shell < FILE. The exit code is that of the last command.`;
 
 const completionForm = `
+Setup:
   bash   eval "$(grove completion bash)"        in ~/.bashrc
-  zsh    eval "$(grove completion zsh)"         in ~/.zshrc, behind compinit
+  zsh    eval "$(grove completion zsh)"         in ~/.zshrc, after compinit
   fish   grove completion fish | source         in ~/.config/fish/config.fish
-Paths come from the cluster that --endpoints in the line or GROVE_ENDPOINTS names.`;
+
+Znode paths are completed from the cluster given by --endpoints on the command line, or by GROVE_ENDPOINTS.`;
 
 export interface ShellCommandsOptions {
   readonly context: () => Context;
@@ -37,18 +46,18 @@ export interface ShellCommandsOptions {
 export function addShellCommands(program: Command, { context, terminal, runLine, end }: ShellCommandsOptions): void {
   program
     .command('shell')
-    .description('type verbs at a prompt, with history and completion (Tab)')
+    .description('start an interactive shell with history and tab completion')
     .addHelpText('after', shellForm)
     .action(async () => end(await shell(terminal, context, program, runLine)));
   program
     .command('completion')
-    .description('print what makes your shell complete the verbs, options and paths of grove')
+    .description('print a completion script for bash, zsh or fish')
     .addArgument(new Argument('<shell>').choices(Object.keys(completionScripts)))
     .addHelpText('after', completionForm)
     .action((name: keyof typeof completionScripts) => terminal.out(completionScripts[name]));
   program
     .command('complete [words...]', { hidden: true })
-    .addOption(new Option('--line <text>', 'instead of the words: the line as it was typed, for bash'))
+    .addOption(new Option('--line <text>', 'the command line as typed, instead of separate words (for bash)'))
     .action(async (words: readonly string[], { line }: { readonly line?: string }) => {
       const before = (line === undefined ? words : readLine(line).words).slice(0, -1);
       // Parse the global options in the line to find the cluster.

@@ -12,7 +12,7 @@ export function textOfFile(bytes: Uint8Array, what: string): string {
   try {
     return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
   } catch {
-    throw usage(`${what} is no text in UTF-8 or UTF-16: save it as UTF-8`);
+    throw usage(`${what} is not UTF-8 or UTF-16 text; save it as UTF-8`);
   }
 }
 
@@ -25,7 +25,7 @@ export function pemOfFile(bytes: Uint8Array, what: string): Uint8Array {
   const start = text.indexOf(PEM_START);
   if (start < 0)
     throw usage(
-      `${what} is no PEM: there is no "${PEM_START}" in it. \`openssl x509 -inform der -in FILE\` makes one of a certificate in DER`,
+      `${what} is not a PEM file: "${PEM_START}" is missing. To convert a DER certificate, run \`openssl x509 -inform der -in FILE\``,
     );
   return Buffer.from(text.slice(start).replace(/[ \t]*(?:\r\n?|\n)[ \t]*/g, '\n'), 'latin1');
 }

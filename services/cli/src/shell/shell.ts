@@ -83,9 +83,9 @@ export async function shell(terminal: Terminal, context: () => Context, program:
     isLeft = verb === 'exit' || verb === 'quit';
     if (isLeft) break;
     if (words === null) {
-      note('grove: a quote is open: close it, or write \\ before it');
+      note('grove: unterminated quote; close it or escape it with \\');
       exitCode = USAGE_ERROR;
-    } else if (verb === 'shell') note('grove: this is the shell');
+    } else if (verb === 'shell') note('grove: already in the shell');
     else if (verb !== undefined) {
       history.add(line);
       // Leave raw mode while the command runs, so that Ctrl-C arrives as SIGINT.
@@ -117,7 +117,7 @@ function atPrompt(terminal: Terminal, interrupted: Promise<void>): Terminal {
   return {
     ...terminal,
     hasInput: false,
-    readStdin: () => Promise.reject(usage("the standard input is the shell's: give the data in the line, or a file")),
+    readStdin: () => Promise.reject(usage('standard input is not available in the shell; pass the data as an argument or in a file')),
     interrupted,
   };
 }

@@ -13,14 +13,14 @@ const EVERYBODY = 'world:anyone';
 const initFailures: ReadonlyMap<number, string> = new Map([
   [
     ErrorCode.NOAUTH,
-    'only the superuser makes the first administrator. Start the replicas with GROVE_SUPERUSER_DIGEST="super:$(printf super:SECRET | ' +
-      'openssl dgst -binary -sha1 | openssl base64)", and add --auth digest:super:SECRET here',
+    'only the superuser can create the first administrator. Start the replicas with GROVE_SUPERUSER_DIGEST="super:$(printf super:SECRET | ' +
+      'openssl dgst -binary -sha1 | openssl base64)", and pass --auth digest:super:SECRET to this command',
   ],
   [
     ErrorCode.NODEEXISTS,
-    `${POLICY_PATH} exists already; \`grove access show\` prints the policy. If it finds none, delete that znode first`,
+    `${POLICY_PATH} already exists; view the policy with \`grove access show\`. If that finds no policy, delete the znode first`,
   ],
-  [ErrorCode.INVALIDACL, 'an access policy needs feature level 3: upgrade all replicas, then run `grove member raise`'],
+  [ErrorCode.INVALIDACL, 'an access policy requires feature level 3; upgrade all replicas, then run `grove member raise`'],
 ]);
 
 export async function initAccess(
@@ -43,7 +43,7 @@ export async function initAccess(
       initFailures,
     );
   await (name.includes(':') ? create() : withPassword(context, name, options, create));
-  if (isOpen) context.terminal.note('The tree is still open to everybody. Grant what your clients need, then run `grove access close`.');
+  if (isOpen) context.terminal.note('The tree is still open to all clients. Grant the permissions that your clients need, then run `grove access close`.');
 }
 
 export async function showPolicy(context: Context): Promise<void> {
@@ -55,7 +55,7 @@ export async function showPolicy(context: Context): Promise<void> {
     terminal.out(json({ ...policy, users, rules }));
     return;
   }
-  terminal.out(`Anonymous callers are ${policy.anonymous ? 'served' : 'refused'}.\n`);
+  terminal.out(`Anonymous clients are ${policy.anonymous ? 'allowed' : 'rejected'}.\n`);
   for (const rows of [
     [['USER', 'LOGS IN BY'], ...users.map(({ name, sasl }) => [name, sasl ? 'password, SASL' : 'password'])],
     [
@@ -82,7 +82,7 @@ export async function applyPolicy(context: Context, file: string): Promise<void>
     absent = listed.filter((name) => !users.some((user) => user.name === name));
     return { ...given, users };
   });
-  if (absent.length > 0) context.terminal.note(`"users" is not applied; add these with \`grove access user add\`: ${absent.join(', ')}`);
+  if (absent.length > 0) context.terminal.note(`"users" in the file is ignored; add these users with \`grove access user add\`: ${absent.join(', ')}`);
 }
 
 /** A policy file may list users, as `grove access show --json` does, but applying it never changes them. */
@@ -102,6 +102,6 @@ export function setAnonymous(context: Context, served: 'on' | 'off'): Promise<vo
 }
 
 export async function removePolicy(context: Context, { force }: { readonly force?: boolean }): Promise<void> {
-  if (force !== true) throw usage('this deletes all users, roles and rules, and opens the tree to everybody; add --force to do it');
+  if (force !== true) throw usage('this deletes all users, roles and rules, leaving only znode ACLs in effect; add --force to confirm');
   await withPolicy(context, async (client) => client.delete(POLICY_PATH, { version: (await readPolicy(client)).version }));
 }

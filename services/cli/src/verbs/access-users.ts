@@ -23,12 +23,12 @@ export async function withPassword(
   if (file !== undefined) {
     const bytes = file === '-' ? await terminal.readStdin() : bytesOfFile('--password-file', file);
     const password = textOfFile(bytes, `--password-file: ${file}`).trim();
-    if (password === '' || /[\r\n]/.test(password)) throw usage(`--password-file: ${file} must hold one line, the password`);
+    if (password === '' || /[\r\n]/.test(password)) throw usage(`--password-file: ${file} must contain only the password, on one line`);
     return store(password);
   }
   const password = randomBytes(16).toString('hex');
   await store(password);
-  terminal.note(`The password of ${name} is shown only now. Log in by GROVE_AUTH=password:${name}:PASSWORD`);
+  terminal.note(`The password for ${name} is shown only once. Authenticate with GROVE_AUTH=password:${name}:PASSWORD`);
   terminal.out(output === 'json' ? json({ name, password }) : `${password}\n`);
 }
 
@@ -38,7 +38,7 @@ export function addUser(context: Context, name: string, options: PasswordOptions
       const user = await newUser(name, password, options);
       await changePolicy(client, (policy) => {
         if (policy.users.some((each) => each.name === name))
-          throw new Failure(`the user ${name} exists; \`grove access user password\` sets its password`);
+          throw new Failure(`user ${name} already exists; to change the password, use \`grove access user password\``);
         return { ...policy, users: [...policy.users, user] };
       });
     }),
@@ -72,6 +72,6 @@ export function removeUser(context: Context, name: string): Promise<void> {
 
 function userOf({ users }: AccessPolicy, name: string): AccessUser {
   const user = users.find((each) => each.name === name);
-  if (user === undefined) throw new Failure(`there is no user ${name}; \`grove access show\` lists them`);
+  if (user === undefined) throw new Failure(`user ${name} does not exist; list the users with \`grove access show\``);
   return user;
 }

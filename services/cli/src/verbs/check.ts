@@ -25,7 +25,7 @@ export async function check(context: Context): Promise<number> {
 export function refuseUnlessSuperuser(asked: readonly AskedReplica[]): void {
   const refusals = asked.filter(({ silence }) => silence?.kind === 'refuses');
   if (refusals.length === 0 || asked.some(({ examination }) => examination !== null)) return;
-  throw new Failure(`${refusals[0]?.silence?.reason ?? ''}: grove --auth digest:USER:PASSWORD, or GROVE_AUTH`);
+  throw new Failure(`${refusals[0]?.silence?.reason ?? ''}; authenticate with --auth digest:USER:PASSWORD or GROVE_AUTH`);
 }
 
 /**
@@ -65,9 +65,9 @@ function verdictOf(cluster: WholeCluster, findings: readonly ClusterFinding[]): 
   const isCounted = (replica: number | null): boolean => members.length === 0 || members.some((member) => member.replica === replica);
   const answering = asked.filter((each) => isAnswering(each) && isCounted(each.replica));
   const count = members.length || asked.length;
-  const leader = cluster.leader === 0 ? 'none leads' : `replica ${cluster.leader} leads`;
-  const verdict = findings.length === 0 ? 'all is well: ' : '';
-  return `${verdict}${answering.length} of ${count} replicas answer, ${leader}\n`;
+  const leader = cluster.leader === 0 ? 'there is no leader' : `replica ${cluster.leader} is the leader`;
+  const verdict = findings.length === 0 ? 'healthy: ' : '';
+  return `${verdict}${answering.length} of ${count} replicas are up, ${leader}\n`;
 }
 
 function asJson(cluster: WholeCluster, findings: readonly ClusterFinding[], isWell: boolean): unknown {

@@ -47,7 +47,7 @@ export async function exportFolder(context: Context, path: string, folder: strin
   });
   terminal.progress('');
   if (context.output === 'json') terminal.out(json({ path, folder, ...counts }));
-  else terminal.out(`${counts.files} files and ${counts.folders} folders, ${counts.bytes} bytes, are now in ${folder}\n`);
+  else terminal.out(`exported ${counts.files} files and ${counts.folders} directories (${counts.bytes} bytes) to ${folder}\n`);
 }
 
 async function checkFolder(folder: string, isForced: boolean): Promise<void> {
@@ -56,9 +56,9 @@ async function checkFolder(folder: string, isForced: boolean): Promise<void> {
     names = await readdir(folder);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
-    throw new Failure(`${folder} is no folder that can be written to`);
+    throw new Failure(`${folder} is not a writable directory`);
   }
-  if (names.length > 0 && !isForced) throw new Failure(`${folder} is not empty: name another folder, or --force to write into it`);
+  if (names.length > 0 && !isForced) throw new Failure(`${folder} is not empty; choose another directory, or use --force to write into it`);
 }
 
 /** A znode with data and its output file. Both paths are relative. */
@@ -82,7 +82,7 @@ async function plan(client: GroveClient, path: string, layout: ExportLayout): Pr
     if (kind === 'file') files.push({ znode, file: location });
     else if (kind === 'both') files.push({ znode, file: `${location}/${DATA_FILE}` });
   });
-  if (files.some(({ file }) => file === '')) throw new Failure(`${path} is a single file: \`grove get ${path} > FILE\` writes it`);
+  if (files.some(({ file }) => file === '')) throw new Failure(`${path} is a single file; use \`grove get ${path} > FILE\` instead`);
   folders.sort();
   return { folders, files };
 }

@@ -80,7 +80,7 @@ async function follow(
 }
 
 function textOf(queue: readonly Holder[]): string | Table {
-  if (queue.length === 0) return 'nobody holds it, nobody waits\n';
+  if (queue.length === 0) return 'no holders or waiters\n';
   const rows = queue.map((place) => [
     place.holds ? colored('green', 'holds') : 'waits',
     shownName(place),

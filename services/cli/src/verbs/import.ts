@@ -26,7 +26,7 @@ export async function importFolder(context: Context, folder: string, path: strin
   checkPath(path);
   const { terminal } = context;
   const found = await stat(folder).catch(() => null);
-  if (found?.isDirectory() !== true) throw usage(`${folder} is no folder`);
+  if (found?.isDirectory() !== true) throw usage(`${folder} is not a directory`);
   const { entries, skipped } = await scanFolder(folder);
   for (const line of skipped) terminal.note(`skipped ${line}`);
 
@@ -53,7 +53,7 @@ export async function importFolder(context: Context, folder: string, path: strin
   terminal.progress('');
   const bytes = files.reduce((sum, entry) => sum + entry.byteLength, 0);
   if (context.output === 'json') terminal.out(json({ path, files: files.length, folders: folders.length, bytes, skipped }));
-  else terminal.out(`${files.length} files and ${folders.length} folders, ${bytes} bytes, are now below ${path}\n`);
+  else terminal.out(`imported ${files.length} files and ${folders.length} directories (${bytes} bytes) into ${path}\n`);
 }
 
 /** Checks sizes before the first write, so that an oversized file does not cause a partial import. */
@@ -64,7 +64,7 @@ async function checkSizes(context: Context, client: GroveClient, files: readonly
   const tooLarge = limits === null ? undefined : files.find((entry) => entry.byteLength > limits.maxDataBytes);
   if (tooLarge === undefined || limits === null) return;
   throw new Failure(
-    `${tooLarge.source} has ${tooLarge.byteLength} bytes; a znode holds ${limits.maxDataBytes} at most. Nothing was imported`,
+    `${tooLarge.source} is ${tooLarge.byteLength} bytes, but the znode size limit is ${limits.maxDataBytes}. Nothing was imported`,
   );
 }
 
@@ -77,7 +77,7 @@ async function checkTarget(client: GroveClient, path: string, isForced: boolean)
   if (isForced || path === '/') return;
   const found = await client.exists(path);
   if (found !== null && (found.numChildren > 0 || found.dataLength > 0)) {
-    throw new Failure(`${path} is not empty: \`grove deleteall ${path}\` empties it, --force writes into it`);
+    throw new Failure(`${path} is not empty; delete it with \`grove deleteall ${path}\`, or use --force to write into it`);
   }
 }
 
@@ -97,7 +97,7 @@ async function checkKinds(
     const failure = refuseEphemeral(znode, found);
     if (failure !== null) throw failure;
     if (!entry.isFolder && found.kind !== 'persistent')
-      note(`${znode} stays a ${found.kind} znode: the cluster can delete it with its data`);
+      note(`${znode} remains a ${found.kind} znode, so the cluster may delete it and its data automatically`);
   });
 }
 
@@ -130,7 +130,7 @@ async function putFile(client: GroveClient, path: string, data: Uint8Array, isFo
 /** Sets the data of a directory's znode, which already exists. */
 async function putDataOfFolder(client: GroveClient, path: string, data: Uint8Array, isForced: boolean): Promise<void> {
   const found = isForced ? null : await client.exists(path);
-  if (found !== null && found.dataLength > 0) throw new Failure(`${path} has data already: --force replaces it`);
+  if (found !== null && found.dataLength > 0) throw new Failure(`${path} already has data; use --force to overwrite it`);
   await overwriteData(client, path, data, refuseEphemeral);
 }
 

@@ -11,7 +11,7 @@ const TRANSFER_MS = 10_000;
 /** Prints the current leader. */
 export async function leader(context: Context): Promise<void> {
   const { replica, endpoint } = await unlessInterrupted(context.terminal, leaderOf(context));
-  context.terminal.out(context.output === 'json' ? json({ leader: replica, endpoint }) : `replica ${replica} leads, at ${endpoint}\n`);
+  context.terminal.out(context.output === 'json' ? json({ leader: replica, endpoint }) : `replica ${replica} is the leader, at ${endpoint}\n`);
 }
 
 /** Transfers leadership to replica `to`, or by default to the most up-to-date voter. */
@@ -19,15 +19,15 @@ export async function transferLeader(context: Context, to: number | undefined): 
   const { terminal, auth, connection, output } = context;
   const { replica, endpoint } = await unlessInterrupted(terminal, leaderOf(context));
   const now = await transferLeadership(endpoint, to ?? 0, { timeoutMs: TRANSFER_MS, auth, ...connection });
-  if (to !== undefined && now !== to) throw new Failure(`replica ${to} did not take over, replica ${now} leads: see \`grove check\``);
+  if (to !== undefined && now !== to) throw new Failure(`the transfer to replica ${to} failed, and replica ${now} is the leader; run \`grove check\``);
   if (output === 'json') terminal.out(json({ leader: now, before: replica }));
-  else terminal.out(now === replica ? `replica ${now} leads already\n` : `replica ${now} leads, instead of replica ${replica}\n`);
+  else terminal.out(now === replica ? `replica ${now} is already the leader\n` : `replica ${now} is now the leader (previously replica ${replica})\n`);
 }
 
 async function leaderOf(context: Context): Promise<{ readonly replica: number; readonly endpoint: string }> {
   const asked = await askEveryReplica(context);
   const found = asked.find(({ status }) => status?.role === 'leader');
   if (found?.status === undefined || found.status === null)
-    throw new Failure('nobody leads, or the leader does not answer: `grove check` says more');
+    throw new Failure('there is no leader, or the leader is unreachable; run `grove check`');
   return { replica: found.status.replica, endpoint: found.endpoint };
 }

@@ -38,7 +38,7 @@ type Acquire = (grove: Recipes, options: HoldOptions) => Promise<Hold>;
 
 export function lock(context: Context, path: string, command: readonly string[], options: LockOptions): Promise<number> {
   const { shared, permits } = options;
-  if (shared === true && permits !== undefined) throw usage('--shared and --permits exclude each other');
+  if (shared === true && permits !== undefined) throw usage('--shared and --permits cannot be used together');
   return holdAndRun(context, path, command, options, true, (grove, waiting) => {
     if (permits !== undefined) return grove.semaphore(path, permits, waiting);
     return shared === true ? grove.readLock(path, waiting) : grove.lock(path, waiting);
@@ -57,7 +57,7 @@ async function holdAndRun(
   isOnce: boolean,
   acquire: Acquire,
 ): Promise<number> {
-  if (checkPath(path) === '/') throw usage('the root cannot be a lock: name a path below it, such as /locks/report');
+  if (checkPath(path) === '/') throw usage('the root cannot be used as a lock; specify a path such as /locks/report');
   const { terminal } = context;
   const { WaitTimeoutError } = await recipesPackage();
   const stopping = new AbortController();
@@ -81,15 +81,15 @@ async function holdAndRun(
         note: (line) => terminal.note(line),
       });
       if (hold.isHeld) return code;
-      const lost = `${explain(hold.signal.reason)}. The command has ended (exit code ${code})`;
+      const lost = `${explain(hold.signal.reason)}. The command has exited (exit code ${code})`;
       if (isOnce || stopping.signal.aborted) throw new Failure(lost);
-      terminal.note(`grove: ${lost}; standing for election again`);
+      terminal.note(`grove: ${lost}; rejoining the election`);
       // Not awaited, because it can block until a replica is reachable. The next acquire is ordered after it.
       hold.release().catch(() => undefined);
     }
   } catch (error) {
     if (!(error instanceof WaitTimeoutError)) throw error;
-    terminal.note(`grove: ${path} was not free${wait === 0 ? '' : ` within ${wait} s`}${await heldBy(grove, path)}`);
+    terminal.note(`grove: could not acquire ${path}${wait === 0 ? '' : ` within ${wait} s`}${await heldBy(grove, path)}`);
     return NOT_HAD;
   } finally {
     // Closing the session releases the lock. If no replica is reachable, the session expires instead.
@@ -151,7 +151,7 @@ function reportOutages({ terminal, endpoints }: Context, grove: Recipes, path: s
     if (isReachable === wasReachable) return;
     wasReachable = isReachable;
     const problem = `no replica at ${endpoints.join(', ')} is available; still waiting for ${path} (--wait limits the wait)`;
-    terminal.note(`grove: ${isReachable ? 'connected again' : problem}`);
+    terminal.note(`grove: ${isReachable ? 'reconnected' : problem}`);
   }, LOOK_EVERY_MS);
   return () => clearInterval(timer);
 }
@@ -166,8 +166,8 @@ async function describeWait(grove: Recipes, path: string): Promise<string | null
   if (first === undefined) return null;
   const waiters = before.length - holders.length;
   const others = holders.length === 1 ? '' : ` and ${holders.length - 1} more`;
-  const since = first.sinceMs === null ? '' : `, there for ${duration(Date.now() - first.sinceMs)}`;
-  return `waiting for ${path}: held by ${shownName(first)}${others}${since}; ${waiters === 0 ? 'next in line' : `${waiters} more before this one`}`;
+  const since = first.sinceMs === null ? '' : `, which joined the queue ${duration(Date.now() - first.sinceMs)} ago`;
+  return `waiting for ${path}: held by ${shownName(first)}${others}${since}; ${waiters === 0 ? 'next in line' : `${waiters} more ahead in the queue`}`;
 }
 
 async function heldBy(grove: Recipes, path: string): Promise<string> {

@@ -21,12 +21,12 @@ export async function showJoining(context: Context, replicas: readonly number[],
   const { terminal } = context;
   if (!terminal.isInteractive || terminal.isNoteInteractive !== true) return;
   const interrupted = terminal.interrupted.then(() =>
-    terminal.note('they go on by themselves; `grove member list` tells how far they are'),
+    terminal.note('the replicas continue to join in the background; check with `grove member list`'),
   );
   try {
     await Promise.race([look(context, replicas, options), interrupted]);
   } catch (error) {
-    terminal.note(`how far they are is not known (${explain(error)}); \`grove member list\` tells`);
+    terminal.note(`could not get the join progress (${explain(error)}); check with \`grove member list\``);
   }
   terminal.progress('');
 }
@@ -39,12 +39,12 @@ async function look({ terminal, endpoints }: Context, replicas: readonly number[
     const members = await statesOf(endpoints, replicas, options);
     const waiting = members.filter((member) => !isInStep(member));
     if (waiting.length === 0) {
-      terminal.note(`${nameOf(members)} in step`);
+      terminal.note(`${nameOf(members)} caught up`);
       return;
     }
     const absent = waiting.filter(({ incarnation, heard }) => incarnation === '' && !heard);
     if (absent.length === waiting.length && performance.now() - startMs > STARTED_MS) {
-      terminal.note(`${nameOf(absent)} not there yet: start what is missing, it joins by itself`);
+      terminal.note(`${nameOf(absent)} not running yet; a new replica joins automatically after you start it`);
       return;
     }
     const behind = waiting.reduce((sum, member) => sum + member.behind, 0);
@@ -52,9 +52,9 @@ async function look({ terminal, endpoints }: Context, replicas: readonly number[
     if (copying.names !== names || behind > copying.from) {
       copying = { names, from: behind, progress: new Progress(terminal, `${names} catching up:`, { total: behind }) };
     }
-    if (absent.length === waiting.length) terminal.progress(`${names} awaited …`);
+    if (absent.length === waiting.length) terminal.progress(`${names} not connected yet …`);
     else if (behind === copying.from)
-      terminal.progress(`${names} taking over a copy; ${behind.toLocaleString('en-US')} entries of the log behind`);
+      terminal.progress(`${names} receiving the state; ${behind.toLocaleString('en-US')} log entries behind`);
     else copying.progress.reach(copying.from - behind);
     await sleep(LOOK_EVERY_MS);
   }

@@ -32,11 +32,11 @@ export async function listOfMembers(context: Context): Promise<void> {
 
 export async function addMembers(context: Context, texts: readonly string[], options: AddOptions): Promise<number> {
   const { observer = false, replace = [] } = options;
-  if (observer && replace.length > 0) throw usage('an observer does not vote, so it replaces no voter');
+  if (observer && replace.length > 0) throw usage('--observer cannot be used with --replace, because an observer does not vote');
   const exitCode = await changed(context, options, ({ members }) => {
     const joining = texts.map(parseMember);
     const present = joining.find(({ replica }) => members.some((member) => member.replica === replica));
-    if (present !== undefined) throw usage(`replica ${present.replica} is a member already (grove member move gives it another address)`);
+    if (present !== undefined) throw usage(`replica ${present.replica} is already a member (to change its address, use grove member move)`);
     if (observer) return { ...NOTHING, observing: joining };
     return { ...NOTHING, joining, ...(replace.length === 0 ? {} : { replacing: replace.map(parseNumber) }) };
   });
@@ -49,7 +49,7 @@ export function moveMembers(context: Context, texts: readonly string[], options:
   return changed(context, options, ({ members }) => {
     const joining = texts.map(parseMember);
     const missing = joining.find(({ replica }) => members.every((member) => member.replica !== replica));
-    if (missing !== undefined) throw usage(`replica ${missing.replica} is no member`);
+    if (missing !== undefined) throw usage(`replica ${missing.replica} is not a member`);
     return { ...NOTHING, joining };
   });
 }
@@ -68,7 +68,7 @@ export function demoteMembers(context: Context, texts: readonly string[], option
     ...NOTHING,
     observing: texts.map(parseNumber).map((replica) => {
       const member = members.find((each) => each.replica === replica);
-      if (member === undefined) throw usage(`replica ${replica} is no member`);
+      if (member === undefined) throw usage(`replica ${replica} is not a member`);
       return { replica, peerAddress: member.peerAddress, clientAddress: member.clientAddress };
     }),
   }));
@@ -76,7 +76,7 @@ export function demoteMembers(context: Context, texts: readonly string[], option
 
 /** Raises the feature level. The operation is irreversible and idempotent. */
 export async function raiseLevel(context: Context, level: string | undefined, { dryRun = false }: MemberOptions): Promise<number> {
-  if (level !== undefined && !/^[1-9][0-9]{0,8}$/.test(level)) throw usage(`"${level}" is no feature level: a number from 1 on`);
+  if (level !== undefined && !/^[1-9][0-9]{0,8}$/.test(level)) throw usage(`invalid feature level "${level}"; expected a positive integer`);
   const change = { version: null, ...NOTHING, members: null, featureLevel: level === undefined ? -1 : Number(level), dryRun };
   return tell(context, await changeMembers(context.endpoints, change, optionsOf(context)));
 }
@@ -107,7 +107,7 @@ function tell(context: Context, membership: Membership): number {
 }
 
 function parseNumber(text: string): number {
-  if (!/^[1-9]$/.test(text)) throw usage(`"${text}" is no number of a replica: 1 to 9`);
+  if (!/^[1-9]$/.test(text)) throw usage(`invalid replica ID "${text}"; expected 1 to 9`);
   return Number(text);
 }
 

@@ -51,7 +51,7 @@ async function mirror(
   const { terminal } = context;
   const address = parseZooKeeperAddress(text);
   const path = checkPath(grovePath ?? address.path);
-  if (isReserved(path)) throw usage(`${path} belongs to Grove itself: name another path`);
+  if (isReserved(path)) throw usage(`${path} is reserved by Grove; choose another path`);
   const acl: readonly Acl[] | null = options.acl === undefined ? null : parseAcl(options.acl);
   const authOption = direction === 'import' ? '--from-auth' : '--to-auth';
   const zooKeeper = zooKeeperSides({
@@ -82,13 +82,13 @@ async function mirror(
       terminal.progress('');
       if (!isAgain) for (const line of remarks(so)) terminal.note(line);
       if (!once && so.occupied.length > 0) terminal.note(notCopied(so));
-      const end = once ? '' : '; following: Ctrl-C when your clients have moved';
-      report(context, at, so, !once, `in step${isAgain ? ' again' : ''} at zxid ${at}, ${so.znodes} znodes, ${so.bytes} bytes${end}`);
+      const end = once ? '' : '; following changes. Press Ctrl-C after your clients have migrated';
+      report(context, at, so, !once, `in sync${isAgain ? ' again' : ''} at zxid ${at}, ${so.znodes} znodes, ${so.bytes} bytes${end}`);
       isAgain = true;
     },
   });
   terminal.progress('');
-  if (!once) report(context, zxid, tally, false, `ended in step at zxid ${zxid}, ${tally.znodes} znodes, ${tally.bytes} bytes`);
+  if (!once) report(context, zxid, tally, false, `stopped in sync at zxid ${zxid}, ${tally.znodes} znodes, ${tally.bytes} bytes`);
   if (tally.occupied.length > 0) throw new Failure(notCopied(tally));
 }
 
@@ -106,10 +106,10 @@ function notCopied({ occupied }: Tally): string {
 function remarks(tally: Tally): string[] {
   return [
     ...(tally.ephemerals > 0
-      ? [`${tally.ephemerals} ephemeral znodes were passed over: they go with their sessions, which make them anew`]
+      ? [`skipped ${tally.ephemerals} ephemeral znodes; their clients recreate them after migrating`]
       : []),
     ...(tally.leftAlone > 0
-      ? [`${tally.leftAlone} znodes that the source does not have were left, with all below them; --delete deletes them`]
+      ? [`kept ${tally.leftAlone} znodes (and their subtrees) that exist only in the target; use --delete to remove them`]
       : []),
   ];
 }

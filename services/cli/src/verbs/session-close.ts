@@ -6,19 +6,19 @@ import { Failure } from '../failure';
 import { json } from '../format';
 
 export const FENCING_WARNING =
-  "The session's locks pass to the next waiters at once, while the old holder may still be working. Only fencing tokens protect a resource from it.";
+  "The session's locks pass to the next waiters immediately, while the previous holder may still be running. Only fencing tokens protect a resource from it.";
 
 /** Closes another client's session. */
 export async function closeSession(context: Context, sessionId: number): Promise<void> {
   const { terminal, auth, connection, output } = context;
   const replicas = await unlessInterrupted(terminal, askEveryReplica(context));
   const leader = replicas.find(({ status }) => status?.role === 'leader');
-  if (leader === undefined) throw new Failure('no leader answered, so the session was not closed: run `grove check`');
+  if (leader === undefined) throw new Failure('no leader is reachable, so the session was not closed; run `grove check`');
   try {
     await unlessInterrupted(terminal, terminateSession(leader.endpoint, sessionId, { auth, ...connection }));
   } catch (error) {
     if (!(error instanceof GroveError && error.code === ErrorCode.SESSIONEXPIRED)) throw error;
-    throw new Failure(`session ${sessionId} does not exist: \`grove sessions\` lists the open sessions`);
+    throw new Failure(`session ${sessionId} does not exist; list the open sessions with \`grove sessions\``);
   }
   terminal.out(output === 'json' ? json({ session: sessionId, closed: true }) : `closed session ${sessionId}\n`);
   terminal.note(`grove: warning: ${FENCING_WARNING}`);

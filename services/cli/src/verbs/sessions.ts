@@ -18,7 +18,7 @@ export async function sessions(context: Context, path: string | undefined): Prom
   if (context.output === 'json') terminal.out(json(found.map(asJson)));
   else terminal.out(found.length === 0 ? 'no sessions\n' : table([HEAD, ...found.map(row)]));
   for (const { endpoint, silence } of missing) {
-    terminal.note(`grove: ${endpoint}: ${silence?.reason ?? 'no answer'}; of clients that are connected there only the host is known`);
+    terminal.note(`grove: ${endpoint}: ${silence?.reason ?? 'no response'}; for clients connected to this replica, only the host is shown`);
   }
 }
 
@@ -28,7 +28,7 @@ async function everySession(context: Context, path: string | undefined): ReturnT
   const known = await knownSessions(context, asked, path === undefined ? {} : { owningBelow: path });
   if (known.missing.length === asked.length) {
     throw new Failure(
-      `no replica can tell: ${asked.map(({ endpoint, silence }) => `${endpoint} (${silence?.reason ?? 'no answer'})`).join(', ')}`,
+      `could not list sessions from any replica: ${asked.map(({ endpoint, silence }) => `${endpoint} (${silence?.reason ?? 'no response'})`).join(', ')}`,
     );
   }
   return known;

@@ -26,16 +26,16 @@ export async function verifyBackup(context: Context, file: string): Promise<void
   const { znodes, digest, zxid } = state.header;
   const counts = { znodes, digest, zxid, bytes: backup.bytes, fileBytes: backup.fileBytes };
   if (context.output === 'json') context.terminal.out(json({ file, whole: true, ...counts }));
-  else context.terminal.out(`${file} is whole: every checksum is right, and its ${znodes} znodes load to the digest ${digest}\n`);
+  else context.terminal.out(`${file} is intact: all checksums match, and its ${znodes} znodes have the expected digest ${digest}\n`);
 }
 
 export async function inspectBackup(context: Context, file: string, path: string | undefined, options: InspectVerbOptions): Promise<void> {
-  if (path === undefined && options.data === true) throw usage('--data goes with a path');
+  if (path === undefined && options.data === true) throw usage('--data requires a path');
   if (path !== undefined) checkPath(path);
   const { backup, state } = await loadBackup(context.terminal, file);
   const { sizesOf } = await backupPackage();
   if (path !== undefined && state.stat(path) === null) {
-    throw new Failure(`${path} is not in ${file}; grove snapshot inspect ${file} ${parentOf(path) || '/'} lists what is there`);
+    throw new Failure(`${path} is not in ${file}; list its parent with grove snapshot inspect ${file} ${parentOf(path) || '/'}`);
   }
   if (options.recursive === true) listAll(context, state, path ?? '/');
   else if (path !== undefined) showZnode(context, state, path, options.data === true, () => sizesOf(state, path));
@@ -81,10 +81,10 @@ function showZnode({ terminal, output }: Context, state: SavedState, path: strin
 }
 
 function preview(data: Uint8Array | null): string {
-  if (data === null) return 'none at all';
+  if (data === null) return '(null)';
   const { data: text, encoding } = jsonData(data);
   const shown = encoding === 'utf8' ? JSON.stringify(text.slice(0, PREVIEW_CHARACTERS)) : `base64 ${text.slice(0, PREVIEW_CHARACTERS)}`;
-  return text.length > PREVIEW_CHARACTERS ? `${shown} … (--data prints all)` : shown;
+  return text.length > PREVIEW_CHARACTERS ? `${shown} … (use --data to print all)` : shown;
 }
 
 function showAll({ terminal, output }: Context, header: BackupHeader, { kinds, bytes, subtrees }: StateSizes, fileBytes: number): void {

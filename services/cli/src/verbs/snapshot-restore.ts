@@ -26,21 +26,21 @@ export async function restoreBackup(
 ): Promise<void> {
   if (path === undefined) {
     throw usage(
-      `name the znode that is to come back: grove snapshot restore ${file} PATH. The whole tree, with sessions and counters, is what a new cluster ` +
-        `begins with: grove-replica recover --from ${file}, with the settings of its replica`,
+      `specify the subtree to restore: grove snapshot restore ${file} PATH. To restore the whole tree, with sessions and counters, into a new cluster, ` +
+        `run grove-replica recover --from ${file} with the replica's settings`,
     );
   }
   const target = checkPath(targetPath ?? checkPath(path));
-  if (isReserved(path) || isReserved(target)) throw usage('/zookeeper belongs to Grove itself: `grove quota set` makes quotas anew');
-  if (options.force === true && options.missingOnly === true) throw usage('--force and --missing-only exclude one another');
+  if (isReserved(path) || isReserved(target)) throw usage('/zookeeper is reserved by Grove; recreate quotas with `grove quota set`');
+  if (options.force === true && options.missingOnly === true) throw usage('--force and --missing-only cannot be used together');
   const mode: RestoreMode = options.force === true ? 'force' : options.missingOnly === true ? 'missing' : 'new';
   const { terminal } = context;
   const { state } = await loadBackup(terminal, file);
   const asOf = new Date(state.header.timeMs).toISOString();
   const kind = state.stat(path)?.kind;
-  if (kind === undefined) throw new Failure(`${path} is not in ${file}, which is of ${asOf}; grove snapshot inspect ${file} shows what is`);
+  if (kind === undefined) throw new Failure(`${path} is not in ${file} (state as of ${asOf}); list its contents with grove snapshot inspect ${file}`);
   if (kind === 'ephemeral')
-    throw new Failure(`${path} is ephemeral in ${file}: it belonged to a session, and clients make such znodes anew`);
+    throw new Failure(`${path} is ephemeral in ${file} and cannot be restored; its client must recreate it`);
 
   const restoration = { state, path, target, mode };
   let done = 0;
@@ -51,7 +51,7 @@ export async function restoreBackup(
       const all = planned.missing.length + planned.different.length;
       if (context.output === 'table') terminal.note(announcement(planned, path, target, asOf));
       for (const each of planned.occupied) {
-        terminal.note(`${each} is not restored: an ephemeral znode has its name. Run the command again after that znode is gone`);
+        terminal.note(`${each} is skipped because an ephemeral znode exists at that path. Run the command again after that znode is deleted`);
       }
       if (options.dryRun === true) return planned;
       const progress = new Progress(terminal, 'restored', { total: all });
@@ -69,10 +69,10 @@ export async function restoreBackup(
     if (context.output === 'json')
       terminal.out(json({ file, path, target, time: asOf, dryRun: options.dryRun === true, ...countsOf(plan) }));
     else if (options.dryRun === true) terminal.out('nothing was changed (--dry-run)\n');
-    else terminal.out(`${target} is restored\n`);
+    else terminal.out(`restored ${target}\n`);
   } catch (error) {
     if (done > 0)
-      terminal.note(`${done} znodes are restored; the same command with --missing-only${mode === 'force' ? ' or --force' : ''} goes on`);
+      terminal.note(`restored ${done} znodes so far; to resume, run the same command with --missing-only${mode === 'force' ? ' or --force' : ''}`);
     throw error;
   }
 }
@@ -89,12 +89,12 @@ function announcement(
 ): string {
   const place = path === target ? path : `${path} to ${target}`;
   const steps = [
-    missing.length > 0 && `${missing.length} znodes with ${megabytes(missingBytes)} of data are made`,
-    different.length > 0 && `${different.length} znodes that differ are overwritten`,
-    kept > 0 && `${kept} that are there stay as they are`,
-    ephemerals > 0 && `${ephemerals} ephemeral ones are left out: clients make them anew`,
+    missing.length > 0 && `create ${missing.length} znodes with ${megabytes(missingBytes)} of data`,
+    different.length > 0 && `overwrite ${different.length} znodes that differ`,
+    kept > 0 && `keep ${kept} existing znodes`,
+    ephemerals > 0 && `skip ${ephemerals} ephemeral znodes`,
     countersGivenUp > 0 &&
-      `sequential names begin anew below ${countersGivenUp} of them, which had many children and none with such a name now`,
+      `skip the large sequence counters of ${countersGivenUp} znodes that have no sequential children, so their sequence numbers restart`,
   ];
-  return `${place}, as it was at ${asOf}: ${steps.filter((step) => step !== false).join('; ')}`;
+  return `plan for ${place}, as of ${asOf}: ${steps.filter((step) => step !== false).join('; ')}`;
 }

@@ -42,8 +42,8 @@ interface Destination {
 
 export async function saveBackup(context: Context, file: string | undefined, options: SaveVerbOptions): Promise<void> {
   const { dir, keep, force } = options;
-  if ((file === undefined) === (dir === undefined)) throw usage('name a file, or a folder with --dir: grove snapshot save FILE');
-  if (keep !== undefined && dir === undefined) throw usage('--keep goes with --dir');
+  if ((file === undefined) === (dir === undefined)) throw usage('specify either a file (grove snapshot save FILE) or a directory with --dir');
+  if (keep !== undefined && dir === undefined) throw usage('--keep requires --dir');
   const { terminal } = context;
   const { backupName, keepNewest } = await backupPackage();
   const startMs = performance.now();
@@ -63,11 +63,11 @@ export async function saveBackup(context: Context, file: string | undefined, opt
   const { header, written, endpoint } = saved;
   let retained: Retained = { deleted: [], damaged: [] };
   if (dir !== undefined && keep !== undefined) {
-    terminal.progress(`proving the older backups in ${dir} …`);
+    terminal.progress(`verifying older backups in ${dir} …`);
     retained = await unlessInterrupted(terminal, keepNewest(dir, keep, header, basename(saved.file)));
   }
   terminal.progress('');
-  for (const fault of retained.damaged) terminal.note(`left alone: ${fault}`);
+  for (const fault of retained.damaged) terminal.note(`not deleted: ${fault}`);
   const report = (text: string): void => {
     if (isStandardOutput(saved.file)) for (const line of text.trimEnd().split('\n')) terminal.note(line);
     else terminal.out(text);
@@ -94,7 +94,7 @@ export async function saveBackup(context: Context, file: string | undefined, opt
     return;
   }
   report(
-    `${saved.file}: ${header.znodes} znodes and ${header.sessions} sessions of the cluster ${header.cluster} at zxid ${header.zxid}, ${megabytes(written.fileBytes)}, in ${seconds(elapsed)} from ${endpoint}\n`,
+    `saved ${saved.file}: ${header.znodes} znodes and ${header.sessions} sessions of cluster ${header.cluster} at zxid ${header.zxid}, ${megabytes(written.fileBytes)}, in ${seconds(elapsed)} from ${endpoint}\n`,
   );
   for (const name of retained.deleted) terminal.out(`deleted ${name}\n`);
 }
@@ -114,7 +114,7 @@ async function saveFromOne(context: Context, { fileOf, replaces, stream }: Desti
   const failures = new Map<string, string[]>();
   for (const endpoint of await followersFirst(context)) {
     signal.throwIfAborted();
-    terminal.progress(`${endpoint} makes a snapshot …`);
+    terminal.progress(`waiting for a snapshot from ${endpoint} …`);
     try {
       const { header, chunks } = await saveSnapshot(endpoint, { auth, signal, ...connection });
       const progress = new Progress(terminal, `saving from ${endpoint}:`, { total: header.bytes, amount: megabytes });
@@ -127,15 +127,15 @@ async function saveFromOne(context: Context, { fileOf, replaces, stream }: Desti
             // The next replica would start from the beginning, and a stream cannot be rewound.
             throw new Failure(`the backup written to ${file} is incomplete: ${explain(error)}. Discard it and run the command again`);
           }));
-      if (failures.size > 0) terminal.note(`asked before: ${told(failures)}`);
+      if (failures.size > 0) terminal.note(`earlier attempts failed: ${told(failures)}`);
       return { file, endpoint, header, written };
     } catch (error) {
-      if (error instanceof BackupError) throw new Failure(`${error.message} (--force replaces it)`);
+      if (error instanceof BackupError) throw new Failure(`${error.message} (use --force to overwrite it)`);
       if (!(error instanceof GroveError) || FINAL.has(error.code)) throw error;
       failures.set(error.message, [...(failures.get(error.message) ?? []), endpoint]);
     }
   }
-  throw new Failure(`no replica gave a snapshot, and nothing was written. ${told(failures)}`);
+  throw new Failure(`no replica delivered a snapshot, so nothing was written. ${told(failures)}`);
 }
 
 function told(failures: ReadonlyMap<string, readonly string[]>): string {

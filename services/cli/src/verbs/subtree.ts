@@ -16,9 +16,9 @@ const OF_THE_CLUSTER: ReadonlySet<string> = new Set(['/zookeeper', '/zookeeper/q
 
 export async function deleteAll(context: Context, path: string): Promise<void> {
   checkPath(path);
-  if (path === '/') throw new Failure('the root cannot be deleted; name a subtree', 2);
+  if (path === '/') throw new Failure('the root cannot be deleted; specify a subtree', 2);
   // Reject this early: the child-by-child fallback would delete the quotas before failing.
-  if (OF_THE_CLUSTER.has(path)) throw new Failure(`${path} belongs to the cluster and cannot be deleted`, 2);
+  if (OF_THE_CLUSTER.has(path)) throw new Failure(`${path} is reserved by Grove and cannot be deleted`, 2);
   const progress = new Progress(context.terminal, 'deleted');
   await withClient(context, (client) => deleteWhole(client, path, progress));
   progress.end();
@@ -40,7 +40,7 @@ async function deleteWhole(client: GroveClient, path: string, progress: Progress
       const { stat } = await client.getChildren(path).catch(() => ({ stat: null }));
       // A leaf cannot be too large, so the path itself is not deletable.
       if (stat?.numChildren === 0) throw error;
-      if (round === DELETE_ROUNDS) throw new Failure(`${path}: others keep making znodes in it; nothing but those is left`);
+      if (round === DELETE_ROUNDS) throw new Failure(`${path}: other clients keep creating znodes in this subtree; everything else was deleted`);
     }
     progress.total ??= await client.getAllChildrenNumber(path).then(
       ({ count }) => count + 1,

@@ -27,7 +27,7 @@ export async function top(context: Context, { count }: { readonly count: number 
     terminal.out('\n');
     terminal.out(table([['PATH', ...COLUMNS], ...shown.paths.map((rate) => [rate.name, ...columns(rate)])]));
   }
-  for (const { endpoint, reason } of missing) terminal.note(`grove: ${endpoint}: ${reason}; what it does is not counted`);
+  for (const { endpoint, reason } of missing) terminal.note(`grove: ${endpoint}: ${reason}; its traffic is not included`);
 }
 
 async function everyTraffic(context: Context): Promise<{
@@ -41,7 +41,7 @@ async function everyTraffic(context: Context): Promise<{
   await Promise.all(
     asked.map(async ({ endpoint, replica, examination, silence }) => {
       if (examination === null) {
-        missing.push({ endpoint, reason: silence?.reason ?? 'no answer' });
+        missing.push({ endpoint, reason: silence?.reason ?? 'no response' });
         return;
       }
       try {
@@ -52,7 +52,7 @@ async function everyTraffic(context: Context): Promise<{
     }),
   );
   if (told.length === 0)
-    throw new Failure(`no replica can tell: ${missing.map(({ endpoint, reason }) => `${endpoint} (${reason})`).join(', ')}`);
+    throw new Failure(`could not get traffic statistics from any replica: ${missing.map(({ endpoint, reason }) => `${endpoint} (${reason})`).join(', ')}`);
   return { told, missing };
 }
 

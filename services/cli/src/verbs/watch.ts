@@ -40,7 +40,7 @@ export async function watch(context: Context, path: string, options: WatchVerbOp
   });
   void terminal.interrupted.then(() => stream.return());
   stream.live().then(
-    () => terminal.progress('watching; Ctrl-C ends it'),
+    () => terminal.progress('watching; press Ctrl-C to stop'),
     () => {
       // The loop below reports the error.
     },
