@@ -61,17 +61,17 @@ export class JsonThread {
     if (this.asked < ASKED_MAX) this.asked += 1;
     else await new Promise<void>((resolve) => (task === 'request' ? this.requests : this.answers).push(resolve));
     try {
-      if (!isWanted()) return { code: GrpcStatus.UNAVAILABLE, details: 'nobody waits for it' };
+      if (!isWanted()) return { code: GrpcStatus.UNAVAILABLE, details: 'the call has ended' };
       const answer = await this.thread.ask({ task, path }, 'bytes', bytes);
       const converted = answer.bytes;
       if (converted !== null) return { bytes: Buffer.from(converted.buffer, converted.byteOffset, converted.byteLength) };
       return { code: task === 'request' ? GrpcStatus.INVALID_ARGUMENT : GrpcStatus.INTERNAL, details: answer.problem };
     } catch (error) {
       if (error instanceof QuestionTooLarge) {
-        const details = 'in JSON this takes more memory than there is for it; ask for less at a time, or call by gRPC';
+        const details = 'not enough memory to convert this message to or from JSON; request less data per call, or use gRPC';
         return { code: GrpcStatus.RESOURCE_EXHAUSTED, details };
       }
-      const details = `JSON cannot be converted now: ${error instanceof Error ? error.message : String(error)}`;
+      const details = `JSON conversion is unavailable: ${error instanceof Error ? error.message : String(error)}`;
       return { code: GrpcStatus.UNAVAILABLE, details };
     } finally {
       this.waitingBytes -= costBytes;

@@ -64,7 +64,7 @@ class Converter {
   convert({ task, path, bytes }: JsonQuestion): Uint8Array {
     if (task === 'details') return encoded(this.details(bytes));
     const method = this.methods.get(path);
-    if (method === undefined) throw new Error(`${path} takes no JSON`);
+    if (method === undefined) throw new Error(`${path} does not support JSON`);
     if (task === 'response') return encoded(toJson(method.output, fromBinary(method.output, bytes), jsonOptions));
     const { text, value } = parsed(bytes);
     // Unlike fromJson, this rejects duplicate keys.
@@ -77,13 +77,13 @@ class Converter {
   known(problem: string): string {
     const [, kind, name = ''] = /^cannot decode (enum|message) (\S+) from JSON: /.exec(problem) ?? [];
     const type = kind === undefined ? undefined : this.registry.get(name);
-    if (type?.kind === 'enum') return `; there are ${type.values.map((value) => value.name).join(', ')}`;
-    return type?.kind === 'message' ? `; there are ${type.fields.map((field) => field.jsonName).join(', ')}` : '';
+    if (type?.kind === 'enum') return `; valid values: ${type.values.map((value) => value.name).join(', ')}`;
+    return type?.kind === 'message' ? `; valid fields: ${type.fields.map((field) => field.jsonName).join(', ')}` : '';
   }
 
   private details(status: Uint8Array): JsonValue {
     const type = this.registry.getMessage('google.rpc.Status');
-    if (type === undefined) throw new Error('google.rpc.Status is not known');
+    if (type === undefined) throw new Error('google.rpc.Status is not registered');
     const { details } = fromBinary(type, status) as unknown as { details: readonly { typeUrl: string; value: Uint8Array }[] };
     return details.map(({ typeUrl, value }) => {
       const name = typeUrl.slice(typeUrl.lastIndexOf('/') + 1);
@@ -100,13 +100,13 @@ function parsed(bytes: Uint8Array): { readonly text: string; readonly value: Jso
   try {
     text = new TextDecoder('utf-8', { fatal: true }).decode(bytes);
   } catch {
-    throw new Error('the request is no UTF-8');
+    throw new Error('the request is not valid UTF-8');
   }
   if (text.trim() === '') return { text: '{}', value: {} };
   try {
     return { text, value: JSON.parse(text) as JsonValue };
   } catch (error) {
-    throw new Error(`the request is no JSON: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+    throw new Error(`the request is not valid JSON: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
   }
 }
 
@@ -116,7 +116,7 @@ function encoded(value: JsonValue): Uint8Array {
 
 /** Entry point of the worker thread that `json-thread.ts` starts. */
 function answerQuestions(): void {
-  if (parentPort === null) throw new Error('this file runs in a worker thread');
+  if (parentPort === null) throw new Error('this file must run in a worker thread');
   const port = parentPort;
   giveWay(NICE);
   const converter = new Converter();

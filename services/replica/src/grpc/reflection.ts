@@ -53,7 +53,7 @@ export class Reflection {
       },
     );
     this.streams.add(stream);
-    if (isFull) stream.fail(GrpcStatus.RESOURCE_EXHAUSTED, 'too many reflection streams at this replica');
+    if (isFull) stream.fail(GrpcStatus.RESOURCE_EXHAUSTED, 'too many reflection streams on this replica');
     else if (this.closed) stream.goDown();
     return stream;
   }
@@ -77,10 +77,10 @@ class ReflectionStream implements CallHandler {
   onMessage(request: Buffer): void {
     if (this.isOver) return;
     if (request.length > REQUEST_BYTES_MAX) {
-      const details = `a reflection request has at most ${REQUEST_BYTES_MAX} bytes, this one ${request.length}`;
+      const details = `the reflection request is too large: the limit is ${REQUEST_BYTES_MAX} bytes, but it has ${request.length}`;
       this.fail(GrpcStatus.RESOURCE_EXHAUSTED, details);
     } else if (this.waitingBytes + request.length > WAITING_BYTES_MAX) {
-      this.fail(GrpcStatus.RESOURCE_EXHAUSTED, 'too many reflection requests wait for the answers to those before');
+      this.fail(GrpcStatus.RESOURCE_EXHAUSTED, 'too many reflection requests are queued on this stream');
     } else {
       this.waiting.push(request);
       this.waitingBytes += request.length + REQUEST_COST_BYTES;
@@ -98,7 +98,7 @@ class ReflectionStream implements CallHandler {
   }
 
   goDown(): void {
-    this.fail(GrpcStatus.UNAVAILABLE, 'this replica is going down');
+    this.fail(GrpcStatus.UNAVAILABLE, 'this replica is shutting down');
   }
 
   fail(code: number, details: string): void {
@@ -120,7 +120,7 @@ class ReflectionStream implements CallHandler {
         (response) => this.settled(() => this.onResponse(response)),
         (error: unknown) => {
           const why = error instanceof Error ? error.message : String(error);
-          this.settled(() => this.fail(GrpcStatus.UNAVAILABLE, `reflection could not answer: ${why}`));
+          this.settled(() => this.fail(GrpcStatus.UNAVAILABLE, `reflection failed: ${why}`));
         },
       )
       .catch((error: unknown) => {
@@ -138,7 +138,7 @@ class ReflectionStream implements CallHandler {
 
   private onResponse(response: Uint8Array | null): void {
     if (response === null) {
-      this.fail(GrpcStatus.INVALID_ARGUMENT, 'the message is no ServerReflectionRequest');
+      this.fail(GrpcStatus.INVALID_ARGUMENT, 'malformed ServerReflectionRequest');
       return;
     }
     this.call.write(response, () => this.next());

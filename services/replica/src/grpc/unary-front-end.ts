@@ -41,7 +41,7 @@ export function operationCalls(engine: EngineApi): Readonly<Record<string, Unary
         if (answer === null) {
           reply.failed({
             code: ErrorCode.OUTCOMEUNKNOWN,
-            message: 'the answer could not be read',
+            message: "failed to decode the operation's result",
             path: pathOf(kind, request),
             zxid: 0,
             retryAfterMs: 0,

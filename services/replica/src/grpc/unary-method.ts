@@ -41,7 +41,7 @@ export function unaryMethod(name: string, handler: UnaryHandler, messageBytesMax
       malformed: () =>
         reply.failed({
           code: ErrorCode.MARSHALLINGERROR,
-          message: `the message is no request of ${name}`,
+          message: `malformed ${name} request`,
           path: '',
           zxid: 0,
           retryAfterMs: 0,
@@ -54,7 +54,7 @@ export function unaryMethod(name: string, handler: UnaryHandler, messageBytesMax
     if (request.length > messageBytesMax) {
       reply.failed({
         code: ErrorCode.DATATOOLARGE,
-        message: `the message has ${request.length} bytes, at most ${messageBytesMax} are taken`,
+        message: `the request is too large: ${request.length} bytes, but the limit is ${messageBytesMax}`,
         path: '',
         zxid: 0,
         retryAfterMs: 0,

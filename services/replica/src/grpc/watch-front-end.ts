@@ -16,8 +16,8 @@ export function watchMethod(engine: EngineApi, limit: StreamLimit, metrics: Metr
     if (request !== null && limit.enter()) return new WatchStream(call, request, engine, metrics, () => limit.leave());
     const failure =
       request === null
-        ? endStatus(ErrorCode.MARSHALLINGERROR, 'the message is no request of Watch', '', 0)
-        : endStatus(ErrorCode.THROTTLEDOP, 'too many streams at this replica', '', retryAfterMs);
+        ? endStatus(ErrorCode.MARSHALLINGERROR, 'malformed Watch request', '', 0)
+        : endStatus(ErrorCode.THROTTLEDOP, 'too many streams on this replica', '', retryAfterMs);
     call.fail(failure);
     return null;
   });
@@ -88,6 +88,6 @@ class WatchStream implements WatchSink {
 
 function endStatus(code: number, message: string, path: string, waitMs: number): CallFailure {
   // A shutdown is not a watch error. UNAVAILABLE makes the client resume from its cursor on another replica.
-  if (code === ErrorCode.OK) return { code: GrpcStatus.UNAVAILABLE, details: message === '' ? 'this replica is going down' : message };
+  if (code === ErrorCode.OK) return { code: GrpcStatus.UNAVAILABLE, details: message === '' ? 'this replica is shutting down' : message };
   return callFailure({ code, message, path, zxid: 0, retryAfterMs: waitMs });
 }

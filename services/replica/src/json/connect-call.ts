@@ -67,9 +67,9 @@ export class ConnectCall implements Call, CallEvents, Expiring {
     if (method === undefined) {
       this.fail({ code: GrpcStatus.UNIMPLEMENTED, details: `the server does not implement the method ${path}` });
     } else if (isJson && !clientServices.some((service) => path.startsWith(`/${service}/`))) {
-      this.fail({ code: GrpcStatus.UNIMPLEMENTED, details: `${path} is not there in JSON, only by gRPC` });
+      this.fail({ code: GrpcStatus.UNIMPLEMENTED, details: `${path} is available only over gRPC, not as JSON` });
     } else if (!encodings.has(compression)) {
-      const details = `messages compressed by ${compression} are not taken, only by ${[...encodings.keys()].join(', ')}`;
+      const details = `unsupported encoding ${compression}; supported encodings: ${[...encodings.keys()].join(', ')}`;
       this.fail({ code: GrpcStatus.UNIMPLEMENTED, details });
     } else {
       if (timeoutMs !== null) {
@@ -83,7 +83,7 @@ export class ConnectCall implements Call, CallEvents, Expiring {
   }
 
   expire(): void {
-    this.fail({ code: GrpcStatus.DEADLINE_EXCEEDED, details: 'the deadline of the call has passed' });
+    this.fail({ code: GrpcStatus.DEADLINE_EXCEEDED, details: 'deadline exceeded' });
     setTimeout(() => this.abort(), LATE_MS_MAX).unref();
   }
 
@@ -181,7 +181,7 @@ export class ConnectCall implements Call, CallEvents, Expiring {
   private decompressed(message: Buffer): Promise<Buffer | CallFailure> {
     const { compression, messageBytesMax: bytesMax } = this.request;
     const decompress = encodings.get(compression) ?? null;
-    const notSo = { code: GrpcStatus.INVALID_ARGUMENT, details: `a message that is not compressed by ${compression}, as its call says` };
+    const notSo = { code: GrpcStatus.INVALID_ARGUMENT, details: `failed to decompress the message with the declared encoding ${compression}` };
     if (decompress === null) return Promise.resolve(notSo);
     return new Promise((resolve) => {
       this.surroundings.decompression.add({
@@ -197,11 +197,11 @@ export class ConnectCall implements Call, CallEvents, Expiring {
   private faultOf(fault: MessageFault, bytes: number): CallFailure {
     if (fault === 'too long') {
       const { messageBytesMax } = this.request;
-      const details = `a message of ${bytes} bytes or more is not taken, at most ${messageBytesMax} are`;
+      const details = `the message is too large: at least ${bytes} bytes, but the limit is ${messageBytesMax}`;
       return { code: GrpcStatus.RESOURCE_EXHAUSTED, details };
     }
-    if (fault === 'no room') return { code: GrpcStatus.RESOURCE_EXHAUSTED, details: 'this replica has no room for the message now' };
-    return { code: GrpcStatus.INVALID_ARGUMENT, details: 'a stream of messages, each behind five bytes of its length, was expected' };
+    if (fault === 'no room') return { code: GrpcStatus.RESOURCE_EXHAUSTED, details: 'this replica has no buffer space for the message; retry later' };
+    return { code: GrpcStatus.INVALID_ARGUMENT, details: 'malformed stream: each message must have a five-byte length prefix' };
   }
 
   private async finish(failure: CallFailure): Promise<void> {

@@ -73,12 +73,12 @@ export class ConnectCalls {
   /** Handles a non-gRPC request. */
   readonly take = (request: OtherRequest): CallEvents => {
     const { call, headers, isCut } = request;
-    if (isCut) return new Refusal(call, 431, 'text/plain', 'more header fields than are taken');
+    if (isCut) return new Refusal(call, 431, 'text/plain', 'the request headers are too large');
     const origin = headers.get('origin');
     // Any web page can send requests to this port, with the user's client certificate and under its own hostname (DNS rebinding), so the
     // origin must be checked.
     if (origin !== undefined && !this.origins.has(origin)) {
-      const details = `pages of ${origin.slice(0, LETTERS_MAX)} may not call this replica; --browser-origins names those that may`;
+      const details = `the origin ${origin.slice(0, LETTERS_MAX)} is not allowed; add it to --browser-origins`;
       return refusal(call, GrpcStatus.PERMISSION_DENIED, details);
     }
     const fields = origin === undefined ? [] : pageFields(origin);
@@ -103,17 +103,17 @@ export class ConnectCalls {
     const form = isStream && type === 'application/json' ? lineForm : forms.get(type);
     if (form === undefined || (isStream && type === 'application/proto')) {
       const others = isStream ? 'application/connect+json and application/connect+proto are' : 'application/proto is';
-      const given = type === '' ? 'a request without a content type' : `a request of the type ${type.slice(0, LETTERS_MAX)}`;
-      const details = `${given} is not taken; send it with "Content-Type: application/json" (${others} taken too)`;
+      const given = type === '' ? 'a request without a content type' : `the content type ${type.slice(0, LETTERS_MAX)}`;
+      const details = `${given} is not supported; use "Content-Type: application/json" (${others} also supported)`;
       return refusal(call, GrpcStatus.INVALID_ARGUMENT, details, 415, fields);
     }
     if (isHttp1 && !form.isWhole && twoWayMethods.has(path)) {
-      return refusal(call, GrpcStatus.UNIMPLEMENTED, `${path} is a stream in both directions, which needs HTTP/2`, 505, fields);
+      return refusal(call, GrpcStatus.UNIMPLEMENTED, `${path} is a bidirectional stream, which requires HTTP/2`, 505, fields);
     }
     const timeout = headers.get(form.timeout);
     const timeoutMs = timeout === undefined ? null : form.answer === grpcWeb ? timeoutMsOf(timeout) : connectTimeoutMsOf(timeout);
     if (timeout !== undefined && timeoutMs === null) {
-      return refusal(call, GrpcStatus.INVALID_ARGUMENT, `${form.timeout}: '${timeout.slice(0, LETTERS_MAX)}' is no timeout`, 400, fields);
+      return refusal(call, GrpcStatus.INVALID_ARGUMENT, `${form.timeout}: '${timeout.slice(0, LETTERS_MAX)}' is not a valid timeout`, 400, fields);
     }
     const compression = (headers.get(form.compression) ?? 'identity').slice(0, LETTERS_MAX);
     const { isJson, isWhole, hasJsonErrors, answer } = form;
@@ -131,7 +131,7 @@ function connectTimeoutMsOf(text: string): number | null {
 function howToCall(headers: Headers): string {
   const authority = headers.get(':authority') ?? '';
   const host = `${headers.get(':scheme') ?? 'http'}://${hostText.test(authority) ? authority : 'HOST:PORT'}`;
-  return `Call it with POST: curl -H 'Content-Type: application/json' --data '{"path":"/"}' ${host}/grove.v1.CoordinationService/GetChildren`;
+  return `Use POST, for example: curl -H 'Content-Type: application/json' --data '{"path":"/"}' ${host}/grove.v1.CoordinationService/GetChildren`;
 }
 
 function refusal(call: ByteCall, code: number, details: string, status?: number, fields?: readonly HeaderField[]): Refusal {

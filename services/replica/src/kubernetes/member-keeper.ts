@@ -87,7 +87,7 @@ export class MemberKeeper {
     if (engine === null || engine.lineage === null) return;
     const wanted = await this.wantedAtTheEnd(Math.min(untilMs, nowMs() + ASK_MS));
     if (wanted === null || replica <= wanted) return;
-    logger.log('info', 'leaves the members: the StatefulSet has no such pod any more', { replicas: wanted });
+    logger.log('info', 'leaving the cluster because the StatefulSet was scaled down', { replicas: wanted });
     while (nowMs() < untilMs) {
       const membership = await this.members(engine);
       if (membership !== null && !membership.members.some((member) => member.replica === replica)) {
@@ -105,12 +105,12 @@ export class MemberKeeper {
       }
       await pause(LEAVE_AGAIN_MS);
     }
-    logger.log('warn', 'could not leave the members in time: their leader removes this replica when its pod is gone');
+    logger.log('warn', 'timed out leaving the cluster; the leader will remove this replica after its pod is gone');
   }
 
   private hasLeft(): void {
     this.parts.volume.markLeft();
-    this.parts.logger.log('info', 'is no member any more');
+    this.parts.logger.log('info', 'left the cluster');
   }
 
   /**
@@ -124,7 +124,7 @@ export class MemberKeeper {
       if (count.type === 'wanted' && count.replicas > 0) return count.replicas;
       if (count.type !== 'unknown') return null;
       if (nowMs() >= untilMs) {
-        logger.log('warn', `stays a member, since it cannot know whether its pod comes back: ${count.problem}`);
+        logger.log('warn', `remaining a member because the StatefulSet's replica count is unknown: ${count.problem}`);
         return null;
       }
       await pause(LEAVE_AGAIN_MS);
@@ -146,7 +146,7 @@ export class MemberKeeper {
       }
     } catch (error) {
       this.parts.logger.failure(
-        'the members could not be compared with the StatefulSet',
+        'failed to reconcile membership with the StatefulSet',
         error instanceof Error ? error : new Error(String(error)),
       );
     } finally {
@@ -182,12 +182,12 @@ export class MemberKeeper {
       this.refusal = '';
       logger.log(
         'info',
-        step.type === 'add' ? 'a pod of the StatefulSet joins the members' : 'a member whose pod is gone was removed',
+        step.type === 'add' ? 'added a StatefulSet pod as a member' : 'removed a member whose pod was deleted',
         fields,
       );
     } else if (result.message !== this.refusal) {
       this.refusal = result.message;
-      logger.log('warn', `the members do not follow the StatefulSet yet: ${result.message}`, fields);
+      logger.log('warn', `cannot reconcile membership with the StatefulSet yet: ${result.message}`, fields);
     }
     return result.ok;
   }
@@ -203,7 +203,7 @@ export class MemberKeeper {
     const wanted = await this.wanted();
     if (wanted === null || this.engine?.lineage !== null || (founders !== 0 && wanted >= founders)) return;
     volume.founders = wanted;
-    logger.log('info', 'starts again, to form a cluster of as many replicas as the StatefulSet has', { replicas: wanted });
+    logger.log('info', "restarting to bootstrap the cluster with the StatefulSet's current replica count", { replicas: wanted });
     restart();
   }
 
@@ -220,7 +220,7 @@ export class MemberKeeper {
     if (there >= needed) return;
     logger.log(
       'error',
-      `no leader: ${needed} of the ${voters.length} voters are needed, and the StatefulSet has pods for ${there}. Bring the others back, then scale down again: kubectl scale statefulset ${statefulSet.name} --replicas=${Math.max(...voters)}`,
+      `no leader: a quorum requires ${needed} of the ${voters.length} voters, but the StatefulSet has pods for only ${there}. Restore the others, then scale down again: kubectl scale statefulset ${statefulSet.name} --replicas=${Math.max(...voters)}`,
     );
   }
 
@@ -229,7 +229,7 @@ export class MemberKeeper {
     const { logger } = this.parts;
     const count = await this.counter.ask();
     if (count.type !== 'unknown') {
-      if (this.failures >= FAILURES_SAID) logger.log('info', 'the Kubernetes API answers again');
+      if (this.failures >= FAILURES_SAID) logger.log('info', 'the Kubernetes API is reachable again');
       this.failures = 0;
       return count.type === 'wanted' && count.replicas > 0 ? count.replicas : null;
     }
@@ -237,8 +237,8 @@ export class MemberKeeper {
     if (this.failures === FAILURES_SAID) {
       const effect =
         !this.mayForm || this.parts.volume.founders === null
-          ? 'The cluster goes on with the members that it has; until this is mended it does not follow kubectl scale'
-          : 'Until this is mended no first cluster forms';
+          ? 'The cluster keeps its current members and ignores kubectl scale until this is fixed'
+          : 'The cluster cannot bootstrap until this is fixed';
       logger.log('warn', `${count.problem}. ${effect}`);
     }
     return null;

@@ -71,8 +71,8 @@ export function preparePodVolume({ statefulSet, dataDir, engine }: Configuration
   const volume = new PodVolume(dataDir);
   const kept = volume.setAsideWhereLeft(engine.diskReserveBytes, Date.now());
   if (kept !== null) {
-    logger.log('info', 'had left the members: begins with an empty folder, and joins them anew', {
-      earlierData: kept === '' ? 'deleted, for want of space' : kept,
+    logger.log('info', 'this replica previously left the cluster; rejoining with an empty data directory', {
+      earlierData: kept === '' ? 'deleted because of low disk space' : kept,
     });
   }
   if (statefulSet.forms) volume.expectFounders();

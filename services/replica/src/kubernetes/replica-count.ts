@@ -33,14 +33,14 @@ export class ReplicaCounter {
       );
       account = [token?.trim() ?? '', ca ?? '', namespace?.trim() ?? ''];
     } catch (error) {
-      return unknown(`the pod's service account cannot be read (${textOf(error)}): the pod needs automountServiceAccountToken`);
+      return unknown(`cannot read the pod's service account (${textOf(error)}); enable automountServiceAccountToken`);
     }
     const [token, ca, namespace] = account;
     try {
       return this.judge(await this.get(token, ca, namespace), namespace);
     } catch (error) {
       const { host, port } = this.statefulSet.api;
-      return unknown(`the Kubernetes API at ${host}:${port} does not answer (${textOf(error)})`);
+      return unknown(`the Kubernetes API at ${host}:${port} is unreachable (${textOf(error)})`);
     }
   }
 
@@ -56,24 +56,24 @@ export class ReplicaCounter {
     const answer = fieldsOf(parsed(body.toString()));
     const { kind, reason, message } = answer;
     if (code === 401 || code === 403) {
-      return unknown(`the pod may not read its StatefulSet (${code}): apply deploy/kubernetes/access.yaml`);
+      return unknown(`the pod is not permitted to read its StatefulSet (${code}); apply deploy/kubernetes/access.yaml`);
     }
     if (code === 404 && kind === 'Status' && reason === 'NotFound') return { type: 'deleted' };
     if (code !== 200)
-      return unknown(`the Kubernetes API answers ${code}${typeof message === 'string' ? `: ${message.slice(0, 200)}` : ''}`);
+      return unknown(`the Kubernetes API returned ${code}${typeof message === 'string' ? `: ${message.slice(0, 200)}` : ''}`);
     const metadata = fieldsOf(answer['metadata']);
     const spec = fieldsOf(answer['spec']);
     const { replicas } = spec;
     const isOurs = kind === 'StatefulSet' && metadata['name'] === name && metadata['namespace'] === namespace;
     if (!isOurs || typeof replicas !== 'number' || !Number.isInteger(replicas) || replicas < 0) {
-      return unknown(`what answers as the Kubernetes API does not send the StatefulSet ${name}`);
+      return unknown(`the Kubernetes API's response is not the StatefulSet ${name}`);
     }
     if (fieldsOf(spec['ordinals'])['start'] !== undefined && fieldsOf(spec['ordinals'])['start'] !== 0) {
-      return unknown('the StatefulSet has ordinals.start: the members are to be changed by hand (grove member)');
+      return unknown('the StatefulSet sets ordinals.start, which is not supported; change membership manually with `grove member`');
     }
     const { uid, generation, deletionTimestamp } = metadata;
-    if (typeof uid !== 'string' || typeof generation !== 'number') return unknown('the StatefulSet comes without its generation');
-    if (this.newest?.uid === uid && generation < this.newest.generation) return unknown('the Kubernetes API answers with an older state');
+    if (typeof uid !== 'string' || typeof generation !== 'number') return unknown('the StatefulSet has no uid or generation');
+    if (this.newest?.uid === uid && generation < this.newest.generation) return unknown('the Kubernetes API returned an outdated version of the StatefulSet');
     this.newest = { uid, generation };
     return deletionTimestamp === undefined ? { type: 'wanted', replicas } : { type: 'deleted' };
   }

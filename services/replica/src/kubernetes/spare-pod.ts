@@ -11,7 +11,7 @@ export function isSpare({ statefulSet }: Configuration): boolean {
 
 /** Stays alive but never becomes ready, and reports why. Exiting would cause a crash loop. */
 export function runSparePod({ statefulSet, listenHost, httpPort }: Configuration, logger: Logger): void {
-  const reason = `a cluster has at most ${PODS_MAX} replicas, and this pod has nothing to do: kubectl scale statefulset ${statefulSet?.name ?? ''} --replicas=${PODS_MAX}`;
+  const reason = `a cluster has at most ${PODS_MAX} replicas, so this pod is idle; scale down with: kubectl scale statefulset ${statefulSet?.name ?? ''} --replicas=${PODS_MAX}`;
   logger.log('error', reason);
   const http = new HttpEndpoints({
     metrics: () => Promise.resolve({ contentType: 'text/plain', text: '' }),
