@@ -8,7 +8,7 @@ import { until } from '../cluster/until';
 import { fourLetters } from '../cluster/zookeeper-server';
 import { post, type Proof } from './ways-in';
 
-/** One cluster, taken through the steps of deploy/access.md by the command. */
+/** Follows the steps of docs/operations/access-control.md with the CLI. The tests share one cluster and depend on their order. */
 
 jest.setTimeout(60_000);
 
