@@ -42,7 +42,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.close());
 
-test('only the superuser makes the first administrator, and nobody loses access by it', async () => {
+test('only the superuser can create the first administrator, and anonymous access continues afterwards', async () => {
   expect(await anybody('access', 'init')).toMatchObject({
     code: 1,
     out: '',
@@ -53,7 +53,7 @@ test('only the superuser makes the first administrator, and nobody loses access 
   await expect(call('GetData', { path: '/zookeeper/access' })).rejects.toThrow('NOAUTH');
 });
 
-test('a lock that everybody may read is not shown to a caller that is denied, although another caller keeps it in memory', async () => {
+test('FollowHolders rejects a denied caller even if the holders are cached for another caller', async () => {
   await admin('access', 'user', 'add', 'app', '--password-file', fileOf('password', Buffer.from('\ufeffpass word\r\n', 'utf16le')));
   await call('RecipeService/Hold', { path: '/billing/keys/lock', id: 'a'.repeat(32) });
   const follow = async (headers: object) => {
@@ -69,7 +69,7 @@ test('a lock that everybody may read is not shown to a caller that is denied, al
   for (const { reader } of streams) await reader?.cancel();
 });
 
-test('after close only the rules let anybody in', async () => {
+test('after access close, only policy rules grant access', async () => {
   await admin('access', 'role', 'add', 'billing', 'user:app');
   await admin('access', 'grant', '/billing', 'role:billing', 'all');
   await admin('access', 'close');
@@ -84,13 +84,13 @@ test('after close only the rules let anybody in', async () => {
   expect(out).not.toMatch(/keys|access|quota/);
 });
 
-test('what answers without a login names no path', async () => {
+test('unauthenticated endpoints reveal no znode paths', async () => {
   const words = ['dump', 'wchc', 'wchp', 'cons', 'mntr'].map((word) => fourLetters(cluster.zooKeeperEndpoints()[0] ?? '', word));
   const pages = ['/metrics', '/status', '/readyz?verbose'].map(async (page) => (await fetch(cluster.httpUrl(1, page))).text());
   expect((await Promise.all([...words, ...pages])).join()).not.toContain('billing');
 });
 
-test('an import brings lists of the scheme sasl, which the user of that name satisfies', async () => {
+test('import copies sasl ACL entries, and they match the user with the same name', async () => {
   await admin('create', '/source', 'x', '--acl', 'sasl:app:r');
   await admin(
     'import',
@@ -104,7 +104,7 @@ test('an import brings lists of the scheme sasl, which the user of that name sat
   expect(await call('GetAcl', { path: '/billing/copy' }, app)).toMatchObject({ acl: [{ identity: { scheme: 'sasl', id: 'app' } }] });
 });
 
-test('what show prints can be applied, and a mistake changes nothing', async () => {
+test('access apply accepts the output of access show, and invalid changes leave the policy unchanged', async () => {
   const shown = await admin('access', 'show', '--json');
   expect(shown).not.toContain('scrypt');
   await admin('access', 'apply', fileOf('policy.json', shown));
@@ -113,7 +113,7 @@ test('what show prints can be applied, and a mistake changes nothing', async () 
   expect(await admin('access', 'show', '--json')).toBe(shown);
 });
 
-test('the audit log has every acknowledged write once, also after kill -9, and refusals, but no secret', async () => {
+test('the audit log records denials and each acknowledged write once, even after kill -9, and contains no secrets', async () => {
   const client = await connect({ endpoints: cluster.endpoints(), auth: [app] });
   const made = await Promise.all(Array.from({ length: 50 }, () => client.create('/billing/"n', 'secret data', { sequential: true })));
   await cluster.kill(1);
@@ -132,7 +132,7 @@ test('the audit log has every acknowledged write once, also after kill -9, and r
   expect(secrets.filter((secret) => (auditText() + cluster.saidBy(1)).includes(secret))).toEqual([]);
 });
 
-test('a new password ends the old one at once, and the removal of a user ends its sessions', async () => {
+test('changing a password invalidates the old one immediately, and removing a user disconnects its sessions', async () => {
   const client = await connect({ endpoints: cluster.endpoints(), auth: [app] });
   await admin('access', 'user', 'password', 'app');
   await expect(call('GetData', { path: '/billing' }, app)).rejects.toThrow('AUTHFAILED');
@@ -141,7 +141,7 @@ test('a new password ends the old one at once, and the removal of a user ends it
   await expect(client.getData('/billing')).rejects.toThrow('the user was removed');
 });
 
-test('an administrator saves a backup, and can open the tree again', async () => {
+test('an administrator can save a backup and remove the policy', async () => {
   await admin('snapshot', 'save', join(cluster.folder, 'backup'));
   await admin('access', 'remove', '--force');
   expect(await call('GetData', { path: '/billing/keys/k' })).toMatchObject({ data: btoa('secret data') });
