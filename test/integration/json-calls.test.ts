@@ -11,8 +11,9 @@ import type { GroveCluster } from '../cluster/grove-cluster';
 import { repositoryRoot } from '../cluster/repository';
 import { until } from '../cluster/until';
 import { withCluster } from '../cluster/with-cluster';
+import { readExamples } from '../docs/examples';
 
-// eslint-disable-next-line @typescript-eslint/no-require-imports -- what only the replica's tests use is not built
+// eslint-disable-next-line @typescript-eslint/no-require-imports -- the replica's test kit is excluded from the build
 const { TestAuthority } = require('../../services/replica/src/testing/certificates.testkit') as {
   TestAuthority: new (subject: string) => {
     readonly cert: Buffer;
@@ -24,37 +25,40 @@ const run = promisify(execFile);
 const hasCurl = spawnSync('curl', ['--version']).status === 0;
 const testWithCurl = hasCurl ? test : test.skip;
 const needs = hasCurl ? '' : ' (needs curl)';
-const page = readFileSync(join(repositoryRoot, 'proto', 'README.md'), 'utf8');
-/** The examples with curl, as they stand on the page. */
-const section = /^## JSON over HTTP\n(.*?)^## /ms.exec(page)?.[1] ?? '';
-const [watching = '', calling = '', failing = ''] = [...section.matchAll(/```sh\n(.*?)```/gs)].map(([, code = '']) => code);
+const examples = readExamples('docs/guides/http.md');
+
+function exampleUnder(heading: string): string {
+  const example = examples.find((each) => each.heading === heading);
+  if (example === undefined) throw new Error(`the HTTP guide has no example under "${heading}"`);
+  return example.code;
+}
 
 testWithCurl(
-  `the examples of the page for curl create, read and watch${needs}`,
+  `the HTTP guide's curl examples write, read and watch a znode${needs}`,
   async () => {
     await withCluster({ name: 'json-page', replicas: 1 }, async (cluster) => {
       const here = (code: string): string => code.replaceAll('127.0.0.1:7411', cluster.endpoint(1));
-      const watch = spawn('bash', ['-c', `exec ${here(watching)}`], { stdio: ['ignore', 'pipe', 'ignore'] });
+      const watch = spawn('bash', ['-c', `exec ${here(exampleUnder('Watch for changes'))}`], { stdio: ['ignore', 'pipe', 'ignore'] });
       try {
         let lines = '';
         watch.stdout.on('data', (bytes: Buffer) => (lines += bytes.toString()));
         await until('the watch is live', 10_000, () => lines.includes('\n'));
 
-        const { stdout } = await run('bash', ['-c', here(calling)]);
+        const { stdout } = await run('bash', ['-c', here(exampleUnder('Read and write'))]);
         const answers = stdout.trimEnd().split('\n');
         expect(answers).toHaveLength(4);
         expect(JSON.parse(answers[1] ?? '')).toMatchObject({
           data: Buffer.from('one').toString('base64'),
           stat: { version: 0, dataLength: 3 },
         });
-        await until('all changes are told', 10_000, () => lines.includes('NODE_DELETED'));
+        await until('all events are received', 10_000, () => lines.includes('NODE_DELETED'));
         const events = lines
           .trimEnd()
           .split('\n')
           .flatMap((line) => (JSON.parse(line) as { events: { type: string }[] }).events.map(({ type }) => type));
         expect(events).toEqual(['EVENT_TYPE_NODE_CREATED', 'EVENT_TYPE_NODE_DATA_CHANGED', 'EVENT_TYPE_NODE_DELETED']);
 
-        const failed = await run('bash', ['-c', here(failing)]);
+        const failed = await run('bash', ['-c', here(exampleUnder('Errors'))]);
         expect(JSON.parse(failed.stdout)).toMatchObject({ code: 'not_found', details: [{ debug: { reason: 'NONODE' } }] });
       } finally {
         watch.kill();
@@ -81,7 +85,7 @@ const transports = {
   'gRPC-Web, HTTP/1.1': (baseUrl: string) => createGrpcWebTransport({ httpVersion: '1.1', baseUrl }),
 };
 
-test("Connect's own client calls, watches, and hears errors as gRPC clients do", async () => {
+test("the Connect client can call, watch and receive errors over every transport", async () => {
   await withCluster({ name: 'json-connect', replicas: 1 }, async (cluster) => {
     for (const [name, transport] of Object.entries(transports)) {
       const client = createClient(coordination, transport(`http://${cluster.endpoint(1)}`)) as unknown as Calls & Streams;
@@ -98,7 +102,7 @@ test("Connect's own client calls, watches, and hears errors as gRPC clients do",
       await (client as Calls)['create']?.({ path, data: large });
       const read = await (client as Calls)['getData']?.({ path });
       expect(Buffer.from(read?.['data'] as Uint8Array).equals(large)).toBe(true);
-      await until('the change is told', 10_000, () => events.flat().length === 1);
+      await until('the event is received', 10_000, () => events.flat().length === 1);
       stop.abort();
       expect(await watched).toBe(Code.Canceled);
 
@@ -109,7 +113,7 @@ test("Connect's own client calls, watches, and hears errors as gRPC clients do",
 }, 60_000);
 
 testWithCurl(
-  `by TLS a client has the same identity in each version of HTTP, and a stop ends what it has open${needs}`,
+  `a client certificate authenticates over HTTP/1.1 and HTTP/2, and a graceful shutdown ends open streams${needs}`,
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'grove-json-'));
     const authority = new TestAuthority('CN=Root');

@@ -12,7 +12,7 @@ import { until } from '../cluster/until';
 
 const found = pythonWith(join(repositoryRoot, 'test', 'clients', 'zookeeper', 'requirements.txt'));
 const python = 'python' in found ? found.python : '';
-if ('missing' in found) process.stderr.write(`left out: recipes beside kazoo; ${found.missing}\n`);
+if ('missing' in found) process.stderr.write(`left out: kazoo compatibility tests; ${found.missing}\n`);
 const describeWithKazoo = 'missing' in found ? describe.skip : describe;
 
 jest.setTimeout(30_000);
@@ -36,15 +36,15 @@ function startKazoo(hosts: string) {
   };
 }
 
-/** Returns the `extra_lock_patterns` that the recipes' README gives for a kazoo class. */
+/** Returns the `extra_lock_patterns` that the recipes guide specifies for a kazoo class. */
 function documentedPatterns(kind: string): unknown {
-  const readme = readFileSync(join(repositoryRoot, 'packages', 'recipes', 'README.md'), 'utf8');
-  const [, patterns] = new RegExp(`\`\\(([^)]*)\\)\` for (?:\`\\w+\` and )?\`${kind}\``).exec(readme) ?? [];
-  if (patterns === undefined) throw new Error(`the README has no extra_lock_patterns for ${kind}`);
+  const guide = readFileSync(join(repositoryRoot, 'docs', 'guides', 'recipes.md'), 'utf8');
+  const [, patterns] = new RegExp(`\`\\(([^)]*)\\)\` for (?:\`\\w+\` and )?\`${kind}\``).exec(guide) ?? [];
+  if (patterns === undefined) throw new Error(`the recipes guide has no extra_lock_patterns for ${kind}`);
   return JSON.parse(`[${patterns}]`);
 }
 
-describeWithKazoo('beside kazoo', () => {
+describeWithKazoo('compatibility with kazoo', () => {
   let replica: LocalCluster;
   let grove: Recipes;
   let kazoo: ReturnType<typeof startKazoo>;
@@ -102,21 +102,21 @@ describeWithKazoo('beside kazoo', () => {
     await kazoo.call('release');
   });
 
-  test('both add to one counter', async () => {
+  test('kazoo and Grove share a counter', async () => {
     expect(await grove.counter('/count').add(3)).toBe(3);
     expect(await kazoo.call('add', '/count', 5)).toBe(8);
     expect(await grove.counter('/count').value()).toBe(8);
   });
 
   describe('queue', () => {
-    /** Waits until the leader has reaped three nested containers, which outlasts any reapable directory of a queue. */
+    /** Waits until the leader has deleted three nested containers. By then, it has also deleted any empty container of a queue. */
     async function reaping(): Promise<void> {
       for (const path of ['/reap', '/reap/a', '/reap/a/b', '/reap/a/b/c']) await grove.client.create(path, null, { container: true });
       await grove.client.delete('/reap/a/b/c');
       await until('empty containers are reaped', 10_000, async () => (await grove.client.exists('/reap')) === null);
     }
 
-    /** Creates a queue with container directories, as release 1326590 does. */
+    /** Creates a queue with container directories, as release 0.1.0 does. */
     async function createContainerQueue(path: string): Promise<void> {
       for (const each of [path, `${path}/entries`, `${path}/taken`]) await grove.client.create(each, null, { container: true });
     }
@@ -156,7 +156,7 @@ describeWithKazoo('beside kazoo', () => {
       await expectKazooWorksAfterReaping('/drained');
     });
 
-    test('put restores directories that were reaped under kazoo', async () => {
+    test('put restores directories that were reaped while kazoo used the queue', async () => {
       await createContainerQueue('/reaped');
       await kazoo.call('put', '/reaped', 'a');
       expect(await kazoo.call('take', '/reaped')).toBe('a');
