@@ -31,9 +31,9 @@ export interface MessageReceivers {
   readonly log: Host['log'];
   leader(): ReplicaId | null;
   appliedIndex(): number;
-  /** Leads, and its own no-op is committed. */
+  /** Returns true if this replica is the leader and has committed its no-op entry. */
   leadsReadily(): boolean;
-  /** The leader leads this replica, by a message of consensus. */
+  /** Called for each Raft message from the current leader. */
   leaderHeard(): void;
   nowMs(): number;
   wantFlush(): void;
@@ -41,14 +41,14 @@ export interface MessageReceivers {
 
 const NOT_TAKEN: GroupVerdict = { taken: false, expected: null };
 
-/** Messages of the other replicas, handed to the part that each concerns. What is malformed is said and dropped. */
+/** Routes messages from peers to the responsible components. Malformed messages are logged and dropped. */
 export class PeerInbox {
-  /** Of volumes that are none of the members', by number: the log names each once. */
+  /** The last non-member incarnation seen for each replica ID, so that each is logged once. */
   private readonly strangers = new Map<ReplicaId, string>();
 
   constructor(private readonly host: MessageReceivers) {}
 
-  /** `incarnation`: of the sender's volume; empty where it does not say. */
+  /** `incarnation` identifies the sender's data directory. It is empty if the sender does not report one. */
   take(from: ReplicaId, channel: PeerChannel, bytes: Uint8Array, incarnation: string): void {
     switch (channel) {
       case 'control':
@@ -60,7 +60,7 @@ export class PeerInbox {
       case 'snapshot': {
         const message = decodeSnapshotMessage(bytes);
         if (message === null) this.malformed(from, channel, 'not a SnapshotRequest');
-        // Refused at its first chunk where it would not fit: what is there of it would only take the space away.
+        // Reject the first chunk if the whole snapshot does not fit. A partial snapshot would only waste space.
         else if (this.host.shortage.intake.takes(bytes.length, chunksLeft(message) * bytes.length, 0, 0))
           this.toConsensus(from, message, incarnation);
       }
@@ -68,8 +68,8 @@ export class PeerInbox {
   }
 
   /**
-   * A process that does not count may still ask to be taken in, or say where the members are: a replica that is behind may know a leader at an old address
-   * alone. Neither moves a vote.
+   * Handles a message from an unverified process. Only probes and probe replies are accepted: neither carries a vote, and a lagging replica
+   * may know only an old address of the leader.
    */
   takeUncounted(from: ReplicaId, bytes: Uint8Array, incarnation: string): void {
     const decoded = decodeControlMessage(bytes);
@@ -88,16 +88,16 @@ export class PeerInbox {
   }
 
   /**
-   * What a follower says of its log, and its vote, count for the volume that this replica has among its members. Another one under the same
-   * number has forgotten what that one had promised, or was taken out: by its word a majority would be none. (Whom others follow is not judged
-   * here: a replica that is behind does not know yet who the leader of today is.)
+   * Returns true for a vote or an acknowledgement from an incarnation that is not the member's. It must not count towards a quorum, because
+   * that incarnation lacks the member's state or was removed. Messages from leaders are not filtered, because a lagging replica may not
+   * know the current members.
    */
   private isStrangersWord(from: ReplicaId, { type }: Message, incarnation: string): boolean {
     const isOfLog = type === 'appendReply' || type === 'heartbeatReply' || type === 'snapshotChunkReply';
     const { raft } = this.host.consensus;
     if (incarnation === '' || !(type === 'voteReply' || (isOfLog && raft.role === 'leader'))) return false;
     const member = raft.config.members.find(({ id }) => id === from);
-    // Without one its number waits for a volume, which catches up meanwhile.
+    // A member without an incarnation is waiting to be admitted, and may catch up meanwhile.
     if (member === undefined || member.incarnation === '' || member.incarnation === incarnation) return false;
     if (this.strangers.get(from) !== incarnation) {
       this.strangers.set(from, incarnation);
@@ -146,8 +146,8 @@ export class PeerInbox {
   }
 
   /**
-   * Behind the entry of the log that takes in another volume under its number a replica's writes count no more: that one finds in the state
-   * how far this number has come, and goes on from there.
+   * Accepts forwarded writes only from the member's current incarnation. A new incarnation chooses its epoch from the state, so the old one
+   * must not write after being replaced.
    */
   private onForward(from: ReplicaId, group: Uint8Array, incarnation: string): void {
     const { raft } = this.host.consensus;
@@ -169,7 +169,7 @@ export class PeerInbox {
     this.host.transport.send(from, 'append', encodeAppend(reply));
   }
 
-  /** What a leader does for its members alone: one that was taken out, or another volume under a member's number, may still run. */
+  /** Returns true if the sender is a current member. A removed or replaced process may still be running. */
   private isMember(from: ReplicaId, incarnation: string): boolean {
     const member = this.host.consensus.raft.config.members.find(({ id }) => id === from);
     return member !== undefined && (incarnation === '' || member.incarnation === '' || member.incarnation === incarnation);
@@ -203,16 +203,16 @@ export class PeerInbox {
         return;
       }
       case 'sessionReportReply':
-        // Of this term's leader: one that was deposed may say so late, and confirms nothing any more.
+        // Only the current term's leader can confirm sessions. Ignore late replies from a deposed leader.
         if (from !== this.host.leader() || message.term !== raft.term) return;
         if (message.valuesWanted) this.host.values.arise();
         this.host.shortage.onTold({ shortage: message.shortage, shortReplicas: message.shortReplicas });
         this.host.sessions.reports.onConfirmed(message.round, message.refusedSessionIds);
         return;
       case 'probe': {
-        // A leader that comes to its own configuration yet would say who was a member long ago.
+        // A leader that has not applied its latest configuration would reply with an outdated membership.
         if (raft.role === 'leader' && this.host.appliedIndex() < raft.configIndex) return;
-        // Who starts from it keeps it as the beginning of its history, so it must be committed.
+        // Send only a committed configuration, because a joining replica stores it as its initial one.
         this.host.transport.send(from, 'control', this.host.membership.asTold(from));
         if (message.replica === from && (incarnation === '' || incarnation === message.incarnation)) this.host.membership.onProbe(message);
         return;

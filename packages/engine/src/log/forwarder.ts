@@ -4,15 +4,15 @@ import type { Disposition, Outcome } from '@grove/tree';
 import type { Caller } from '../ports';
 import type { SlowRequests } from './slow-requests';
 
-/** Whoever handed in an entry and waits for what became of it. */
+/** The submitter of an entry, which is notified of its outcome. */
 export interface EntryOwner {
-  /** Whose connection it is; absent where it has several. */
+  /** The owner's connection, or undefined if it serves several. */
   readonly caller?: Caller | undefined;
-  /** Called before the entry is applied here. False: not yet, in the next turn. */
+  /** Called before the entry is applied on this replica. Returns false to postpone it to the next tick. */
   beforeApplied?(requestId: number): boolean;
-  /** Called when the entry was applied here. `outcome` is reused: copy what is kept. */
+  /** Called after the entry is applied on this replica. `outcome` is reused, so copy anything that is retained. */
   onApplied(requestId: number, zxid: number, outcome: Outcome): void;
-  /** Nobody can say here what became of the entry (the state came by snapshot past it). */
+  /** Called if the outcome is unknown because an installed snapshot skipped the entry. */
   onOutcomeUnknown(requestId: number): void;
 }
 
@@ -20,64 +20,65 @@ interface SentGroup {
   readonly firstNumber: number;
   readonly count: number;
   bytes: Uint8Array;
-  /** When the last of it came, and when it last left for the leader. */
+  /** When the group was completed, and when it was last sent to the leader. */
   readonly cameMs: number;
   sentMs: number;
-  /** Who may take it back; the number then goes on with nothing in it. */
+  /** Who may withdraw the group. A withdrawn group becomes a no-op with the same number. */
   readonly by: Withdrawer | null;
   isTakenBack: boolean;
 }
 
-/** Who may take a group back: this replica when it leads no more, or whoever handed the entry in. */
+/** 'leader': withdrawn when this replica loses leadership. 'owner': withdrawn by the submitter. */
 type Withdrawer = 'leader' | 'owner';
 
-/** Where groups go: the leader's proposer, here or at a peer. False: there is none now. */
+/** Sends a group to the leader's proposer, local or remote. Returns false if there is no leader. */
 export type GroupSink = (group: Uint8Array) => boolean;
 
 /**
- * Bytes on their way to the leader that were not applied; what is above waits here. A leader that is slow then has one such
- * window of each replica to hold, and to hear again after a change, never all that clients sent.
+ * Maximum bytes sent to the leader but not yet applied; the rest waits here. This bounds what a slow leader must buffer per replica, and
+ * what is resent after a leader change.
  */
 const WINDOW_BYTES_MAX = 16 * 1024 * 1024;
 
-/** A group is handed on once it is this long, so that no forward is far above it. */
+/** A group is sent once it reaches this size. */
 const GROUP_BYTES_MAX = 256 * 1024;
 
-/** No replica has lived in it. */
+/** Placeholder until the epoch is chosen. Real epochs are positive. */
 const NO_EPOCH = 0;
 
 const NO_BYTES = new Uint8Array(0);
 const NOTHING = { kind: EntryKind.noop, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
 
-/** A quiet time after which unapplied groups are sent again: some loss is silent (a leader that fell in between). */
+/**
+ * Unapplied groups are resent after this long without progress, because they can be lost without notice, for example in a leader change.
+ */
 const RESEND_AFTER_MS = 500;
 
 /**
- * The writes of this replica's own clients on their way to the leader.
+ * Forwards the writes of this replica's clients to the leader.
  *
- * Every entry gets the replica's next number; apply takes an origin's entries only in this order and each once, so
- * whatever was sent and has not been applied can be sent again, to any leader, as the same bytes. That is why no
- * write is lost or doubled by a change of leader.
+ * Each entry gets the next number of this replica. Replicas apply an origin's entries only in that order and only once, so unapplied groups
+ * can safely be resent to any leader. A leader change therefore neither loses nor duplicates a write.
  */
 export class Forwarder {
   private readonly builder = new EntryGroupBuilder();
-  /** For groups that are taken back, whatever gathers in the other one. */
+  /** A separate builder for the no-ops that replace withdrawn groups. */
   private readonly nothing = new EntryGroupBuilder();
-  /** Entries in the builder or sent, not yet applied: owners and request ids by number, a ring of powers of two. */
+  /** Owners and request IDs of unapplied entries, in rings indexed by entry number. The size is a power of two. */
   private owners: (EntryOwner | null)[] = new Array<EntryOwner | null>(1024).fill(null);
   private requestIds = new Float64Array(1024);
   private nextNumber = 1;
-  /** The number of the oldest entry that was not applied. */
+  /** The number of the oldest unapplied entry. */
   private firstPending = 1;
-  /** Groups in the order of their numbers. Those before `sentHead` were applied: a thousand sessions that start each have one of their own. */
+  /** Groups ordered by number. Those before `sentHead` are applied; they are trimmed lazily because the array can be long. */
   private sent: (SentGroup | null)[] = [];
   private sentHead = 0;
   private sentBytes = 0;
-  /** Where in `sent` those end that went to the present leader, and their bytes from `sentHead` on. */
+  /** The end of the groups in `sent` that were sent to the current leader, and their size from `sentHead` on. */
   private onTheWayEnd = 0;
   private onTheWayBytes = 0;
   private lastProgressMs = 0;
-  /** Entries that their owners may take back, or did, and that were not applied: each is a group of its own. */
+  /** Number of unapplied entries that their owners may withdraw or have withdrawn. Each is its own group. */
   withdrawablePending = 0;
   private epochNow = NO_EPOCH;
 
@@ -89,7 +90,7 @@ export class Forwarder {
     private readonly slow: SlowRequests,
   ) {}
 
-  /** Of what it sends; below all others where it is not known yet. */
+  /** The epoch of forwarded entries, or 0 until it is chosen. */
   get epoch(): number {
     return this.epochNow;
   }
@@ -99,7 +100,8 @@ export class Forwarder {
   }
 
   /**
-   * From now on it sends, in this epoch, which is above all that the state has of this number. What was handed in before has waited for that.
+   * Starts forwarding, including the entries queued so far. `epoch` must exceed every epoch that the state has recorded for this replica
+   * ID.
    */
   begin(epoch: number): void {
     this.epochNow = epoch;
@@ -114,8 +116,8 @@ export class Forwarder {
   }
 
   /**
-   * Another volume has written under this replica's number: nothing that was sent before takes effect any more where it has not yet. It waits
-   * for another epoch.
+   * Abandons all pending entries and waits for a new epoch. Called when another incarnation has written under this replica's ID, after
+   * which the pending entries can no longer take effect.
    */
   end(): void {
     this.cut();
@@ -125,22 +127,22 @@ export class Forwarder {
     this.firstPending = 1;
   }
 
-  /** Entries that wait to be applied. */
+  /** Number of unapplied entries. */
   get pendingCount(): number {
     return this.nextNumber - this.firstPending;
   }
 
-  /** Entries gathered that leave at the end of this turn. */
+  /** True if entries are queued for the end of this tick. */
   get isGathering(): boolean {
     return this.builder.byteLength > 0;
   }
 
-  /** Their bytes: what a leader that is gone or slow makes this replica hold. */
+  /** Total size of the unapplied entries. */
   get pendingBytes(): number {
     return this.sentBytes + this.builder.byteLength;
   }
 
-  /** Queues an entry; it leaves with the others of this turn. The operation's bytes are copied. */
+  /** Queues an entry to be sent at the end of this tick. The operation's bytes are copied. */
   add(owner: EntryOwner, requestId: number, entry: EntryFields, buffer: Uint8Array, start: number, end: number): void {
     this.register(owner, requestId);
     this.builder.add(entry, buffer, start, end);
@@ -149,9 +151,9 @@ export class Forwarder {
   }
 
   /**
-   * Queues an entry that can be taken back, in a group of its own: one that this replica may decide only while it leads
-   * (`withdraw`), or one of somebody who may lose interest (`withdrawEntry`, by the number that this answers). What is sent
-   * from then on is a no-op under the same number: whichever copy comes first in the log takes effect.
+   * Queues a withdrawable entry in its own group and returns its number. `withdraw` cancels entries that are valid only while this replica
+   * leads; `withdrawEntry` cancels one for its owner. After that, a no-op is sent under the same number, and whichever copy is logged first
+   * takes effect.
    */
   addWithdrawable(owner: EntryOwner, requestId: number, entry: EntryFields, payload: Uint8Array, by: Withdrawer = 'leader'): number {
     this.cut();
@@ -163,12 +165,12 @@ export class Forwarder {
     return this.nextNumber - 1;
   }
 
-  /** This replica leads no more: what it decided as the leader is not sent to the next one. */
+  /** Withdraws the entries that this replica created as leader, so that they are not sent to the next leader. */
   withdraw(): void {
     for (let at = this.sentHead; at < this.sent.length; at += 1) if (this.sent[at]?.by === 'leader') this.takeBack(at);
   }
 
-  /** The entry of this number, added by its owner as withdrawable, is wanted no more. Its owner is told nothing. */
+  /** Withdraws an entry for its owner. The owner gets no further callback. */
   withdrawEntry(number: number): void {
     const at = this.placeOf(number);
     const group = this.sent[at];
@@ -177,7 +179,10 @@ export class Forwarder {
     this.owners[number & (this.owners.length - 1)] = null;
   }
 
-  /** The first place in `sent` whose group does not end before this number. Ten thousand may be taken back at once: no search through all. */
+  /**
+   * Returns the index of the first group in `sent` that does not end before `number`. Uses binary search because thousands of entries may
+   * be withdrawn at once.
+   */
   private placeOf(number: number): number {
     let low = this.sentHead;
     let high = this.sent.length;
@@ -210,7 +215,7 @@ export class Forwarder {
     this.nextNumber += 1;
   }
 
-  /** Hands on what gathered in this turn, and what waited for room on the way. */
+  /** Sends this tick's entries and any groups that were waiting for window space. */
   flush(nowMs: number): void {
     this.cut();
     this.pushOn();
@@ -231,7 +236,7 @@ export class Forwarder {
     return this.sentHead < this.sent.length;
   }
 
-  /** Sends what the window has room for. What finds no leader counts as sent: a change of leader sends it again. */
+  /** Sends groups while the window has space. A group counts as sent even if there is no leader, because a leader change resends it. */
   private pushOn(): void {
     if (this.epochNow === NO_EPOCH) return;
     while (this.onTheWayEnd < this.sent.length && (this.onTheWayEnd === this.sentHead || this.onTheWayBytes < WINDOW_BYTES_MAX)) {
@@ -244,7 +249,7 @@ export class Forwarder {
     }
   }
 
-  /** Sends again what was not applied, as far as the window goes: to a new leader, or after a gap. */
+  /** Resends unapplied groups, up to the window size, after a leader change or a gap. */
   resend(nowMs: number): void {
     this.lastProgressMs = nowMs;
     this.onTheWayEnd = this.sentHead;
@@ -252,7 +257,7 @@ export class Forwarder {
     this.pushOn();
   }
 
-  /** The leader lacks what comes before: again from this number. */
+  /** Resends from the entry number that the leader expects next. */
   resendFrom(number: number, nowMs: number): void {
     this.lastProgressMs = nowMs;
     this.onTheWayEnd = this.placeOf(number);
@@ -261,19 +266,19 @@ export class Forwarder {
     this.pushOn();
   }
 
-  /** Called now and then: nothing may wait forever on a message that was lost. */
+  /** Called periodically to recover from lost messages. */
   checkStalled(nowMs: number): void {
     if (this.isSending && nowMs - this.lastProgressMs >= RESEND_AFTER_MS) this.resend(nowMs);
   }
 
-  /** An entry of this origin is about to be applied; false: its owner wants the state without it for longer. */
+  /** Called before an entry from this replica is applied. Returns false if its owner needs to postpone it. */
   beforeOwnEntry(number: number): boolean {
     if (number !== this.firstPending || number >= this.nextNumber) return true;
     const slot = number & (this.owners.length - 1);
     return this.owners[slot]?.beforeApplied?.(this.requestIds[slot] ?? 0) ?? true;
   }
 
-  /** An entry of this origin was applied. Returns true where the rest must be sent again. */
+  /** Called after an entry from this replica is applied. Returns true if the remaining entries must be resent. */
   onOwnEntry(number: number, disposition: Disposition, zxid: number, outcome: Outcome, nowMs: number): boolean {
     if (disposition === 'gap') return true;
     if (disposition !== 'applied') return false;
@@ -296,7 +301,7 @@ export class Forwarder {
     return false;
   }
 
-  /** The state came by snapshot: everything up to this number was applied, with answers that are not known here. */
+  /** Marks the entries up to `lastApplied` as applied with unknown outcomes, after a snapshot is installed. */
   skipTo(lastApplied: number): void {
     while (this.firstPending <= lastApplied && this.firstPending < this.nextNumber) {
       const slot = this.firstPending & (this.owners.length - 1);
@@ -322,7 +327,7 @@ export class Forwarder {
     if (this.sentHead === head) return;
     this.onTheWayEnd = Math.max(this.onTheWayEnd, this.sentHead);
     if (this.onTheWayEnd < this.sent.length) this.wantFlush();
-    // Cut where half of it is behind: rarely, and never long.
+    // Trim only when half of the array is applied, which amortizes the copy.
     if (this.sentHead * 2 < this.sent.length) return;
     this.sent = this.sent.slice(this.sentHead);
     this.onTheWayEnd -= this.sentHead;

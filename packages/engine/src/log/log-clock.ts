@@ -3,7 +3,7 @@ import type { TreeApi } from '@grove/tree';
 import { CLOCK_TOLERANCE_MS } from './voter-clocks';
 import type { ClockEvidence } from './voter-clocks';
 
-/** Log time catches up with the clocks by at most this share of the elapsed monotonic time, plus a slack. */
+/** Log time catches up with the wall clocks by at most this fraction of the elapsed monotonic time, plus a fixed slack. */
 const SLEW_RATE = 0.1;
 const SLEW_SLACK_MS = 10_000;
 /** Peers' readings lag by the network delay, so a correction that the leader's own clock does not confirm needs a larger error. */
@@ -14,31 +14,31 @@ const DISPUTE_WAIT_MS = 200;
 export interface BlockStamp {
   /** Log time. Never decreases. */
   readonly timeMs: number;
-  /** The clock offset from this block on; null if it is unchanged. */
+  /** The clock offset from this block on, or null if it is unchanged. */
   readonly clockOffsetMs: number | null;
 }
 
 export interface LogClockDeps {
-  /** Monotonic. */
+  /** Returns the monotonic time. */
   nowMs(): number;
   evidence(nowMs: number): ClockEvidence;
   tree(): Pick<TreeApi, 'appliedZxid' | 'featureLevel' | 'lastTimeMs' | 'clockOffsetMs'>;
-  /** A running cluster stamps a block at least this often. */
+  /** A running cluster writes a timestamped block at least this often. */
   readonly stampIntervalMs: number;
   onCorrected(stepMs: number): void;
 }
 
 /**
- * Chooses the time stamps of a leader's blocks. TTLs and request ids age by log time. Timestamps are log time plus the clock offset,
- * which is 0 below feature level 4. See "Time" in DESIGN.md.
+ * Chooses the timestamps of a leader's blocks. TTLs and request IDs age by log time. Client-visible timestamps are log time plus the clock
+ * offset, which is 0 below feature level 4. See "Time" in DESIGN.md.
  */
 export class LogClock {
-  /** A stamp of known age, and the monotonic time when it was made or seen; `referenceMs` is 0 if this process has none. */
+  /** A recent log time and the monotonic time when it was observed. `referenceMs` is 0 if this process has seen none. */
   private referenceMs = 0;
   private referenceAtMs = 0;
   private leadingSinceMs = 0;
   private inheritedIndex = 0;
-  /** Whether the following fields are valid: this replica has stamped a block in its current term of leadership. */
+  /** True once this leader has timestamped a block in its term. The following fields are valid only then. */
   private isStamping = false;
   private lastMs = 0;
   private offsetMs = 0;
@@ -46,7 +46,7 @@ export class LogClock {
 
   constructor(private readonly deps: LogClockDeps) {}
 
-  /** `lastIndex`: the end of the log that the new leader inherits. */
+  /** `lastIndex` is the end of the log that the new leader inherits. */
   beginLeading(lastIndex: number): void {
     this.inheritedIndex = lastIndex;
     this.leadingSinceMs = this.deps.nowMs();
@@ -56,14 +56,14 @@ export class LogClock {
     this.isStamping = false;
   }
 
-  /** Records a stamp of the current term's leader: the cluster has been running since then. */
+  /** Records a timestamp from the current term's leader, which shows that the cluster was running at that time. */
   observe(timeMs: number): void {
     if (this.isStamping) return;
     this.referenceMs = timeMs;
     this.referenceAtMs = this.deps.nowMs();
   }
 
-  /** False until the inherited log, which may change the time and the offset, is applied. */
+  /** Returns false until the inherited log is applied, because it may change the time and the offset. */
   canStamp(): boolean {
     if (this.isStamping) return true;
     if (this.deps.tree().appliedZxid < this.inheritedIndex) return false;
@@ -95,7 +95,7 @@ export class LogClock {
     return { timeMs: this.lastMs, clockOffsetMs: this.offsetMs };
   }
 
-  /** Leader: returns by how much cluster time is ahead of the voters' clocks; negative if it is behind. */
+  /** Leader only: returns how far cluster time is ahead of the voters' clocks, or a negative value if it is behind. */
   errorMs(): number {
     const nowMs = this.deps.nowMs();
     const { lastTimeMs } = this.deps.tree();
@@ -104,11 +104,14 @@ export class LogClock {
     const evidence = this.deps.evidence(nowMs);
     const clocksMs = evidence.type === 'disputed' ? clamp(expectedMs, evidence) : evidence.wallMs;
     if (lastTimeMs > clocksMs) return Math.round(lastTimeMs - clocksMs);
-    // Before the first stamp of a term, an old time only means that nothing was written.
+    // Before the first timestamp of a term, an old time only means that nothing was written.
     return this.isStamping && expectedMs < clocksMs - 1 ? Math.round(expectedMs - clocksMs) : 0;
   }
 
-  /** The first stamp without a reference: the whole cluster may have been down, and that time counts. */
+  /**
+   * Computes the first timestamp when there is no reference. The whole cluster may have been down, and that downtime counts as elapsed
+   * time.
+   */
   private resume(evidence: ClockEvidence, canCorrect: boolean): number {
     const { lastMs } = this;
     if (lastMs === 0) return evidence.type === 'disputed' ? evidence.minMs : evidence.wallMs;
@@ -119,7 +122,7 @@ export class LogClock {
     return targetMs - this.offsetMs;
   }
 
-  /** A later stamp: the monotonic clock tells how much time has passed. */
+  /** Computes a subsequent timestamp from the elapsed monotonic time. */
   private advance(evidence: ClockEvidence, canCorrect: boolean, nowMs: number): number {
     const expectedMs = this.expectedMs(nowMs);
     const errorMs = this.targetMs(evidence, expectedMs + this.offsetMs) - this.offsetMs - expectedMs;
@@ -137,7 +140,7 @@ export class LogClock {
     return Math.max(this.lastMs, this.referenceMs + (nowMs - this.referenceAtMs));
   }
 
-  /** Returns the time of day to follow. Where the evidence leaves a choice, it is the one closest to the expected time. */
+  /** Returns the wall-clock time to follow. If the voters' clocks allow a range, picks the time closest to `expectedMs`. */
   private targetMs(evidence: ClockEvidence, expectedMs: number): number {
     if (evidence.type === 'disputed') return clamp(expectedMs, evidence);
     if (evidence.type === 'confirmed') return evidence.wallMs;

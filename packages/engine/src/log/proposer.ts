@@ -2,15 +2,15 @@ import { encodeBlockBody, readGroupHeader } from '@grove/wire';
 import type { ReplicaId } from '@grove/raft';
 import type { LogClock } from './log-clock';
 
-/** What the proposer needs of consensus. */
+/** The proposer's view of consensus. */
 export interface ProposalTarget {
-  /** This replica leads and takes proposals. */
+  /** Returns true if this replica is the leader and accepts proposals. */
   canPropose(): boolean;
-  /** Writes that are not on this disk yet. */
+  /** Returns the number of blocks that are not yet on this replica's disk. */
   undurableBlocks(): number;
-  /** Bytes of the log that are not applied here: what waits for the majority's disks, or for this replica's own turn. */
+  /** Returns the bytes of the log that are not yet applied here, whether committed or not. */
   unappliedBytes(): number;
-  /** The end of the log is not known to be on the disks of a majority. */
+  /** Returns true if the end of the log is not committed yet. */
   hasUncommitted(): boolean;
   propose(count: number, body: Uint8Array): void;
 }
@@ -30,15 +30,15 @@ export type GroupVerdict = { readonly taken: true } | { readonly taken: false; r
 const TAKEN: GroupVerdict = { taken: true };
 
 /**
- * Entries of a block, one group at least. A block is applied in one go: ten thousand small ones, as when that many sessions start at
- * once, would hold up the loop for a good part of an election timeout.
+ * Maximum entries per block, though a block always holds at least one group. A much larger block could block the event loop for a large
+ * part of an election timeout.
  */
 const BLOCK_ENTRIES_MAX = 4_096;
 
 /**
- * The leader's gathering of groups into blocks: all that came while the last block was on its way to the disks of a majority becomes the
- * next one; a block that is full does not wait for that. Each block costs a fsync and three messages or more on every replica,
- * so fuller ones are what makes many writes cheap; a write that comes alone waits for nobody (DESIGN.md).
+ * Batches forwarded groups into blocks on the leader. Everything that arrives while one block is being committed forms the next block, but
+ * a full block does not wait. Each block costs every replica an fsync and at least three messages, so batching raises throughput without
+ * delaying a single write. See DESIGN.md.
  */
 export class Proposer {
   private waiting: WaitingGroup[] = [];
@@ -46,10 +46,7 @@ export class Proposer {
   private readonly expected = new Map<ReplicaId, Expected>();
   private lastBlockEntries = 0;
 
-  /**
-   * `waitingBytesMax`: above so many bytes of waiting groups a leader takes no more (their origins send again), and with so many
-   * in the log that are not applied it makes no more blocks.
-   */
+  /** `waitingBytesMax` limits both the waiting groups (origins resend rejected groups) and the unapplied log (no more blocks are built). */
   constructor(
     private readonly target: ProposalTarget,
     private readonly clock: Pick<LogClock, 'canStamp' | 'next'>,
@@ -58,24 +55,25 @@ export class Proposer {
     private readonly onProposed: (entries: number, bytes: number) => void,
   ) {}
 
-  /** A new term of leadership, or its end: what waited is dropped, its origins send it to the leader that is. */
+  /** Drops waiting groups when leadership begins or ends. Their origins resend them to the current leader. */
   reset(): void {
     this.waiting = [];
     this.waitingBytes = 0;
     this.expected.clear();
   }
 
-  /** Bytes that wait for a block. */
   get bytesWaiting(): number {
     return this.waitingBytes;
   }
 
-  /** One entry waits, and the last block had no more: the rest of the turn is unlikely to bring company. */
+  /**
+   * True if one entry is waiting and the last block also had just one, so waiting for the end of the tick is unlikely to improve batching.
+   */
   get isLone(): boolean {
     return this.lastBlockEntries === 1 && this.waiting.length === 1 && this.waiting[0]?.count === 1;
   }
 
-  /** Takes a group into the next block. Repeats are dropped here already where this leader saw the first copy. */
+  /** Adds a group to the next block. Duplicates that this leader has already seen are dropped. */
   add(group: Uint8Array): GroupVerdict {
     if (!this.target.canPropose() || this.waitingBytes >= this.waitingBytesMax) return { taken: false, expected: null };
     const header = readGroupHeader(group);
@@ -98,14 +96,14 @@ export class Proposer {
   }
 
   /**
-   * An origin saw a gap in the log: this leader took a group whose predecessors went to an earlier leader and were
-   * lost. What is sent again must not be dropped as a repeat.
+   * Resets duplicate detection for an origin after a gap in the log, which occurs if earlier groups were lost with a previous leader. The
+   * resent groups must not be dropped as duplicates.
    */
   forget(origin: ReplicaId): void {
     this.expected.delete(origin);
   }
 
-  /** Another volume has the number from now on, or none: what waits of the one before comes too late. */
+  /** Drops an origin's waiting groups after that member is removed or replaced by another incarnation. */
   drop(origin: ReplicaId): void {
     this.forget(origin);
     this.waiting = this.waiting.filter(({ bytes }) => {
@@ -115,7 +113,10 @@ export class Proposer {
     });
   }
 
-  /** Makes the next block when a majority has the last one, which need not include this replica: its disk may hang. A full one waits for this disk at most. */
+  /**
+   * Builds the next block once the previous one is committed; the quorum need not include this replica, whose disk may hang. A full block
+   * waits only for the local disk.
+   */
   pump(): void {
     while (
       this.waiting.length > 0 &&

@@ -3,24 +3,24 @@ import type { Caller, SlowRequest } from '../ports';
 import type { BlockTimes } from './block-times';
 import { shortened } from './shortened';
 
-/** So many are told at most in each of these; after a stall of the disk thousands are slow at once, for the same reason. */
+/** Rate limit for reports. After a disk stall, thousands of requests are slow for the same reason. */
 const TOLD_MAX = 10;
 const TOLD_EVERY_MS = 10_000;
 
-/** What is known of a write of this replica's clients when it is applied. */
+/** Timing data for a local client's write, available when it is applied. */
 export interface AppliedWrite {
-  /** The encoded group that it was sent in, and its number. */
+  /** The encoded group that contains the write, and the write's entry number. */
   readonly group: Uint8Array;
   readonly number: number;
   readonly zxid: number;
   readonly caller: Caller | undefined;
   readonly cameMs: number;
-  /** When it last left for the leader. */
+  /** When the write was last sent to the leader. */
   readonly sentMs: number;
   readonly appliedMs: number;
 }
 
-/** A read, or a request that waited with reads. */
+/** Timing data for a read, or for a request that was queued with reads. */
 export interface AnsweredRead {
   readonly field: number;
   readonly frame: Uint8Array;
@@ -29,18 +29,18 @@ export interface AnsweredRead {
   readonly sessionId: number;
   readonly caller: Caller | undefined;
   readonly ms: number;
-  /** Its place in `SlowRequest.parts`. */
+  /** The name of the phase in `SlowRequest.parts`. */
   readonly waitedFor: 'leader' | 'state' | 'queue';
 }
 
-/** Finds requests that took long, and where their time went. The others cost a comparison. */
+/** Reports slow requests with a latency breakdown. A fast request costs one comparison. */
 export class SlowRequests {
   private untilMs = 0;
   private told = 0;
   private untold = 0;
 
   constructor(
-    /** Infinity: none is slow. */
+    /** The threshold. Infinity disables reporting. */
     readonly slowMs: number,
     private readonly nowMs: () => number,
     private readonly times: BlockTimes,
@@ -121,7 +121,7 @@ export class SlowRequests {
   }
 }
 
-/** The field number of the tag at the start. */
+/** Returns the field number of the tag at `start`. */
 function fieldAt(buffer: Uint8Array, start: number): number {
   const first = buffer[start] ?? 0;
   return first < 0x80 ? first >> 3 : ((first & 0x7f) | ((buffer[start + 1] ?? 0) << 7)) >> 3;

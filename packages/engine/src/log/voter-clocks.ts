@@ -1,16 +1,16 @@
 import type { ReplicaId } from '@grove/raft';
 import type { Clock } from '../ports';
 
-/** Clocks that differ by no more than this agree. */
+/** Maximum difference between clocks that are considered to agree. */
 export const CLOCK_TOLERANCE_MS = 2_000;
-/** Peers report with every heartbeat reply. An older reading is of a peer that is down. */
+/** Maximum age of a reading. Peers report with every heartbeat reply, so an older reading means that the peer is down. */
 const READING_MS_MAX = 3_000;
 
-/** What the voters' wall clocks say about the current time. */
+/** The current time according to the voters' wall clocks. */
 export type ClockEvidence =
   /** A majority, this replica included, agrees with this replica's clock. */
   | { readonly type: 'confirmed'; readonly wallMs: number }
-  /** If a majority of the clocks is correct, the time is in this range. `isComplete`: every voter has reported. */
+  /** If a majority of the clocks is correct, the time is in this range. `isComplete` is true if every voter has reported. */
   | { readonly type: 'disputed'; readonly minMs: number; readonly maxMs: number; readonly isComplete: boolean }
   /** Fewer than a majority have reported, for example because the peers run a release that reports no time. */
   | { readonly type: 'unverified'; readonly wallMs: number };

@@ -17,33 +17,33 @@ export interface LeaderAccess {
   step(input: Input): void;
   tree(): TreeApi;
   appliedIndex(): number;
-  /** Leads, and its own no-op is committed. */
+  /** Returns true if this replica is the leader and has committed its no-op entry. */
   leadsReadily(): boolean;
-  /** Why the feature level cannot be raised to this now; null: it can. */
+  /** Returns the reason why the feature level cannot be raised to `level` now, or null. */
   objectionToLevel(level: number): LevelObjection | null;
 }
 
-/** What is remembered of a term's requests, at most: each is an entry of the log. */
+/** Maximum number of requests remembered per term. */
 const REMEMBERED_MAX = 100;
-/** A majority that is not heard for so many looks (of 50 ms, each behind a look at the sockets) is not just a pause of this replica's. */
+/** A missing quorum must persist for this many 50 ms polls, to rule out a pause of this replica. */
 const LASTING_LOOKS = 3;
-/** A member that has just started, or hears of this leader just now, reports within so many. */
+/** Polls to wait for the first report from a member that has just started or just found this leader. */
 const UNHEARD_LOOKS = 20;
 
-/** The leader's part in a change of the membership: judges what is asked, and puts it into the log, each request once. */
+/** The leader's side of a membership change: validates each request and proposes it at most once. */
 export class ChangeProposer {
-  /** Where what was asked in this term stands, by who asked and by which token: the answer may have been lost. */
+  /** Replies in this term by requester and token, so that a retry after a lost reply is idempotent. */
   private readonly placed = new Map<string, MembershipReply>();
-  /** Those that were asked in vain to take over from a leader that is to leave. */
+  /** Voters that were already tried as successors for a leader that is being removed. */
   private readonly declined = new Set<ReplicaId>();
 
-  /** Requests that would leave no majority that is heard, and at which look that was found first. */
+  /** Requests that currently lack a reachable quorum, and the poll at which that was first seen. */
   private readonly doubted = new Map<string, number>();
   private looks = 0;
 
   constructor(private readonly host: LeaderAccess) {}
 
-  /** Another term, or another leader: what an earlier one has placed is not known here. */
+  /** Clears the per-term state after a leader change. */
   forget(): void {
     this.placed.clear();
     this.declined.clear();
@@ -51,8 +51,8 @@ export class ChangeProposer {
   }
 
   /**
-   * Never from within a step of consensus. The answer to a request; null: none yet, it is to be sent again, to whoever leads then. A request of another term is none of this
-   * leader's: what became of it in that term is being found out where it came from.
+   * Handles a request and returns the reply, or null if the requester should retry with the current leader. Requests from other terms are
+   * ignored; the requester determines their outcome. Must not be called from within a Raft step.
    */
   take(from: ReplicaId, term: number, token: number, change: MembershipChange, isMember: boolean): MembershipReply | null {
     const { host } = this;
@@ -61,7 +61,7 @@ export class ChangeProposer {
     const key = `${from} ${token}`;
     const before = this.placed.get(key);
     if (before !== undefined) return before;
-    // Who was taken out, or never was in, changes nothing: another of its number may be the member.
+    // Ignore non-members, including other incarnations of a member's ID.
     if (!isMember) return null;
     const answer: Answer = (code, message, index = 0, entryTerm = 0) => ({
       type: 'membershipChangeReply',
@@ -72,7 +72,7 @@ export class ChangeProposer {
       index,
       entryTerm,
     });
-    // Of the configuration in force: the state that tells its version comes to it by applying.
+    // The latest configuration must be applied before its version can be read from the tree.
     const current = raft.objectionTo(raft.config);
     if (current?.kind === 'inProgress') return answer(ErrorCode.RECONFIGINPROGRESS, 'another change of the members is not committed yet');
     if (current?.kind === 'handingOver' || host.appliedIndex() < raft.configIndex) return null;
@@ -92,19 +92,20 @@ export class ChangeProposer {
     if (objection !== null) return answer(codeOf(objection), objection.text);
     this.doubted.delete(key);
     if (this.isToLeave(raft.config, wanted)) {
-      // Not by its own hand: the next leader takes the request, and its clients have one all the time.
+      // A leader does not remove itself. It transfers leadership and the next leader handles the request, so clients keep a leader
+      // throughout.
       const to = this.successor(raft, wanted);
       if (to === null) return answer(ErrorCode.NEWCONFIGNOQUORUM, 'this replica leads, and no other voter has taken over');
       host.step({ type: 'transferLeadership', to });
       return null;
     }
     host.step({ type: 'proposeConfig', config });
-    // Judged again, by the time of the step: this replica may have stood still until now. It is asked again, and then has an answer of today.
+    // Raft validates again at the time of the step and may reject the change if this process was paused. The requester then retries.
     if (raft.config !== config) return null;
     return this.remember(key, answer(0, '', raft.configIndex, raft.term));
   }
 
-  /** What a change would lead to, and who is behind. */
+  /** Encodes a dry run: the resulting membership and each member's lag. */
   private tryOut(wanted: ClusterConfig, objection: ConfigObjection | null, featureLevel = this.host.tree().featureLevel): Uint8Array {
     const { host } = this;
     const raft = host.raft();
@@ -151,8 +152,8 @@ export class ChangeProposer {
   }
 
   /**
-   * Whether the same was found some looks ago. A replica that stood still has heard nobody, until it has read what they sent meanwhile; in
-   * so many looks it comes to that, and they to an answer.
+   * Returns true if the request has been blocked for at least `looks` polls. After a pause, this replica needs a few polls to read its
+   * peers' messages.
    */
   private isLasting(key: string, looks = LASTING_LOOKS): boolean {
     const since = this.doubted.get(key) ?? this.looks;
@@ -161,14 +162,14 @@ export class ChangeProposer {
     return this.looks - since >= looks;
   }
 
-  /** Now and then. */
+  /** Must be called periodically. */
   look(): void {
     this.looks += 1;
   }
 
   /**
-   * Each other voter that stays once, the longest log first: while one is waited for nobody writes, and it may be one that cannot stand. Null behind the
-   * last one; then all may be asked again.
+   * Returns the next remaining voter to try as successor, longest log first. Each is tried once, because writes stall during a transfer.
+   * Returns null and starts over after the last one.
    */
   private successor(raft: Raft, wanted: ClusterConfig): ReplicaId | null {
     const stays = (id: ReplicaId): boolean => wanted.members.some((member) => member.id === id && member.voter);
@@ -179,7 +180,10 @@ export class ChangeProposer {
     return next?.id ?? null;
   }
 
-  /** Or to lose its vote, or to move: nobody could answer it, from the moment that they look for it elsewhere. The last voter has nobody to hand over to. */
+  /**
+   * Returns true if the change removes, demotes or moves this leader, so leadership must be transferred first. Returns false for the only
+   * voter.
+   */
   private isToLeave(before: ClusterConfig, after: ClusterConfig): boolean {
     const { replica } = this.host;
     const present = before.members.find(({ id }) => id === replica);

@@ -17,20 +17,20 @@ interface Request {
   readonly deadlineMs: number;
   readonly done: Done;
   readonly fail: Fail;
-  /** Where this replica's state stood when nothing of it had been done yet, as is known. */
+  /** The last membership version known not to include this change. */
   versionBefore: number;
-  /** The term whose leader it was sent to; 0: none, or it is known that none has done it. */
+  /** The term in which the request was sent, or 0 if no leader can have proposed it. */
   term: number;
   sentMs: number;
-  /** Where it stands in the log, if that is committed. */
+  /** The log position at which the leader proposed the change. */
   placed: { readonly index: number; readonly term: number } | null;
-  /** What an earlier leader has made of it is being found out. */
+  /** True while determining whether a previous leader proposed the change. */
   isFindingOut: boolean;
 }
 
 interface Applied {
   readonly index: number;
-  /** Of the members that hold there. */
+  /** The membership version at this index. */
   readonly version: number;
   readonly term: number;
   readonly config: ClusterConfig;
@@ -45,36 +45,36 @@ export interface LeaderContact {
   leaderId(): ReplicaId | null;
   tree(): TreeApi;
   appliedIndex(): number;
-  /** The configuration as of the applied index. */
+  /** Returns the configuration as of the applied index. */
   committedConfig(): ClusterConfig;
   nowMs(): number;
-  /** At the end of this turn. */
+  /** Runs the callback at the end of this tick. */
   defer(run: () => void): void;
 }
 
-/** Tokens of one life of a replica; that of its next one begins as far behind. */
+/** Each epoch has its own range of request tokens, of this size. */
 const TOKENS_OF_A_LIFE = 2 ** 20;
 const LIVES = 2 ** 32;
 
-/** As long as any unary call. */
+/** Same as the timeout of unary calls. */
 const TIMEOUT_MS = 15_000;
 const SEND_AGAIN_MS = 200;
-/** Configurations that were applied: what is placed is found among the last ones. */
+/** Number of applied configurations kept for matching against proposed changes. */
 const APPLIED_KEPT = 32;
 
 /**
- * Changes of the membership that were asked for at this replica, on their way to the leader. The leader says where in the log a change
- * stands; whether it is done is read in this replica's own log: if at that index an entry of that term is applied, it is, and otherwise it never
- * will be. So a change of leader leaves open only what became of a request to which no answer came.
+ * Forwards membership changes requested on this replica to the leader and tracks their outcome. The leader replies with the index and term
+ * of the proposal. The change succeeded if and only if this replica applies an entry with that term at that index. A leader change
+ * therefore leaves only unanswered requests in doubt.
  */
 export class ChangeRequests {
   private readonly requests = new Set<Request>();
-  /** All that were applied behind `knownAfter`. */
+  /** All configurations applied after index `knownAfter`. */
   private applied: Applied[] = [];
   private knownAfter: number;
   private lastToken: number;
 
-  /** `epoch`: of this life of the replica. */
+  /** `epoch` is unique to this process start. */
   constructor(
     private readonly host: LeaderContact,
     epoch: number,
@@ -84,7 +84,7 @@ export class ChangeRequests {
     this.knownAfter = appliedIndex;
   }
 
-  /** The state here is as new as any was when the change was asked for. */
+  /** Submits a change. The local state must have caught up with the leader after the request arrived. */
   ask(change: MembershipChange, done: Done, fail: Fail): void {
     const objection = levelObjection(change, hasJoint(this.host.tree()));
     if (objection !== null) {
@@ -109,7 +109,7 @@ export class ChangeRequests {
     this.goOn(request);
   }
 
-  /** Now and then: what was lost is sent again, what waits for too long is given up. */
+  /** Called periodically to resend lost requests and time out old ones. */
   look(): void {
     if (this.requests.size === 0) return;
     const nowMs = this.host.nowMs();
@@ -127,18 +127,18 @@ export class ChangeRequests {
     }
   }
 
-  /** A configuration of the log was applied, or a feature level with the configuration that holds there. */
+  /** Records an applied configuration, or a feature level change with the configuration at that index. */
   onConfigApplied(config: ClusterConfig, index: number, term: number, version = index): void {
     this.applied.push({ config, index, term, version });
     if (this.applied.length > APPLIED_KEPT) this.knownAfter = this.applied.shift()?.index ?? index;
   }
 
-  /** The state has come to this index. */
+  /** Called after the applied index advances. */
   onProgress(): void {
     for (const request of [...this.requests]) if (request.placed !== null) this.settle(request);
   }
 
-  /** The state was replaced by that of a snapshot: of what it passed nobody here knows the terms. */
+  /** Called after a snapshot is installed. The terms of the entries that it covers are unknown. */
   onSnapshot(): void {
     this.applied = [];
     this.knownAfter = this.host.appliedIndex();
@@ -146,12 +146,12 @@ export class ChangeRequests {
   }
 
   /**
-   * This replica was told that it is no member of this configuration, which is committed: it will see no entry of it. One that names a version
-   * is done where the leader has placed it; of one whose answer was lost that is not known.
+   * Resolves requests after this replica learns that the committed `config` excludes it; it will never apply that entry. A request with an
+   * expected version succeeds only if the leader's reply was received.
    */
   onTakenOut(config: ClusterConfig, version: number): void {
     for (const request of [...this.requests]) {
-      // Its state stands still: whether the others have raised the level is not seen here. A dry run changes nothing that could be seen.
+      // A removed replica cannot observe a feature level change, and a dry run has no observable effect.
       if (request.change.featureLevel !== undefined || request.change.dryRun === true) continue;
       const isPlaced = request.placed !== null && request.placed.index <= version;
       if ((isPlaced || (request.term !== 0 && request.change.version === null)) && isInEffect(config, request.change)) {
@@ -164,7 +164,7 @@ export class ChangeRequests {
     return this.requests.size > 0;
   }
 
-  /** There is no leader for those that none has taken: nothing of them was done. */
+  /** Fails the requests that no leader has received. They had no effect. */
   letGo(message: string): void {
     for (const request of [...this.requests]) if (request.term === 0) this.failed(request, ErrorCode.CONNECTIONLOSS, message);
   }
@@ -193,7 +193,7 @@ export class ChangeRequests {
     request.sentMs = nowMs;
     const { token, bytes, change } = request;
     if (leader === host.replica) {
-      // Consensus may be just telling what this comes from.
+      // Deferred because this may be running inside a Raft step.
       host.defer(() => {
         const reply = host.proposer.take(leader, term, token, change, true);
         if (reply !== null) this.onReply(leader, reply);
@@ -219,8 +219,8 @@ export class ChangeRequests {
   }
 
   /**
-   * The leader that it was sent to is one no more. What that one put into the log and is not lost is applied here when this replica has caught
-   * up with the next leader; if the members are as they were, it has done nothing, and never will.
+   * Determines the outcome of a request sent to a previous leader. After catching up with the new leader, any surviving proposal is
+   * applied. If the membership is unchanged by then, the request will never take effect.
    */
   private findOut(request: Request): void {
     request.isFindingOut = true;
@@ -230,7 +230,7 @@ export class ChangeRequests {
         if (!this.requests.has(request)) return;
         const config = this.host.committedConfig();
         const version = versionOf(this.host.tree());
-        // A change of several voters that is half done is completed by the leader that there is: looked at again then.
+        // The current leader completes a joint configuration. Check again after that.
         if (config.joint !== undefined) return;
         if (version === request.versionBefore || request.change.dryRun === true) this.again(request);
         else if (request.change.version === null && isInEffect(config, request.change)) this.succeeded(request, config, version);
@@ -242,7 +242,7 @@ export class ChangeRequests {
     });
   }
 
-  /** It was not done: once more, to the leader that is. */
+  /** Resubmits a request that is known to have had no effect. */
   private again(request: Request): void {
     request.versionBefore = versionOf(this.host.tree());
     request.placed = null;
@@ -256,13 +256,13 @@ export class ChangeRequests {
     const { placed } = request;
     if (placed === null || this.host.appliedIndex() < placed.index) return;
     if (placed.term === 0) {
-      // Nothing had to be changed: as it was when the leader said so, or newer.
+      // No change was needed. Return the current membership.
       this.succeeded(request, this.host.committedConfig(), versionOf(this.host.tree()));
       return;
     }
     const found = this.applied.find(({ index }) => index === placed.index);
     if (found?.term === placed.term) {
-      // A joint configuration that is committed is always completed.
+      // A committed joint configuration is always completed.
       const end = this.applied.find(({ index, config }) => index >= found.index && config.joint === undefined);
       if (end !== undefined) this.succeeded(request, end.config, end.version);
     } else if (placed.index > this.knownAfter || versionOf(this.host.tree()) < placed.index) this.again(request);

@@ -5,7 +5,7 @@ import type { TreeApi } from '@grove/tree';
 import type { ClusterMember, MemberAddress, MembershipChange } from '@grove/wire';
 
 const REPLICA_MAX = 9;
-/** What is written into /zookeeper/config as it is: nothing in it ends its line or its part of it. */
+/** Addresses are written verbatim to /zookeeper/config, so they must not contain its separators. */
 const ADDRESS = /^(?:\[[0-9a-fA-F:.]+\]|[A-Za-z0-9._-]{1,253}):([0-9]{1,5})$/;
 const PORT_MAX = 65_535;
 
@@ -16,26 +16,25 @@ const LEVEL_NEEDED = `feature level ${Feature.jointMembership}: see that all rep
 
 const CONFIG_PATH = '/zookeeper/config';
 
-/** The version of the membership that the state has: the zxid of the configuration that was applied last. */
+/** Returns the membership version: the zxid of the last applied configuration. */
 export function versionOf(tree: TreeApi): number {
   return tree.lookup(CONFIG_PATH)?.mzxid ?? 0;
 }
 
-/** Whether several voters may change in one step, and members be observers: below that level no such configuration is in any log. */
+/** Returns true if the feature level allows joint consensus (changing several voters at once) and observers. */
 export function hasJoint(tree: Pick<TreeApi, 'featureLevel'>): boolean {
   return tree.featureLevel >= Feature.jointMembership;
 }
 
 /**
- * The next change of configuration that a leader should propose, or null: a learner that has caught up becomes a voter. In the step in which the last one
- * does, the voters that are being replaced leave. One that was added and has not come has caught up with nothing: its number may be that of a volume of
- * long ago.
+ * Returns the configuration that promotes the next caught-up learner, or null. Promoting the last new learner also removes the voters being
+ * replaced. A learner without an incarnation is never caught up, because its match index may belong to an earlier member with that ID.
  */
 export function promotion(raft: Raft): ClusterConfig | null {
   const { config } = raft;
   if (config.joint !== undefined) return null;
   const learners = config.members.filter(({ voter, observer }) => !voter && observer !== true);
-  // One that cannot be taken now holds up nobody behind it.
+  // A learner that cannot be promoted now must not block the others.
   const next = learners.find((member) => hasCaughtUp(raft, member) && raft.objectionTo(withVote(config, member))?.kind !== 'notAllowed');
   if (next === undefined) return null;
   const promoted = withVote(config, next);
@@ -46,7 +45,7 @@ export function promotion(raft: Raft): ClusterConfig | null {
   return raft.objectionTo(complete) === null ? complete : null;
 }
 
-/** It is to get a vote, and to stay: as long as there is one, those that are replaced stay too. */
+/** Returns true for a learner that will become a voter. Replaced voters stay while such a learner exists. */
 function isNew({ voter, observer, replaced }: Member): boolean {
   return !voter && observer !== true && replaced !== true;
 }
@@ -61,9 +60,9 @@ function withVote({ members }: ClusterConfig, learner: Member): ClusterConfig {
 }
 
 /**
- * A replica of a known number came up with a new, empty volume: it takes the place of its old incarnation as a learner, at the addresses
- * where the members have it; that of an observer as an observer. What its own settings say of them may be older, and is nobody's command.
- * Null where there is nothing to change: the number is unknown, or this incarnation is a member already; or not yet, while another change is.
+ * Returns the configuration in which a member's new, empty data directory replaces its old incarnation. The member becomes a learner, or
+ * stays an observer, and keeps its registered addresses. Returns null if the ID is unknown, the incarnation is already a member, or a joint
+ * change is in progress.
  */
 export function replacement(config: ClusterConfig, probe: { replica: ReplicaId; incarnation: string }): ClusterConfig | null {
   const current = config.members.find((member) => member.id === probe.replica);
@@ -73,8 +72,8 @@ export function replacement(config: ClusterConfig, probe: { replica: ReplicaId; 
 }
 
 /**
- * Why a change is not to be had below the feature level that it takes; null: it is. Said by the replica that is asked, since a leader of the version
- * before would skip what it does not know, and do the rest.
+ * Returns an error message if the change needs a higher feature level, or null. The receiving replica checks this, because an older leader
+ * would ignore the unknown fields and apply the rest.
  */
 export function levelObjection(change: MembershipChange, severalAtOnce: boolean): string | null {
   return isExtended(change) && !severalAtOnce ? `observers, and voters that are replaced, take ${LEVEL_NEEDED}` : null;
@@ -85,9 +84,11 @@ function isExtended({ observing = [], promoting = [], replacing = [] }: Membersh
 }
 
 /**
- * The configuration that a change makes of this one, or in a text why it makes none. Who joins is a learner without an incarnation, until
- * its replica comes with a volume and `replacement` takes that in. What is asked for is done whole or not at all: it is one entry of the log, or, where
- * `severalAtOnce` is allowed, a joint change. Without that, of the voters that there are, one may leave or get another address: two majorities then meet.
+ * Returns the configuration that results from a change, or an error message. A new member starts as a learner without an incarnation, until
+ * `replacement` admits its data directory.
+ *
+ * A change is atomic: one log entry, or a joint change if `severalAtOnce` is set. Otherwise only one voter may leave or move, so that the
+ * old and new quorums overlap.
  */
 export function changed(config: ClusterConfig, change: MembershipChange, severalAtOnce: boolean): ClusterConfig | string {
   const { observing = [], promoting = [], replacing = [] } = change;
@@ -102,7 +103,7 @@ export function changed(config: ClusterConfig, change: MembershipChange, several
   const members = new Map(config.members.map((member) => [member.id, member]));
   for (const id of leaving) members.delete(id);
   for (const { replica, peerAddress, clientAddress } of joining) {
-    // An observer that moves is one where it goes.
+    // An observer that moves stays an observer.
     const present = members.get(replica) ?? { id: replica, incarnation: '', voter: false };
     members.set(replica, { ...present, peerAddress, clientAddress });
   }
@@ -112,7 +113,7 @@ export function changed(config: ClusterConfig, change: MembershipChange, several
   }
   for (const id of promoting) edit(members, id, ({ observer: _, ...member }) => member);
   for (const id of replacing) edit(members, id, (member) => (member.voter ? { ...member, replaced: true } : member));
-  // Nobody is left who would replace them.
+  // Without a new learner, no voter can be marked as being replaced.
   if (![...members.values()].some(isNew)) {
     if (replacing.length > 0) return 'nobody joins who would replace them: remove them instead';
     for (const { id, replaced } of config.members) if (replaced === true) edit(members, id, ({ replaced: _, ...member }) => member);
@@ -136,7 +137,7 @@ function edit(members: Map<ReplicaId, Member>, id: ReplicaId, how: (member: Memb
   if (member !== undefined) members.set(id, how(member));
 }
 
-/** Whether what a change asks for is so, or will be when a joint configuration is complete. */
+/** Returns true if the change is in effect, or will be once a joint configuration is complete. */
 export function isInEffect(config: ClusterConfig, change: MembershipChange): boolean {
   const { members } = completed(config);
   const { joining, leaving } = change.members === null ? change : differences({ members }, change.members);
@@ -152,7 +153,10 @@ export function isInEffect(config: ClusterConfig, change: MembershipChange): boo
   );
 }
 
-/** The members as clients are told of them. While a change is joint, whoever has a vote is a voter, and those that leave are being replaced. */
+/**
+ * Returns the members as reported to clients. During a joint change, voters of either configuration are shown as voters, and leaving
+ * members as replaced.
+ */
 export function clusterMembers(config: ClusterConfig): readonly ClusterMember[] {
   const { joint, members } = config;
   if (joint === undefined) return members.map(({ id, ...member }) => ({ replica: id, ...member }));
@@ -197,7 +201,7 @@ function isAddress(text: string): boolean {
   return port >= 1 && port <= PORT_MAX;
 }
 
-/** It has its vote where it had it. */
+/** Returns true if `other` is a voter with the same addresses. */
 function isSameVoter(member: Member, other: Member | undefined): boolean {
   return other?.voter === true && other.peerAddress === member.peerAddress && other.clientAddress === member.clientAddress;
 }

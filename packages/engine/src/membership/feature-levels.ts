@@ -8,29 +8,28 @@ export interface LevelObjection {
 
 export interface LevelConditions {
   readonly replica: ReplicaId;
-  /** The highest that this version supports. */
+  /** The highest feature level that this version supports. */
   readonly supported: number;
   tree(): Pick<TreeApi, 'featureLevel' | 'lastTimeMs'>;
-  /** The configuration in force. */
+  /** Returns the latest configuration. */
   config(): ClusterConfig;
-  /** The log holds what may become another level, or an entry of a client. */
+  /** Returns true if the log has unapplied entries or an unapplied level change. */
   hasUnapplied(): boolean;
   nowMs(): number;
-  /** Leader: puts the level into the log. */
+  /** Leader only: proposes the feature level. */
   propose(level: number): void;
   warn(message: string, fields: Record<string, number>): void;
 }
 
-/** A member says with each report, ten times a second, what its version supports. */
+/** Maximum age of a member's report of its supported level. Members report ten times per second. */
 const HEARD_WITHIN_MS = 2_000;
-/** Where a log that was never raised stands. */
+/** The feature level of a cluster whose level was never raised. */
 const LEVEL_OF_THE_FIRST_VERSION = 1;
 
 /**
- * The replicated feature level, as its leader raises it. Entries are applied and snapshots written by the level that the log has
- * reached, never by what a version could do: so replicas of two versions have one state, and the way back to the older one is open
- * until an operator has the level raised. The block that raises it cannot be read by a version that does not support it. Such a
- * replica stands still there; it never applies what it would apply wrongly.
+ * Raises the replicated feature level. Entries are applied and snapshots written according to that level, not the running version. Mixed
+ * versions therefore keep identical state, and a downgrade is possible until an operator raises the level. A version that does not support
+ * the new level cannot read the block that raises it, and stops there instead of misapplying entries.
  */
 export class FeatureLevels {
   private readonly heard = new Map<ReplicaId, { readonly level: number; readonly atMs: number }>();
@@ -38,7 +37,7 @@ export class FeatureLevels {
 
   constructor(
     private readonly host: LevelConditions,
-    /** The highest that all support who formed the cluster, if that was in this life; 0: not known. */
+    /** The highest level that all initial members support, or 0 unless this process took part in the bootstrap. */
     private readonly foundersLevel: number,
   ) {}
 
@@ -56,7 +55,7 @@ export class FeatureLevels {
     }
   }
 
-  /** Leader, from its first moment on: a new cluster begins at the highest level that all support who formed it. */
+  /** Called on election. A new cluster starts at the highest level that all initial members support. */
   beginNewCluster(): void {
     const { host, foundersLevel } = this;
     const tree = host.tree();
@@ -64,7 +63,10 @@ export class FeatureLevels {
     if (foundersLevel > LEVEL_OF_THE_FIRST_VERSION) host.propose(foundersLevel);
   }
 
-  /** Why the level cannot be raised to this now; null: it can. `mayPass`: a member that has just started may not have been heard yet. */
+  /**
+   * Returns the reason why the level cannot be raised now, or null. `mayPass` marks a reason that may be transient, such as a member that
+   * has just started.
+   */
   objectionTo(level: number): LevelObjection | null {
     const { host } = this;
     if (level > host.supported) {

@@ -27,44 +27,44 @@ export interface ClusterAccess {
   readonly log: Host['log'];
   /** The highest feature level that this replica supports. */
   readonly levelSupported: number;
-  /** The highest that all support who formed the cluster, if that was in this life; 0: not known. */
+  /** The highest level that all initial members support, or 0 unless this process took part in the bootstrap. */
   readonly foundersLevel: number;
-  /** Of the cluster: told to those that join. */
+  /** The cluster's lineage, which is sent to joining replicas. */
   readonly lineage: Lineage;
-  /** Why the leader cannot raise the feature level to this; null: it can. */
+  /** Returns the reason why the feature level cannot be raised to `level`, or null. */
   objectionToLevel(level: number): LevelObjection | null;
   raft(): Raft;
   step(input: Input): void;
   leaderId(): ReplicaId | null;
-  /** Leads, and its own no-op is committed. */
+  /** Returns true if this replica is the leader and has committed its no-op entry. */
   leadsReadily(): boolean;
   tree(): TreeApi;
   appliedIndex(): number;
-  /** The configuration as of the applied index. */
+  /** Returns the configuration as of the applied index. */
   committedConfig(): ClusterConfig;
-  /** For how long clients have had no leader here; 0 while they have one. */
+  /** Returns how long this replica has been without a leader, or 0 if it has one. */
   leaderlessMs(): number;
-  /** Where the members of a later version than this replica has are to be found. */
+  /** Records member addresses from a newer membership version than this replica has. */
   hearAddresses(version: number, config: ClusterConfig): void;
-  /** One that was a member is spoken to until then. */
+  /** Keeps a removed member connected until `untilMs`. */
   speakTo(peer: ReplicaId, untilMs: number): void;
-  /** Where this replica speaks to that one now. */
+  /** Returns the address in use for a peer. */
   addressOf(peer: ReplicaId): string | undefined;
-  /** This replica has learned that it was removed. Called after the request that removed it was answered. */
+  /** Called when this replica learns that it was removed, after the request that removed it is answered. */
   onRemoved(): void;
-  /** From 0 up to 1. */
+  /** Returns a random number in [0, 1). */
   random(): number;
   nowMs(): number;
-  /** At the end of this turn, if the replica goes on. */
+  /** Runs the callback at the end of this tick, unless the replica has stopped. */
   defer(run: () => void): void;
 }
 
-/** Without a leader for so long, who asks is sent to another replica: an election takes less. */
+/** After this long without a leader, callers are sent to another replica. A normal election takes less time. */
 const LEADERLESS_MS = 2_000;
-/** Nobody waits for longer to hear that it was taken out. */
+/** A new leader notifies only members that were removed within this time. */
 const FAREWELL_LATER_MS = 15_000;
 
-/** How often a member that is not heard is told where the members are. */
+/** How often the membership is sent to an unresponsive member. */
 const TELL_EVERY_MS = 500;
 
 type Fail = (code: number, message: string, retryAfterMs?: number) => void;
@@ -73,28 +73,31 @@ const NO_MEMBER = 'this replica is no member of the cluster any more: ask anothe
 const NO_LEADER = 'this replica has no leader: nothing was done, ask another';
 const SUPERUSER_ALONE = 'the superuser alone changes the members (--superuser-digest and --superuser-x509 say who that is)';
 
-/** Changes of the membership by command: who may ask, and what the others hear of it. */
+/** The membership API. Authorizes requests and notifies replicas of membership changes. */
 export class MembershipService {
   private readonly proposer: ChangeProposer;
   private readonly requests: ChangeRequests;
   private readonly replacement: VolumeReplacement;
-  /** The challenges of others, by which this replica proves where it is. */
+  /** Challenges received from peers, which this replica echoes to verify its address. */
   private readonly challenges = new Map<ReplicaId, number>();
-  /** It was told that it is no member any more. */
+  /** True once this replica has been notified of its removal. */
   private isTakenOut = false;
-  /** Who leads, or was the last one that did. */
+  /** The current or most recent leader. */
   private lastLeader: ReplicaId | null = null;
-  /** Of a leader: those that were taken out, and until when they are told so. */
+  /** Leader only: removed members, and until when they are sent removal notices. */
   private readonly farewells = new Map<ReplicaId, number>();
-  /** Those that were taken out as far as was applied here, and when that was: the leader that did it may have died before it told them. */
+  /** Removed members and when each removal was applied. The leader that removed them may have failed before notifying them. */
   private readonly gone = new Map<ReplicaId, number>();
-  /** The term in which this replica has told them as the leader. */
+  /** The last term in which this replica, as leader, resent removal notices. */
   private toldTerm = 0;
   private unheardToldMs = -Infinity;
-  /** What waits for this replica to catch up with the leader. */
+  /** Requests that wait for this replica to catch up with the leader. */
   private readonly waiting = new Set<{ readonly fail: Fail }>();
 
-  /** `epoch`: of this life of the replica. `versionTold`: of the members as it was told when it was taken in, if in this life. */
+  /**
+   * `epoch` is unique to this process start. `versionTold` is the membership version that admitted this replica, or 0 if that was before
+   * this start.
+   */
   constructor(
     private readonly host: ClusterAccess,
     epoch: number,
@@ -107,7 +110,7 @@ export class MembershipService {
 
   list(call: MembershipCall, done: (result: SessionResult<Membership>) => void): void {
     if (this.refusesAll(done)) return;
-    // Who brings a cluster without a leader back must learn who its members are.
+    // Allow a stale read without a leader, because an operator needs the member list to recover the cluster.
     const allowReadOnly = this.host.leaderlessMs() >= LEADERLESS_MS;
     this.whenFresh({ ...call, allowReadOnly }, failing(done), () => {
       const { featureLevel } = this.host.tree();
@@ -124,7 +127,7 @@ export class MembershipService {
         fail(ErrorCode.NOAUTH, SUPERUSER_ALONE);
         return;
       }
-      // From a state as new as any: what is seen to change later came behind this.
+      // Catch up first, so that any change observed later happened after this request arrived.
       this.whenFresh(NEWEST, fail, () => {
         if (call.isOwn !== true && !this.host.unary.permitsSuperuser('changeMembers', caller, true)) {
           fail(ErrorCode.NOAUTH, SUPERUSER_ALONE);
@@ -145,13 +148,13 @@ export class MembershipService {
     return this.isTakenOut;
   }
 
-  /** Who is no member comes to no new state: whoever asks is to ask another, and not to wait for that. */
+  /** Rejects the request if this replica was removed, because it can never catch up. */
   private refusesAll(done: (result: SessionResult<Membership>) => void): boolean {
     if (this.isTakenOut) failing(done)(ErrorCode.CONNECTIONLOSS, NO_MEMBER);
     return this.isTakenOut;
   }
 
-  /** As for any unary call; but nobody waits long for a leader that another replica may have. */
+  /** Like `UnaryCalls.whenFresh`, but fails early if there is no leader, because another replica may have one. */
   private whenFresh(wanted: WantedState, fail: Fail, then: () => void): void {
     const entry = { fail };
     this.waiting.add(entry);
@@ -174,7 +177,7 @@ export class MembershipService {
     this.requests.letGo(message);
   }
 
-  /** `isMember`: the sender is one, with its volume. */
+  /** `isMember` is true if the sender's ID and incarnation match a member. */
   onMessage(from: ReplicaId, message: Message, isMember: boolean): void {
     switch (message.type) {
       case 'membershipChange': {
@@ -190,8 +193,8 @@ export class MembershipService {
         const config = message.formed ? decodeConfig(message.initialConfig) : null;
         if (message.challenge !== 0) this.challenges.set(from, message.challenge);
         if (config !== null && message.version > versionOf(this.host.tree())) this.host.hearAddresses(message.version, config);
-        // It leads this replica no more from the moment that it has put it into its log. Another leader has never led it; what that one says may
-        // be of long ago, and counts only for who hears of no leader, and has known no later members.
+        // Trust a removal notice from this replica's last leader. A notice from another peer may be stale, so trust it only if there is no
+        // leader and it is newer than any known membership.
         const known = Math.max(this.versionTold, versionOf(this.host.tree()));
         const isHeard =
           from === this.lastLeader || (this.host.leaderId() === null && this.host.appliedIndex() > 0 && message.version > known);
@@ -200,12 +203,12 @@ export class MembershipService {
     }
   }
 
-  /** A volume asks to be taken in under its number. */
+  /** Handles a request to admit a new incarnation of a member. */
   onProbe(probe: Probe): void {
     this.replacement.take(probe);
   }
 
-  /** A volume of this cluster dials under that number. It may have been down when it was taken out, and hears so now. */
+  /** Called when a replica with this cluster's data connects. If it was removed while it was down, it is notified now. */
   onFormedVolume(from: ReplicaId): void {
     const { host } = this;
     const raft = host.raft();
@@ -214,12 +217,12 @@ export class MembershipService {
     host.speakTo(from, host.nowMs() + FAREWELL_MS);
   }
 
-  /** The leader says to a member that was taken out how the members are now. */
+  /** Handles a membership announcement that may exclude this replica. */
   private onTold(config: ClusterConfig, version: number): void {
     const { replica, log } = this.host;
-    // Where its number is named without a volume it is being added again.
+    // If the ID is listed, even without an incarnation, this replica is being added again.
     if (config.members.some(({ id }) => id === replica)) return;
-    // A delayed notice of a removal that a later change has undone.
+    // Ignore a delayed removal notice that a later change has undone.
     if (version < versionOf(this.host.tree())) return;
     if (!this.isTakenOut) {
       this.isTakenOut = true;
@@ -243,7 +246,7 @@ export class MembershipService {
     this.isTakenOut = false;
   }
 
-  /** `before`: what held until then. */
+  /** `before` is the previous configuration. */
   onConfigApplied(before: ClusterConfig, config: ClusterConfig, index: number, term: number): void {
     this.requests.onConfigApplied(config, index, term);
     const { replica } = this.host;
@@ -251,9 +254,9 @@ export class MembershipService {
     if (isMember(replica)) this.isTakenOut = false;
     for (const { id } of before.members) if (id !== replica && !isMember(id)) this.gone.set(id, this.host.nowMs());
     for (const map of [this.farewells, this.gone]) for (const id of map.keys()) if (isMember(id)) map.delete(id);
-    // What is applied again on the way to the configuration in force is of long ago.
+    // Ignore old configurations that are replayed while catching up.
     if (index !== this.host.raft().configIndex) return;
-    // The leader of a change that takes it out itself; any other one that leaves does not see the entry.
+    // Only a leader applies its own removal; other removed members never receive the entry.
     if (!isMember(replica) && before.members.some(({ id }) => id === replica)) this.onTold(config, index);
     if (!this.host.leadsReadily()) return;
     for (const { id } of before.members) {
@@ -262,7 +265,7 @@ export class MembershipService {
     this.sayFarewell();
   }
 
-  /** The leader of before may have died between the commit and its word of it. */
+  /** Resends removal notices once per term, because the previous leader may have failed before sending them. */
   private sayFarewellFor(): void {
     const { host } = this;
     const { term, configIndex } = host.raft();
@@ -276,7 +279,7 @@ export class MembershipService {
     }
   }
 
-  /** Again and again, as long as there is a way to them: they may have no leader any more, and what they asked for waits for this. */
+  /** Repeats removal notices during the grace period. A removed member has no leader, and its pending requests wait for the notice. */
   private sayFarewell(): void {
     for (const [id, untilMs] of this.farewells) {
       if (untilMs <= this.host.nowMs()) this.farewells.delete(id);
@@ -284,7 +287,7 @@ export class MembershipService {
     }
   }
 
-  /** A member that does not answer may not know where: its log, or its settings, may be of long ago. */
+  /** Sends the membership to unresponsive members, whose log or settings may have outdated addresses. */
   private tellUnheard(): void {
     const { replica, transport } = this.host;
     const raft = this.host.raft();
@@ -294,7 +297,7 @@ export class MembershipService {
     for (const { id } of raft.config.members) if (id !== replica && !raft.hasHeard(id)) transport.send(id, 'control', this.asTold(id));
   }
 
-  /** The newest configuration that no later leader can take back, as it is told to replicas that have it not. */
+  /** Encodes the newest committed configuration as a probe reply for replica `to`. */
   asTold(to: ReplicaId): Uint8Array {
     const { replica, incarnation, foundersLevel, lineage } = this.host;
     const challenge = this.replacement.challengeOf(to);
@@ -314,7 +317,7 @@ export class MembershipService {
     this.requests.onSnapshot();
   }
 
-  /** Now and then. */
+  /** Must be called periodically. */
   look(): void {
     this.proposer.look();
     this.requests.look();
@@ -325,7 +328,7 @@ export class MembershipService {
     this.sayFarewell();
   }
 
-  /** It was added again, and its volume is that of before: the leader hears which one has come. */
+  /** If this replica was added again and has kept its data directory, sends its incarnation to the leader. */
   private claim(): void {
     const { host } = this;
     const leader = host.leaderId();

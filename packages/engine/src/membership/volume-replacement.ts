@@ -9,16 +9,16 @@ export interface MemberLookup {
   readonly log: Host['log'];
   raft(): Raft;
   step(input: Input): void;
-  /** Leads, and its own no-op is committed. */
+  /** Returns true if this replica is the leader and has committed its no-op entry. */
   leadsReadily(): boolean;
-  /** Where this replica speaks to that one now. */
+  /** Returns the address in use for a peer. */
   addressOf(peer: ReplicaId): string | undefined;
-  /** From 0 up to 1. */
+  /** Returns a random number in [0, 1). */
   random(): number;
   nowMs(): number;
 }
 
-/** What is taken in is so within a few round trips: who asks for longer is said in the log, once. */
+/** Admission normally takes a few round trips. A replica that waits longer than this is logged once. */
 const SAY_AFTER_MS = 2_000;
 const CHALLENGES = 2 ** 52;
 
@@ -29,9 +29,10 @@ interface Asking {
 }
 
 /**
- * The leader's taking in of a volume under the number of a member: one that was added, or one that comes in place of a volume that is lost. Anybody may
- * start a process under a wrong number, and taking it in takes the vote of the volume that had the number. So it must be where
- * the members have it, which it proves by a number that was sent there, and the volume of before must not be heard.
+ * Admits a new incarnation of a member on the leader: a newly added replica, or one that has lost its data directory.
+ *
+ * Admission revokes the previous incarnation's vote, and a process may have been started with the wrong ID. The process must therefore echo
+ * a challenge sent to the member's registered address, and the previous incarnation must be unreachable.
  */
 export class VolumeReplacement {
   private readonly challenges = new Map<ReplicaId, { readonly address: string; readonly challenge: number }>();
@@ -44,7 +45,7 @@ export class VolumeReplacement {
     this.asking.clear();
   }
 
-  /** What this replica may have to say back to prove where it is; 0 where what is sent to it does not go to where the members have it. */
+  /** Returns the challenge for a member, or 0 if messages to it are not going to its registered address. */
   challengeOf(id: ReplicaId): number {
     const { host } = this;
     const member = host.leadsReadily() ? host.raft().config.members.find((each) => each.id === id) : undefined;
