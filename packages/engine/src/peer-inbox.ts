@@ -103,7 +103,7 @@ export class PeerInbox {
       this.strangers.set(from, incarnation);
       this.host.log(
         'warn',
-        'a replica does not count: its volume is not the one that the members have; start it with --join and an empty folder',
+        'ignoring a replica whose data directory is not the one registered in the membership; restart it with --join and an empty data directory',
         {
           replica: from,
           incarnation,
@@ -114,7 +114,7 @@ export class PeerInbox {
   }
 
   private malformed(from: ReplicaId, channel: PeerChannel, reason: string): void {
-    this.host.log('warn', 'a message from a peer was refused', { from, channel, reason });
+    this.host.log('warn', 'dropped an invalid message from a peer', { from, channel, reason });
   }
 
   private takeControl(from: ReplicaId, bytes: Uint8Array, incarnation: string): void {

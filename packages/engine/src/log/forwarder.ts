@@ -283,7 +283,7 @@ export class Forwarder {
     if (disposition === 'gap') return true;
     if (disposition !== 'applied') return false;
     if (number !== this.firstPending) {
-      throw new Error(`entry ${number} of this replica was applied while ${this.firstPending} was the next to be`);
+      throw new Error(`forwarded entry ${number} was applied out of order: expected entry ${this.firstPending}`);
     }
     const slot = number & (this.owners.length - 1);
     const owner = this.owners[slot];

@@ -74,11 +74,11 @@ export class ChangeProposer {
     });
     // The latest configuration must be applied before its version can be read from the tree.
     const current = raft.objectionTo(raft.config);
-    if (current?.kind === 'inProgress') return answer(ErrorCode.RECONFIGINPROGRESS, 'another change of the members is not committed yet');
+    if (current?.kind === 'inProgress') return answer(ErrorCode.RECONFIGINPROGRESS, 'another membership change is in progress');
     if (current?.kind === 'handingOver' || host.appliedIndex() < raft.configIndex) return null;
     const version = versionOf(host.tree());
     if (change.version !== null && change.version !== version) {
-      return answer(ErrorCode.BADVERSION, `the membership has version ${version}`);
+      return answer(ErrorCode.BADVERSION, `version mismatch: the current membership version is ${version}`);
     }
     if (change.featureLevel !== undefined) return this.raise(change, key, answer);
     const wanted = changed(raft.config, change, hasJoint(host.tree()));
@@ -95,7 +95,7 @@ export class ChangeProposer {
       // A leader does not remove itself. It transfers leadership and the next leader handles the request, so clients keep a leader
       // throughout.
       const to = this.successor(raft, wanted);
-      if (to === null) return answer(ErrorCode.NEWCONFIGNOQUORUM, 'this replica leads, and no other voter has taken over');
+      if (to === null) return answer(ErrorCode.NEWCONFIGNOQUORUM, 'the change affects the leader, and no other voter has taken over leadership');
       host.step({ type: 'transferLeadership', to });
       return null;
     }
@@ -128,7 +128,7 @@ export class ChangeProposer {
     const raft = host.raft();
     const { featureLevel = 0, joining, leaving, members } = change;
     if (members !== null || joining.length > 0 || leaving.length > 0) {
-      return answer(ErrorCode.BADARGUMENTS, 'either the feature level, or the members');
+      return answer(ErrorCode.BADARGUMENTS, 'a request can change either the feature level or the members, not both');
     }
     const isRaised = host.tree().featureLevel >= featureLevel;
     if (isRaised && change.dryRun !== true) return answer(0, '', versionOf(host.tree()));

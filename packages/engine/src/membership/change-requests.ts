@@ -115,8 +115,8 @@ export class ChangeRequests {
     const nowMs = this.host.nowMs();
     for (const request of [...this.requests]) {
       if (request.deadlineMs > nowMs) this.goOn(request);
-      else if (request.term === 0) this.failed(request, ErrorCode.OPERATIONTIMEOUT, 'no leader took it in time: nothing was done');
-      else this.failed(request, ErrorCode.OUTCOMEUNKNOWN, 'it was not known in time what became of it: it may still happen');
+      else if (request.term === 0) this.failed(request, ErrorCode.OPERATIONTIMEOUT, 'timed out waiting for a leader; the membership was not changed');
+      else this.failed(request, ErrorCode.OUTCOMEUNKNOWN, 'timed out waiting for the outcome; the membership change may still be applied');
     }
   }
 
@@ -210,7 +210,7 @@ export class ChangeRequests {
     }
     if (request.change.dryRun === true) {
       const found = reply.dryRun === undefined ? null : decodeMembership(reply.dryRun);
-      if (found === null) this.failed(request, ErrorCode.UNIMPLEMENTED, "the leader's version knows no dry run: nothing was done");
+      if (found === null) this.failed(request, ErrorCode.UNIMPLEMENTED, 'the leader runs a version that does not support dry runs; the membership was not changed');
       else if (this.requests.delete(request)) request.done(found);
       return;
     }
@@ -235,7 +235,7 @@ export class ChangeRequests {
         if (version === request.versionBefore || request.change.dryRun === true) this.again(request);
         else if (request.change.version === null && isInEffect(config, request.change)) this.succeeded(request, config, version);
         else {
-          this.failed(request, ErrorCode.OUTCOMEUNKNOWN, 'the leader changed, and so did the members: look at them');
+          this.failed(request, ErrorCode.OUTCOMEUNKNOWN, 'the leader and the membership both changed, so the outcome is unknown; check with grove member list');
         }
       },
       isGone: () => !this.requests.has(request),
@@ -266,7 +266,7 @@ export class ChangeRequests {
       const end = this.applied.find(({ index, config }) => index >= found.index && config.joint === undefined);
       if (end !== undefined) this.succeeded(request, end.config, end.version);
     } else if (placed.index > this.knownAfter || versionOf(this.host.tree()) < placed.index) this.again(request);
-    else this.failed(request, ErrorCode.OUTCOMEUNKNOWN, 'the replica was brought up by a snapshot: look at the members');
+    else this.failed(request, ErrorCode.OUTCOMEUNKNOWN, 'the replica installed a snapshot, so the outcome is unknown; check with grove member list');
   }
 
   private succeeded(request: Request, config: ClusterConfig, version: number): void {
@@ -276,7 +276,7 @@ export class ChangeRequests {
       this.failed(
         request,
         ErrorCode.BADARGUMENTS,
-        `the leader's version does not know feature level ${wanted}: bring it to a newer one first`,
+        `the leader does not support feature level ${wanted}; upgrade it first`,
       );
     } else if (this.requests.delete(request)) request.done({ members: clusterMembers(config), version, featureLevel });
   }

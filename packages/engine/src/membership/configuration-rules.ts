@@ -12,7 +12,7 @@ const PORT_MAX = 65_535;
 /** A learner this close to the commit index is caught up. */
 const CAUGHT_UP_ENTRIES = 1000;
 
-const LEVEL_NEEDED = `feature level ${Feature.jointMembership}: see that all replicas run a version that has it, then grove member raise`;
+const LEVEL_NEEDED = `feature level ${Feature.jointMembership}; upgrade all replicas, then run grove member raise`;
 
 const CONFIG_PATH = '/zookeeper/config';
 
@@ -76,7 +76,7 @@ export function replacement(config: ClusterConfig, probe: { replica: ReplicaId; 
  * would ignore the unknown fields and apply the rest.
  */
 export function levelObjection(change: MembershipChange, severalAtOnce: boolean): string | null {
-  return isExtended(change) && !severalAtOnce ? `observers, and voters that are replaced, take ${LEVEL_NEEDED}` : null;
+  return isExtended(change) && !severalAtOnce ? `observers and voter replacement require ${LEVEL_NEEDED}` : null;
 }
 
 function isExtended({ observing = [], promoting = [], replacing = [] }: MembershipChange): boolean {
@@ -93,7 +93,7 @@ function isExtended({ observing = [], promoting = [], replacing = [] }: Membersh
 export function changed(config: ClusterConfig, change: MembershipChange, severalAtOnce: boolean): ClusterConfig | string {
   const { observing = [], promoting = [], replacing = [] } = change;
   if (change.members !== null && (change.joining.length > 0 || change.leaving.length > 0 || isExtended(change))) {
-    return 'either all members, or who joins and who leaves';
+    return 'specify either the complete member list or incremental changes, not both';
   }
   const objection = levelObjection(change, severalAtOnce);
   if (objection !== null) return objection;
@@ -115,17 +115,17 @@ export function changed(config: ClusterConfig, change: MembershipChange, several
   for (const id of replacing) edit(members, id, (member) => (member.voter ? { ...member, replaced: true } : member));
   // Without a new learner, no voter can be marked as being replaced.
   if (![...members.values()].some(isNew)) {
-    if (replacing.length > 0) return 'nobody joins who would replace them: remove them instead';
+    if (replacing.length > 0) return 'no new member is joining to replace these voters; remove them instead';
     for (const { id, replaced } of config.members) if (replaced === true) edit(members, id, ({ replaced: _, ...member }) => member);
   }
   const after = [...members.values()].sort((a, b) => a.id - b.id);
   const addresses = after.flatMap(({ peerAddress, clientAddress }) => [peerAddress, clientAddress]);
   const twice = addresses.find((address, at) => addresses.indexOf(address) !== at);
-  if (twice !== undefined) return `two members, or one for two things, have the address ${twice}`;
-  if (!after.some(({ voter }) => voter)) return 'no voter would be left';
+  if (twice !== undefined) return `the address ${twice} is used more than once`;
+  if (!after.some(({ voter }) => voter)) return 'the change would leave the cluster without voters';
   const touched = config.members.filter((member) => member.voter && !isSameVoter(member, members.get(member.id)));
   if (touched.length > 1 && !severalAtOnce) {
-    return `one voter at a time may leave or get another address; these are ${touched.map(({ id }) => id).join(', ')}. Several at once take ${LEVEL_NEEDED}`;
+    return `only one voter at a time can be removed or moved, but the change affects replicas ${touched.map(({ id }) => id).join(', ')}. Changing several requires ${LEVEL_NEEDED}`;
   }
   return config.members.length === after.length && after.every((member, at) => isSame(member, config.members[at]))
     ? config
@@ -185,13 +185,13 @@ function hasAddress(config: ClusterConfig, { replica, peerAddress, clientAddress
 function mistakeIn(config: ClusterConfig, joining: readonly MemberAddress[], leaving: readonly number[]): string | null {
   const named = [...joining.map(({ replica }) => replica), ...leaving];
   for (const [at, id] of named.entries()) {
-    if (!Number.isInteger(id) || id < 1 || id > REPLICA_MAX) return `a replica has a number from 1 to ${REPLICA_MAX}; ${id} is none`;
-    if (named.indexOf(id) !== at) return `replica ${id} is named twice`;
+    if (!Number.isInteger(id) || id < 1 || id > REPLICA_MAX) return `a replica ID must be between 1 and ${REPLICA_MAX}, got ${id}`;
+    if (named.indexOf(id) !== at) return `replica ${id} is listed more than once`;
   }
-  for (const id of leaving) if (!config.members.some((member) => member.id === id)) return `replica ${id} is no member`;
+  for (const id of leaving) if (!config.members.some((member) => member.id === id)) return `replica ${id} is not a member`;
   for (const { replica, peerAddress, clientAddress } of joining) {
     const bad = [peerAddress, clientAddress].find((address) => !isAddress(address));
-    if (bad !== undefined) return `replica ${replica}: '${bad.slice(0, 300)}' is no host:port`;
+    if (bad !== undefined) return `replica ${replica}: '${bad.slice(0, 300)}' is not a valid host:port`;
   }
   return null;
 }

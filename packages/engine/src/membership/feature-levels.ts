@@ -47,7 +47,7 @@ export class FeatureLevels {
     if (level >= host.tree().featureLevel) this.warned.delete(from);
     else if (!this.warned.has(from)) {
       this.warned.add(from);
-      host.warn('a replica cannot follow: its version does not support the feature level of the cluster; start a newer one', {
+      host.warn('a replica cannot replicate because its version does not support the cluster feature level; upgrade it', {
         replica: from,
         supports: level,
         level: host.tree().featureLevel,
@@ -75,11 +75,11 @@ export class FeatureLevels {
     for (const { id } of host.config().members) {
       const supports = this.levelOf(id);
       if (supports === null) {
-        return { text: `replica ${id} is not heard: every member must say that it supports feature level ${level}`, mayPass: true };
+        return { text: `replica ${id} is unreachable; every member must report support for feature level ${level}`, mayPass: true };
       }
       if (supports < level) {
         return {
-          text: `the version of replica ${id} does not support feature level ${level}: bring it to a newer one first`,
+          text: `replica ${id} does not support feature level ${level}; upgrade it first`,
           mayPass: true,
         };
       }

@@ -69,9 +69,9 @@ const TELL_EVERY_MS = 500;
 
 type Fail = (code: number, message: string, retryAfterMs?: number) => void;
 
-const NO_MEMBER = 'this replica is no member of the cluster any more: ask another';
-const NO_LEADER = 'this replica has no leader: nothing was done, ask another';
-const SUPERUSER_ALONE = 'the superuser alone changes the members (--superuser-digest and --superuser-x509 say who that is)';
+const NO_MEMBER = 'this replica is no longer a member of the cluster; use another replica';
+const NO_LEADER = 'this replica has no leader; nothing was changed, retry on another replica';
+const SUPERUSER_ALONE = 'only a superuser can change the membership (see --superuser-digest and --superuser-x509)';
 
 /** The membership API. Authorizes requests and notifies replicas of membership changes. */
 export class MembershipService {
@@ -229,7 +229,7 @@ export class MembershipService {
       this.host.defer(() => {
         if (this.isTakenOut) this.host.onRemoved();
       });
-      log('warn', 'this replica is no member of the cluster any more: it can be stopped, and its volume kept or emptied to be added again');
+      log('warn', 'this replica was removed from the cluster and can be stopped; it can be added again with its current or an empty data directory');
     }
     this.requests.onTakenOut(config, version);
     this.letGo();
@@ -349,7 +349,7 @@ export class MembershipService {
   }
 
   failAll(): void {
-    this.requests.failAll(ErrorCode.OUTCOMEUNKNOWN, 'the replica goes down: the change may still happen');
+    this.requests.failAll(ErrorCode.OUTCOMEUNKNOWN, 'the replica is shutting down; the membership change may still be applied');
   }
 }
 

@@ -82,10 +82,10 @@ export class VolumeReplacement {
     if (known.isSaid || nowMs - known.sinceMs < SAY_AFTER_MS) return;
     known.isSaid = true;
     const why = isThere
-      ? 'another process with an empty folder asks under the number of a member that is there: it is not taken in, and is to be stopped'
+      ? 'a process with an empty data directory is using the ID of a running member and was not admitted; stop that process'
       : peerAddress === member.peerAddress
-        ? 'a process with an empty folder asks under the number of a member, and what is sent to where the members have that one does not reach it, or its version is too old to answer'
-        : 'a member that has lost its folder asks from another address than the members have: it is taken in there after grove member move';
+        ? 'a process with an empty data directory was not admitted: it is unreachable at the registered address of its member ID, or its version is too old'
+        : 'a member with an empty data directory is connecting from an address other than its registered one; run grove member move to admit it';
     this.host.log('warn', why, { replica, incarnation, asksFrom: peerAddress, membersHaveItAt: member.peerAddress });
   }
 }
