@@ -1,10 +1,9 @@
 /**
- * Records what ZooKeeper's own clients say to ZooKeeper: starts one server on loopback, and between it and each client a proxy that
- * writes every packet down. `node packages/zookeeper-wire/capture/capture.mjs` writes `packets-VERSION.json` anew, which the tests compare
- * with: the version is that of the server and of the Java client.
- *
- * Needs Java, ZooKeeper's jars (Debian: zookeeperd, 3.8.0; others by ZOOKEEPER_CLASS_PATH, as `npm run clients` keeps them under `.grove/`) and
- * Python with kazoo (python3-kazoo). Nobody needs it to run the tests.
+ * Records the traffic between real ZooKeeper clients and a ZooKeeper server on loopback, through a proxy. Run `node
+ * packages/zookeeper-wire/capture/capture.mjs` to regenerate the test fixture `packets-VERSION.json`, where VERSION is the version of the
+ * server and the Java client.
+ * Requires Java, the ZooKeeper jars (Debian's zookeeperd 3.8.0, or set ZOOKEEPER_CLASS_PATH; `npm run clients` keeps other versions under
+ * `.grove/`) and Python with kazoo (python3-kazoo). The tests themselves need none of these.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -18,7 +17,9 @@ const classPath = process.env.ZOOKEEPER_CLASS_PATH ?? '/usr/share/java/zookeeper
 const python = process.env.CAPTURE_PYTHON ?? '/usr/bin/python3';
 const serverPort = 21810;
 const proxyPort = 21811;
-/** A packet that names this path cuts the connection once it was answered: the client comes back and sets its watches again. */
+/**
+ * The proxy drops the connection after the response to a request with this path, so that the client reconnects and restores its watches.
+ */
 const cut = Buffer.from('/cut-the-connection');
 
 function javaArgs(...args) {
@@ -45,7 +46,7 @@ function answers(port) {
   });
 }
 
-/** Cuts bytes into packets and keeps each in hexadecimal. */
+/** Splits a byte stream into packets and records each as hexadecimal. */
 function recorder(from, packets, seen) {
   let rest = Buffer.alloc(0);
   return (bytes) => {

@@ -20,7 +20,7 @@ public class JavaClient {
         try {
             call.run();
         } catch (Exception failure) {
-            // The answer is what counts, and the proxy has it.
+            // Only the response matters, and the proxy has recorded it.
         }
     }
 
@@ -72,14 +72,15 @@ public class JavaClient {
         attempt(() -> zk.sync("/j", (code, path, context) -> {}, null));
         attempt(() -> zk.getChildren("/j", watcher));
         attempt(() -> zk.exists("/j/absent", watcher));
-        // The connection is cut behind this one's answer.
+        // The proxy drops the connection after this response.
         attempt(() -> zk.create("/cut-the-connection-1", data, open, CreateMode.PERSISTENT));
         Thread.sleep(3000);
         attempt(() -> zk.delete("/cut-the-connection-1", -1));
-        // Long enough for a ping.
+        // Wait long enough for the client to send a ping.
         Thread.sleep(5000);
         zk.close();
-        // Once more, without watches that stay: they are set again by another request.
+        // Repeat without persistent watches, so that the client sends setWatches instead of
+        // setWatches2.
         CountDownLatch again = new CountDownLatch(1);
         ZooKeeper plain = new ZooKeeper(arguments[0], 10000, event -> again.countDown());
         again.await();

@@ -58,7 +58,7 @@ transaction.create("/k/three", b"1")
 attempt(transaction.commit)
 attempt(client.delete, "/k")
 attempt(client.delete, "/k", recursive=True)
-# The connection is cut behind this one's answer.
+# Set watches, then make the proxy drop the connection.
 attempt(client.get_children, "/", watch=seen)
 attempt(client.exists, "/nowhere", watch=seen)
 try:

@@ -1,11 +1,11 @@
 import type { JuteReader } from './jute-reader';
 import type { JuteWriter } from './jute-writer';
 
-/** Of an ACL: the rights, and two lengths. */
+/** Minimum size of an ACL entry: the permissions and two string lengths. */
 const ACL_BYTES_MIN = 12;
 
 export interface ZooKeeperAcl {
-  /** The sum of READ 1, WRITE 2, CREATE 4, DELETE 8 and ADMIN 16. */
+  /** Permission bits: READ 1, WRITE 2, CREATE 4, DELETE 8, ADMIN 16. */
   readonly rights: number;
   readonly scheme: string;
   readonly id: string;

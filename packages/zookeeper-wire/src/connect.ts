@@ -1,33 +1,33 @@
 import type { JuteReader } from './jute-reader';
 import type { JuteWriter } from './jute-writer';
 
-/** The first packet of a connection, and its answer. Neither has a header. */
+/** The first packet of a connection. Neither it nor its response has a header. */
 
 export interface ConnectRequest {
   readonly protocolVersion: number;
   readonly lastZxidSeen: number;
   readonly timeoutMs: number;
-  /** 0: a new session. A server of ZooKeeper gives ids of 64 bits. */
+  /** 0 requests a new session. ZooKeeper's session IDs use all 64 bits. */
   readonly sessionId: bigint;
   readonly password: Uint8Array;
-  /** Null: a client of before 3.4, which does not know of it. */
+  /** Null for clients older than 3.4, which omit this field. */
   readonly readOnly: boolean | null;
 }
 
 export interface ConnectResponse {
   readonly protocolVersion: number;
-  /** 0: the session has expired. */
+  /** 0 means that the session has expired. */
   readonly timeoutMs: number;
   readonly sessionId: bigint;
   readonly password: Uint8Array;
-  /** Null: a server of before 3.4, or an answer to such a client. */
+  /** Null if the server or the client is older than 3.4. */
   readonly readOnly: boolean | null;
 }
 
-/** A session's password has always so many bytes. */
+/** Fixed length of a session password. */
 export const PASSWORD_BYTES = 16;
 
-/** Null where it is malformed. */
+/** Returns null if the packet is malformed. */
 export function readConnectRequest(reader: JuteReader): ConnectRequest | null {
   const protocolVersion = reader.int32();
   const lastZxidSeen = reader.integer();
@@ -49,7 +49,7 @@ export function writeConnectRequest(writer: JuteWriter, request: ConnectRequest)
   writer.endPacket(at);
 }
 
-/** Null where it is malformed. */
+/** Returns null if the packet is malformed. */
 export function readConnectResponse(reader: JuteReader): ConnectResponse | null {
   const protocolVersion = reader.int32();
   const timeoutMs = reader.int32();

@@ -5,22 +5,21 @@ const TWO_POW_32 = 0x100000000;
 const HIGH_LIMIT = 0x200000;
 
 /**
- * Reads jute, ZooKeeper's serialization: big-endian, without tags, a length of four bytes before what has one, −1 for null.
- * The bytes may be anything: what is malformed sets `failed`, and every read after that answers zero or empty.
- *
- * Texts and buffers are given as ranges of the buffer (`start`, `end`), so that what is only handed on is not looked at.
+ * Decodes Jute, ZooKeeper's serialization format: big-endian, untagged, with a 4-byte length before variable-length values (−1 for null).
+ * Malformed input sets `failed`, and every later read returns zero or an empty value.
+ * Strings and buffers can be read as byte ranges (`start`, `stop`), so that data that is only forwarded is never decoded.
  */
 export class JuteReader {
   buffer: Uint8Array;
   position: number;
   end: number;
   failed = false;
-  /** The bytes of the last `range`. */
+  /** Bounds of the value last read by `range`. */
   start = 0;
   stop = 0;
-  /** Whether the last `range` was null. */
+  /** Whether the value last read by `range` was null. */
   isNull = false;
-  /** The halves of the last `int64`, as signed integers. */
+  /** The signed 32-bit halves of the value last read by `int64`. */
   high = 0;
   low = 0;
 
@@ -70,13 +69,13 @@ export class JuteReader {
     );
   }
 
-  /** As halves, in `high` and `low`. */
+  /** Reads an int64 into `high` and `low`. */
   int64(): void {
     this.high = this.int32();
     this.low = this.int32();
   }
 
-  /** An int64 within ±(2^53 − 1); a wider one fails. */
+  /** Reads an int64 as a number. Fails if it is outside ±(2^53 − 1). */
   integer(): number {
     this.int64();
     const { high } = this;
@@ -88,13 +87,13 @@ export class JuteReader {
     return 0;
   }
 
-  /** Any int64, for what is rare. */
+  /** Reads any int64. Slower than `integer`, so avoid it on hot paths. */
   bigint(): bigint {
     this.int64();
     return (BigInt(this.high) << 32n) | BigInt(this.low >>> 0);
   }
 
-  /** A buffer or a text: its bytes are [start, stop). Null is empty here, and `isNull`. */
+  /** Reads a buffer or string as the byte range [start, stop). A null value yields an empty range and sets `isNull`. */
   range(): void {
     const length = this.int32();
     this.isNull = length === -1;
@@ -104,13 +103,13 @@ export class JuteReader {
     this.stop = this.position;
   }
 
-  /** A view. */
+  /** Reads a buffer as a view, without copying. */
   bytes(): Uint8Array {
     this.range();
     return this.buffer.subarray(this.start, this.stop);
   }
 
-  /** Fails where the bytes are no UTF-8. */
+  /** Reads a string. Fails if it is not valid UTF-8. */
   string(): string {
     this.range();
     const text = decodeUtf8(this.buffer, this.start, this.stop);
@@ -119,7 +118,10 @@ export class JuteReader {
     return '';
   }
 
-  /** The number of elements of a vector, of which each takes so many bytes at least; null is empty. */
+  /**
+   * Reads a vector's length; a null vector has length 0. Fails if the remaining input cannot hold that many elements of `elementBytesMin`
+   * bytes.
+   */
   count(elementBytesMin: number): number {
     const count = this.int32();
     if (count < -1 || count * elementBytesMin > this.end - this.position) {

@@ -1,15 +1,12 @@
 import { encodeUtf8 } from '@grove/wire';
 
 const TWO_POW_32 = 0x100000000;
-/** Below this a loop over the bytes is faster than making a view for `set`. */
+/** Up to this length, copying byte by byte is faster than creating a view for `set`. */
 const COPY_LOOP_MAX = 32;
 const NULL_LENGTH = -1;
 const EMPTY = new Uint8Array(0);
 
-/**
- * Writes jute into one buffer that grows by doubling. `take` hands over the very buffer, so that what was written is not
- * copied once more.
- */
+/** Encodes Jute into a buffer that grows by doubling. `take` normally returns that buffer without copying it. */
 export class JuteWriter {
   private buffer: Uint8Array;
   position = 0;
@@ -18,14 +15,14 @@ export class JuteWriter {
     this.buffer = EMPTY;
   }
 
-  /** So much is about to be written, as far as is known: room for it at once. */
+  /** Preallocates space for the expected number of bytes. */
   expect(byteLength: number): void {
     this.reserve(byteLength);
   }
 
-  /** What was written; the writer starts anew. */
+  /** Returns the bytes written and resets the writer. */
   take(): Uint8Array {
-    // What is kept until it has left is counted by its own length: much room around little would be memory that nobody counts.
+    // Queued output is accounted for by its length, so copy out of a mostly empty buffer to avoid holding unaccounted memory.
     const isLoose = this.position * 2 < this.buffer.length && this.buffer.length > this.capacity;
     const bytes = isLoose ? this.buffer.slice(0, this.position) : this.buffer.subarray(0, this.position);
     this.buffer = EMPTY;
@@ -59,19 +56,19 @@ export class JuteWriter {
     this.position += 8;
   }
 
-  /** A safe integer; another is a RangeError, because a rounded zxid would be another zxid. */
+  /** Writes an int64. Throws a RangeError unless `value` is a safe integer, because rounding would change a zxid. */
   integer(value: number): void {
     if (!Number.isSafeInteger(value)) throw new RangeError(`${value} is not a safe integer`);
-    // `| 0` is modulo 2^32, however large the value.
+    // `| 0` yields the low 32 bits of any safe integer.
     this.int64(Math.floor(value / TWO_POW_32), value | 0);
   }
 
-  /** Any int64, for what is rare. */
+  /** Writes any int64. Slower than `integer`, so avoid it on hot paths. */
   bigint(value: bigint): void {
     this.int64(Number(BigInt.asIntN(32, value >> 32n)), Number(BigInt.asIntN(32, value)));
   }
 
-  /** A buffer, or a text as UTF-8: source[start, end) behind its length. */
+  /** Writes source[start, end) with a length prefix, as a buffer or UTF-8 string. */
   range(source: Uint8Array, start = 0, end: number = source.length): void {
     const length = end - start;
     this.reserve(4 + length);
@@ -86,7 +83,7 @@ export class JuteWriter {
     }
   }
 
-  /** A buffer, a text or a vector that is null. */
+  /** Writes a null buffer, string or vector. */
   null(): void {
     this.int32(NULL_LENGTH);
   }
@@ -100,7 +97,7 @@ export class JuteWriter {
     for (const text of texts) this.string(text);
   }
 
-  /** Leaves room for an int32 that is known later (a length, a number of elements) and answers where: see `putInt32`. */
+  /** Reserves an int32, such as a length or count, and returns its offset for `putInt32`. */
   later(): number {
     this.int32(0);
     return this.position - 4;
@@ -110,7 +107,7 @@ export class JuteWriter {
     this.put(at, value);
   }
 
-  /** Begins a packet: its length goes before it. Give the answer to `endPacket`. */
+  /** Starts a length-prefixed packet. Pass the result to `endPacket`. */
   beginPacket(): number {
     return this.later();
   }

@@ -4,7 +4,7 @@ import { OpCode } from './op-code';
 
 const NOTHING = -1;
 
-/** What stands before each part of a multi and of its answer, and once more at the end of both. */
+/** Precedes each operation of a multi request or response. A final header with `done` set ends the list. */
 export interface MultiHeader {
   type: number;
   done: boolean;
@@ -29,7 +29,7 @@ export function writeMultiEnd(writer: JuteWriter): void {
   writer.int32(NOTHING);
 }
 
-/** A part of an answer that failed, or was not done because another failed: its code stands twice. */
+/** Writes the result of an operation that failed, or was skipped because another failed. The protocol repeats the error code. */
 export function writeMultiError(writer: JuteWriter, error: number): void {
   writeMultiHeader(writer, OpCode.error, error);
   writer.int32(error);

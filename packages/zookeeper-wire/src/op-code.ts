@@ -1,4 +1,4 @@
-/** What a request asks for: the numbers of ZooKeeper's ZooDefs.OpCode. */
+/** Request types, from ZooKeeper's ZooDefs.OpCode. */
 export const OpCode = {
   create: 1,
   delete: 2,
@@ -31,7 +31,7 @@ export const OpCode = {
   whoAmI: 107,
   createSession: -10,
   closeSession: -11,
-  /** Not asked for: the type of a part of a multi's answer that failed. */
+  /** Not a request type: marks a failed operation in a multi response. */
   error: -1,
 } as const;
 
@@ -39,15 +39,15 @@ export type OpCodeName = keyof typeof OpCode;
 
 const nameByNumber: ReadonlyMap<number, OpCodeName> = new Map((Object.keys(OpCode) as OpCodeName[]).map((name) => [OpCode[name], name]));
 
-/** Null for a number that is none. */
+/** Returns null for an unknown opcode. */
 export function opCodeName(number: number): OpCodeName | null {
   return nameByNumber.get(number) ?? null;
 }
 
-/** The xids of what is not answered in a request's turn. A client's own requests have positive ones. */
+/** Reserved xids for packets outside the normal request order. Ordinary requests have positive xids. */
 export const Xid = { notification: -1, ping: -2, auth: -4, setWatches: -8 } as const;
 
-/** CreateMode's flags. */
+/** Flag values of ZooKeeper's CreateMode. */
 export const CreateFlag = {
   persistent: 0,
   ephemeral: 1,
@@ -58,14 +58,14 @@ export const CreateFlag = {
   ttlSequential: 6,
 } as const;
 
-/** AddWatchMode. */
+/** Values of ZooKeeper's AddWatchMode. */
 export const AddWatchMode = { persistent: 0, persistentRecursive: 1 } as const;
 
-/** Watcher.WatcherType. */
+/** Values of ZooKeeper's Watcher.WatcherType. */
 export const WatcherType = { children: 1, data: 2, any: 3, persistent: 4, persistentRecursive: 5 } as const;
 
-/** Watcher.Event.EventType: the kinds of change; `none` tells of the connection, and a server does not send it. */
+/** Values of ZooKeeper's Watcher.Event.EventType. `none` reports connection state inside a client and is never sent by a server. */
 export const EventType = { none: -1, created: 1, deleted: 2, dataChanged: 3, childrenChanged: 4 } as const;
 
-/** Watcher.Event.KeeperState of an event that a server sends. */
+/** The Watcher.Event.KeeperState in every event that a server sends. */
 export const SYNC_CONNECTED = 3;

@@ -2,14 +2,16 @@ import { JuteReader } from './jute-reader';
 
 const LENGTH_BYTES = 4;
 const NOTHING = new Uint8Array(0);
-/** A packet that comes in pieces gets so much room at first: a length alone, which costs its sender nothing, is not believed. */
+/**
+ * Initial buffer size for a partial packet. The declared length is not trusted, because a client could otherwise force a large allocation
+ * with four bytes.
+ */
 const FIRST_ROOM_BYTES = 16 * 1024;
 
 /**
- * Cuts a stream of bytes into packets, each behind its length. What lies whole in one piece of input is not copied.
- *
- * `push` a piece, then as long as `next` is true, the packet is `buffer[start, end)`. A length that is negative or too large sets
- * `failed`: nothing behind it can be told apart.
+ * Splits a byte stream into length-prefixed packets. A packet that lies entirely within one input chunk is not copied.
+ * Call `push` with a chunk, then call `next` until it returns false; after each true result, the packet is `buffer[start, end)`. A negative
+ * or oversized length sets `failed`, because the framing cannot be recovered.
  */
 export class PacketStream {
   buffer: Uint8Array = NOTHING;
@@ -18,32 +20,32 @@ export class PacketStream {
   failed = false;
   private piece: Uint8Array = NOTHING;
   private position = 0;
-  /** The beginning of a packet that the last piece cut off: its length, and what there is of it. */
+  /** A partially received packet, including its length prefix. */
   private begun: Uint8Array | null = null;
   private begunBytes = 0;
 
   constructor(private readonly packetBytesMax: number) {}
 
-  /** The piece before it must have been read to its end. */
+  /** Adds input. The previous chunk must have been fully consumed. */
   push(piece: Uint8Array): void {
     this.piece = piece;
     this.position = 0;
   }
 
-  /** Bytes of the last piece that were not read yet. */
+  /** Number of unread bytes in the current chunk. */
   get leftBytes(): number {
     return this.piece.length - this.position;
   }
 
-  /** The length that `failed` is about: in the first packet of a connection it may be a word of four letters. */
+  /** The invalid length that set `failed`. At the start of a connection, it may be a four-letter-word command. */
   refusedLength = 0;
 
-  /** Bytes that are kept for a packet that has not come whole. */
+  /** Number of bytes buffered for a partial packet. */
   get heldBytes(): number {
     return this.begunBytes;
   }
 
-  /** Nothing more is read from it, and nothing is kept. */
+  /** Stops parsing and releases all buffers. */
   giveUp(): void {
     this.failed = true;
     this.buffer = NOTHING;
@@ -54,7 +56,7 @@ export class PacketStream {
   }
 
   next(): boolean {
-    // Nothing that was read is kept alive by a connection that says no more.
+    // Drop the reference, so that an idle connection does not retain its last input.
     this.buffer = NOTHING;
     if (this.failed) return false;
     const found = this.begun === null ? this.look() : this.goOn(this.begun);
@@ -100,7 +102,7 @@ export class PacketStream {
     return true;
   }
 
-  /** Takes so many bytes of the piece, or what there is of them; `whole`: how much room there may be in the end. */
+  /** Copies up to `wanted` bytes from the current chunk into the partial packet. `totalBytes` caps the buffer's growth. */
   private fill(wanted: number, whole = LENGTH_BYTES): void {
     const { piece, position } = this;
     const count = Math.min(wanted, piece.length - position);

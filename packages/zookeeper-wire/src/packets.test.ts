@@ -13,7 +13,7 @@ interface Capture {
   readonly packets: readonly { readonly from: 'client' | 'server'; readonly hex: string }[];
 }
 
-/** What kazoo and the Java client said to a ZooKeeper server, and it to them: see `capture/capture.mjs`. */
+/** Traffic recorded between a ZooKeeper server and the kazoo and Java clients; see `capture/capture.mjs`. */
 const recorded = ['3.8.0', '3.9.5'].map(
   (version) =>
     JSON.parse(readFileSync(join(__dirname, '..', 'capture', `packets-${version}.json`), 'utf8')) as {
@@ -25,11 +25,11 @@ const recorded = ['3.8.0', '3.9.5'].map(
 function written(write: (writer: JuteWriter) => void): string {
   const writer = new JuteWriter();
   write(writer);
-  // Without the length.
+  // Strip the length prefix.
   return Buffer.from(writer.take().subarray(4)).toString('hex');
 }
 
-/** Packets of one connection, each with the type of the request that it is or answers. */
+/** A recorded packet, annotated with the type of the request that it contains or responds to. */
 interface Typed {
   readonly from: 'client' | 'server';
   readonly bytes: Uint8Array;
@@ -57,7 +57,7 @@ describe.each(recorded)('packets of $server', ({ captures }) => {
   test('there are such of every operation that a client can ask for', () => {
     const asked = new Set(all.filter(({ from }) => from === 'client').map(({ type }) => type));
     const missing = Object.entries(OpCode).filter(([, number]) => !asked.has(number));
-    // A check alone no client has a call for, a login none here; the others are not said by clients.
+    // No client API sends a standalone check, the capture does not use SASL, and clients never send the others.
     expect(missing.map(([name]) => name).sort()).toEqual(['check', 'createSession', 'deleteContainer', 'error', 'sasl']);
   });
 

@@ -9,13 +9,13 @@ import { readBuffer, writeBuffer } from './request';
 import { readStat, writeStat } from './stat';
 import type { ZooKeeperStat } from './stat';
 
-/** Replies and events: what a server writes on its hot path, and as domain types for clients and tests. */
+/** Codecs for replies and events: low-level writers for the server's hot path, and typed objects for clients and tests. */
 
 export interface ReplyHeader {
   readonly xid: number;
-  /** Of a write its own, of a read that of the state that was read. */
+  /** The zxid of the write or, for a read, of the state that was read. */
   readonly zxid: number;
-  /** 0 where it succeeded. */
+  /** 0 on success. */
   readonly error: number;
 }
 
@@ -31,7 +31,7 @@ export function readReplyHeader(reader: JuteReader): ReplyHeader {
   return { xid: reader.int32(), zxid: reader.integer(), error: reader.int32() };
 }
 
-/** A whole packet that is nothing but a header: an error, or the answer of an operation that answers nothing. */
+/** Writes a packet with only a reply header, for errors and for operations without a result. */
 export function writeBareReply(writer: JuteWriter, xid: number, zxid: number, error: number): void {
   const at = writer.beginPacket();
   writeReplyHeader(writer, xid, zxid, error);
@@ -39,12 +39,12 @@ export function writeBareReply(writer: JuteWriter, xid: number, zxid: number, er
 }
 
 export interface ZooKeeperEvent {
-  /** EventType. */
+  /** An `EventType` value. */
   readonly type: number;
   readonly path: string;
 }
 
-/** A whole packet. The zxid of the change: since 3.9; before it −1. */
+/** Writes a watch event packet. `zxid` is that of the change, as in ZooKeeper 3.9 and later; earlier versions send −1. */
 export function writeEvent(writer: JuteWriter, type: number, path: string, zxid: number): void {
   const at = writer.beginPacket();
   writeReplyHeader(writer, Xid.notification, zxid, 0);
@@ -54,14 +54,14 @@ export function writeEvent(writer: JuteWriter, type: number, path: string, zxid:
   writer.endPacket(at);
 }
 
-/** Behind its header. */
+/** Reads the body of an event, after its reply header. */
 export function readEvent(reader: JuteReader): ZooKeeperEvent {
   const type = reader.int32();
   reader.int32();
   return { type, path: reader.string() };
 }
 
-/** What is known of one identity: whoAmI. */
+/** One identity in a whoAmI response. */
 export interface ClientInfo {
   readonly scheme: string;
   readonly user: string;
@@ -83,7 +83,7 @@ export type ZooKeeperResult =
   | { readonly type: 'whoAmI'; readonly identities: readonly ClientInfo[] }
   | { readonly type: 'sasl'; readonly token: Uint8Array | null }
   | { readonly type: 'multi' | 'multiRead'; readonly results: readonly MultiResult[] }
-  /** Those that answer a header alone. */
+  /** Operations without a result value. */
   | {
       readonly type:
         | 'delete'
@@ -92,7 +92,7 @@ export type ZooKeeperResult =
         | 'ping'
         | 'auth'
         | 'closeSession'
-        /** An error of 0 follows. */
+        /** The header is followed by an error code of 0. */
         | 'addWatch'
         | 'removeWatches'
         | 'checkWatches'
@@ -100,7 +100,7 @@ export type ZooKeeperResult =
         | 'setWatches2';
     };
 
-/** What follows the header of an answer without an error; null where it is malformed, or of no known type. */
+/** Reads the body of a successful reply. Returns null if it is malformed or the opcode is unknown. */
 export function readResult(reader: JuteReader, number: number): ZooKeeperResult | null {
   const result = readOne(reader, number);
   return reader.failed || !reader.isAtEnd ? null : result;
@@ -172,7 +172,7 @@ function readResults(reader: JuteReader, type: 'multi' | 'multiRead'): ZooKeeper
   return { type, results };
 }
 
-/** A whole packet. */
+/** Writes a complete reply packet. */
 export function writeReply(writer: JuteWriter, header: ReplyHeader, result: ZooKeeperResult | null): void {
   const at = writer.beginPacket();
   writeReplyHeader(writer, header.xid, header.zxid, header.error);

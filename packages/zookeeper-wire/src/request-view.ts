@@ -1,10 +1,10 @@
 import type { JuteReader } from './jute-reader';
 import { OpCode } from './op-code';
 
-/** Of an ACL: the rights, and two lengths. */
+/** Minimum size of an ACL entry: the permissions and two string lengths. */
 const ACL_BYTES_MIN = 12;
 
-/** A range of the packet's bytes; what is null is empty too. */
+/** A byte range within a packet. A null value has an empty range. */
 export interface ByteRange {
   start: number;
   end: number;
@@ -16,27 +16,27 @@ function emptyRange(): ByteRange {
 }
 
 /**
- * One request, taken apart without an object: what its operation has of these is set by `readRequest`, and is valid until the next
- * one. All places are of the buffer that was read. Used again and again; who keeps something copies it.
+ * A reusable, allocation-free view of one request. `readOperation` sets the fields that apply to the operation, and they stay valid only
+ * until the next request is read. All offsets refer to the packet buffer, so copy any data that must be kept.
  */
 export class RequestView {
   xid = 0;
   type = 0;
-  /** The path; of `getEphemerals` the prefix, of `auth` the scheme. */
+  /** The path. For `getEphemerals` it is the prefix, and for `auth` the scheme. */
   readonly path: ByteRange = emptyRange();
-  /** The data; of `auth` the proof, of `sasl` the token. */
+  /** The data. For `auth` it is the credential, and for `sasl` the token. */
   readonly data: ByteRange = emptyRange();
   watch = false;
-  /** The version that is expected; −1 for any. */
+  /** The expected version, or −1 for any. */
   version = 0;
-  /** CreateFlag; of `addWatch` the mode, of `removeWatches` and `checkWatches` the type of watcher. */
+  /** A `CreateFlag`. For `addWatch` it is the mode, and for `removeWatches` and `checkWatches` the watcher type. */
   flags = 0;
-  /** Of `createTtl`; −1 where the operation has none. A negative one is as wrong as 0, and told as that. */
+  /** The TTL of `createTtl`, or −1 for other creates. A negative TTL is read as 0, which is equally invalid. */
   ttlMs = -1;
-  /** Where the entries of an access control list begin, and how many there are: read them with `readAcl`. */
+  /** Offset and number of the ACL entries. Read them with `readAcl`. */
   aclStart = 0;
   aclCount = 0;
-  /** What follows the header: of `multi`, `multiRead`, `setWatches`, `reconfig`. */
+  /** The unparsed body of `multi`, `multiRead`, `setWatches` and `reconfig`. */
   readonly body: ByteRange = emptyRange();
 }
 
@@ -47,8 +47,8 @@ export function readRequestHeader(reader: JuteReader, view: RequestView): void {
 }
 
 /**
- * Reads what follows the header of an operation of this type; a part of a multi is read by it too. False where there is no such
- * operation; what is malformed is the reader's failure. As ZooKeeper does, bytes behind what belongs to the operation are not looked at.
+ * Reads the body of a request or of one operation in a multi. Returns false for an unknown opcode; malformed input sets `reader.failed`.
+ * Trailing bytes are ignored, as in ZooKeeper.
  */
 export function readOperation(reader: JuteReader, type: number, view: RequestView): boolean {
   switch (type) {
@@ -98,7 +98,7 @@ export function readOperation(reader: JuteReader, type: number, view: RequestVie
       view.flags = reader.int32();
       return true;
     case OpCode.auth:
-      // A type that nobody uses.
+      // Skip the unused auth type field.
       reader.int32();
       readRange(reader, view.path);
       readRange(reader, view.data);
@@ -123,7 +123,7 @@ export function readOperation(reader: JuteReader, type: number, view: RequestVie
   }
 }
 
-/** One that a number cannot hold is not malformed: it is larger, or smaller, than any that may be. */
+/** Reads any int64 as a number. A value too large to represent exactly is out of range, not malformed. */
 function anyInteger(reader: JuteReader): number {
   const value = reader.bigint();
   return Number(value);
@@ -146,7 +146,7 @@ function skipAcl(reader: JuteReader, view: RequestView): void {
   }
 }
 
-/** One entry of an access control list. */
+/** A reusable view of one ACL entry. */
 export class AclView {
   rights = 0;
   readonly scheme: ByteRange = emptyRange();

@@ -6,19 +6,16 @@ import { readMultiHeader, writeMultiEnd, writeMultiHeader } from './multi-header
 import type { MultiHeader } from './multi-header';
 import { OpCode, opCodeName } from './op-code';
 
-/**
- * Requests as domain types: for clients, tools and tests. A server that wants them fast reads them with `RequestView`; the tests hold the
- * two together.
- */
+/** Requests as typed objects, for clients, tools and tests. The server uses the faster `RequestView`; tests check that both agree. */
 
 export interface CreateRequest {
   readonly type: 'create' | 'create2' | 'createContainer' | 'createTtl';
   readonly path: string;
   readonly data: Uint8Array | null;
   readonly acl: readonly ZooKeeperAcl[];
-  /** CreateFlag. */
+  /** A `CreateFlag` value. */
   readonly flags: number;
-  /** Of `createTtl`. */
+  /** Only for `createTtl`. */
   readonly ttlMs?: number;
 }
 
@@ -28,7 +25,7 @@ export interface SetWatchesRequest {
   readonly data: readonly string[];
   readonly exists: readonly string[];
   readonly child: readonly string[];
-  /** Of `setWatches2`. */
+  /** Only for `setWatches2`. */
   readonly persistent?: readonly string[];
   readonly persistentRecursive?: readonly string[];
 }
@@ -40,9 +37,9 @@ export type ZooKeeperRequest =
   | { readonly type: 'exists' | 'getData' | 'getChildren' | 'getChildren2'; readonly path: string; readonly watch: boolean }
   | { readonly type: 'setAcl'; readonly path: string; readonly acl: readonly ZooKeeperAcl[]; readonly version: number }
   | { readonly type: 'getAcl' | 'sync' | 'getEphemerals' | 'getAllChildrenNumber' | 'deleteContainer'; readonly path: string }
-  /** `mode`: AddWatchMode. */
+  /** `mode` is an `AddWatchMode` value. */
   | { readonly type: 'addWatch'; readonly path: string; readonly mode: number }
-  /** `watcherType`: WatcherType. */
+  /** `watcherType` is a `WatcherType` value. */
   | { readonly type: 'removeWatches' | 'checkWatches'; readonly path: string; readonly watcherType: number }
   | { readonly type: 'auth'; readonly scheme: string; readonly proof: Uint8Array }
   | { readonly type: 'sasl'; readonly token: Uint8Array }
@@ -53,7 +50,7 @@ export type ZooKeeperRequest =
       readonly joining: string | null;
       readonly leaving: string | null;
       readonly members: string | null;
-      /** The version of the configuration that is changed; −1 for any. */
+      /** The expected configuration version, or −1 for any. */
       readonly configId: bigint;
     }
   | { readonly type: 'ping' | 'whoAmI' | 'closeSession' };
@@ -63,7 +60,7 @@ export interface NumberedRequest {
   readonly request: ZooKeeperRequest;
 }
 
-/** A packet's content; null where it is malformed, or of a type that is none. */
+/** Reads the body of a request packet. Returns null if it is malformed or the opcode is unknown. */
 export function readRequest(reader: JuteReader): NumberedRequest | null {
   const xid = reader.int32();
   const request = readOperation(reader, reader.int32());
@@ -166,7 +163,7 @@ function writeText(writer: JuteWriter, text: string | null): void {
   else writer.string(text);
 }
 
-/** A whole packet, its length included. */
+/** Writes a complete request packet, including its length prefix. */
 export function writeRequest(writer: JuteWriter, xid: number, request: ZooKeeperRequest): void {
   const at = writer.beginPacket();
   writer.int32(xid);

@@ -1,7 +1,7 @@
 import type { JuteReader } from './jute-reader';
 import type { JuteWriter } from './jute-writer';
 
-/** What a znode tells about itself, on ZooKeeper's wire. */
+/** A znode's metadata in the ZooKeeper protocol. */
 export interface ZooKeeperStat {
   czxid: number;
   mzxid: number;
@@ -10,7 +10,10 @@ export interface ZooKeeperStat {
   version: number;
   cversion: number;
   aversion: number;
-  /** The session that owns an ephemeral znode; 0 for the others. A server of ZooKeeper gives ids of 64 bits: those are bigint here. */
+  /**
+   * The session that owns an ephemeral znode, otherwise 0. It is a bigint if it does not fit a safe integer, as with ZooKeeper's 64-bit
+   * session IDs.
+   */
   ephemeralOwner: number | bigint;
   dataLength: number;
   numChildren: number;

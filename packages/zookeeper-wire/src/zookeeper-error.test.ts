@@ -1,10 +1,10 @@
 import { ErrorCode, type ErrorName } from '@grove/wire';
 import { zooKeeperErrorOf } from './zookeeper-error';
 
-/** What kazoo 2.8 and the Java client 3.4 have a name for, and so all that came after them. */
+/** Codes known to kazoo 2.8, the Java client 3.4 and all later clients. */
 const KNOWN_TO_ALL = [0, -1, -2, -3, -4, -5, -6, -7, -8, -100, -101, -102, -103, -108, -110, -111, -112, -113, -114, -115, -118, -119];
 
-/** What answers an operation that came later than those clients. */
+/** Codes returned only for operations that were added after those clients. */
 const KNOWN_TO_WHO_ASKS: readonly ErrorName[] = ['NEWCONFIGNOQUORUM', 'RECONFIGINPROGRESS', 'NOWATCHER', 'RECONFIGDISABLED'];
 
 test.each(Object.keys(ErrorCode) as ErrorName[])('%s is told in a code that every client knows', (name) => {

@@ -1,11 +1,11 @@
 import { ErrorCode, type ErrorName } from '@grove/wire';
 
-/** Codes that ZooKeeper has and Grove's own operations never answer. */
+/** ZooKeeper's SYSTEMERROR code, which Grove's own operations never return. */
 export const SYSTEM_ERROR = -1;
 
 /**
- * What ZooKeeper's clients are told for each of Grove's codes. They know ZooKeeper's alone, and the older ones not even all of these: at any other
- * a Java client fails with a NullPointerException, and kazoo's connection thread ends for good.
+ * Maps Grove's error codes to codes that ZooKeeper clients understand. Older clients do not know all of ZooKeeper's codes. On an unknown
+ * code, the Java client throws a NullPointerException and kazoo's connection thread exits permanently.
  */
 const told: Readonly<Record<ErrorName, number>> = {
   OK: 0,
@@ -27,23 +27,23 @@ const told: Readonly<Record<ErrorName, number>> = {
   AUTHFAILED: ErrorCode.AUTHFAILED,
   SESSIONMOVED: ErrorCode.SESSIONMOVED,
   NOTREADONLY: ErrorCode.NOTREADONLY,
-  // Answers to removeWatches and checkWatches, and to reconfig: who sends these knows them, and a ZooKeeper server says the same.
+  // Returned only for removeWatches, checkWatches and reconfig, as in ZooKeeper. Any client that sends those requests knows these codes.
   NOWATCHER: ErrorCode.NOWATCHER,
   NEWCONFIGNOQUORUM: ErrorCode.NEWCONFIGNOQUORUM,
   RECONFIGINPROGRESS: ErrorCode.RECONFIGINPROGRESS,
   RECONFIGDISABLED: ErrorCode.RECONFIGDISABLED,
-  // Not answered by anything that is asked here.
+  // Never returned for requests on this protocol.
   EPHEMERALONLOCALSESSION: SYSTEM_ERROR,
   REQUESTTIMEOUT: ErrorCode.OPERATIONTIMEOUT,
   SESSIONCLOSEDREQUIRESASLAUTH: ErrorCode.AUTHFAILED,
-  // Where quotas are not enforced no write gets it, unless a member is too old to let it pass.
+  // If quotas are not enforced, a write gets this error only from a member that is too old to skip the check.
   QUOTAEXCEEDED: SYSTEM_ERROR,
-  // Of a read, which may be tried again. A write waits instead, or its connection ends.
+  // Returned only for reads, which can be retried. A throttled write waits instead, or its connection is closed.
   THROTTLEDOP: ErrorCode.OPERATIONTIMEOUT,
-  // The nearest thing to ZooKeeper's own behaviour, a packet that is longer than the buffer.
+  // The closest match to ZooKeeper's behavior for a packet that exceeds the buffer limit.
   LISTTOOLONG: ErrorCode.MARSHALLINGERROR,
   DATATOOLARGE: ErrorCode.MARSHALLINGERROR,
-  // What CONNECTIONLOSS means to every client of ZooKeeper: it may have happened.
+  // To ZooKeeper clients, CONNECTIONLOSS means that the operation may or may not have been applied.
   OUTCOMEUNKNOWN: ErrorCode.CONNECTIONLOSS,
   GAP: ErrorCode.CONNECTIONLOSS,
   COMPACTED: SYSTEM_ERROR,
@@ -51,7 +51,10 @@ const told: Readonly<Record<ErrorName, number>> = {
 
 const toldByCode: ReadonlyMap<number, number> = new Map((Object.keys(told) as ErrorName[]).map((name) => [ErrorCode[name], told[name]]));
 
-/** The code that ZooKeeper's clients are told for one of Grove's. `enforcesQuota`: they are said to know QUOTAEXCEEDED. */
+/**
+ * Returns the code to send to a ZooKeeper client for a Grove error code. If `enforcesQuota` is true, clients are assumed to know
+ * QUOTAEXCEEDED.
+ */
 export function zooKeeperErrorOf(code: number, enforcesQuota = false): number {
   if (code === 0) return 0;
   return enforcesQuota && code === ErrorCode.QUOTAEXCEEDED ? code : (toldByCode.get(code) ?? SYSTEM_ERROR);

@@ -10,11 +10,11 @@ import { writeRequest } from '../request';
 import type { ZooKeeperRequest } from '../request';
 
 export interface Reply extends ReplyHeader {
-  /** Null where it failed, or there is nothing but the header. */
+  /** Null if the request failed. */
   readonly result: ZooKeeperResult | null;
 }
 
-/** What a client was told, in its order. */
+/** An event observed by the client. */
 export type Told =
   | { readonly what: 'connected'; readonly response: ConnectResponse }
   | { readonly what: 'reply'; readonly reply: Reply }
@@ -31,7 +31,7 @@ const CONNECT: ConnectRequest = {
   readOnly: false,
 };
 
-/** The client's side of one connection for tests, over whatever carries its bytes: it does what it is told and keeps what it is told. */
+/** A transport-independent ZooKeeper protocol client for tests. It sends requests and records everything it receives, in order. */
 export class Conversation {
   readonly told: Told[] = [];
   private readonly packets = new PacketStream(PACKET_BYTES_MAX);
@@ -53,12 +53,12 @@ export class Conversation {
     });
   }
 
-  /** Null where the connection ended without a reply. */
+  /** Resolves to null if the connection closes before the reply arrives. */
   request(request: ZooKeeperRequest): Promise<Reply | null> {
     return this.requests([request])[0] ?? Promise.resolve(null);
   }
 
-  /** All in one go. */
+  /** Sends all requests in one write. */
   requests(requests: readonly ZooKeeperRequest[]): Promise<Reply | null>[] {
     const writer = new JuteWriter();
     const replies = requests.map((request) => {
@@ -73,7 +73,7 @@ export class Conversation {
     return replies;
   }
 
-  /** The first that `is`, told already or still to come; `closed` where the connection ends before. */
+  /** Resolves to the first past or future event that matches, or to `closed` if the connection closes first. */
   until(is: (told: Told) => boolean): Promise<Told> {
     const known = this.told.find((told) => is(told) || told.what === 'closed');
     if (known !== undefined) return Promise.resolve(known);
@@ -87,7 +87,7 @@ export class Conversation {
     return this.nextXid++;
   }
 
-  /** Bytes came. */
+  /** Processes received bytes. */
   take(piece: Uint8Array): void {
     this.packets.push(piece);
     while (this.packets.next()) {
