@@ -31,7 +31,7 @@ async function until(what, attempt) {
     if (await attempt()) return;
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
-  throw new Error(`waited in vain until ${what}`);
+  throw new Error(`timed out waiting until ${what}`);
 }
 
 function answers(port) {
@@ -96,7 +96,7 @@ function run(command, args) {
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, { stdio: ['ignore', 'inherit', 'inherit'] });
     child.once('error', reject);
-    child.once('close', (code) => (code === 0 ? resolve() : reject(new Error(`${command} ended with ${code}`))));
+    child.once('close', (code) => (code === 0 ? resolve() : reject(new Error(`${command} exited with code ${code}`))));
   });
 }
 
@@ -108,7 +108,7 @@ writeFileSync(
 const server = spawn('java', javaArgs('org.apache.zookeeper.server.ZooKeeperServerMain', join(folder, 'zoo.cfg')), { stdio: 'ignore' });
 const captures = [];
 try {
-  await until('the server serves', () => answers(serverPort));
+  await until('the server is ready', () => answers(serverPort));
   for (const [client, command, args] of [
     ['kazoo', python, [join(here, 'kazoo-client.py'), `127.0.0.1:${proxyPort}`]],
     ['java', 'java', javaArgs(join(here, 'java-client.java'), `127.0.0.1:${proxyPort}`)],

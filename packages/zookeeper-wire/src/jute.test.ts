@@ -2,7 +2,7 @@ import { JuteReader } from './jute-reader';
 import { JuteWriter } from './jute-writer';
 
 describe('jute', () => {
-  test('integers of every size come back as they were written, the widest as halves and as BigInt', () => {
+  test('round-trips integers of every size, the largest as halves and as BigInt', () => {
     const numbers = [0, 1, -1, 255, 256, 2 ** 31, -(2 ** 31), 2 ** 32, 2 ** 32 - 1, 2 ** 53 - 1, -(2 ** 53 - 1)];
     const writer = new JuteWriter(1);
     for (const number of numbers) writer.integer(number);
@@ -14,7 +14,7 @@ describe('jute', () => {
     expect([reader.failed, reader.isAtEnd]).toEqual([false, true]);
   });
 
-  test('an integer that a number cannot hold fails, and is not rounded', () => {
+  test('fails instead of rounding an integer outside the safe range', () => {
     const writer = new JuteWriter();
     writer.bigint(2n ** 53n);
     writer.bigint(-(2n ** 53n));
@@ -26,7 +26,7 @@ describe('jute', () => {
     expect(() => writer.integer(2 ** 53)).toThrow(RangeError);
   });
 
-  test('null and empty are told apart, and both are empty', () => {
+  test('distinguishes null from empty, and reads both as an empty range', () => {
     const writer = new JuteWriter();
     writer.null();
     writer.string('');
@@ -45,19 +45,19 @@ describe('jute', () => {
     ['a length of 2^31 − 1', [0x7f, 0xff, 0xff, 0xff, 65]],
     ['a text that is no UTF-8', [0, 0, 0, 1, 0xff]],
     ['nothing', []],
-  ])('%s fails, and so does all that is read behind it', (_name, bytes) => {
+  ])('%s fails, and so does every later read', (_name, bytes) => {
     const reader = new JuteReader(Uint8Array.from(bytes));
     expect(reader.string()).toBe('');
     expect(reader.failed).toBe(true);
     expect([reader.int32(), reader.boolean(), reader.integer(), reader.strings(), reader.bytes().length]).toEqual([0, false, 0, [], 0]);
   });
 
-  test('a vector that says to have more elements than there can be fails before one is read', () => {
+  test('rejects an impossible vector length before reading any element', () => {
     const reader = new JuteReader(Uint8Array.of(0x7f, 0xff, 0xff, 0xff, 0, 0, 0, 0));
     expect([reader.count(4), reader.failed]).toEqual([0, true]);
   });
 
-  test('what was taken is not written over by what comes after', () => {
+  test('later writes do not overwrite the result of take', () => {
     const writer = new JuteWriter(4);
     writer.int32(1);
     const first = writer.take();

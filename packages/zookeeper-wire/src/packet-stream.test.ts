@@ -20,7 +20,7 @@ describe('PacketStream', () => {
   const bytes = Uint8Array.from(packets.flatMap((one) => [...one]));
   const expected = ['1,1,1', '', '3,3,3,3,3,3,3,3,3', '4'];
 
-  test('packets come out whole, wherever the stream is cut', () => {
+  test('reassembles packets split at any offset', () => {
     for (let first = 0; first <= bytes.length; first += 1) {
       for (let second = first; second <= bytes.length; second += 1) {
         const pieces = [bytes.subarray(0, first), bytes.subarray(first, second), bytes.subarray(second)];
@@ -29,7 +29,7 @@ describe('PacketStream', () => {
     }
   });
 
-  test('packets come out whole where each byte comes alone', () => {
+  test('reassembles packets that arrive one byte at a time', () => {
     expect(
       contentsOf(
         new PacketStream(100),
@@ -38,13 +38,13 @@ describe('PacketStream', () => {
     ).toEqual(expected);
   });
 
-  test('a packet that lies whole in a piece is not copied', () => {
+  test('does not copy a packet that lies within one chunk', () => {
     const stream = new PacketStream(100);
     stream.push(bytes);
     expect(stream.next() && stream.buffer).toBe(bytes);
   });
 
-  test('a large packet in many pieces comes out as it was', () => {
+  test('reassembles a large packet from many chunks', () => {
     const large = packet(1_000_000, 7);
     const pieces = [];
     for (let at = 0; at < large.length; at += 65_536) pieces.push(large.subarray(at, at + 65_536));
@@ -64,7 +64,7 @@ describe('PacketStream', () => {
     ['negative', -1],
     ['one above the bound', 101],
     ['the word of a command', 0x73727672],
-  ])('a length that is %s ends the stream, whole or in pieces', (_name, length) => {
+  ])('a length that is %s fails the stream, whether or not it is split', (_name, length) => {
     const head = packet(0, 0);
     new DataView(head.buffer).setInt32(0, length);
     for (const pieces of [[head], [head.subarray(0, 2), head.subarray(2)]]) {
@@ -74,7 +74,7 @@ describe('PacketStream', () => {
     }
   });
 
-  test('a length alone takes no memory to speak of: what it promises is not believed', () => {
+  test('a large declared length alone allocates little memory', () => {
     const stream = new PacketStream(64 * 1024 * 1024);
     const head = packet(0, 0);
     new DataView(head.buffer).setInt32(0, 64 * 1024 * 1024);

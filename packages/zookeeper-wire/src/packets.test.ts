@@ -54,14 +54,14 @@ function typed({ packets }: Capture): Typed[] {
 describe.each(recorded)('packets of $server', ({ captures }) => {
   const all = captures.flatMap(typed);
 
-  test('there are such of every operation that a client can ask for', () => {
+  test('cover every operation that a client can send', () => {
     const asked = new Set(all.filter(({ from }) => from === 'client').map(({ type }) => type));
     const missing = Object.entries(OpCode).filter(([, number]) => !asked.has(number));
     // No client API sends a standalone check, the capture does not use SASL, and clients never send the others.
     expect(missing.map(([name]) => name).sort()).toEqual(['check', 'createSession', 'deleteContainer', 'error', 'sasl']);
   });
 
-  test('requests are read whole, and written again byte for byte', () => {
+  test('requests round-trip byte for byte', () => {
     for (const { from, bytes, type } of all) {
       if (from !== 'client' || type === 'connect') continue;
       const request = readRequest(new JuteReader(bytes));
@@ -70,7 +70,7 @@ describe.each(recorded)('packets of $server', ({ captures }) => {
     }
   });
 
-  test('what a server reads of a request without making objects is the same', () => {
+  test('RequestView agrees with readRequest', () => {
     const view = new RequestView();
     for (const { from, bytes, type } of all) {
       if (from !== 'client' || type === 'connect') continue;
@@ -92,7 +92,7 @@ describe.each(recorded)('packets of $server', ({ captures }) => {
     }
   });
 
-  test('answers are read whole, and written again byte for byte', () => {
+  test('replies round-trip byte for byte', () => {
     for (const { from, bytes, type } of all) {
       if (from !== 'server' || typeof type !== 'number') continue;
       const reader = new JuteReader(bytes);
@@ -103,7 +103,7 @@ describe.each(recorded)('packets of $server', ({ captures }) => {
     }
   });
 
-  test('events are read whole, and written again byte for byte', () => {
+  test('events round-trip byte for byte', () => {
     const events = all.filter(({ type }) => type === 'event');
     expect(events.length).toBeGreaterThan(5);
     for (const { bytes } of events) {
@@ -114,7 +114,7 @@ describe.each(recorded)('packets of $server', ({ captures }) => {
     }
   });
 
-  test('the first packets of both sides are read whole, and written again byte for byte', () => {
+  test('connect requests and responses round-trip byte for byte', () => {
     for (const { from, bytes, type } of all) {
       if (type !== 'connect') continue;
       const reader = new JuteReader(bytes);
@@ -131,7 +131,7 @@ describe.each(recorded)('packets of $server', ({ captures }) => {
     }
   });
 
-  test('a multi that failed has a header without an error, and its codes part by part', () => {
+  test('a failed multi has no error in its header and one error code per operation', () => {
     const failed = all.flatMap(({ from, bytes, type }) => {
       if (from !== 'server' || type !== OpCode.multi) return [];
       const reader = new JuteReader(bytes);
@@ -148,7 +148,7 @@ describe.each(recorded)('packets of $server', ({ captures }) => {
     ]);
   });
 
-  test('that a znode is a container, or has a time to live, no answer tells', () => {
+  test('replies do not reveal that a znode is a container or has a TTL', () => {
     const owners = all.flatMap(({ from, bytes, type }) => {
       if (from !== 'server' || (type !== OpCode.createContainer && type !== OpCode.createTtl)) return [];
       const reader = new JuteReader(bytes);
@@ -159,7 +159,7 @@ describe.each(recorded)('packets of $server', ({ captures }) => {
     expect(owners).toEqual([0, 0, 0]);
   });
 
-  test('packets that are cut off anywhere are refused, and none throws', () => {
+  test('packets truncated at any offset are rejected without throwing', () => {
     const view = new RequestView();
     for (const { from, bytes, type } of all) {
       if (from !== 'client' || type === 'connect' || type === OpCode.multi || type === OpCode.multiRead) continue;
@@ -174,7 +174,7 @@ describe.each(recorded)('packets of $server', ({ captures }) => {
   });
 });
 
-test('an event carries the zxid of its change since 3.9, which is what Grove does; before it carried none', () => {
+test('events carry the zxid of their change from ZooKeeper 3.9 on, as in Grove, but not before', () => {
   const zxids = recorded.map(({ captures }) =>
     captures.flatMap(typed).flatMap(({ bytes, type }) => (type === 'event' ? [readReplyHeader(new JuteReader(bytes)).zxid] : [])),
   );

@@ -7,14 +7,14 @@ const KNOWN_TO_ALL = [0, -1, -2, -3, -4, -5, -6, -7, -8, -100, -101, -102, -103,
 /** Codes returned only for operations that were added after those clients. */
 const KNOWN_TO_WHO_ASKS: readonly ErrorName[] = ['NEWCONFIGNOQUORUM', 'RECONFIGINPROGRESS', 'NOWATCHER', 'RECONFIGDISABLED'];
 
-test.each(Object.keys(ErrorCode) as ErrorName[])('%s is told in a code that every client knows', (name) => {
+test.each(Object.keys(ErrorCode) as ErrorName[])('%s maps to a code that every client knows', (name) => {
   const told = zooKeeperErrorOf(ErrorCode[name]);
   if (KNOWN_TO_WHO_ASKS.includes(name)) expect(told).toBe(ErrorCode[name]);
   else expect(KNOWN_TO_ALL).toContain(told);
   expect(told === 0).toBe(name === 'OK');
 });
 
-test('where quotas are enforced their refusal is told as it is, and nothing else differs', () => {
+test('enforcing quotas changes only the mapping of QUOTAEXCEEDED', () => {
   const different = (Object.keys(ErrorCode) as ErrorName[]).filter(
     (name) => zooKeeperErrorOf(ErrorCode[name], true) !== zooKeeperErrorOf(ErrorCode[name]),
   );
@@ -22,6 +22,6 @@ test('where quotas are enforced their refusal is told as it is, and nothing else
   expect(zooKeeperErrorOf(ErrorCode.QUOTAEXCEEDED, true)).toBe(-125);
 });
 
-test('a code of a later version is an error of the system', () => {
+test('an unknown code maps to SYSTEMERROR', () => {
   expect(zooKeeperErrorOf(-4711)).toBe(-1);
 });

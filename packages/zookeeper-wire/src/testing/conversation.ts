@@ -48,7 +48,7 @@ export class Conversation {
     writeConnectRequest(writer, { ...CONNECT, ...request });
     this.send(writer.take());
     return this.until((told) => told.what === 'connected').then((told) => {
-      if (told.what !== 'connected') throw new Error('closed before it was connected');
+      if (told.what !== 'connected') throw new Error('the connection closed before the handshake completed');
       return told.response;
     });
   }
@@ -105,7 +105,7 @@ export class Conversation {
   private packet(reader: JuteReader): void {
     if (!this.isConnected) {
       const response = readConnectResponse(reader);
-      if (response === null) throw new Error('the first packet is no answer to a connect request');
+      if (response === null) throw new Error('the first packet is not a connect response');
       this.isConnected = true;
       this.tell({ what: 'connected', response });
       return;
