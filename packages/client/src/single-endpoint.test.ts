@@ -1,6 +1,6 @@
 import { examine, listSessions, listTraffic, saveSnapshot, serverInfo, status, transferLeadership } from './index';
 
-// The dialler is stubbed, so no address in this file reaches the network.
+// The gRPC client is stubbed, so no address in this file reaches the network.
 jest.mock('@grpc/grpc-js', () => ({
   ...jest.requireActual<object>('@grpc/grpc-js'),
   Client: jest.fn((endpoint: string) => {

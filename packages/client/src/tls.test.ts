@@ -15,7 +15,7 @@ const openssl = (...args: string[]): void => {
   execFileSync('openssl', args, { cwd: folder, stdio: 'pipe' });
 };
 
-/** A certificate of its own authority, for a name; `ca` signs it where it is given. */
+/** Generates a certificate, signed by `ca` if given and self-signed otherwise. */
 function certificate(name: string, subject: string, ca?: string): void {
   const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-keyout', `${name}.key`];
   const signer = ca === undefined ? [] : ['-CA', `${ca}.pem`, '-CAkey', `${ca}.key`];

@@ -12,7 +12,7 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.forceShutdown();
 });
 
-/** A server that does with each Delete what the next handler says; the last one stays. */
+/** Starts a server that passes each Delete to the next handler, repeating the last one. */
 async function serve(handlers: Handler[], requestIds: string[]): Promise<string> {
   const server = new Server();
   servers.push(server);
@@ -69,13 +69,13 @@ test('S45 the error of the write itself is the outcome, at once', async () => {
 });
 
 test('S45 without an outcome in time it is unknown; where every attempt was refused, it was not done', async () => {
-  // The wait that is asked for ends behind the time there is: no further attempt is made, whose answer might come too late.
+  // The requested retry delay exceeds the timeout, so no further attempt is made.
   const options = { timeoutMs: 5_000 };
   const unknown = await serve([failing(status.UNKNOWN, 'OUTCOMEUNKNOWN', 10_000)], []);
   await expect(writeOnce([unknown], removal, options)).rejects.toMatchObject({ code: ErrorCode.OUTCOMEUNKNOWN });
   const lost = await serve([failing(status.UNAVAILABLE, 'CONNECTIONLOSS', 10_000)], []);
   await expect(writeOnce([lost], removal, options)).rejects.toMatchObject({ code: ErrorCode.OUTCOMEUNKNOWN });
-  // One attempt may have been done, whatever the next one says.
+  // The first attempt may have been applied, regardless of the second response.
   const refused = await serve([failing(status.UNKNOWN, 'OUTCOMEUNKNOWN'), failing(status.RESOURCE_EXHAUSTED, 'THROTTLEDOP', 10_000)], []);
   await expect(writeOnce([refused], removal, options)).rejects.toMatchObject({ code: ErrorCode.OUTCOMEUNKNOWN });
   const throttled = await serve([failing(status.RESOURCE_EXHAUSTED, 'THROTTLEDOP', 10_000)], []);

@@ -111,7 +111,7 @@ describe('a lost connection', () => {
       [0, 'getData'],
       [4, 'setData'],
     ]);
-    // Ids only grow, also for what is sent again.
+    // Request IDs keep increasing, even for resent requests.
     expect(Math.min(...second.requests.map(({ id }) => id))).toBeGreaterThan(Math.max(...first.requests.map(({ id }) => id)));
     for (const request of second.requests) second.answer(request, 50);
     second.flush();
@@ -143,7 +143,7 @@ describe('a lost connection', () => {
     }
     const before = transport.connections.length;
     clock.advance(10_000);
-    // What hangs without an answer is left too.
+    // An attempt that hangs is abandoned too.
     expect(transport.connections.length).toBeGreaterThan(before);
   });
 
@@ -250,7 +250,7 @@ describe('the end of a session', () => {
     clock.turn();
     transport.last.break();
     clock.advance(100);
-    // The replica passes the attach on and dies; the next one is quicker.
+    // The replica forwards the attach and crashes. The attach on the next replica is applied first.
     expect(transport.last.attach).not.toBeNull();
     transport.last.break();
     clock.advance(100);
@@ -301,11 +301,11 @@ describe('the age of the confirmation', () => {
     connect();
     for (let round = 0; round < 20; round++) {
       clock.advance(1_000);
-      // The report before this ping was a second ago.
+      // The last confirmation is one second old.
       if (transport.last.pings.length > 0) transport.last.pong(10, 1_000).flush();
     }
     expect(states).toEqual(['CONNECTED']);
-    // The replica answers, but has no leader that confirms.
+    // The replica responds, but has no leader to confirm the session.
     let age = 1_000;
     for (let round = 0; round < 8; round++) {
       age += 500;
@@ -559,7 +559,7 @@ describe('S66: a process that was stopped for longer than its session lives', ()
     submit(set('/a'), 'write');
     clock.turn();
     expect(last.requests.map(({ operation }) => operation.type)).toEqual(['getData']);
-    // The pong of the ping from before the stop is no news.
+    // The pong for a ping sent before the pause does not confirm the session.
     last.answer(last.requests[0], 11).pong(11, 0).flush();
     clock.turn();
     expect(last.requests).toHaveLength(1);
@@ -627,7 +627,7 @@ describe('a replica without a leader', () => {
     expect(first.requests.map(({ sequence }) => sequence)).toEqual([0, 0]);
     first.answer(first.requests[0], 10, undefined, ErrorCode.NOTREADONLY).answer(first.requests[1], 10).flush();
     expect(answers).toEqual([`write:${ErrorCode.NOTREADONLY}@10`, 'read:0@10']);
-    // A pong confirms nothing.
+    // A pong from a read-only replica does not confirm the session.
     clock.advance(1_100);
     first.pong(10, 0).flush();
     expect([core.state, core.id, states]).toEqual(['CONNECTED_READ_ONLY', 0, ['CONNECTED_READ_ONLY']]);
