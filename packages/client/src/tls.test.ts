@@ -49,7 +49,7 @@ const trusted = (): TlsOptions => ({
   serverName: 'replica.test',
 });
 
-test('session, unary calls and watch streams go over TLS', async () => {
+test('sessions, unary calls and watch streams use TLS', async () => {
   const tls = trusted();
   const client = await connect({ endpoints: [endpoint], tls });
   await client.create('/a', new Uint8Array(0));
@@ -63,7 +63,7 @@ test('session, unary calls and watch streams go over TLS', async () => {
   await alone.return();
 });
 
-test('an endpoint that is an address needs no name: the certificate is judged by the address', async () => {
+test('verifies the certificate against the IP address if there is no serverName', async () => {
   const { serverName: _left, ...tls } = trusted();
   expect(await serverInfo(endpoint, { tls })).toMatchObject({ version: 'fake' });
 });
@@ -73,13 +73,13 @@ test.each<[string, () => TlsOptions | null]>([
   ['a replica of a foreign authority', () => ({ ...trusted(), ca: made('stranger.pem') })],
   ['a replica of another name', () => ({ ...trusted(), serverName: 'other.test' })],
   ['no certificate of its own, where the replica asks for one', () => ({ ca: made('authority.pem'), serverName: 'replica.test' })],
-])('%s makes no session', async (_, options) => {
+])('%s fails to connect', async (_, options) => {
   const tls = options();
   const attempt = connect({ endpoints: [endpoint], connectTimeoutMs: 700, ...(tls !== null && { tls }) });
   await expect(attempt).rejects.toMatchObject({ code: ErrorCode.CONNECTIONLOSS });
 });
 
-test('a certificate without its key is refused at once', async () => {
+test('rejects a certificate without a key', async () => {
   await expect(connect({ endpoints: [endpoint], tls: { cert: made('client.pem') } })).rejects.toThrow(TypeError);
 });
 
@@ -87,7 +87,7 @@ test.each([
   ['127.0.0.1:7410', '127.0.0.1'],
   ['[fd00::7]:7410', 'fd00::7'],
   ['[::ffff:10.0.0.1]:7410', '::ffff:10.0.0.1'],
-])('for %s no address is sent as a name, and the certificate is judged by it all the same', (address, host) => {
+])('does not send %s as the SNI name, but verifies the certificate against it', (address, host) => {
   const made = tlsCredentials({});
   const name = sentName(address, made) ?? '';
   expect(isIP(name)).toBe(0);

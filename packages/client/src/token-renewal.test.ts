@@ -2,7 +2,7 @@ import { renewToken } from './token-renewal';
 
 afterEach(() => jest.useRealTimers());
 
-test('a call of the token function that hangs does not end the renewal', async () => {
+test('keeps renewing after a call of the token function hangs', async () => {
   jest.useFakeTimers();
   const tokenUntil = (ms: number): string => `.${Buffer.from(JSON.stringify({ exp: (Date.now() + ms) / 1000 })).toString('base64url')}.`;
   const next = tokenUntil(600_000);

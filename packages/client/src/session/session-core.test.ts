@@ -31,7 +31,7 @@ const set = (path: string): Operation => ({ type: 'setData', path, data: Uint8Ar
 const read = (path: string): Operation => ({ type: 'getData', path, watch: false });
 
 describe('frames', () => {
-  test('everything submitted in one turn goes out in one frame, in order, writes with sequence numbers', () => {
+  test('batches the requests of one event loop iteration into one ordered frame and numbers the writes', () => {
     const { transport, clock, submit, connect, answers } = setUp();
     submit(set('/early'), 'early');
     connect();
@@ -53,7 +53,7 @@ describe('frames', () => {
     expect(answers).toEqual(['early:0@20', 'a:0@21', 'b:0@22', 'c:0@23']);
   });
 
-  test('the next frame tells the highest sequence whose answer has arrived', () => {
+  test('acknowledges the highest completed sequence number in the next frame', () => {
     const { transport, clock, submit, connect } = setUp();
     connect();
     submit(set('/a'), 'a');
@@ -65,7 +65,7 @@ describe('frames', () => {
     expect(transport.last.acknowledged).toBe(1);
   });
 
-  test('no more than the bound are in flight; the rest follows the answers', () => {
+  test('queues requests beyond maxInFlight until responses arrive', () => {
     const { transport, clock, submit, connect } = setUp({ maxInFlight: 2 });
     connect();
     for (const label of ['a', 'b', 'c']) submit(set(`/${label}`), label);
@@ -76,7 +76,7 @@ describe('frames', () => {
     expect(transport.last.requests).toHaveLength(3);
   });
 
-  test('a request that no server would take fails alone and uses no sequence number', () => {
+  test('fails an oversized request locally without consuming a sequence number', () => {
     const { transport, clock, submit, connect, answers } = setUp();
     connect();
     submit({ type: 'setData', path: '/a', data: new Uint8Array(5 * 1024 * 1024), version: null }, 'large');
@@ -88,7 +88,7 @@ describe('frames', () => {
 });
 
 describe('a lost connection', () => {
-  test('S45 is replaced at once by another endpoint, with the last zxid seen, and everything unanswered is sent again in order', () => {
+  test('S45 fails over immediately with the last seen zxid and resends outstanding requests in order', () => {
     const { transport, clock, submit, connect, answers, states } = setUp();
     connect();
     for (const label of ['a', 'b', 'c']) submit(set(`/${label}`), label);
@@ -119,7 +119,7 @@ describe('a lost connection', () => {
     expect(states).toEqual(['CONNECTED', 'CONNECTING', 'CONNECTED']);
   });
 
-  test('answers that an abandoned connection still brings are not heard', () => {
+  test('ignores late responses from an abandoned connection', () => {
     const { transport, clock, submit, connect, answers } = setUp();
     connect();
     submit(set('/a'), 'a');
@@ -131,7 +131,7 @@ describe('a lost connection', () => {
     expect(answers).toEqual([]);
   });
 
-  test('after a round of failures the next is tried ever later, up to the bound', () => {
+  test('backs off exponentially, up to the limit, after each round of failures', () => {
     const { transport, clock, connect } = setUp();
     connect();
     for (let attempt = 0; attempt < 60; attempt++) {
@@ -147,7 +147,7 @@ describe('a lost connection', () => {
     expect(transport.connections.length).toBeGreaterThan(before);
   });
 
-  test('a replica that owes answers and stays silent is left for another', () => {
+  test('fails over from a replica that stops responding to outstanding requests', () => {
     const { transport, clock, submit, connect } = setUp();
     connect();
     submit(set('/a'), 'a');
@@ -159,7 +159,7 @@ describe('a lost connection', () => {
     expect(transport.connections[1]?.endpoint).toBe('b:2');
   });
 
-  test('a frame that is none, an answer to something else and a gap in the writes end the connection, not the session', () => {
+  test('reconnects and keeps the session after a malformed frame, an unexpected response or a sequence gap', () => {
     for (const fault of ['garbage', 'wrong answer', 'gap'] as const) {
       const { transport, clock, submit, connect, answers } = setUp();
       connect();
@@ -180,8 +180,8 @@ describe('a lost connection', () => {
   });
 });
 
-describe('the end of a session', () => {
-  test('S45 writes that were on the way end as OUTCOMEUNKNOWN, all else as SESSIONEXPIRED', () => {
+describe('session termination', () => {
+  test('S45 fails in-flight writes with OUTCOMEUNKNOWN and other requests with SESSIONEXPIRED', () => {
     const { transport, clock, submit, connect, answers, states } = setUp();
     connect();
     submit(set('/sent'), 'sent');
@@ -204,7 +204,7 @@ describe('the end of a session', () => {
     expect(transport.connections).toHaveLength(2);
   });
 
-  test('close is answered after everything before it', () => {
+  test('close completes after all earlier requests', () => {
     const { transport, clock, core, submit, connect, answers, states } = setUp();
     connect();
     submit(set('/a'), 'a');
@@ -221,7 +221,7 @@ describe('the end of a session', () => {
     expect(last.isClosed).toBe(true);
   });
 
-  test('a close that took effect before the connection broke is a close', () => {
+  test('close succeeds if it was applied before the connection was lost', () => {
     const { transport, clock, core, connect, answers } = setUp();
     connect();
     core.close((code) => answers.push(`close:${code}`));
@@ -233,7 +233,7 @@ describe('the end of a session', () => {
     expect(core.state).toBe('CLOSED');
   });
 
-  test('another owner of the session ends it here', () => {
+  test('closes the client when another connection takes over the session', () => {
     const { transport, clock, submit, connect, core, answers } = setUp();
     connect();
     submit(read('/a'), 'a');
@@ -243,7 +243,7 @@ describe('the end of a session', () => {
     expect(core.state).toBe('CLOSED');
   });
 
-  test('an own attach that a dying replica had passed on, applied late, does not take the session away; another one does', () => {
+  test('reattaches after its own delayed attach moves the session, but yields to another client', () => {
     const { transport, clock, submit, core, answers, connect } = setUp();
     connect();
     submit(set('/a'), 'a');
@@ -267,7 +267,7 @@ describe('the end of a session', () => {
     expect(core.state).toBe('CLOSED');
   });
 
-  test('where no replica can be used for long enough the client gives up and says why', () => {
+  test('closes with the last error if no replica is available for giveUpAfterMs', () => {
     const { transport, clock, submit, core, answers } = setUp({ giveUpAfterMs: 5_000 });
     submit(set('/a'), 'a');
     for (let attempt = 0; attempt < 40 && core.ending === null; attempt++) {
@@ -295,8 +295,8 @@ describe('the end of a session', () => {
   });
 });
 
-describe('the age of the confirmation', () => {
-  test('a client that is confirmed stays CONNECTED, one that is not is SUSPENDED at two thirds of the timeout', () => {
+describe('session confirmation', () => {
+  test('stays CONNECTED while confirmed and becomes SUSPENDED after two thirds of the timeout', () => {
     const { transport, clock, connect, states, core } = setUp();
     connect();
     for (let round = 0; round < 20; round++) {
@@ -319,7 +319,7 @@ describe('the age of the confirmation', () => {
     expect(core.state).toBe('CONNECTED');
   });
 
-  test('a client cut off from all replicas is SUSPENDED before the server can have given its locks away', () => {
+  test('a partitioned client becomes SUSPENDED before the server can release its locks', () => {
     const { transport, clock, connect, core } = setUp();
     connect();
     transport.last.break();
@@ -351,7 +351,7 @@ describe('watches', () => {
     return { ...all, events, listener };
   }
 
-  test('one-shot ones fire once, the others always, recursive ones for what is below', () => {
+  test('one-shot watches fire once, persistent watches repeatedly, and recursive watches for descendants', () => {
     const { core, transport, events, listener } = watching();
     core.watches.addOneShot('data', '/a', listener('data'));
     core.watches.addOneShot('child', '/a', listener('child'));
@@ -374,7 +374,7 @@ describe('watches', () => {
     expect(core.lastZxidSeen).toBe(24);
   });
 
-  test('are set again from the last zxid seen before anything else is sent; what is told for two of them at once is told once', () => {
+  test('restores watches from the last seen zxid before other requests and deduplicates replayed events', () => {
     const { core, transport, clock, events, listener, submit } = watching();
     core.watches.addOneShot('data', '/a', listener('data'));
     core.watches.addPersistent('/a', false, { onEvent: listener('persistent'), onLost: () => {} });
@@ -412,7 +412,7 @@ describe('watches', () => {
     expect(events).toEqual(['data dataChanged /a 41', 'persistent dataChanged /a 41', 'recursive dataChanged /a 41']);
   });
 
-  test('P7: in the middle of a zxid they are set again behind the last event, and behind the zxid once it is closed', () => {
+  test('P7: resumes from the last event within a partly delivered zxid, and from the zxid once it is complete', () => {
     const { core, transport, clock, events, listener } = watching();
     core.watches.addPersistent('/', true, { onEvent: listener('recursive'), onLost: () => {} });
     const again = (): unknown => {
@@ -438,7 +438,7 @@ describe('watches', () => {
     expect(events).toEqual(['/a 30', '/b 30', '/c 61', '/d 61'].map((event) => `recursive deleted ${event}`));
   });
 
-  test('those with options are set again with what all of a path ask for, and told what they asked for', () => {
+  test('restores the merged options of a path and delivers only the requested event types to each listener', () => {
     const { core, transport, clock, events, listener } = watching();
     const lost = { onLost: () => {} };
     core.watches.addPersistent('/a', false, { ...lost, options: { types: ['deleted'] }, onEvent: listener('deleted') });
@@ -458,7 +458,7 @@ describe('watches', () => {
     expect(events).toEqual(['deleted deleted /a 61', 'created created /a 62']);
   });
 
-  test('those whose history is gone are lost aloud, the one-shot ones live on', () => {
+  test('reports persistent watches as lost after compaction and keeps one-shot watches', () => {
     const { core, transport, clock, events, listener } = watching();
     core.watches.addOneShot('data', '/a', listener('data'));
     core.watches.addPersistent('/', true, { onEvent: listener('recursive'), onLost: (code) => events.push(`lost ${code}`) });
@@ -471,7 +471,7 @@ describe('watches', () => {
     expect(events).toEqual([`lost ${ErrorCode.COMPACTED}`, 'data dataChanged /a 61']);
   });
 
-  test('a second loss before they were set again asks from the same zxid, and tells nothing twice', () => {
+  test('restarts an interrupted replay from the same zxid without duplicate events', () => {
     const { core, transport, clock, listener, events } = watching();
     core.watches.addPersistent('/', true, { onEvent: listener('recursive'), onLost: () => {} });
     transport.last.event(3, '/z', 30).flush();
@@ -490,7 +490,7 @@ describe('watches', () => {
     expect(events).toEqual([30, 40, 50, 71].map((zxid) => `recursive dataChanged /z ${zxid}`));
   });
 
-  test('P7: two changes of one zxid that look alike are told twice, also where a try broke off between them', () => {
+  test('P7: delivers two identical events of one zxid, even if the replay is interrupted between them', () => {
     const { core, transport, clock, listener, events } = watching();
     core.watches.addPersistent('/', true, { onEvent: listener('recursive'), onLost: () => {} });
     core.watches.addPersistent('/z', false, { onEvent: listener('exact'), onLost: () => {} });
@@ -509,7 +509,7 @@ describe('watches', () => {
     expect(events).toEqual(expected);
   });
 
-  test('a listener that throws keeps nothing from the others, and what it threw comes up', () => {
+  test('a throwing listener does not affect other listeners, and its error is rethrown', () => {
     const { core, transport, clock, events, listener } = watching();
     core.watches.addOneShot('data', '/a', () => {
       throw new Error('from a listener');
@@ -521,7 +521,7 @@ describe('watches', () => {
   });
 });
 
-describe('S66: a process that was stopped for longer than its session lives', () => {
+describe('S66: a process paused for longer than its session timeout', () => {
   function stopped() {
     const all = setUp();
     all.connect();
@@ -531,13 +531,13 @@ describe('S66: a process that was stopped for longer than its session lives', ()
     return all;
   }
 
-  test('sees that it must stop when it looks, before any timer has run, and its listeners are told then', () => {
+  test('reads SUSPENDED and notifies listeners before any timer has fired', () => {
     const { core, states } = stopped();
     expect(core.state).toBe('SUSPENDED');
     expect(states).toEqual(['CONNECTED', 'SUSPENDED']);
   });
 
-  test('is told so before it gets answers that had come before the stop; they confirm nothing', () => {
+  test('becomes SUSPENDED before delivering responses buffered during the pause', () => {
     const all = setUp();
     all.connect();
     all.submit(read('/a'), 'read');
@@ -552,7 +552,7 @@ describe('S66: a process that was stopped for longer than its session lives', ()
     expect(all.core.state).toBe('SUSPENDED');
   });
 
-  test('sends no write before it knows that the session lives; one that is over has not done it', () => {
+  test('holds back writes until the session is confirmed, so they are not applied if it has expired', () => {
     const { transport, clock, submit, answers, core } = stopped();
     const { last } = transport;
     submit(read('/b'), 'read');
@@ -569,7 +569,7 @@ describe('S66: a process that was stopped for longer than its session lives', ()
     expect(core.state).toBe('EXPIRED');
   });
 
-  test('goes on with its writes when the leader has confirmed the session', () => {
+  test('resumes writes after the leader confirms the session', () => {
     const { transport, clock, submit, core } = stopped();
     const { last } = transport;
     submit(set('/a'), 'write');
@@ -582,7 +582,7 @@ describe('S66: a process that was stopped for longer than its session lives', ()
     expect(last.requests.map(({ sequence }) => sequence)).toEqual([1]);
   });
 
-  test('asks again in a while where the leader itself has not heard of the session', () => {
+  test('pings again after a delay if the confirmation is still too old', () => {
     const { transport, clock, submit } = stopped();
     const { last } = transport;
     submit(set('/a'), 'write');
@@ -600,7 +600,7 @@ describe('S66: a process that was stopped for longer than its session lives', ()
   });
 });
 
-test('a listener that looks at the state, or closes, does not turn the order of changes round for the others', () => {
+test('keeps state changes in order if a listener reads the state or closes the client', () => {
   const { core, connect, clock, transport } = setUp();
   const seen: string[] = [];
   core.onState((state) => {
@@ -616,7 +616,7 @@ test('a listener that looks at the state, or closes, does not turn the order of 
 describe('a replica without a leader', () => {
   const readOnly = { readOnly: true, zxid: 10 };
 
-  test('is used for reads where the options allow it; writes are refused there and take no number', () => {
+  test('serves reads with allowReadOnly and rejects writes without consuming sequence numbers', () => {
     const { transport, clock, submit, states, answers, core } = setUp({ allowReadOnly: true });
     const first = transport.last;
     expect(first.allowsReadOnly).toBe(true);
@@ -642,7 +642,7 @@ describe('a replica without a leader', () => {
     expect(states).toEqual(['CONNECTED_READ_ONLY', 'CONNECTING', 'CONNECTED']);
   });
 
-  test('S45 does not get writes of which nobody knows whether they happened, nor what is behind them', () => {
+  test('S45 receives neither writes with an unknown outcome nor the requests after them', () => {
     const { transport, clock, submit, connect, answers } = setUp({ allowReadOnly: true });
     connect();
     submit(set('/a'), 'a');
@@ -665,7 +665,7 @@ describe('a replica without a leader', () => {
     expect(answers).toEqual(['a:0@11', 'read:0@12']);
   });
 
-  test('P4: is not used where it is older than what was read from the one before, without a session too', () => {
+  test('P4: is rejected if it is behind the last seen zxid, even without a session', () => {
     const { transport, clock, submit, answers, core } = setUp({ allowReadOnly: true });
     transport.last.started({ ...readOnly, sessionId: 0 }).flush();
     submit(read('/a'), 'read');
@@ -686,7 +686,7 @@ describe('a replica without a leader', () => {
     expect(answers).toEqual(['read:0@10', 'again:0@10']);
   });
 
-  test('is left after a while for one that may have a leader', () => {
+  test('is abandoned after a while in search of a replica with a leader', () => {
     const { transport, clock } = setUp({ allowReadOnly: true });
     transport.last.started(readOnly).flush();
     for (let passedMs = 0; passedMs < 2_000; passedMs += 100) {
@@ -699,7 +699,7 @@ describe('a replica without a leader', () => {
   });
 });
 
-test('a refused credential closes the session, and says so', () => {
+test('a rejected credential closes the client with AUTH_FAILED', () => {
   const { transport, clock, submit, connect, states, answers } = setUp();
   connect();
   submit(set('/a'), 'a');
