@@ -1,28 +1,31 @@
 /**
- * Bounds that the state machine itself keeps. They are constants, because what is refused must be refused by all replicas alike;
- * what an operator may set is checked where writes are admitted.
+ * Limits enforced by the state machine. They are constants because all replicas must reject the same entries. Configurable limits are
+ * checked at admission instead.
  */
 
-/** Times to live of TTL znodes are 1 to this, in milliseconds, as in ZooKeeper. */
+/** Maximum TTL in milliseconds, as in ZooKeeper. The minimum is 1. */
 export const TTL_MS_MAX = 2 ** 40 - 1;
-/** Missing parents that one create makes. */
+/** Maximum number of missing parents that one create may add. */
 export const CREATED_PARENTS_MAX = 100;
-/** Znodes that the subtree deletions of one entry remove, all together. */
+/** Maximum number of znodes that the subtree deletions of one entry may remove in total. */
 export const SUBTREE_DELETIONS_MAX = 10_000;
-/** Bytes that the reads of one multi answer together: they are kept until the client has acknowledged them. */
+/** Maximum total size of the read results in one multi. They are stored until the client acknowledges them. */
 export const MULTI_READ_BYTES_MAX = 1024 * 1024;
 /**
- * Bytes of answers that a session may have unacknowledged before further writes of it are refused. A session is one record of a
- * snapshot, which must fit into a message between replicas.
+ * Size of a session's unacknowledged responses above which its writes are rejected. A session is a single snapshot record, which must fit
+ * in one peer message.
  */
 export const STORED_ANSWER_BYTES_MAX = 8 * 1024 * 1024;
-/** The same of all sessions together, for the answers that are much larger than their requests: those of a multi that reads. */
+/**
+ * Size of all sessions' unacknowledged responses above which a multi with reads is rejected. Only such a response can be much larger than
+ * its request.
+ */
 export const ALL_STORED_ANSWER_BYTES_MAX = 512 * 1024 * 1024;
-/** Bytes of a page of children, unless its only child is larger. */
+/** Maximum size of a page of children. A page with a single child may be larger. */
 export const PAGE_BYTES_MAX = 512 * 1024;
-/** Children of a page, however many were asked for: a turn of some milliseconds. */
+/** Maximum number of children per page, whatever the request asks for. A full page takes a few milliseconds. */
 export const PAGE_CHILDREN_MAX = 10_000;
-/** No message to a client is above 3 MiB; the rest is room for the answer's and the frame's own fields. */
+/** Maximum size of a list result. Leaves room for the response and frame fields within the 3 MiB limit on client messages. */
 export const LIST_BYTES_MAX = 3 * 1024 * 1024 - 1024;
-/** A container that never had a child goes after so long. (ZooKeeper keeps it, unless told otherwise.) */
+/** A container that never had a child is deleted after this time. ZooKeeper keeps it by default. */
 export const UNUSED_CONTAINER_MS_MAX = 600_000;

@@ -55,11 +55,11 @@ const ZXID_MAX = Number.MAX_SAFE_INTEGER;
 const INT32_MAX = 0x7fffffff;
 
 /**
- * The replicated state machine: znodes, sessions, stored answers, origins, history. The same entries in the same order give the
- * same state, answers and digest on every replica.
+ * The replicated state machine: znodes, sessions, stored responses, origins and history. The same entries in the same order produce the
+ * same state, responses and digest on every replica.
  *
- * The order of checks for an entry: origin (each once, in order) → session alive → generation → sequence number → the
- * operation's own. What an earlier check refuses, no later one sees.
+ * An entry is checked in this order, stopping at the first failure: origin (exactly once and in order), session existence, generation,
+ * sequence number, then the operation's own checks.
  */
 export class Tree implements TreeApi {
   readonly callers: CallerViews;
@@ -75,7 +75,7 @@ export class Tree implements TreeApi {
   private readonly reader: Reader;
   private readonly reaper: ZnodeReaper;
   private readonly compaction: Compaction;
-  /** The answer of the write at hand is kept until its session acknowledges it. */
+  /** True if the current write's response is stored until its session acknowledges it. */
   private keepsAnswer = false;
   private readonly operationHash: OperationHash = { low: 0, high: 0 };
   private readonly multis: MultiExecutor;
@@ -83,7 +83,7 @@ export class Tree implements TreeApi {
   private snapshotsBegun = 0;
   private pathBytes = new Uint8Array(1024);
 
-  /** `state`: a loaded one; without it the state of index 0. */
+  /** `state` is a state loaded from a snapshot. The default is the initial state at zxid 0. */
   constructor(
     private readonly options: TreeOptions,
     state = new TreeState(options),
@@ -276,7 +276,7 @@ export class Tree implements TreeApi {
     return memoryOf(this.state, this.commands.values?.ring.heldBytes ?? 0);
   }
 
-  /** 0 where there is none, or the path is not valid. */
+  /** Returns the row of a path, or 0 if it is missing or invalid. */
   private rowOf(path: string): number {
     const length = this.encodePath(path);
     if (!this.commands.isValidPath(this.pathBytes, 0, length, false)) {
@@ -286,7 +286,7 @@ export class Tree implements TreeApi {
   }
 
   isValidPath(path: string): boolean {
-    // Encoding may replace `pathBytes`.
+    // Encode first, because that may reallocate `pathBytes`.
     const length = this.encodePath(path);
     return this.commands.isValidPath(this.pathBytes, 0, length, false);
   }
@@ -295,7 +295,7 @@ export class Tree implements TreeApi {
     return this.state.digest();
   }
 
-  /** The digest from nothing but the state itself: slow, for tests. Throws where links or cached hashes contradict it. */
+  /** Recomputes the digest from scratch, and throws if links or cached hashes are inconsistent. Slow, and intended for tests. */
   recomputeDigest(): string {
     return recomputeDigest(this.state);
   }
@@ -367,7 +367,7 @@ export class Tree implements TreeApi {
     this.state.appliedZxid = zxid;
   }
 
-  /** Returns the timestamp of an entry. Log time never goes back, whatever a leader sends. */
+  /** Returns the timestamp of an entry. Log time never decreases, whatever a leader sends. */
   private advanceTime(logTimeMs: number): number {
     const timeMs = logTimeMs + this.clockOffsetMs;
     if (timeMs > this.state.timeMs) {
@@ -389,7 +389,7 @@ export class Tree implements TreeApi {
           this.applyWrite(zxid, entry, outcome);
         }
         if (outcome.repeated && outcome.code === ErrorCode.OK && this.callers.readsHidden(entry)) {
-          // Not NOAUTH, which says that nothing was done.
+          // NOAUTH would wrongly imply that the write was not applied.
           this.refuse(zxid, ErrorCode.OUTCOMEUNKNOWN, outcome, 'it was done, but its answer holds what the caller may no longer read');
         }
         return;
@@ -418,8 +418,8 @@ export class Tree implements TreeApi {
   }
 
   /**
-   * A write with a request id: the first one's answer, whatever it was, where the id is known. Before anything that looks at sessions: a
-   * close that is sent again has succeeded. The same id for another operation, in another session or by another caller is BADARGUMENTS.
+   * Applies a write with a request ID idempotently: a known ID gets the original response. The ID is checked before the session, so a
+   * retried close succeeds. Reusing an ID for another operation, session or caller returns BADARGUMENTS.
    */
   private applyOnce(zxid: number, entry: EntryView, outcome: Outcome): void {
     const { requestIds } = this.state;
@@ -432,7 +432,7 @@ export class Tree implements TreeApi {
     requestIds.hashOperation(entry.sessionId, entry.caller, buffer, entry.operationStart, entry.operationEnd, hash);
     if (!requestIds.find(requestId)) {
       this.applyWrite(zxid, entry, outcome);
-      // Where it has a sequence number too and is a repeat by that, the answer is the session's and not in the encoder.
+      // If the write was a duplicate by sequence number, its response is stored in the session and is not in the encoder.
       if (!outcome.repeated) {
         requestIds.append(this.state.timeMs - this.clockOffsetMs, requestId, hash, outcome.code, this.encoder.words, outcome.answer.length);
       }
@@ -502,7 +502,7 @@ export class Tree implements TreeApi {
     }
   }
 
-  /** A session's operation, or the identities that one of its credentials proved. */
+  /** Executes a session's operation or authentication entry. */
   private perform(zxid: number, entry: EntryView, session: Session, outcome: Outcome): void {
     if (entry.kind !== EntryKind.sessionAuth) {
       this.execute(zxid, entry, session, outcome);
@@ -516,7 +516,7 @@ export class Tree implements TreeApi {
     outcome.answer = this.encoder.view();
   }
 
-  /** Forgets answers that the client has. */
+  /** Discards the stored responses that the client has acknowledged. */
   private acknowledge(session: Session, sequence: number): void {
     const upTo = sequence < session.lastSequence ? sequence : session.lastSequence;
     if (upTo >= session.answers.firstSequence) {
@@ -603,7 +603,7 @@ export class Tree implements TreeApi {
     return ErrorCode.OK;
   }
 
-  /** The path's bytes are then in `pathBytes`. */
+  /** Encodes the path into `pathBytes` and returns its length. */
   private encodePath(path: string): number {
     if (this.pathBytes.length < path.length * 3) {
       this.pathBytes = new Uint8Array(path.length * 6);

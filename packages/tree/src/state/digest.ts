@@ -1,20 +1,20 @@
 import { finalMix } from '../memory/final-mix';
 
 /**
- * The digest of the replicated state: a sum of hashes, one for each item of the state (a znode, a session, a stored
- * answer). A sum does not depend on the order of its items and an item can be taken out again, so every write updates it
- * at the cost of the items that it changes. 64 bits as two lanes of 32, because JavaScript multiplies 32 bits exactly.
+ * The digest of the replicated state is the sum of the hashes of its items (znodes, sessions, stored responses). A sum is independent of
+ * order and allows an item to be subtracted, so a write rehashes only the items that it changes. The 64 bits are two 32-bit lanes, because
+ * JavaScript multiplies 32-bit integers exactly.
  *
- * It finds errors, not enemies: whoever can choose the content of a replica's memory can forge it.
+ * The digest detects accidental divergence. It is not cryptographic and can be forged.
  */
 
-// Taken out once: in a sandbox of its own, as a test runner makes, each look-up of a global costs more than the call.
+// Cached because global lookups are slow in Jest's sandbox.
 const { imul } = Math;
 
 const LOW_FACTOR = 0x9e3779b1 | 0;
 const HIGH_FACTOR = 0x85ebca77 | 0;
 
-/** What an item is: two items of different types never hash alike for having equal words. */
+/** A hash seed per item type, so that items of different types with equal words hash differently. */
 export const ItemSeed = {
   znode: 0x1b873593,
   data: 0x2545f491,
@@ -36,7 +36,7 @@ const nextHigh = (high: number, word: number): number => {
   return mixed ^ (mixed >>> 13);
 };
 
-/** Hashes one item: `begin`, words in a fixed order, `finish`; then `low` and `high` are the lanes. Reused. */
+/** A reusable hasher for one item. Call `begin`, add words in a fixed order, call `finish`, then read `low` and `high`. */
 export class ItemHasher {
   low = 0;
   high = 0;
@@ -51,7 +51,7 @@ export class ItemHasher {
     this.high = nextHigh(this.high, word);
   }
 
-  /** A safe integer. */
+  /** Hashes a safe integer. */
   number(value: number): void {
     this.word(value | 0);
     this.word((value / 0x100000000) | 0);
@@ -61,7 +61,7 @@ export class ItemHasher {
     let low = this.low | 0;
     let high = this.high | 0;
     let i = start;
-    // V8 checks the array and the stack once in each round.
+    // Unrolled, because V8 checks the array and the stack on every iteration.
     for (; i < end - 3; i += 4) {
       const a = source[i] ?? 0;
       const b = source[i + 1] ?? 0;
@@ -79,10 +79,7 @@ export class ItemHasher {
     this.high = high;
   }
 
-  /**
-   * Bytes that begin at a word of `source` (word index `start`), little-endian; those of the last word beyond
-   * `byteLength` do not count.
-   */
+  /** Hashes `byteLength` bytes that start at word index `start`, little-endian. Padding in the last word is ignored. */
   bytes(source: Int32Array, start: number, byteLength: number): void {
     const whole = byteLength >>> 2;
     this.words(source, start, start + whole);
@@ -100,7 +97,7 @@ export class ItemHasher {
   }
 }
 
-/** A sum of item hashes, lane by lane, modulo 2^32. */
+/** A sum of item hashes, modulo 2^32 in each lane. */
 export class DigestSum {
   low = 0;
   high = 0;
@@ -116,7 +113,7 @@ export class DigestSum {
   }
 }
 
-/** 16 hexadecimal digits. */
+/** Formats a digest as 16 hexadecimal digits. */
 export function digestText(low: number, high: number): string {
   return (high >>> 0).toString(16).padStart(8, '0') + (low >>> 0).toString(16).padStart(8, '0');
 }

@@ -2,27 +2,27 @@ import { contains, parseBlock, type AddressBlock } from './address-block';
 import { decodeLogin, isLogin } from './login';
 
 /**
- * Identities as `scheme:id`, and when one in an access control list stands for a caller's: as in ZooKeeper's authentication providers, with
- * addresses of IPv6 beside those of IPv4.
+ * Parses `scheme:id` identities and matches ACL entries against a caller's identities. Follows ZooKeeper's authentication providers, and
+ * supports both IPv4 and IPv6.
  */
 
-/** The most bytes of one identity, `scheme:id`; and the most identities of one session. */
+/** Maximum size of one `scheme:id` identity, and maximum number of identities per session. */
 export const IDENTITY_BYTES_MAX = 1024;
 export const IDENTITIES_MAX = 64;
 
-/** Passes every check of rights. */
+/** An identity with this scheme passes every permission check. */
 export const SUPER_SCHEME = 'super';
 export const ANYONE = 'world:anyone';
 
-/** An identity that a list can grant rights to. */
+/** An identity to which an ACL can grant permissions. */
 export interface AclIdentity {
   /** `scheme:id`. */
   readonly identity: string;
-  /** For the scheme ip. */
+  /** The CIDR block of an `ip` identity. */
   readonly block: AddressBlock | null;
 }
 
-/** `world:anyone`, or of the schemes digest, ip and x509; null where the id is not of the scheme's form. `auth` is none: it is expanded before. */
+/** Parses `world:anyone` or a digest, ip or x509 identity. Returns null if it is malformed. `auth` must be expanded beforehand. */
 export function parseIdentity(identity: string): AclIdentity | null {
   const colon = identity.indexOf(':');
   const id = identity.slice(colon + 1);
@@ -42,15 +42,15 @@ export function parseIdentity(identity: string): AclIdentity | null {
   }
 }
 
-/** The schemes that came with the access policy. */
+/** Schemes that require the access policy feature. */
 const POLICY_IDENTITY = /^(?:user:|sasl:|role:|oidc:|group:|k8s:|spiffe:\/\/)./s;
 
-/** As `parseIdentity`, with the schemes that came with the access policy. */
+/** Like `parseIdentity`, but also accepts the access policy schemes. */
 export function parseAnyIdentity(identity: string): AclIdentity | null {
   return POLICY_IDENTITY.test(identity) ? { identity, block: null } : parseIdentity(identity);
 }
 
-/** The identities of one caller, parsed once: it is asked about many entries of lists. */
+/** A caller's identities, parsed once for matching against many ACL entries. */
 export class IdentitySet {
   private readonly names: ReadonlySet<string>;
   private readonly addresses: readonly AddressBlock[];
@@ -60,7 +60,7 @@ export class IdentitySet {
     this.addresses = identities.flatMap((identity) => (identity.startsWith('ip:') ? (parseBlock(identity.slice(3)) ?? []) : []));
   }
 
-  /** Whether one of them is the one that a list names. */
+  /** Returns true if any of the caller's identities matches the ACL identity. */
   matches({ identity, block }: AclIdentity): boolean {
     if (block === null) return this.names.has(identity);
     for (const address of this.addresses) if (contains(block, address)) return true;
@@ -73,8 +73,8 @@ export function isSuper(identity: string): boolean {
 }
 
 /**
- * What `auth` in a list stands for: the names that a caller has proved, which an address or a group is not. A certificate counts by its
- * subject, as in ZooKeeper, and by its SPIFFE id where it has none.
+ * Returns the caller's authenticated names, to which `auth` in an ACL expands. Addresses and groups are excluded. A certificate is named by
+ * its subject, as in ZooKeeper, or by its SPIFFE ID if it has no subject.
  */
 export function provedNames(identities: readonly string[]): string[] {
   const names: string[] = [];
@@ -86,7 +86,7 @@ export function provedNames(identities: readonly string[]): string[] {
   return names;
 }
 
-/** `user:hash`, with one colon. */
+/** Returns true for `user:hash` with exactly one colon. */
 function isDigestId(id: string): boolean {
   const colon = id.indexOf(':');
   return colon > 0 && colon < id.length - 1 && !id.includes(':', colon + 1);

@@ -1,18 +1,18 @@
 /**
- * What a password or a token has proved. It is logged and stored as one text among the identities of a session or a call, so that its
- * identities lapse together: `login:EXPIRY`, the user's id and each identity, on lines of their own.
+ * The result of authenticating with a password or token. It is logged and stored as a single string among the identities of a session or
+ * call, so that its identities expire together. The string has one line each for `login:EXPIRY`, the user ID and every identity.
  */
 export interface Login {
-  /** `scheme:id`, without line ends. The first is the caller's own name. */
+  /** `scheme:id` strings without newlines. The first is the caller's own name. */
   readonly identities: readonly string[];
-  /** Of a token, in milliseconds since 1970; 0 for a password. Judged before an entry is logged, never by the tree. */
+  /** Token expiry in milliseconds since the Unix epoch, or 0 for a password. Checked before an entry is logged, never by the tree. */
   readonly expiresAtMs: number;
-  /** Of a password: the login counts while the policy has this user. Empty for a token. */
+  /** For a password login, the ID of the user. The login is valid while the policy contains that user. Empty for a token. */
   readonly userId: string;
 }
 
 const PREFIX = 'login:';
-/** Characters of one login: a token with some hundred groups. */
+/** Maximum length of an encoded login, in characters. Enough for a token with a few hundred groups. */
 export const LOGIN_LENGTH_MAX = 16_384;
 
 export function isLogin(identity: string): boolean {
@@ -32,7 +32,7 @@ function isToken(identity: string): boolean {
   return isLogin(identity) && !identity.startsWith(`${PREFIX}0\n`);
 }
 
-/** A session has one token: that among `newer` takes the place of the one it had. */
+/** Removes the token login from `identities` if `newer` contains one. A session has at most one token. */
 export function withoutReplaced(identities: readonly string[], newer: readonly string[]): readonly string[] {
   return newer.some(isToken) ? identities.filter((identity) => !isToken(identity)) : identities;
 }

@@ -2,16 +2,16 @@ import { ROW_BYTES } from '../memory/znode-columns';
 import type { TreeMemory } from '../types';
 import type { TreeState } from './tree-state';
 
-/** A session without answers to keep: objects, its secret, its places in maps here and among the sessions' timeouts. */
+/** Estimated size of a session without stored responses: its objects, its secret and its entries in the session and timeout maps. */
 const SESSION_BYTES = 1_000;
-/** Arrays of kept answers grow by doubling. */
+/** Arrays of stored responses grow by doubling. */
 const ANSWERS_FACTOR = 2;
-/** A request id: a key of a map beside its record. */
+/** Estimated overhead of a request ID's map entry. */
 const REQUEST_ID_BYTES = 150;
-/** A list beside its bytes, which lie among paths and data: a record, and its entries as objects for some. */
+/** Estimated overhead of an ACL beyond its bytes in the arena: its record and any decoded entries. */
 const ACL_BYTES = 100;
 
-/** `valueBytes`: of the values of changes. */
+/** Estimates the tree's memory usage. `valueBytes` is the size of the value ring. */
 export function memoryOf({ store, sessions, requestIds, history }: TreeState, valueBytes: number): TreeMemory {
   const { columns, arena, index, acls } = store;
   const besides =

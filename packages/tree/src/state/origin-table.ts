@@ -7,15 +7,16 @@ interface Position {
 }
 
 /**
- * How far each replica's forwards have been applied. A replica numbers the entries that it takes from its clients,
- * from 1 in each life (epoch) of its process; they take effect in that order, each once, whatever a change of leader
- * repeats or loses. One that is no member any more is kept: it may come back in the same life, and an old copy of what it sent may still be
- * on its way. Replicas have numbers from 1 to 9, so the table stays small.
+ * Tracks the last applied entry from each originating replica. A replica numbers the entries from its clients starting at 1 in each epoch
+ * (process lifetime). They are applied exactly once and in that order, even if a leader change duplicates or drops some.
+ *
+ * Removed members stay in the table, because they may return in the same epoch and old copies of their entries may still arrive. Replica
+ * IDs range from 1 to 9, so the table stays small.
  */
 export class OriginTable {
   private readonly positions = new Map<number, Position>();
 
-  /** Judges an entry, and where it is the origin's next, takes its number. Nothing changes otherwise. */
+  /** Classifies an entry. The origin's position advances only if the entry is the next one expected. */
   admit(origin: Origin): Disposition {
     if (origin.replica === 0) {
       return 'applied';
@@ -43,7 +44,7 @@ export class OriginTable {
     return position !== undefined && position.epoch === epoch ? position.number : 0;
   }
 
-  /** The epoch of the origin's last applied entry; 0 for none. */
+  /** Returns the epoch of the origin's last applied entry, or 0. */
   lastEpoch(replica: number): number {
     return this.positions.get(replica)?.epoch ?? 0;
   }
@@ -52,7 +53,7 @@ export class OriginTable {
     this.positions.set(replica, { epoch, number });
   }
 
-  /** By replica number, so that equal tables are visited alike. */
+  /** Visits origins in replica ID order, which is deterministic. */
   forEach(visit: (replica: number, epoch: number, number: number) => void): void {
     for (const [replica, { epoch, number }] of [...this.positions].sort(([a], [b]) => a - b)) {
       visit(replica, epoch, number);

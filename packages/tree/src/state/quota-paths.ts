@@ -1,12 +1,12 @@
 interface PathNode {
   isQuota: boolean;
-  /** By the next component of the path; only where some quota lies that way. */
+  /** Children by path component. A child exists only if it leads to a quota. */
   readonly below: Map<string, PathNode>;
 }
 
 /**
- * The paths of quotas, by component: whether one stands above or below another path is told by a walk along that path, however many
- * there are. An entry of the log may make thousands of them, each of which is asked about.
+ * A trie of quota paths. Checking for a quota above or below a path takes one walk along that path, regardless of the number of quotas.
+ * That matters because one log entry may create thousands of them.
  */
 export class QuotaPaths {
   private readonly top: PathNode = { isQuota: false, below: new Map() };
@@ -24,7 +24,7 @@ export class QuotaPaths {
     node.isQuota = true;
   }
 
-  /** Nothing where it is not there. */
+  /** Does nothing if the path has no quota. */
   remove(path: string): void {
     const components = componentsOf(path);
     const nodes = [this.top];
@@ -39,14 +39,14 @@ export class QuotaPaths {
     if (node !== undefined) {
       node.isQuota = false;
     }
-    // What leads nowhere any more goes.
+    // Prune nodes that no longer lead to a quota.
     for (let at = components.length - 1; at >= 0 && node !== undefined && !node.isQuota && node.below.size === 0; at -= 1) {
       node = nodes.pop();
       node?.below.delete(components[at] ?? '');
     }
   }
 
-  /** Whether one other than that on the path itself stands above or below it. */
+  /** Returns true if an ancestor or descendant of the path has a quota. */
   hasAboveOrBelow(path: string): boolean {
     let node = this.top;
     for (const component of componentsOf(path)) {

@@ -15,19 +15,19 @@ import {
 import type { UndoLog } from './undo-log';
 import type { RowFollower, ZnodeStore } from './znode-store';
 
-/** The most quotas there can be. */
+/** Maximum number of quotas. */
 export const QUOTAS_MAX = 10_000;
 
 const { imul } = Math;
 const SLASH = 0x2f;
 const HASH_BASIS = 0x811c9dc5 | 0;
 const HASH_FACTOR = 0x01000193;
-/** As in tree-state, which needs this file. */
+/** Duplicated from tree-state.ts, which imports this file. */
 const ROOT_ROW = 1;
 const SERVERS_OWN_ROW = 2;
 const SERVERS_OWN = utf8Bytes('/zookeeper');
 
-/** Whose path, and its hash as the index of paths has it. */
+/** A path with its PathIndex hash. */
 interface IndexedPath {
   readonly bytes: Uint8Array;
   readonly hash: number;
@@ -41,23 +41,23 @@ export interface QuotaEntry {
 }
 
 /**
- * The limits of subtrees, as the znodes of quotas say them: there is an entry here for each limits znode and for nothing else. So it has
- * no content of its own, for digest or snapshot, and what is undone with a multi is undone here. None is above or below another one, so
- * that a znode counts for one quota at most. A quota belongs to its path: it stays when the znode there goes, as in ZooKeeper.
+ * Quota limits, with exactly one entry per limits znode. The table is derived from those znodes, so it is not part of the digest or
+ * snapshots, and it follows the rollback of a multi. Quotas do not nest, so a znode counts towards at most one. As in ZooKeeper, a quota
+ * remains when the znode at its path is deleted.
  *
- * Nothing is counted here: each row knows how many znodes and bytes of data are below it. So a quota is set in no time, however large its
- * subtree. What is used is written into the stats znodes when an entry of the log has been applied.
+ * Usage comes from the descendant counts in each row, so setting a quota does not scan its subtree. Usage is written to the stats znodes
+ * after each log entry.
  */
 export class QuotaTable implements RowFollower {
   private readonly byPath = new Map<string, QuotaEntry>();
-  /** By hash of the path; for `/` there is `root`. */
+  /** Quotas by path hash. The quota on `/` is in `root` instead. */
   private readonly byHash = new Map<number, QuotaEntry[]>();
   private root: QuotaEntry | null = null;
   private readonly paths = new QuotaPaths();
   private readonly scan = new PathScan();
-  /** Their stats znodes may not say what they use now. */
+  /** Quotas whose stats znodes may be stale. */
   private readonly unsettled = new Set<QuotaEntry>();
-  /** Hard limits do not refuse the entry that is being applied. */
+  /** If true, hard limits do not reject the current entry. */
   warnsOnly = false;
 
   constructor(private readonly store: ZnodeStore) {}
@@ -70,12 +70,12 @@ export class QuotaTable implements RowFollower {
     return this.byPath.get(path);
   }
 
-  /** By path, in the order of UTF-16 units. */
+  /** Returns all quotas, sorted by path in UTF-16 code unit order. */
   sorted(): readonly QuotaEntry[] {
     return [...this.byPath.values()].sort((a, b) => (a.path < b.path ? -1 : 1));
   }
 
-  /** Why there cannot be a quota on this path beside the others; empty where there can, or is. */
+  /** Returns the reason why a quota cannot be added on this path, or '' if it can be added or already exists. */
   faultOf(path: string): string {
     if (this.byPath.has(path)) {
       return '';
@@ -87,8 +87,8 @@ export class QuotaTable implements RowFollower {
   }
 
   /**
-   * Why the path [start, end) may not come into being, with its parents between `existingEnd` and `parentEnd`; empty where it may. A
-   * limits znode is made by itself alone: as the parent of another one it would be a quota above a quota.
+   * Returns the reason why the path [start, end) cannot be created along with its missing parents between `existingEnd` and `parentEnd`, or
+   * '' if it can. A limits znode cannot be created implicitly as a parent, because that could nest quotas.
    */
   creationFault(path: Uint8Array, start: number, end: number, parentEnd: number, existingEnd: number): string {
     for (let at = existingEnd + 1; at <= parentEnd; at += 1) {
@@ -127,7 +127,7 @@ export class QuotaTable implements RowFollower {
     }
   }
 
-  /** The znodes that a quota has, its root included. */
+  /** Returns the number of znodes in the quota's subtree, including its root. */
   countOf(entry: QuotaEntry): number {
     const row = this.rowOf(entry.root);
     const { columns } = this.store;
@@ -135,7 +135,7 @@ export class QuotaTable implements RowFollower {
     return row === ROOT_ROW ? count - 1 - columns.get(SERVERS_OWN_ROW, Field.descendants) : count;
   }
 
-  /** Their bytes of data. */
+  /** Returns the total data size of the quota's subtree. */
   bytesOf(entry: QuotaEntry): number {
     const row = this.rowOf(entry.root);
     const bytes = row === 0 ? 0 : this.bytesFrom(row);
@@ -143,8 +143,8 @@ export class QuotaTable implements RowFollower {
   }
 
   /**
-   * Whether the path may come into being: [start, end) of `path`, of which the last `nodes` components are new, the last one with
-   * `dataBytes` of data. False: QUOTAEXCEEDED.
+   * Returns false if creating path[start, end) would exceed a hard limit. The last `nodes` components are new, and the final one has
+   * `dataBytes` of data.
    */
   admitsCreation(path: Uint8Array, start: number, end: number, nodes: number, dataBytes: number): boolean {
     if (this.byPath.size === 0 || this.warnsOnly) {
@@ -165,7 +165,7 @@ export class QuotaTable implements RowFollower {
     );
   }
 
-  /** Whether the existing row's data may have this length; less than before always may. False: QUOTAEXCEEDED. */
+  /** Returns false if growing the row's data to `dataBytes` would exceed a hard limit. Shrinking is always allowed. */
   admitsData(row: number, dataBytes: number): boolean {
     if (this.byPath.size === 0 || this.warnsOnly) {
       return true;
@@ -175,7 +175,7 @@ export class QuotaTable implements RowFollower {
     return entry === null || entry.limits.bytesHard < 0 || this.bytesOf(entry) + more <= entry.limits.bytesHard;
   }
 
-  /** Of a loaded row. What is used was written where it was saved. */
+  /** Registers a row loaded from a snapshot. The stats znodes in a snapshot are already up to date. */
   restore(row: number): void {
     const znode = this.quotaZnodeIn(row);
     if (znode?.what === 'limits') {
@@ -184,7 +184,7 @@ export class QuotaTable implements RowFollower {
     }
   }
 
-  /** What is above a limit now. */
+  /** Returns the limits that are currently exceeded. */
   overruns(): readonly QuotaOverrun[] {
     const found: QuotaOverrun[] = [];
     for (const entry of this.byPath.values()) {
@@ -204,8 +204,8 @@ export class QuotaTable implements RowFollower {
   }
 
   /**
-   * Writes what is used into the stats znodes, where there are such: as in ZooKeeper no version and no time of theirs says so, and no watch.
-   * `undo`: amid a multi, which may fail.
+   * Writes the current usage to the existing stats znodes. As in ZooKeeper, this changes no version or timestamp and triggers no watch.
+   * Pass `undo` during a multi.
    */
   settle(undo: UndoLog | null = null): void {
     if (this.unsettled.size === 0) {
@@ -226,7 +226,7 @@ export class QuotaTable implements RowFollower {
     return statsText(this.countOf(entry), this.bytesOf(entry));
   }
 
-  /** Throws where the table or a stats znode is not what the limits znodes among these rows and the tree say. For audits. */
+  /** Throws if the table or a stats znode is inconsistent with the limits znodes among `rows` or with the tree. Used by audits. */
   audit(rows: Iterable<number>): void {
     let found = 0;
     for (const row of rows) {
@@ -323,7 +323,7 @@ export class QuotaTable implements RowFollower {
     return this.covering(arena.bytesOf(pathRef), start, start + columns.get(row, Field.pathLength));
   }
 
-  /** The quota on the path or above it. */
+  /** Returns the quota on the path or on one of its ancestors. */
   private covering(path: Uint8Array, start: number, end: number): QuotaEntry | null {
     if (this.root !== null) {
       return isServersOwn(path, start, end) ? null : this.root;
@@ -353,7 +353,7 @@ export class QuotaTable implements RowFollower {
     return this.store.index.find(bytes, 0, bytes.length, hash);
   }
 
-  /** Of data, in a row and below it. */
+  /** Returns the data size of a row and its descendants. */
   private bytesFrom(row: number): number {
     const { columns } = this.store;
     return columns.get(row, Field.dataLength) + columns.getNumber(row, NumberField.dataBelow);
@@ -362,7 +362,7 @@ export class QuotaTable implements RowFollower {
 
 const NO_BYTES = new Uint8Array(0);
 
-/** At or below /zookeeper. */
+/** Returns true for /zookeeper and its descendants. */
 function isServersOwn(path: Uint8Array, start: number, end: number): boolean {
   const length = SERVERS_OWN.length;
   return end - start >= length && standsAt(SERVERS_OWN, path, start) && (end - start === length || path[start + length] === SLASH);

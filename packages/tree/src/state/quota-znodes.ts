@@ -1,29 +1,29 @@
 import { readUtf8, utf8Bytes } from '../memory/utf8';
 
 /**
- * The znodes in which ZooKeeper keeps quotas, by its names and in its words: for /a the limits are the data of
- * /zookeeper/quota/a/zookeeper_limits, and …/zookeeper_stats says what is used. Those of `/` are right below /zookeeper/quota, where
- * ZooKeeper, which has no quota there, has none.
+ * Quota znodes, with ZooKeeper's names and data format. The limits for /a are the data of /zookeeper/quota/a/zookeeper_limits, and the
+ * usage is in zookeeper_stats next to it. The znodes for a quota on `/`, which ZooKeeper does not support, are directly under
+ * /zookeeper/quota.
  */
 
 export const QUOTA_ROOT = '/zookeeper/quota';
-/** The servers' own znodes: no quota is on them, and none counts them. */
+/** The system subtree. It cannot have a quota and counts towards none. */
 const SERVERS_OWN = '/zookeeper';
 const LIMITS_NAME = 'zookeeper_limits';
 const STATS_NAME = 'zookeeper_stats';
 const PREFIX = utf8Bytes(`${QUOTA_ROOT}/`);
-/** No shorter path is one of a quota's znodes. */
+/** Minimum path length of a quota znode. */
 export const QUOTA_ZNODE_PATH_BYTES_MIN = PREFIX.length + STATS_NAME.length;
 /**
- * None with a longer path is: it lies there as any other znode. Paths themselves have no bound, and each of the many components of one that is made
- * with its parents is looked at here.
+ * A longer path is treated as an ordinary znode. This bounds the work when a very long path is created with its parents, since each parent
+ * is checked.
  */
 export const QUOTA_ZNODE_PATH_BYTES_MAX = 4096;
-/** Whatever is longer says no limits. */
+/** Longer data in a limits znode sets no limits. */
 const LIMITS_BYTES_MAX = 1024;
 const SLASH = 0x2f;
 
-/** −1 for none. */
+/** A limit of -1 means unlimited. */
 export interface QuotaLimits {
   readonly countHard: number;
   readonly countSoft: number;
@@ -33,11 +33,11 @@ export interface QuotaLimits {
 
 export interface QuotaZnode {
   readonly what: 'limits' | 'stats';
-  /** The root of the subtree that the quota is on. */
+  /** The root of the subtree to which the quota applies. */
   readonly path: string;
 }
 
-/** Null for nearly all paths. */
+/** Parses the path of a limits or stats znode. Returns null for any other path. */
 export function quotaZnodeOf(bytes: Uint8Array, start: number, end: number): QuotaZnode | null {
   if (end - start < QUOTA_ZNODE_PATH_BYTES_MIN || end - start > QUOTA_ZNODE_PATH_BYTES_MAX) {
     return null;
@@ -72,7 +72,7 @@ export function statsZnodePath(path: string): string {
   return `${QUOTA_ROOT}${path === '/' ? '' : path}/${STATS_NAME}`;
 }
 
-/** As ZooKeeper 3.9 writes them: older shells read the first two, up to the second `=`. */
+/** Formats limits like ZooKeeper 3.9. Older shells read only the first two values. */
 export function limitsText({ countHard, countSoft, bytesHard, bytesSoft }: QuotaLimits): string {
   return `count=${countSoft},bytes=${bytesSoft}=;byteHardLimit=${bytesHard};countHardLimit=${countHard}`;
 }
@@ -81,7 +81,7 @@ export function statsText(count: number, bytes: number): string {
   return `count=${count},bytes=${bytes}`;
 }
 
-/** What the data of a limits znode says; what it does not say, or not in these words, is no limit. */
+/** Parses the data of a limits znode. A missing or malformed value means unlimited. */
 export function limitsOf(bytes: Uint8Array, start: number, end: number): QuotaLimits {
   const limits = new Map<string, number>();
   const text = end - start > LIMITS_BYTES_MAX ? '' : asciiText(bytes, start, end);
@@ -93,7 +93,7 @@ export function limitsOf(bytes: Uint8Array, start: number, end: number): QuotaLi
   }
   const limit = (name: string): number => {
     const value = limits.get(name) ?? -1;
-    // What no tree reaches limits nothing.
+    // Treat an unreachably large limit as unlimited.
     return value < 0 || value > Number.MAX_SAFE_INTEGER ? -1 : value;
   };
   return {
@@ -104,12 +104,12 @@ export function limitsOf(bytes: Uint8Array, start: number, end: number): QuotaLi
   };
 }
 
-/** Whether `path` is at or below `top`. */
+/** Returns true if `path` is `top` or one of its descendants. */
 export function isWithin(path: string, top: string): boolean {
   return top === '/' || path === top || (path.startsWith(top) && path.charCodeAt(top.length) === SLASH);
 }
 
-/** A client may have written any bytes: each of them is a character here. */
+/** Maps each byte to one character, because clients may write arbitrary bytes. */
 function asciiText(bytes: Uint8Array, start: number, end: number): string {
   let text = '';
   for (let i = start; i < end; i += 1) {

@@ -2,18 +2,18 @@ import { Field, NumberField, RowKind, type ZnodeColumns } from '../memory/znode-
 import { UNUSED_CONTAINER_MS_MAX } from '../tree-limits';
 import { ClockOffsets } from './clock-offsets';
 
-/** Rows that one call of `collect` looks at. */
+/** Maximum rows visited per `collect` call. */
 const ROWS_PER_CALL = 10_000;
 
 /**
- * All container and TTL znodes, as a list through the fields that ephemeral ones use for theirs. The list is a replica's own: its
- * order is not replicated, and every deletion that follows from it is a log entry.
+ * A linked list of all container and TTL znodes, which reuses the link fields of ephemeral znodes. Its order is local to the replica, so
+ * every resulting deletion goes through the log.
  */
 export class ReapableZnodes {
   readonly clockOffsets = new ClockOffsets();
   count = 0;
   private first = 0;
-  /** Where the next `collect` goes on; 0 for the beginning. */
+  /** The row at which the next `collect` resumes, or 0 to start over. */
   private cursor = 0;
 
   constructor(private readonly columns: ZnodeColumns) {}
@@ -22,7 +22,7 @@ export class ReapableZnodes {
     return kind === RowKind.container || kind === RowKind.ttl;
   }
 
-  /** A pass over all znodes is not at its end. */
+  /** True while a scan of the list is incomplete. */
   get passPending(): boolean {
     return this.cursor !== 0;
   }
@@ -57,8 +57,8 @@ export class ReapableZnodes {
   }
 
   /**
-   * Whether the row may go at this time: no children, and a TTL znode unmodified for its time to live, a container after it
-   * had a child or after its grace (ZooKeeper's ContainerManager).
+   * Returns true if the znode has expired at `timeMs`. It must have no children. A TTL znode expires once it has been unmodified for its
+   * TTL. A container expires once it has had a child, or after a grace period (compare ZooKeeper's ContainerManager).
    */
   isDue(row: number, timeMs: number): boolean {
     const columns = this.columns;
@@ -83,7 +83,7 @@ export class ReapableZnodes {
     return this.columns.getNumber(row, timeField) + this.clockOffsets.shiftSince(this.columns.getNumber(row, zxidField));
   }
 
-  /** Rows that are due, at most `max`, from where the call before ended; bounded work. */
+  /** Reports up to `max` expired rows, resuming where the previous call stopped. The work per call is bounded. */
   collect(timeMs: number, max: number, found: (row: number) => void): void {
     let row = this.cursor === 0 ? this.first : this.cursor;
     let left = max;

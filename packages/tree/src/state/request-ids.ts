@@ -3,12 +3,10 @@ import { ItemSeed, type DigestSum, type ItemHasher } from './digest';
 import { provedNames } from './identity';
 
 /**
- * The answers of unary writes that carried a request id, so that one that is sent again gets the first one's answer and is not done
- * twice. Replicated, in the digest and in snapshots; oldest first, and forgotten from that end by age in the log's time, by number
- * and by bytes, at the same entry on every replica.
+ * Stores the responses to unary writes that carry a request ID, which makes retries idempotent. The table is replicated and is part of the
+ * digest and of snapshots. The oldest records are evicted by age in log time, by count and by size, at the same entry on every replica.
  *
- * Segments are filled one after the other and dropped whole; a record never changes once written, so a snapshot reads the segments that it
- * found, as with the history.
+ * Records are immutable and are appended to segments, so a snapshot can read the segments without copying them.
  */
 
 export const REQUEST_ID_BYTES = 16;
@@ -18,11 +16,11 @@ export const REQUEST_ID_KEPT_MS = 5 * 60_000;
 
 const SEGMENT_RECORDS = 1024;
 const SEGMENT_WORDS = 8 * 1024;
-/** What a record counts besides its answer. */
+/** Bytes charged per record in addition to its response. */
 const RECORD_BYTES = 64;
 const ID_WORDS = REQUEST_ID_BYTES / 4;
 
-/** What was asked for under an id: two different operations hash alike by accident only. */
+/** Hash of the operation sent with a request ID. Detects reuse of the ID for a different operation. */
 export interface OperationHash {
   low: number;
   high: number;
@@ -38,7 +36,7 @@ export class RequestIdSegment {
   readonly itemLow = new Int32Array(SEGMENT_RECORDS);
   readonly itemHigh = new Int32Array(SEGMENT_RECORDS);
   readonly lengths = new Int32Array(SEGMENT_RECORDS);
-  /** Where the answers begin, in words. */
+  /** Word offset of each response. */
   readonly starts = new Int32Array(SEGMENT_RECORDS);
   words = new Int32Array(SEGMENT_WORDS);
   usedWords = 0;
@@ -56,11 +54,11 @@ export class RequestIdSegment {
 }
 
 export class RequestIds {
-  /** Positions [oldestPosition, nextPosition) are held. */
+  /** The retained positions are [oldestPosition, nextPosition). */
   oldestPosition = 0;
   nextPosition = 0;
   heldBytes = 0;
-  /** Of the record found last. */
+  /** Error code of the record from the last successful `find`. */
   foundCode = 0;
   private foundSegment: RequestIdSegment | null = null;
   private foundIndex = 0;
@@ -77,8 +75,9 @@ export class RequestIds {
   }
 
   /**
-   * The hash of buffer[start, end), sent in the session; into `out`. What a caller proved counts too: an answer can hold data, and is
-   * for nobody else. Its address does not: it can be another one at another replica.
+   * Hashes the operation buffer[start, end), the session and the caller's authenticated names into `out`. The names are included because a
+   * response may contain data that other callers must not see. The address is excluded because a retry through another replica may come
+   * from a different one.
    */
   hashOperation(sessionId: number, caller: readonly string[], buffer: Uint8Array, start: number, end: number, out: OperationHash): void {
     const { hasher } = this;
@@ -98,7 +97,7 @@ export class RequestIds {
     out.high = hasher.high;
   }
 
-  /** Whether the id is known; then the `found…` are its. */
+  /** Looks up an ID. If it returns true, the `found…` members describe the record. */
   find(id: Uint8Array): boolean {
     const position = this.count === 0 ? undefined : this.positions.get(keyOf(id));
     if (position === undefined) {
@@ -111,17 +110,17 @@ export class RequestIds {
     return true;
   }
 
-  /** The operation under the id found last is this one. */
+  /** Returns true if the last record found has this operation hash. */
   foundIs(hash: OperationHash): boolean {
     return this.foundSegment?.operationLow[this.foundIndex] === hash.low && this.foundSegment.operationHigh[this.foundIndex] === hash.high;
   }
 
-  /** The answer under the id found last: a view that is valid until the next change. */
+  /** The response of the last record found, as a view that is valid until the next change. */
   get foundBytes(): Uint8Array {
     return this.foundSegment?.answer(this.foundIndex) ?? new Uint8Array(0);
   }
 
-  /** Adds an id that is not known; the answer's bytes are those of `source` from its first word on. */
+  /** Adds a record for a new ID. The response is the first `byteLength` bytes of `source`. */
   append(timeMs: number, id: Uint8Array, hash: OperationHash, code: number, source: Int32Array, byteLength: number): void {
     const needed = (byteLength + 3) >>> 2;
     const segment = this.segmentWithRoom(needed);
@@ -150,7 +149,7 @@ export class RequestIds {
     }
   }
 
-  /** Forgets what is older than REQUEST_ID_KEPT_MS. */
+  /** Evicts records older than REQUEST_ID_KEPT_MS. */
   prune(timeMs: number): void {
     while (this.count > 0) {
       const segment = this.segmentOf(this.oldestPosition);
@@ -161,12 +160,12 @@ export class RequestIds {
     }
   }
 
-  /** The segments as they are now, for a snapshot of the positions held. */
+  /** Returns the current segments, for a snapshot. */
   heldSegments(): readonly RequestIdSegment[] {
     return this.segments.slice();
   }
 
-  /** Adds every record's item, computed from its bytes, to the sum. For audits. */
+  /** Rehashes every record from its bytes and adds it to `sum`. Used by audits. */
   auditInto(sum: DigestSum, hasher: ItemHasher): void {
     let bytes = 0;
     for (let position = this.oldestPosition; position < this.nextPosition; position += 1) {

@@ -5,33 +5,33 @@ import { AnswerMemory, StoredAnswers } from './stored-answers';
 
 const NOBODY: readonly string[] = [];
 
-/** SHA-256 of a secret. */
+/** Size of the SHA-256 hash of a session secret. */
 export const SECRET_HASH_BYTES = 32;
 
-/** One session. Its ephemeral znodes are a list through the rows, in the order of their creation. */
+/** A session. Its ephemeral znodes form a linked list through their rows, in creation order. */
 export class Session implements SessionView {
   generation = 1;
-  /** Sequence number of the last write that took effect, refused and failed ones included. */
+  /** Sequence number of the last write applied, including writes that were rejected or failed. */
   lastSequence = 0;
   firstEphemeral = 0;
   lastEphemeral = 0;
   ephemeralCount = 0;
   readonly answers: StoredAnswers;
-  /** `scheme:id`, each once: of the connection, then those that were added. What the caller is judged by. */
+  /** The distinct `scheme:id` identities used for authorization: those of the connection, then those added later. */
   identities: readonly string[] = NOBODY;
   connectionIdentities: readonly string[] = NOBODY;
   addedIdentities: readonly string[] = NOBODY;
   private identitiesLow = 0;
   private identitiesHigh = 0;
 
-  /** As `Field.snapshotMark`. */
+  /** See `Field.snapshotMark`. */
   snapshotMark = 0;
   ended = false;
-  /** Its item in the digest is out of date. */
+  /** True if the session's hash in the digest is stale. */
   dirty = true;
   itemLow = 0;
   itemHigh = 0;
-  /** A character for each byte: a typed array of 32 bytes takes five times as much. */
+  /** The secret hash, one character per byte. A 32-byte typed array would take five times the memory. */
   private readonly secret: string;
   private readonly secretLow: number;
   private readonly secretHigh: number;
@@ -55,14 +55,14 @@ export class Session implements SessionView {
     this.setIdentities(NOBODY, NOBODY, hasher);
   }
 
-  /** A copy. */
+  /** Returns a copy. */
   get secretHash(): Uint8Array {
     return Uint8Array.from(this.secret, (_, at) => this.secret.charCodeAt(at));
   }
 
   secretMatches(secretHash: Uint8Array): boolean {
     let difference = secretHash.length ^ SECRET_HASH_BYTES;
-    // NaN, where one of them is shorter, counts as 0; the lengths have told then.
+    // Missing bytes count as 0. The length comparison has already detected that case.
     for (let at = 0; at < SECRET_HASH_BYTES; at += 1) difference |= (secretHash[at] ?? 0) ^ this.secret.charCodeAt(at);
     return difference === 0;
   }
@@ -75,7 +75,7 @@ export class Session implements SessionView {
     return this.answers.byteLength;
   }
 
-  /** Of the connection, in place of the old one's; and those that stay for as long as the session lives. */
+  /** Replaces the connection's identities and the added identities, which last for the lifetime of the session. */
   setIdentities(connection: readonly string[], added: readonly string[], hasher: ItemHasher): void {
     this.connectionIdentities = connection;
     this.addedIdentities = added.length === 0 ? NOBODY : added;
@@ -110,22 +110,19 @@ export class Session implements SessionView {
   }
 }
 
-/** Whoever must see a session before it changes: a snapshot that has not passed it. */
+/** Copy-on-write hooks for a snapshot that has not written the session yet. */
 export interface SessionSaver {
   beforeSessionChange(session: Session): void;
   sessionOpened(session: Session): void;
 }
 
-/**
- * All sessions, in the order of their ids. A session's item in the digest changes with every write of it, so it is
- * brought up to date only when somebody asks for the digest.
- */
+/** All sessions, in ID order. A session's hash changes with every write, so it is updated only when the digest is requested. */
 export class SessionTable {
-  /** Of all sessions together, as words: follows from the answers, so it is alike on all replicas. */
+  /** Memory used by the stored responses of all sessions. Its byte count is the same on every replica. */
   readonly storedAnswers = new AnswerMemory();
   private readonly byId = new Map<number, Session>();
   private readonly dirty: Session[] = [];
-  /** Most writes come in runs of one session. */
+  /** Caches the last lookup, because consecutive writes usually come from the same session. */
   private last: Session | undefined;
 
   constructor(
@@ -153,7 +150,7 @@ export class SessionTable {
     return this.byId.values();
   }
 
-  /** `secretHash` is copied: no message or block that it lies in stays for the session. */
+  /** Opens a session. `secretHash` is copied so that the session does not retain the enclosing message or block. */
   open(id: number, timeoutMs: number, secretHash: Uint8Array): Session {
     const session = new Session(id, timeoutMs, secretHash, this.hasher, this.storedAnswers);
     this.byId.set(id, session);
@@ -161,7 +158,7 @@ export class SessionTable {
     return session;
   }
 
-  /** Puts sessions that were opened in another order (by a snapshot) into that of their ids. */
+  /** Restores ID order after sessions were loaded from a snapshot. */
   sort(): void {
     const sorted = [...this.byId.values()].sort((a, b) => a.id - b.id);
     this.byId.clear();
@@ -170,7 +167,7 @@ export class SessionTable {
     }
   }
 
-  /** To be called with each change that `Session.hashInto` covers. */
+  /** Must be called after every change to a field that `Session.hashInto` covers. */
   changed(session: Session): void {
     if (!session.dirty) {
       session.dirty = true;
@@ -178,7 +175,7 @@ export class SessionTable {
     }
   }
 
-  /** Its ephemerals must be gone. */
+  /** Removes a session. Its ephemeral znodes must already be deleted. */
   end(session: Session): void {
     session.answers.prune(session.lastSequence, this.sum);
     this.sum.subtract(session.itemLow, session.itemHigh);
@@ -191,7 +188,7 @@ export class SessionTable {
     return session.secretMatches(secretHash);
   }
 
-  /** Brings the digest's sum up to date. */
+  /** Rehashes the changed sessions into the digest. */
   settleDigest(): void {
     for (const session of this.dirty) {
       if (!session.ended) {

@@ -1,19 +1,19 @@
 import { ItemSeed, type DigestSum, type ItemHasher } from './digest';
 
 /**
- * The answers of one session's writes that the client has not acknowledged, so that a repeated write gets its first
- * answer (P8). They belong to consecutive sequence numbers and lie behind one another in one array of words:
- * length in bytes, code, the two lanes of the answer's item in the digest, the bytes.
+ * The unacknowledged write responses of one session, stored so that a retried write gets its original response (P8). They have consecutive
+ * sequence numbers and are packed into one word array. Each record holds the byte length, the code, the two digest lanes and the response
+ * bytes.
  */
 
 const HEADER_WORDS = 4;
 const WORDS_MIN = 64;
-/** An empty store gives back an array larger than this. */
+/** An empty store releases its array if it is larger than this. */
 const KEPT_WORDS_MAX = 1024;
 const EMPTY = new Int32Array(0);
 const SPARE_WORDS_MAX = 16 * 1024;
 
-/** Hashes one stored answer as an item of the digest. */
+/** Hashes one stored response as a digest item. */
 export function hashAnswer(
   hasher: ItemHasher,
   sessionId: number,
@@ -30,13 +30,16 @@ export function hashAnswer(
   hasher.finish();
 }
 
-/** Of all sessions together. One array of each length is kept spare: that of a client that writes in batches shrinks and grows with each. */
+/**
+ * Memory accounting and array pool for all sessions. One spare array of each length is kept, because a client that writes in batches grows
+ * and shrinks its array with every batch.
+ */
 export class AnswerMemory {
-  /** Of the answers that are stored. */
+  /** Total size of the stored responses. */
   bytes = 0;
   private readonly spares = new Map<number, Int32Array | null>();
 
-  /** With any content. */
+  /** Returns an array with undefined contents. */
   take(length: number): Int32Array {
     const words = this.spares.get(length) ?? new Int32Array(length);
     this.spares.set(length, null);
@@ -49,7 +52,7 @@ export class AnswerMemory {
 }
 
 export class StoredAnswers {
-  /** Sequence number of the oldest answer. */
+  /** Sequence number of the oldest stored response. */
   firstSequence = 1;
   count = 0;
 
@@ -58,7 +61,7 @@ export class StoredAnswers {
   private words: Int32Array = EMPTY;
   private head = 0;
   private tail = 0;
-  /** Where the last look-up ended: repeats come in order, so that each is one step. */
+  /** Position of the last lookup. Retries arrive in order, so each lookup advances by one record. */
   private foundSequence = 0;
   private foundAt = 0;
 
@@ -66,7 +69,7 @@ export class StoredAnswers {
     return (this.tail - this.head) * 4;
   }
 
-  /** Adds the answer to `firstSequence + count`; its bytes are those of `source` from its first word on. */
+  /** Stores the response for sequence number `firstSequence + count`: the first `byteLength` bytes of `source`. */
   append(sessionId: number, code: number, source: Int32Array, byteLength: number, hasher: ItemHasher, sum: DigestSum): void {
     const sequence = this.firstSequence + this.count;
     const needed = HEADER_WORDS + ((byteLength + 3) >>> 2);
@@ -87,7 +90,7 @@ export class StoredAnswers {
     this.all.bytes += needed * 4;
   }
 
-  /** Forgets the answers up to this sequence number. */
+  /** Discards the responses up to and including `sequence`. */
   prune(sequence: number, sum: DigestSum): void {
     while (this.count > 0 && this.firstSequence <= sequence) {
       const at = this.head;
@@ -109,7 +112,7 @@ export class StoredAnswers {
     }
   }
 
-  /** Whether the answer is here; then `foundBytes` and `foundCode` are its. */
+  /** Looks up a response. If it returns true, `foundBytes` and `foundCode` describe it. */
   find(sequence: number): boolean {
     if (sequence < this.firstSequence || sequence >= this.firstSequence + this.count) {
       return false;
@@ -128,7 +131,7 @@ export class StoredAnswers {
     return true;
   }
 
-  /** A view, valid until the next change. */
+  /** A view that is valid until the next change. */
   get foundBytes(): Uint8Array {
     const start = (this.foundAt + HEADER_WORDS) * 4;
     return new Uint8Array(this.words.buffer, start, this.words[this.foundAt] ?? 0);

@@ -11,19 +11,19 @@ import { RequestIds } from './request-ids';
 import { SessionTable } from './session-table';
 import { ZnodeStore } from './znode-store';
 
-/** Digests are kept at the indexes divisible by this. */
+/** A digest checkpoint is recorded at every zxid divisible by this. */
 const CHECKPOINT_INTERVAL = 1024;
 const CHECKPOINTS_KEPT = 64;
 
-/** The rows of the znodes that exist from index 0 and cannot be deleted. */
+/** Rows of the reserved znodes, which exist from zxid 0 and cannot be deleted. */
 export const ROOT_ROW = 1;
 export const CONFIG_ROW = 3;
 export const QUOTA_ROW = 4;
 export const LAST_RESERVED_ROW = 4;
-/** In the order of their rows. */
+/** The reserved paths, in row order. */
 export const RESERVED_PATHS: readonly string[] = ['/', '/zookeeper', '/zookeeper/config', '/zookeeper/quota'];
 
-/** ZooKeeper gives this one to its configuration: everybody may read. In the form of acl-table. */
+/** The ACL of /zookeeper/config, as in ZooKeeper: `world:anyone`, read only. Encoded as in acl-table.ts. */
 const READ_ONLY_ACL = new Uint8Array([1, ANYONE.length, 0, ...utf8Bytes(ANYONE)]);
 
 export interface Checkpoint {
@@ -31,7 +31,7 @@ export interface Checkpoint {
   readonly digest: string;
 }
 
-/** Everything that is replicated, and the history and checkpoints that follow from it. */
+/** The replicated state, plus the history and checkpoints derived from it. */
 export class TreeState {
   readonly sum = new DigestSum();
   readonly hasher = new ItemHasher();
@@ -47,7 +47,7 @@ export class TreeState {
   timeMs = 0;
   featureLevel = 0;
 
-  /** `blank`: without the reserved znodes, which a snapshot brings along. */
+  /** If `blank` is true, the reserved znodes are not created, because a snapshot will provide them. */
   constructor(
     readonly options: TreeOptions,
     blank = false,
@@ -59,7 +59,7 @@ export class TreeState {
     }
   }
 
-  /** Checkpoints keep the digest of this index where it is due. */
+  /** Records the digest if a checkpoint is due at the current zxid. */
   checkpoint(): void {
     if (this.appliedZxid % CHECKPOINT_INTERVAL === 0) {
       this.checkpoints.push({ zxid: this.appliedZxid, digest: this.digest() });
@@ -82,8 +82,8 @@ export class TreeState {
   }
 
   /**
-   * These creations do not count: a fresh root has cversion −1, as in ZooKeeper. Their ordinals differ all the same, so that
-   * (czxid, ordinal) names one znode.
+   * Creates the reserved znodes. They do not count as creations, so a new root has cversion -1, as in ZooKeeper. Each still gets its own
+   * ordinal, so that (czxid, ordinal) is unique.
    */
   private makeReserved(): void {
     const scan = new PathScan();

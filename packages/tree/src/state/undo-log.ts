@@ -3,7 +3,7 @@ import type { ChangeHistory } from './change-history';
 import { ChangeNumber } from './change-history';
 import type { ZnodeStore } from './znode-store';
 
-/** Data that was written anew, of which nobody is told. */
+/** Marks a data change that produces no history record or watch event. */
 const REWRITTEN = -1;
 
 interface Step {
@@ -11,10 +11,10 @@ interface Step {
   row: number;
   part: number;
   ordinal: number;
-  /** Of the parent, or of the row itself where its data changed. */
+  /** Previous counter and zxid: the row's version and mzxid for a data change, otherwise the parent's creations and pzxid. */
   version: number;
   zxid: number;
-  /** Of the changed row's data before. */
+  /** Previous data fields of the changed row. */
   mtimeMs: number;
   dataRef: number;
   dataLength: number;
@@ -23,33 +23,33 @@ interface Step {
 }
 
 /**
- * What the parts of a multi did so far, in order. Committing writes the history and frees what the parts removed;
- * rolling back puts everything where it was, latest first, so that a failed multi leaves no trace.
+ * Records the changes made by the parts of a multi. A commit writes them to the history and frees what they removed. A rollback undoes them
+ * in reverse order, so a failed multi leaves no trace.
  */
 export class UndoLog {
-  /** The part that is being applied. */
+  /** Index of the part being applied. */
   part = 0;
   private readonly steps: Step[] = [];
   private count = 0;
 
   constructor(private readonly store: ZnodeStore) {}
 
-  /** Before the parent's fields change and the row is attached. */
+  /** Must be called before the parent is changed and the row is attached. */
   created(row: number, parent: number, ordinal: number): void {
     this.structural(ChangeNumber.created, row, parent, ordinal);
   }
 
-  /** Before the parent's fields change and the row is detached. */
+  /** Must be called before the parent is changed and the row is detached. */
   deleted(row: number, parent: number, ordinal: number): void {
     this.structural(ChangeNumber.deleted, row, parent, ordinal);
   }
 
-  /** Before the row's fields change; the old bytes stay in the arena until commit. */
+  /** Must be called before the row is changed. The old data stays in the arena until the commit. */
   dataChanged(row: number, ordinal: number): void {
     this.data(ChangeNumber.dataChanged, row, ordinal);
   }
 
-  /** The same of data that the history says nothing of. */
+  /** Like `dataChanged`, for a change that is not recorded in the history. */
   rewritten(row: number): void {
     this.data(REWRITTEN, row, 0);
   }

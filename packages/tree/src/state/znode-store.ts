@@ -9,25 +9,25 @@ import { ItemSeed } from './digest';
 import { ReapableZnodes } from './reapable-znodes';
 import type { Session, SessionTable } from './session-table';
 
-/** Whoever must see rows before they change: a snapshot that has not passed them. */
+/** Copy-on-write hooks for a snapshot that has not written the row yet. */
 export interface RowSaver {
   beforeRowChange(row: number): void;
   rowCreated(row: number): void;
 }
 
-/** Whoever follows the rows as they come, change their data and go, be it by an operation or by rolling one back. */
+/** Observes creations, data changes and deletions of rows, including those caused by a rollback. */
 export interface RowFollower {
-  /** The row has its path and its data, also where it has just gone. */
+  /** The row's path and data are readable during the call, even if the row was just deleted. */
   rowChanged(row: number, isThere: boolean): void;
-  /** It has other data of the same length. */
+  /** The row's data was replaced by data of the same length. */
   dataOverwritten(row: number): void;
 }
 
 /**
- * The znodes as linked rows: index, lists of children and of each session's ephemerals, and the digest kept in step.
- * No rule of an operation is here, only what keeps the structure whole.
+ * Stores znodes as linked rows and keeps the path index, child lists, ephemeral lists and digest consistent. It maintains the structure
+ * only and enforces no operation rules.
  *
- * Whoever changes a replicated field of an existing row calls `beginChange` before and `endChange` after.
+ * Every change to a replicated field of an existing row must be enclosed in `beginChange` and `endChange`.
  */
 export class ZnodeStore {
   readonly columns = new ZnodeColumns();
@@ -36,7 +36,7 @@ export class ZnodeStore {
   readonly index = new PathIndex(this.columns, this.arena);
   readonly reapable = new ReapableZnodes(this.columns);
   private readonly scan = new PathScan();
-  /** Where rows lie among the paths of the access policy; null without one. */
+  /** Caches each row's match against the access policy's rule paths. Null if there is no policy. */
   rulePlaces: RowNotes | null = null;
   znodeCount = 0;
   saver: RowSaver | null = null;
@@ -48,12 +48,12 @@ export class ZnodeStore {
     private readonly hasher: ItemHasher,
   ) {}
 
-  /** 0 where there is none, or the path is not valid. */
+  /** Returns the row of a path, or 0 if it is missing or invalid. */
   rowOf(path: Uint8Array): number {
     return this.scan.scan(path, 0, path.length, false) ? this.index.find(path, 0, path.length, this.scan.hash) : 0;
   }
 
-  /** A view, valid until the next change. */
+  /** Returns a view of the row's path that is valid until the next change. */
   pathOf(row: number): Uint8Array {
     const pathRef = this.columns.get(row, Field.pathRef) >>> 0;
     const start = this.arena.offsetOf(pathRef);
@@ -67,7 +67,7 @@ export class ZnodeStore {
     }
   }
 
-  /** Brings the digest up to date with the row's fields. */
+  /** Rehashes the row into the digest. */
   endChange(row: number): void {
     this.columns.revision += 1;
     const words = this.columns.words(row);
@@ -87,8 +87,8 @@ export class ZnodeStore {
   }
 
   /**
-   * A row with path, data, hashes and stat, not yet linked. `scan` has scanned the path.
-   * czxid, mzxid and pzxid are `zxid`, both times `timeMs`.
+   * Allocates an unlinked row with its path, data, hashes and Stat. `scan` must hold the scan of the path. czxid, mzxid and pzxid are set
+   * to `zxid`, and ctime and mtime to `timeMs`.
    */
   prepare(
     kind: number,
@@ -131,7 +131,7 @@ export class ZnodeStore {
     return row;
   }
 
-  /** Sets the lanes of the row's data. `noData`: a row without bytes has none at all, not empty data. */
+  /** Hashes the row's data. With `noData`, a row without bytes has null data rather than empty data. */
   hashData(row: number, noData = false): void {
     const words = this.columns.words(row);
     const base = this.columns.base(row);
@@ -149,14 +149,17 @@ export class ZnodeStore {
     words[base + Field.dataHigh] = hasher.high;
   }
 
-  /** The root has no parent. */
+  /** Like `attach`, for the root, which has no parent. */
   attachRoot(row: number): void {
     this.index.insert(row);
     this.endChange(row);
     this.znodeCount += 1;
   }
 
-  /** Links a prepared row under its parent and into its owner's ephemerals. The parent's change is the caller's to begin and end. */
+  /**
+   * Links a prepared row under its parent and into its ephemeral or expiry list. The caller must call `beginChange` and `endChange` for the
+   * parent.
+   */
   attach(row: number, parent: number): void {
     const columns = this.columns;
     columns.set(row, Field.parent, parent);
@@ -177,10 +180,7 @@ export class ZnodeStore {
     this.znodeCount += 1;
   }
 
-  /**
-   * Unlinks a row and leaves its own links as they are, so that `reattach` can put it back to the same places, provided
-   * that all changes since then are undone first.
-   */
+  /** Unlinks a row but leaves its own links intact, so that `reattach` can restore its position once all later changes have been undone. */
   detach(row: number): void {
     const columns = this.columns;
     const words = columns.words(row);
@@ -239,13 +239,13 @@ export class ZnodeStore {
     this.znodeCount += 1;
   }
 
-  /** The number of the parent's access control list; 0 for the root. */
+  /** Returns the ID of the parent's ACL, or 0 for the root. */
   parentAcl(row: number): number {
     const parent = this.columns.get(row, Field.parent);
     return parent === 0 ? 0 : this.columns.get(parent, Field.acl);
   }
 
-  /** Frees a detached row with its path, data and use of a list. */
+  /** Frees a detached row, its path, its data and its ACL reference. */
   release(row: number): void {
     const columns = this.columns;
     this.arena.free(columns.get(row, Field.pathRef) >>> 0, columns.get(row, Field.pathLength));
@@ -255,7 +255,7 @@ export class ZnodeStore {
     columns.release(row);
   }
 
-  /** To be called behind each change of a linked row's data, which has so many bytes more. */
+  /** Must be called after every change to a linked row's data. `bytes` is the change in length. */
   dataChanged(row: number, bytes: number): void {
     if (bytes === 0) {
       this.follower?.dataOverwritten(row);
@@ -273,8 +273,8 @@ export class ZnodeStore {
   }
 
   /**
-   * Other data in a row, of which nobody is told and nothing in its Stat but the length says so. `keepsOld`: the bytes before stay in the
-   * arena, for whoever may put them back.
+   * Replaces a row's data without an event and without changing any Stat field but the length. With `keepsOld`, the old bytes stay in the
+   * arena for a rollback.
    */
   rewriteData(row: number, data: Uint8Array, keepsOld: boolean): void {
     const { columns, arena } = this;
@@ -288,7 +288,7 @@ export class ZnodeStore {
     this.endChange(row);
   }
 
-  /** So many znodes and bytes of data more below this row and below each one above it. */
+  /** Adds to the descendant and byte counts of this row and all its ancestors. */
   countBelow(row: number, znodes: number, bytes: number): void {
     const columns = this.columns;
     for (let above = row; above !== 0; above = columns.get(above, Field.parent)) {
@@ -297,7 +297,7 @@ export class ZnodeStore {
     }
   }
 
-  /** First in the list: insertion without a search. Siblings are in the order of (czxid, ordinal of creation), newest first. */
+  /** Inserts the row at the head of the child list, which is ordered newest first by (czxid, creation ordinal). */
   linkChild(row: number, parent: number): void {
     const columns = this.columns;
     const next = columns.get(parent, Field.firstChild);
@@ -310,7 +310,7 @@ export class ZnodeStore {
     columns.set(parent, Field.childCount, columns.get(parent, Field.childCount) + 1);
   }
 
-  /** Last in the list: the list is in the order of creation. */
+  /** Appends the row to the session's ephemeral list, which is in creation order. */
   appendEphemeral(row: number, session: Session): void {
     const last = session.lastEphemeral;
     this.columns.set(row, Field.previousEphemeral, last);

@@ -1,17 +1,17 @@
 import type { Acl } from '@grove/wire';
 import { Feature } from '../feature-level';
 
-/** Access control once more, as plainly as it can be said; part of the reference. Identities are `scheme:id`. */
+/** A simple implementation of ACLs for the reference model. Identities are `scheme:id` strings. */
 
 export const RIGHT = { read: 1, write: 2, create: 4, delete: 8, admin: 16, all: 31 } as const;
 
-/** A list as it is kept: `auth` expanded, each entry once. */
+/** A stored ACL, with `auth` expanded and duplicates removed. */
 export type ReferenceAcl = readonly { readonly rights: number; readonly identity: string }[];
 
 export const OPEN_ACL: ReferenceAcl = [{ rights: RIGHT.all, identity: 'world:anyone' }];
 export const READ_ONLY_ACL: ReferenceAcl = [{ rights: RIGHT.read, identity: 'world:anyone' }];
 
-/** Who asks: what the session has, and what connection and call prove beside it. */
+/** A caller's identities: those of its session, and those of its connection and call. */
 export interface ReferenceCaller {
   readonly session: readonly string[];
   readonly call: readonly string[];
@@ -19,7 +19,7 @@ export interface ReferenceCaller {
 
 export const NOBODY: ReferenceCaller = { session: [], call: [] };
 
-/** Null: INVALIDACL. */
+/** Returns null for an invalid ACL (INVALIDACL). */
 export function expandAcl(acl: readonly Acl[], caller: ReferenceCaller, featureLevel: number): ReferenceAcl | null {
   const kept: { rights: number; identity: string }[] = [];
   const add = (rights: number, identity: string): void => {
@@ -48,7 +48,7 @@ export function grants(acl: ReferenceAcl, right: number, caller: ReferenceCaller
   );
 }
 
-/** A digest without its hash. */
+/** Replaces the password hash of a digest identity. */
 export function withoutHash(identity: string, replacement: string): string {
   return identity.startsWith('digest:') ? identity.slice(0, identity.lastIndexOf(':')) + replacement : identity;
 }
@@ -71,7 +71,7 @@ function stands(granted: string, identity: string): boolean {
   return block !== null && address !== null && address.startsWith(block);
 }
 
-/** The bits of an IPv4 address or block, as text. */
+/** Returns the prefix bits of an IPv4 address or CIDR block as a binary string. */
 function bitsOf(text: string): string | null {
   const match = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})(?:\/(\d{1,2}))?$/.exec(text);
   if (match === null) return null;

@@ -27,7 +27,7 @@ import type {
   TreeOptions,
 } from '../types';
 
-/** Limits that a test can reach. */
+/** Limits that are small enough for tests to reach. */
 export const TEST_LIMITS: TreeOptions = { maxDataBytes: 1000, maxMultiParts: 20, historyMaxBytes: 1 << 20 };
 
 export interface DecodedAnswer {
@@ -42,19 +42,19 @@ export interface Applied {
   readonly disposition: Disposition;
   readonly code: number;
   readonly repeated: boolean;
-  /** Null where the answer is empty. */
+  /** Null if the response is empty. */
   readonly answer: DecodedAnswer | null;
   readonly bytes: Uint8Array;
 }
 
 const NO_ORIGIN: Origin = { replica: 0, epoch: 0, number: 0 };
 
-/** A session's secret hash that is the same 32 bytes all over. */
+/** Returns a session secret hash made of 32 identical bytes. */
 export function secretHashOf(byte: number): Uint8Array {
   return new Uint8Array(32).fill(byte);
 }
 
-/** Decodes fields of Answer with the wire package's code. */
+/** Decodes an Answer using the wire package. */
 export function decodeAnswer(bytes: Uint8Array): DecodedAnswer {
   const reader = new ByteReader(bytes, 0, bytes.length);
   let zxid = 0;
@@ -76,19 +76,19 @@ export function decodeAnswer(bytes: Uint8Array): DecodedAnswer {
   return { zxid, code, message, result };
 }
 
-/** Bytes as messages and stored rows come: as a Buffer's, their `slice` is a view of the whole. */
+/** A byte array whose `slice` returns a view, like the Buffers that come from the network and from storage. */
 class MessageBytes extends Uint8Array {
   override slice(start?: number, end?: number): Uint8Array<ArrayBuffer> {
     return this.subarray(start, end);
   }
 }
 
-/** Applies entries to a tree under the next zxid each and decodes what comes back. */
+/** Applies entries to a tree at consecutive zxids and decodes the responses. */
 export class TreeDriver {
   zxid: number;
   timeMs = 1_700_000_000_000;
   origin: Origin = NO_ORIGIN;
-  /** Counts up with each entry where an origin is set. */
+  /** If true, the origin's number is incremented for each entry. */
   countOrigin = false;
 
   constructor(readonly tree: Tree = new Tree(TEST_LIMITS)) {
@@ -96,7 +96,7 @@ export class TreeDriver {
   }
 
   entry(kind: number, operation: Uint8Array, fields: Partial<EntryView> = {}): Applied {
-    // Not at the start of its buffer: a frame's views never are.
+    // Use a nonzero offset, as in a real frame.
     const buffer = new MessageBytes(operation.length + 7);
     buffer.set(operation, 3);
     const entry: EntryView = {
@@ -118,7 +118,7 @@ export class TreeDriver {
     this.timeMs += 1;
     if (this.countOrigin) this.origin = { ...this.origin, number: this.origin.number + 1 };
     this.tree.apply(this.zxid, this.timeMs, this.origin, entry, outcome);
-    // Whoever keeps a view of it is found by the digest.
+    // Overwrite the buffer, so that the digest exposes any view that the tree retained.
     buffer.fill(0xee);
     const bytes = outcome.answer.slice();
     return {
@@ -139,7 +139,7 @@ export class TreeDriver {
     return this.write({ type: 'create', path, data: new Uint8Array(0), kind: 'persistent', sequential: false, ...more }, fields);
   }
 
-  /** Answers the new session's id. */
+  /** Opens a session and returns its ID. */
   open(secret = 1, timeoutMs = 10_000, identities: readonly string[] = []): number {
     return this.entry(EntryKind.sessionOpen, encodeSessionOpened({ timeoutMs, secretHash: secretHashOf(secret), identities })).zxid;
   }
@@ -166,7 +166,7 @@ export class TreeDriver {
     );
   }
 
-  /** As decided when the sessions were of these generations. */
+  /** Applies an expiry that was decided when the sessions had the given generations. */
   expireAsOf(sessionIds: readonly number[], generations: readonly number[]): Applied {
     return this.entry(EntryKind.sessionExpire, encodeSessionsExpired({ sessionIds, generations }));
   }
@@ -175,7 +175,7 @@ export class TreeDriver {
     return this.entry(EntryKind.reap, encodeZnodesReaped(seen));
   }
 
-  /** All that is due now, over as many calls as it takes. */
+  /** Returns all expired znodes, running a complete scan. */
   reapable(max = 1000): ReapableZnode[] {
     const found: ReapableZnode[] = [];
     do found.push(...this.tree.reapable(this.timeMs, max));
@@ -196,7 +196,7 @@ export class TreeDriver {
     return { ...answer, rows: out.rows, watch: out.watch };
   }
 
-  /** Every record that the history holds. */
+  /** Returns all records in the history. */
   records(): ChangeRecord[] {
     const { history } = this.tree;
     const records: ChangeRecord[] = [];
@@ -204,19 +204,19 @@ export class TreeDriver {
     return records;
   }
 
-  /** The same without the access control lists. */
+  /** Like `records`, without the ACLs. */
   changes(): Omit<ChangeRecord, 'acl' | 'parentAcl'>[] {
     return this.records().map(({ zxid, ordinal, kind, path }) => ({ zxid, ordinal, kind, path }));
   }
 }
 
-/** Takes the rest of a snapshot and loads it. */
+/** Reads the remaining chunks of a snapshot and loads it into a new tree. */
 export function loadSnapshot(cursor: SnapshotCursor, first: readonly Uint8Array[] = [], limits = TEST_LIMITS, chunkBytes = 500): Tree {
   const loader = new SnapshotLoader(limits);
   first.forEach((chunk) => loader.add(chunk));
   for (let chunk = cursor.next(chunkBytes); chunk !== null; chunk = cursor.next(chunkBytes)) {
     if (chunk.length === 0) throw new Error('an empty chunk');
-    // As it comes from the disk, and gone behind the call.
+    // Simulate a disk buffer that is reused after the call.
     const stored = new MessageBytes(chunk);
     loader.add(stored);
     stored.fill(0xee);
@@ -224,7 +224,7 @@ export function loadSnapshot(cursor: SnapshotCursor, first: readonly Uint8Array[
   return loader.finish(cursor.zxid, cursor.digest);
 }
 
-/** A small generator of equal numbers for equal seeds (xorshift). */
+/** A deterministic xorshift random number generator. */
 export class SeededRandom {
   private state: number;
 
