@@ -73,9 +73,9 @@ test('after access close, only policy rules grant access', async () => {
   await admin('access', 'role', 'add', 'billing', 'user:app');
   await admin('access', 'grant', '/billing', 'role:billing', 'all');
   await admin('access', 'close');
-  await expect(call('GetData', { path: '/billing' })).rejects.toThrow('serves no anonymous callers');
+  await expect(call('GetData', { path: '/billing' })).rejects.toThrow('anonymous access is disabled');
   await expect(call('OpenSession', {})).rejects.toThrow('AUTHFAILED');
-  await expect(call('GetData', { path: '/billing' }, { ...app, credential: 'app:guess' })).rejects.toThrow('not its password');
+  await expect(call('GetData', { path: '/billing' }, { ...app, credential: 'app:guess' })).rejects.toThrow('invalid user name or password');
   await expect(call('GetData', { path: '/billing/keys/k' }, app)).rejects.toThrow('NOAUTH');
   await expect(call('DiagnosticsService/ListSessions', {}, app)).rejects.toThrow('NOAUTH');
   await call('RecipeService/Hold', { path: '/billing/lock', id: 'b'.repeat(32) }, app);
