@@ -346,7 +346,7 @@ export class Tree implements TreeApi {
 
   beginSnapshot(): SnapshotCursor {
     if (this.snapshot !== null) {
-      throw new Error('a snapshot is being written already');
+      throw new Error('a snapshot is already in progress');
     }
     this.snapshotsBegun += 1;
     const writer = new SnapshotWriter(this.state, this.snapshotsBegun, () => {
@@ -362,7 +362,7 @@ export class Tree implements TreeApi {
 
   private useIndex(zxid: number): void {
     if (zxid <= this.state.appliedZxid || zxid > ZXID_MAX) {
-      throw new RangeError(`zxid ${zxid} cannot follow ${this.state.appliedZxid}`);
+      throw new RangeError(`invalid zxid ${zxid} after applied zxid ${this.state.appliedZxid}`);
     }
     this.state.appliedZxid = zxid;
   }

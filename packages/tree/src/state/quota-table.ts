@@ -235,14 +235,14 @@ export class QuotaTable implements RowFollower {
       if (znode?.what === 'limits') {
         found += 1;
         if (JSON.stringify(entry?.limits) !== JSON.stringify(this.limitsIn(row))) {
-          throw new Error(`the limits of ${znode.path} are not those of its znode`);
+          throw new Error(`the quota limits of ${znode.path} do not match its limits znode`);
         }
       } else if (entry !== undefined && !this.store.holdsData(row, utf8Bytes(this.statsTextOf(entry)))) {
-        throw new Error(`the stats of ${entry.path} are not ${this.statsTextOf(entry)}`);
+        throw new Error(`the stats znode of ${entry.path} should contain ${this.statsTextOf(entry)}`);
       }
     }
     if (found !== this.byPath.size) {
-      throw new Error(`there are ${found} limits znodes and ${this.byPath.size} quotas`);
+      throw new Error(`found ${found} limits znodes, but ${this.byPath.size} quotas`);
     }
   }
 

@@ -172,14 +172,14 @@ export class RequestIds {
       const segment = this.segmentOf(position);
       const index = position - segment.firstPosition;
       if (this.positions.get(keyOf(segment.id(index))) !== position) {
-        throw new Error(`the request id at position ${position} is not found`);
+        throw new Error(`the request ID at position ${position} is missing from the index`);
       }
       hashRecord(hasher, segment, index);
       sum.add(hasher.low, hasher.high);
       bytes += RECORD_BYTES + (((segment.lengths[index] ?? 0) + 3) & ~3);
     }
     if (bytes !== this.heldBytes || this.positions.size !== this.count) {
-      throw new Error(`${bytes} bytes of request ids are held and ${this.heldBytes} are counted`);
+      throw new Error(`found ${bytes} bytes of request IDs, but the stored count is ${this.heldBytes}`);
     }
   }
 
@@ -222,7 +222,7 @@ export class RequestIds {
     }
     const found = this.segments[low];
     if (found === undefined) {
-      throw notThere('request id at position', position);
+      throw notThere('request ID at position', position);
     }
     return found;
   }

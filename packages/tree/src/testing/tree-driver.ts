@@ -68,11 +68,11 @@ export function decodeAnswer(bytes: Uint8Array): DecodedAnswer {
     else if (field === 4) message = reader.string();
     else {
       const type = operationTypeOf(field);
-      if (type === undefined) throw new Error(`result of unknown field ${field}`);
+      if (type === undefined) throw new Error(`unknown result field ${field}`);
       result = decodeResult(type, reader.bytes());
     }
   }
-  if (reader.failed) throw new Error('the answer is malformed');
+  if (reader.failed) throw new Error('the response is malformed');
   return { zxid, code, message, result };
 }
 
@@ -192,7 +192,7 @@ export class TreeDriver {
     const out: ReadOutcome = { code: 99, answer: new Uint8Array(0), rows: 0, watch: null };
     this.tree.read(bytes, 0, bytes.length, out, caller);
     const answer = decodeAnswer(out.answer);
-    if (answer.code !== out.code) throw new Error(`code ${out.code} was answered as ${answer.code}`);
+    if (answer.code !== out.code) throw new Error(`the outcome has code ${out.code}, but the response has code ${answer.code}`);
     return { ...answer, rows: out.rows, watch: out.watch };
   }
 
@@ -215,7 +215,7 @@ export function loadSnapshot(cursor: SnapshotCursor, first: readonly Uint8Array[
   const loader = new SnapshotLoader(limits);
   first.forEach((chunk) => loader.add(chunk));
   for (let chunk = cursor.next(chunkBytes); chunk !== null; chunk = cursor.next(chunkBytes)) {
-    if (chunk.length === 0) throw new Error('an empty chunk');
+    if (chunk.length === 0) throw new Error('the snapshot produced an empty chunk');
     // Simulate a disk buffer that is reused after the call.
     const stored = new MessageBytes(chunk);
     loader.add(stored);
@@ -243,7 +243,7 @@ export class SeededRandom {
 
   of<T>(items: readonly T[]): T {
     const item = items[this.below(items.length)];
-    if (item === undefined) throw new RangeError('nothing to choose from');
+    if (item === undefined) throw new RangeError('cannot choose from an empty array');
     return item;
   }
 }
