@@ -12,13 +12,14 @@ import type { WaitOptions } from './waiting';
 import { checkedPath, createBelow, nameOf, remove } from './znodes';
 
 export interface HoldOptions extends WaitOptions {
-  /** What others see of the holder: its name or address. */
+  /** Data stored in the lock node, such as the holder's name or address. Default: none. */
   readonly data?: DataInput;
 }
 
 /**
- * Queues up below `path` and waits until the rule lets it hold. The one mechanism under locks, semaphores and elections: an ephemeral sequential
- * znode, and a watch on the one before it, so that a release wakes one waiter. Where the session ends meanwhile, it queues again at the end.
+ * Joins the queue under `path` and waits until the lock is granted. Locks, semaphores and elections all use this: an ephemeral sequential
+ * lock node and a watch on its predecessor, so that a release wakes only one waiter. If the session ends, the caller rejoins at the end of
+ * the queue.
  */
 export async function acquire(sessions: Sessions, path: string, rule: Rule, options: HoldOptions = {}): Promise<Hold> {
   checkedPath(path);
@@ -43,7 +44,7 @@ interface QueuePosition {
   readonly index: number;
 }
 
-/** One place in the queue, in one session. */
+/** One attempt to acquire the lock, with one lock node in one session. */
 class Attempt {
   constructor(
     private readonly sessions: Sessions,
@@ -53,10 +54,10 @@ class Attempt {
     private readonly patience: Patience,
   ) {}
 
-  /** Null: somebody deleted the znode; it takes another place. */
+  /** Returns null if the lock node was deleted, in which case the caller tries again. */
   async run(data: DataInput | null): Promise<Hold | null> {
     const { sessions, client, path, rule } = this;
-    // The client repeats a create whose answer was lost by its number, so it happens once; the name with its uuid is for Curator's sake.
+    // The client already creates the node exactly once. The UUID in the name is only for Curator compatibility.
     const created = createBelow(sessions, client, `${path}/_c_${randomUUID()}-${rule.tag}`, data, { ephemeral: true, sequential: true });
     try {
       const { path: znode, stat } = await this.orUntilItEnds(created);
@@ -69,12 +70,12 @@ class Attempt {
         } else if (client.state === 'CONNECTED' || client.state === 'CONNECTING') {
           return new Hold(sessions, client, path, znode, stat.czxid);
         } else {
-          // The list may be from before a long stop of this process.
+          // The list of children may predate a long process pause, so wait for the session to be confirmed.
           await this.orUntilItEnds(untilConfirmed(client));
         }
       }
     } catch (error) {
-      // Who gives up leaves nothing behind, also where the answer to the creation is still on its way.
+      // Delete the lock node on failure, even if its create is still in flight.
       created.then(({ path: znode }) => remove(sessions, client, znode)).catch(() => undefined);
       throw error;
     }
@@ -93,7 +94,7 @@ class Attempt {
       await this.orUntilItEnds(nextChange(this.client, `${this.path}/${nearest.name}`, this.patience.signal));
       return;
     }
-    // Any of several may make room: each deletion is counted here, and the list is read again only when there is room.
+    // Semaphore: any predecessor can free a permit. Count their deletions, and re-read the list only once a permit is free.
     const counted = new Set<string>();
     let ahead = Infinity;
     let look = (): void => undefined;
@@ -126,7 +127,7 @@ class Attempt {
   }
 }
 
-/** All names, also where they are too many for one answer. */
+/** Returns the names of all children, paginating if they do not fit in one response. */
 export async function namesBelow(client: GroveClient, path: string): Promise<readonly string[]> {
   try {
     return (await client.getChildren(path)).children;

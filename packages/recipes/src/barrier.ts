@@ -6,7 +6,7 @@ import { Patience, nextChange, unless, whileAlive } from './waiting';
 import type { WaitOptions } from './waiting';
 import { checkedPath, createBelow, patiently } from './znodes';
 
-/** Holds up everybody who waits at it, for as long as its znode exists. */
+/** A barrier that blocks all waiters for as long as its znode exists. */
 export class Barrier {
   constructor(
     private readonly sessions: Sessions,
@@ -15,7 +15,7 @@ export class Barrier {
     checkedPath(path);
   }
 
-  /** Nothing changes where it stands already. It stands until somebody removes it, whatever becomes of this process. */
+  /** Raises the barrier, if it is not raised already. The znode is persistent and outlives this process. */
   async create(options: WaitOptions = {}): Promise<void> {
     try {
       await boundedCall(this.path, options, async (signal) =>
@@ -26,7 +26,7 @@ export class Barrier {
     }
   }
 
-  /** Everybody goes on. */
+  /** Removes the barrier, if it exists, which releases all waiters. */
   async remove(options: WaitOptions = {}): Promise<void> {
     try {
       await boundedCall(this.path, options, async (signal) => {
@@ -38,14 +38,17 @@ export class Barrier {
     }
   }
 
-  /** Resolves when there is no barrier, at once where there is none. */
+  /**
+   * Resolves once the barrier does not exist.
+   * @throws {@link WaitTimeoutError} after `timeoutMs`.
+   */
   async wait(options: WaitOptions = {}): Promise<void> {
     const patience = new Patience(this.path, options);
     try {
       for (;;) {
         const client = await unless(patience.signal, this.sessions.client());
         try {
-          // Somebody may have created it a moment ago, through another replica.
+          // Linearizable, because the barrier may just have been created through another replica.
           const stat = await whileAlive(client, patience.signal, client.exists(this.path, { consistency: 'linearizable' }));
           if (stat === null) return;
           if (patience.isNone) throw patience.timeoutError();

@@ -10,15 +10,14 @@ import { Patience, unless } from './waiting';
 import type { WaitOptions } from './waiting';
 import { checkedPath } from './znodes';
 
-/** Lists that are read at the same time. */
+/** The maximum number of concurrent child listings. */
 const LISTS_AT_ONCE = 100;
 
 /**
- * A live copy of a znode and all below it. It asks for nothing twice: one watch brings every change with its data, and goes on by its cursor when
- * the replica is lost. Only a new session, a compacted history or an access change makes it read everything again; meanwhile it shows what it had.
+ * An in-memory copy of a subtree, kept current by one recursive watch. It reloads only after a new session, a compacted history or an
+ * access change, and serves its previous contents while reloading.
  *
- * The session tells events and answers in the order of their zxids, so what is put last is the newest, and what this process wrote is here as
- * soon as the write is answered.
+ * The cache uses the session's ordered stream, so a write made through the same session is visible as soon as the write resolves.
  */
 export class Cache implements AsyncDisposable {
   private znodes = new CachedZnodes();
@@ -40,7 +39,7 @@ export class Cache implements AsyncDisposable {
     this.standing = new Standing(sessions, path, (client) => this.load(client));
   }
 
-  /** Resolves when it shows what was there at the call, or later; `cache()` has waited for it. */
+  /** Resolves after the initial load. {@link Recipes.cache} already waits for it. */
   async ready(): Promise<this> {
     try {
       await this.standing.ready;
@@ -51,22 +50,25 @@ export class Cache implements AsyncDisposable {
     return this;
   }
 
-  /** False while changes may be missing: no replica is connected, the path is unreadable, or it reads everything again. What it shows was right once, and stays. */
+  /**
+   * False while the contents may be stale: the client is disconnected, the path is unreadable, or the cache is reloading. The last known
+   * contents remain available.
+   */
   get isLive(): boolean {
     return this.isLoaded && !this.isStale && this.sessions.latest.state === 'CONNECTED';
   }
 
-  /** How many znodes it shows. */
+  /** The number of cached znodes. */
   get size(): number {
     return this.znodes.size;
   }
 
-  /** Undefined: there is none. */
+  /** Returns the znode at an absolute path (default: the cache's root), or undefined if it does not exist. */
   get(path = this.path): CachedZnode | undefined {
     return this.znodes.get(path);
   }
 
-  /** In no order. */
+  /** Returns the children of an absolute path (default: the cache's root), unsorted. */
   children(path = this.path): CachedZnode[] {
     return this.znodes.children(path);
   }
@@ -75,14 +77,17 @@ export class Cache implements AsyncDisposable {
     return this.znodes.values();
   }
 
-  /** Called after each change, with what changed; the answer takes the listener away. */
+  /** Calls `listener` after each change. Returns a function that removes the listener. */
   onChange(listener: (change: CacheChange) => void): () => void {
     checkFunction(listener, 'the listener');
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
   }
 
-  /** Resolves as soon as `check` answers true for what is shown. */
+  /**
+   * Resolves as soon as `check` returns true. It is evaluated immediately and after each change.
+   * @throws {@link WaitTimeoutError} after `timeoutMs`.
+   */
   async until(check: (cache: this) => boolean, options: WaitOptions = {}): Promise<void> {
     if (check(this)) return;
     const patience = new Patience(this.path, options);
@@ -109,7 +114,7 @@ export class Cache implements AsyncDisposable {
     }
   }
 
-  /** It shows what it had, and changes no more. */
+  /** Stops updating the cache. The last contents remain readable. */
   close(): Promise<void> {
     this.isLoaded = false;
     this.closing.abort(new GroveError(ErrorCode.SESSIONEXPIRED, this.path, 'the cache was closed'));
@@ -149,7 +154,7 @@ export class Cache implements AsyncDisposable {
       removeWatch(watch);
       throw error;
     }
-    // Until here the previous watch has kept the visible copy current.
+    // The previous watch has kept the visible copy current until now.
     removeWatch(this.watch);
     this.watch = watch;
     const changes = this.znodes.changesTo(next);
@@ -165,18 +170,18 @@ export class Cache implements AsyncDisposable {
     else void this.fetch(client, znodes, path);
   }
 
-  /** The event came so late that the server had its data no more. */
+  /** Reads a znode whose event arrived without data, because the server no longer retained it. */
   private async fetch(client: GroveClient, znodes: CachedZnodes, path: string): Promise<void> {
     try {
       const { data, stat } = await client.getData(path);
       this.changed(znodes, znodes.put(path, data, stat));
     } catch {
-      // Deleted, or not to be read any more: an event tells the one, and what may not be read is not shown. The end of the session starts anew.
+      // Safe to ignore: a deletion produces its own event, unreadable znodes are not cached, and a new session reloads the cache.
     }
   }
 
   private changed(znodes: CachedZnodes, change: CacheChange | null): void {
-    // While it is being read, nobody sees it yet.
+    // Do not report changes to a copy that is still loading.
     if (change !== null && znodes === this.znodes) this.tell(change);
   }
 
@@ -197,7 +202,7 @@ async function readSubtree(client: GroveClient, path: string, znodes: CachedZnod
     znodes.put(path, data, stat);
     if (stat.numChildren > 0) parents = [path];
   } catch (error) {
-    // The watch tells when it is created.
+    // The watch will report the znode's creation.
     if (hasCode(error, ErrorCode.NONODE)) return;
     throw error;
   }
@@ -207,12 +212,12 @@ async function readSubtree(client: GroveClient, path: string, znodes: CachedZnod
   }
 }
 
-/** Answers those that have children themselves. */
+/** Caches the children of `parent` and returns the paths of those that have children of their own. */
 async function readChildren(client: GroveClient, parent: string, znodes: CachedZnodes): Promise<string[]> {
   const parents: string[] = [];
   try {
     for await (const { name, data, stat } of client.children(parent, { withData: true })) {
-      // What may not be read is not shown.
+      // Skip unreadable znodes.
       if (stat === null) continue;
       const path = parent === '/' ? `/${name}` : `${parent}/${name}`;
       znodes.put(path, data, stat);

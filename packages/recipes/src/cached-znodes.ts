@@ -1,15 +1,15 @@
 import type { Stat } from '@grove/client';
 import { nameOf, parentOf } from './znodes';
 
-/** A znode as a cache shows it. */
+/** An immutable copy of a znode in a {@link Cache}. */
 export class CachedZnode {
   constructor(
     readonly path: string,
     readonly data: Uint8Array,
     readonly version: number,
-    /** Of its creation, in the order of all writes. */
+    /** The zxid of the znode's creation. */
     readonly czxid: number,
-    /** Of its last change. */
+    /** The zxid of the last data change. */
     readonly mzxid: number,
   ) {}
 
@@ -17,7 +17,7 @@ export class CachedZnode {
     return nameOf(this.path);
   }
 
-  /** Its data as text. */
+  /** The data, decoded as UTF-8. */
   get text(): string {
     return textOf(this.data);
   }
@@ -29,13 +29,13 @@ export function textOf(data: Uint8Array): string {
 
 export interface CacheChange {
   readonly path: string;
-  /** Null: it was deleted. */
+  /** The new state; null if the znode was deleted. */
   readonly znode: CachedZnode | null;
-  /** Null: it was created. */
+  /** The previous state; null if the znode was created. */
   readonly previous: CachedZnode | null;
 }
 
-/** Znodes of a subtree by their paths, and the names of each one's children. */
+/** The znodes of a subtree, indexed by path and by parent. */
 export class CachedZnodes {
   private readonly byPath = new Map<string, CachedZnode>();
   private readonly names = new Map<string, Set<string>>();
@@ -58,7 +58,7 @@ export class CachedZnodes {
     return this.byPath.values();
   }
 
-  /** The change; null where what is there is as new or newer. */
+  /** Stores a znode and returns the change, or null if the cached version is at least as new. */
   put(path: string, data: Uint8Array, stat: Stat): CacheChange | null {
     const previous = this.byPath.get(path) ?? null;
     // Writes of one multi share a zxid.
@@ -83,7 +83,7 @@ export class CachedZnodes {
     return { path, znode: null, previous };
   }
 
-  /** What changed from these to the newer ones. */
+  /** Returns the changes that turn this copy into `newer`. */
   changesTo(newer: CachedZnodes): CacheChange[] {
     const changes: CacheChange[] = [];
     for (const previous of this.values()) {

@@ -6,11 +6,14 @@ import { Sessions } from './sessions';
 import type { SessionsPorts } from './sessions';
 
 export interface RecipesOptions extends ConnectOptions {
-  /** Of every znode that the recipes make; left out: everybody may do everything. */
+  /** The ACL of every znode that the recipes create. Default: `world:anyone`, all permissions. */
   readonly acl?: readonly Acl[];
 }
 
-/** Connects, with the options of `connect`. Rejects where no replica accepts a session; from then on lost sessions are replaced by themselves. */
+/**
+ * Connects to a cluster and returns the recipes. If the session ends later, a new one is opened automatically.
+ * @throws {@link GroveError} CONNECTIONLOSS or AUTHFAILED, as for {@link connect}.
+ */
 export async function connectRecipes(options: RecipesOptions): Promise<Recipes> {
   const { acl, ...rest } = options;
   const ports: SessionsPorts = {

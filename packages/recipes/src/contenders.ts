@@ -1,6 +1,6 @@
 import { nameTag } from '@grove/lock-rules';
 
-/** What a recipe queues for. `@grove/lock-rules` decides from the lock node's name who holds. */
+/** The kind of lock to acquire. It is encoded in the lock node's name, from which `@grove/lock-rules` determines the holders. */
 export interface Rule {
   /** The part of the lock node's name that precedes its sequence number. */
   readonly tag: string;

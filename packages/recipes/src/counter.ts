@@ -7,7 +7,7 @@ import type { Sessions } from './sessions';
 import type { WaitOptions } from './waiting';
 import { checkedPath, createBelow, patiently } from './znodes';
 
-/** A number that many change at once, as text in a znode, like kazoo's. */
+/** An atomic integer counter, stored as decimal text in a znode. Compatible with kazoo's Counter. */
 export class Counter {
   constructor(
     private readonly sessions: Sessions,
@@ -16,14 +16,19 @@ export class Counter {
     checkedPath(path);
   }
 
-  /** Every change that was done before the call is in it. 0 where nobody has counted yet. */
+  /**
+   * Returns the current value, using a linearizable read. A counter that does not exist yet is 0.
+   * @throws TypeError if the znode does not contain an integer.
+   */
   value(options: WaitOptions = {}): Promise<number> {
     return boundedCall(this.path, options, async () => (await this.read(await this.sessions.client(), 'linearizable')).value);
   }
 
   /**
-   * Adds, or subtracts a negative number, and answers the new value. Each call counts once. It rejects with OUTCOMEUNKNOWN, and never counts
-   * twice, where the session ended before the answer came. A call that times out or is aborted may still count.
+   * Atomically adds `difference` (default: 1; may be negative) and returns the new value. A call is never applied twice, but one that times
+   * out or is aborted may still be applied.
+   * @throws {@link GroveError} OUTCOMEUNKNOWN if the session ends before the response arrives.
+   * @throws RangeError if the result is not a safe integer.
    */
   async add(difference = 1, options: WaitOptions = {}): Promise<number> {
     if (typeof (difference as unknown) !== 'number') throw new TypeError(`difference must be a number, not ${typeof difference}`);
@@ -42,7 +47,7 @@ export class Counter {
         else await patiently(this.sessions, () => client.setData(this.path, String(next), { version }));
         return next;
       } catch (error) {
-        // Somebody was faster. The refusal is as new as the other's write, and so is the next read.
+        // Lost a race with another writer. The next read in this session reflects that write, so retry.
         if (!hasCode(error, ErrorCode.BADVERSION, ErrorCode.NODEEXISTS, ErrorCode.NONODE)) throw error;
       }
     }

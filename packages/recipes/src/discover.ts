@@ -4,7 +4,7 @@ import type { CachedZnode } from './cached-znodes';
 import type { Sessions } from './sessions';
 import type { WaitOptions } from './waiting';
 
-/** The instances of a service, as they come and go. */
+/** A live list of the registered instances of a service. */
 export class Discovery implements AsyncDisposable {
   private readonly cache: Cache;
 
@@ -17,12 +17,12 @@ export class Discovery implements AsyncDisposable {
     return this;
   }
 
-  /** The longest registered first. While the cluster cannot be reached these are the last ones known. */
+  /** The instances, oldest registration first. While the cluster is unreachable, this is the last known list. */
   get instances(): CachedZnode[] {
     return this.cache.children().sort((one, other) => one.czxid - other.czxid);
   }
 
-  /** False while the list may be behind. */
+  /** False while the list may be stale. */
   get isLive(): boolean {
     return this.cache.isLive;
   }
@@ -32,7 +32,10 @@ export class Discovery implements AsyncDisposable {
     return this.cache.onChange(() => listener(this.instances));
   }
 
-  /** Resolves when there are so many, with all of them. */
+  /**
+   * Waits until at least `count` instances are registered, and returns all of them.
+   * @throws {@link WaitTimeoutError} after `timeoutMs`.
+   */
   async atLeast(count: number, options: WaitOptions = {}): Promise<CachedZnode[]> {
     if (!optionTypes.number.accepts(count)) throw new TypeError('count must be a number');
     await this.cache.until((cache) => cache.children().length >= count, options);

@@ -10,10 +10,11 @@ import type { WaitOptions } from './waiting';
 import { checkedPath, createBelow, nameOf, remove } from './znodes';
 
 /**
- * Begins `work` when `members` have come, and resolves when all of them have finished; one that dies counts as finished.
+ * Starts `work` once `members` participants have arrived, and resolves once all of them have finished. A participant that crashes counts as
+ * finished.
  *
- * Each member is an ephemeral znode. One write names the group in the znodes of all its members: it fails where one of them is gone or belongs to
- * another group already, so a group is complete or does not begin, and the next one can gather while this one works.
+ * Each participant has an ephemeral znode. A single multi writes the group's member list into all of those znodes, and fails if one is gone
+ * or already in a group. A group therefore starts complete or not at all, and the next group can form while this one works.
  */
 export async function doubleBarrier<T>(
   sessions: Sessions,
@@ -64,7 +65,7 @@ interface Group {
   readonly others: readonly string[];
 }
 
-/** Null: somebody deleted the znode. */
+/** Waits until this participant is in a group. Returns null if its znode was deleted. */
 async function gather(sessions: Sessions, client: GroveClient, path: string, members: number, patience: Patience): Promise<Group | null> {
   const until = <T>(promise: Promise<T>): Promise<T> => whileAlive(client, patience.signal, promise);
   const created = createBelow(sessions, client, `${path}/_c_${randomUUID()}-member-`, null, { ephemeral: true, sequential: true });
@@ -90,7 +91,7 @@ async function gather(sessions: Sessions, client: GroveClient, path: string, mem
   }
 }
 
-/** Those of no group yet, the first come first. */
+/** Returns the participants that are not in a group yet, in arrival order. */
 async function waitingMembers(client: GroveClient, path: string): Promise<readonly string[]> {
   const waiting: { readonly name: string; readonly czxid: number }[] = [];
   for await (const { name, stat } of client.children(path, { withStat: true })) {
@@ -104,7 +105,7 @@ async function begin(client: GroveClient, path: string, names: readonly string[]
   try {
     await client.multi(names.map((name) => ({ type: 'setData', path: `${path}/${name}`, data, version: 0 })));
   } catch (error) {
-    // One has left, or somebody else has begun: the next look shows it.
+    // A participant left, or another one formed the group first. The caller re-reads the state.
     if (!hasCode(error, ErrorCode.NONODE, ErrorCode.BADVERSION)) throw error;
   }
 }

@@ -8,14 +8,15 @@ import type { Hold } from './hold';
 import type { Sessions } from './sessions';
 
 export interface Leader {
-  /** What it says of itself. */
+  /** The `data` that the leader passed to `elect`. */
   readonly data: Uint8Array;
-  /** The same as the `token` that it has. */
+  /** The leader's fencing token. */
   readonly token: number;
 }
 
 /**
- * Stands for election until `lead` has done its work as the leader. Where leadership is lost before, `lead` is to stop, and this stands again.
+ * Campaigns for leadership until `lead` completes while still leader. If leadership is lost first, `lead` should stop, and the campaign
+ * restarts.
  */
 export async function elect<T>(
   sessions: Sessions,
@@ -32,7 +33,7 @@ export async function elect<T>(
       const result = await lead(leadership);
       if (leadership.isHeld) return result;
     } catch (error) {
-      // What fails because of the loss is no failure of the work.
+      // An error thrown after leadership was lost is attributed to the loss, so campaign again.
       if (leadership.isHeld) throw error;
     } finally {
       options.signal?.removeEventListener('abort', recall);
@@ -42,7 +43,7 @@ export async function elect<T>(
   }
 }
 
-/** Who leads now; null: nobody. */
+/** Returns the current leader, or null if there is none. */
 export async function leaderOf(sessions: Sessions, path: string): Promise<Leader | null> {
   const client = await sessions.client();
   await client.sync();

@@ -1,6 +1,14 @@
 import { ErrorCode, GroveError } from '@grove/client';
 
-/** Why somebody who held something does so no more. */
+/**
+ * The reason that a hold ended.
+ *
+ * - `in doubt`: the session was not confirmed for two thirds of its timeout.
+ * - `session over`: the session expired or was closed.
+ * - `deleted`: another client deleted the lock node.
+ * - `access revoked`: the session can no longer read the lock node.
+ * - `released`: the holder released it.
+ */
 export type LossReason = 'in doubt' | 'session over' | 'deleted' | 'access revoked' | 'released';
 
 const explanations: Readonly<Record<LossReason, string>> = {
@@ -11,7 +19,10 @@ const explanations: Readonly<Record<LossReason, string>> = {
   released: 'it was released',
 };
 
-/** What was held is lost. It is the `reason` of the signal, and what the call rejects with if the work ended after the loss. */
+/**
+ * Reports that a lock, permit, leadership or queue item is no longer held. It is the `reason` of {@link Hold.signal}, and a recipe rejects
+ * with it if the hold was lost before the work finished.
+ */
 export class HoldLostError extends Error {
   override readonly name = 'HoldLostError';
 
@@ -23,7 +34,7 @@ export class HoldLostError extends Error {
   }
 }
 
-/** What was waited for did not come in `timeoutMs`. */
+/** Reports that a recipe's `timeoutMs` elapsed. */
 export class WaitTimeoutError extends Error {
   override readonly name = 'WaitTimeoutError';
 
@@ -39,7 +50,10 @@ export function hasCode(error: unknown, ...codes: readonly number[]): boolean {
   return error instanceof GroveError && codes.includes(error.code);
 }
 
-/** The session is over, and a new one may do better. Whatever an ephemeral write did is gone with the session, also one without an answer. */
+/**
+ * Returns true if the error means that the session has ended, so the operation can be retried in a new one. Ephemeral znodes end with the
+ * session, even those whose create had an unknown outcome.
+ */
 export function endsSession(error: unknown): boolean {
   return hasCode(error, ErrorCode.SESSIONEXPIRED, ErrorCode.SESSIONMOVED, ErrorCode.OUTCOMEUNKNOWN, ErrorCode.CONNECTIONLOSS);
 }

@@ -8,13 +8,13 @@ import { readAndWatch } from './waiting';
 import { remove } from './znodes';
 
 /**
- * Something that is held: a lock, a permit, leadership. It ends by `release`, at the end of an `await using` block, or by a loss, which `signal`
- * tells before anybody else can hold it.
+ * A held lock, semaphore permit or leadership. It ends when `release` is called, when its `await using` block exits, or when it is lost. If
+ * the session fails, `signal` is aborted before another client can acquire the lock.
  */
 export class Hold implements AsyncDisposable {
   /**
-   * Fires when the hold is lost or released. Whoever looks at `aborted` gets the truth of that moment, by the clock, also in a process that was
-   * stopped and whose timers have not run yet.
+   * Aborted with a {@link HoldLostError} when the hold is lost or released. `aborted` checks the clock on every read, so it is accurate
+   * even right after a process pause, before timers have run.
    */
   readonly signal: AbortSignal;
   private readonly controller = new AbortController();
@@ -25,15 +25,18 @@ export class Hold implements AsyncDisposable {
   constructor(
     private readonly sessions: Sessions,
     private readonly client: GroveClient,
-    /** What is held. */
+    /** The path of the lock. */
     readonly path: string,
-    /** The znode that stands for it. */
+    /** The path of this holder's lock node. */
     readonly znode: string,
-    /** The zxid of the znode: who holds later has a greater one. Whatever the holder changes should refuse a token below one that it has seen. */
+    /**
+     * The fencing token: the creation zxid of the lock node. Later holders have higher tokens, so a protected resource should reject tokens
+     * lower than the highest it has seen.
+     */
     readonly token: number,
   ) {
     this.signal = this.lookedAt(this.controller.signal);
-    // A program may pass it to many things at once.
+    // The signal may be passed to any number of concurrent operations.
     setMaxListeners(0, this.signal);
     this.stopListening = client.onState(() => this.look());
     this.look();
@@ -44,14 +47,17 @@ export class Hold implements AsyncDisposable {
     return !this.signal.aborted;
   }
 
-  /** Lets the next one in. Resolves when the cluster has done so, or the session is SUSPENDED or over. */
+  /**
+   * Releases the hold. Resolves once the lock node is deleted, or the session is SUSPENDED or has ended.
+   * @throws {@link GroveError} NOAUTH if the deletion is denied; it is then retried in the background.
+   */
   release(): Promise<void> {
     this.lose('released');
     this.removal ??= remove(this.sessions, this.client, this.znode);
     return this.removal;
   }
 
-  /** Fires the signal and keeps everybody else out until `release`: whoever works on has time to stop. */
+  /** Aborts the signal but keeps the lock node until `release`, so that running work can stop before the next holder starts. */
   recall(): void {
     this.lose('released');
   }
@@ -89,7 +95,7 @@ export class Hold implements AsyncDisposable {
     this.controller.abort(new HoldLostError(this.path, reason));
   }
 
-  /** An operator, or a program that errs, may delete the znode while the session lives. */
+  /** Detects deletion of the lock node by an operator or another client while the session is alive. */
   private async watchDeletion(): Promise<void> {
     try {
       while (!this.isLost) {
@@ -97,12 +103,12 @@ export class Hold implements AsyncDisposable {
         if ((await changed) === 'deleted') this.lose('deleted');
       }
     } catch {
-      // Without READ on its own znode, or at the end of the session: the clock still counts.
+      // The lock node is unreadable or the session has ended. Loss of the session is still detected through its state.
     }
   }
 }
 
-/** Runs `work` with what is acquired, and releases it. Rejects if it was lost before the work was done. */
+/** Runs `work` under the acquired hold and then releases it. Rejects if the hold was lost before the work finished. */
 export async function holding<T>(acquired: Promise<Hold>, work: (hold: Hold) => Promise<T> | T): Promise<T> {
   const hold = await acquired;
   try {

@@ -10,12 +10,12 @@ import type { Sessions } from './sessions';
 import { Patience, unless } from './waiting';
 import { checkedPath } from './znodes';
 
-/** The result, as JSON, below the path whose queue decides who does the work. */
+/** The name of the child znode that stores the result as JSON. */
 const DONE = 'done';
 
 /**
- * Does the work unless somebody has done it, and answers the result, everywhere the same. Where its process dies, or loses its session, the next
- * one begins again: the work may be done in part several times, but it is recorded once.
+ * Runs `work` unless a result has already been recorded, and returns the recorded result. If the worker crashes or loses its session,
+ * another caller starts over: the work may run several times, but only one result is recorded.
  */
 export async function once<T>(sessions: Sessions, path: string, work: (hold: Hold) => Promise<T> | T, options: HoldOptions): Promise<T> {
   checkFunction(work, 'the work');
@@ -38,13 +38,13 @@ export async function once<T>(sessions: Sessions, path: string, work: (hold: Hol
     const client = await unless(hold.signal, sessions.client());
     const acl = sessions.acl !== undefined && { acl: sessions.acl };
     const data = JSON.stringify({ value });
-    // All or nothing: who lost its place meanwhile records nothing beside the next one.
+    // Checking the lock node in the same multi prevents a caller that has lost the lock from recording a result.
     const recording = client.multi([
       { type: 'check', path: hold.znode, version: null },
       { type: 'create', path: `${path}/${DONE}`, data, kind: 'persistent', sequential: false, ...acl },
     ]);
     await unless(hold.signal, recording);
-    // The caller that did the work gets the same value as all others.
+    // Round-trip through JSON so that this caller gets the same value as all others.
     return (JSON.parse(data) as { readonly value?: unknown }).value as T;
   });
 }

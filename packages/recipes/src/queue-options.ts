@@ -2,18 +2,21 @@ import { inspect } from 'node:util';
 import { checkOptions, optionTypes } from '@grove/client';
 import type { WaitOptions } from './waiting';
 
-/** If `signal` or `timeoutMs` ends a `put`, the item may still be added. */
+/** Options for {@link Queue.put}. A `put` that is aborted or times out may still add its item. */
 export interface PutOptions extends WaitOptions {
-  /** 0 to 999, the lowest first; default 100. */
+  /** An integer from 0 to 999. Lower values are taken first. Default: 100. */
   readonly priority?: number;
-  /** Nobody takes it earlier, by the leader's clock. */
+  /** The delay before the item becomes available, in milliseconds by the leader's clock. Default: 0. */
   readonly delayMs?: number;
 }
 
 export interface TakeOptions extends WaitOptions {
-  /** Backoff after an item's second failure, doubled after each further one; default 100. The first retry has no backoff. */
+  /**
+   * The backoff after an item's second failure, in milliseconds. It doubles after each further failure; the first retry has no backoff.
+   * Default: 100.
+   */
   readonly retryDelayMs?: number;
-  /** Upper limit of the backoff; default 60,000. */
+  /** The maximum backoff, in milliseconds. Default: 60,000. */
   readonly maxRetryDelayMs?: number;
 }
 

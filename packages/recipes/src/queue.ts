@@ -23,7 +23,7 @@ import { checkedPath, createBelow, remove } from './znodes';
 
 export type { PutOptions, TakeOptions };
 
-/** An item that this process is working on; the hold on it keeps others away. */
+/** A queue item that this worker has claimed. Other workers cannot take it while the claim is held. */
 export class TakenItem {
   constructor(
     readonly data: Uint8Array,
@@ -32,17 +32,17 @@ export class TakenItem {
     readonly attempt: number,
   ) {}
 
-  /** Its data as text. */
+  /** The data, decoded as UTF-8. */
   get text(): string {
     return textOf(this.data);
   }
 
-  /** Fires when another worker may take the item; see `Hold`. */
+  /** Aborted when the claim is lost and another worker may take the item. See {@link Hold.signal}. */
   get signal(): AbortSignal {
     return this.hold.signal;
   }
 
-  /** Who works on the item later has a greater one. */
+  /** The fencing token. Later claims of the item have higher tokens. */
   get token(): number {
     return this.hold.token;
   }
@@ -53,13 +53,15 @@ interface Found {
   readonly data: Uint8Array;
 }
 
-/** Clocks of machines drift, and the leader may change. */
+/** How long a sample of the leader's clock is used. Clocks drift, and the leader may change. */
 const CLOCK_VALID_MS = 60_000;
 
 /**
- * Items that are worked on one after another, the most urgent first, and of those the oldest. An item is removed when its work is done; where a
- * worker dies before, another one takes it: each is done at least once. The znodes are those of kazoo's LockingQueue; delayed items lie apart
- * until they are due, and `attempts/` holds the attempt count and backoff of each item that has been tried.
+ * A priority queue with at-least-once delivery. Items are taken by priority, then oldest first, and are removed after their handler
+ * succeeds. If a worker crashes, another one takes its item, so handlers must be idempotent.
+ *
+ * The znode layout is that of kazoo's LockingQueue, plus `delayed/` for items that are not due yet and `attempts/` for attempt counts and
+ * backoff.
  */
 export class Queue {
   private readonly entries: string;
@@ -89,7 +91,7 @@ export class Queue {
     });
   }
 
-  /** How many items there are, those that are being worked on or not due yet included. */
+  /** Returns the number of items, including claimed and delayed ones. */
   async size(options: WaitOptions = {}): Promise<number> {
     return this.run(options, async (call) => {
       const client = await call.client();
@@ -99,8 +101,10 @@ export class Queue {
   }
 
   /**
-   * Waits for an item and works on it. The item is removed after `work` has resolved. If `work` fails, the call rejects with its error, and the
-   * item is available again after a backoff.
+   * Waits for an item, runs `work` on it and returns the result. The item is removed after `work` resolves. If `work` fails, the call
+   * rejects with its error, and the item becomes available again after a backoff.
+   * @throws {@link WaitTimeoutError} if no item is claimed within `timeoutMs`.
+   * @throws {@link HoldLostError} if the claim is lost before the item is removed.
    */
   async take<T>(work: (item: TakenItem) => Promise<T> | T, options: TakeOptions = {}): Promise<T> {
     checkTakeArguments(work, options);
@@ -140,7 +144,7 @@ export class Queue {
       const client = await call.client();
       try {
         await call.wait(ensureDirectories(this.sessions, client, this.path));
-        // Only the first in line looks for items, so that a new one does not wake everybody.
+        // Only the first waiting worker searches for items, so that a new item does not wake all workers.
         const turn = patience.isNone ? null : await acquire(this.sessions, `${this.path}/line`, exclusive, { signal });
         try {
           return await this.search(client, call);
@@ -173,7 +177,7 @@ export class Queue {
           const options = { recursive: true, types: ['created', 'deleted'] as const, onLost: () => wake() };
           watch = client.addWatch(this.path, ({ path }) => path.startsWith(`${this.path}/line/`) || wake(), options);
           await whileAlive(client, signal, watch);
-          // What came between the look and the watch.
+          // Search again for items added between the previous search and the watch.
           continue;
         }
         const dueMs = Math.min(delayedMs, found.retryInMs);
@@ -249,7 +253,7 @@ export class Queue {
     }
   }
 
-  /** Puts delayed items whose time has come among the others; answers when the next one is due, Infinity for none. */
+  /** Moves delayed items that are due into `entries/`. Returns the time until the next one is due, or Infinity. */
   private async moveDue(client: GroveClient): Promise<number> {
     let nextMs = Infinity;
     if (((await client.exists(this.delayed))?.numChildren ?? 0) === 0) return nextMs;
@@ -275,12 +279,12 @@ export class Queue {
         { type: 'create', path, data, kind: 'persistent', sequential: true, parents: true, ...acl },
       ]);
     } catch (error) {
-      // Another one has moved it.
+      // Another worker has already moved the item.
       if (!hasCode(error, ErrorCode.NONODE)) throw error;
     }
   }
 
-  /** The leader's clock, or a little less: it wrote its time into a znode before the answer came. */
+  /** Returns a lower bound on the leader's clock, extrapolated from the creation time of a temporary znode. */
   private async leaderMs(client: GroveClient): Promise<number> {
     if (this.clock === null || performance.now() - this.clock.atMs > CLOCK_VALID_MS) {
       const { path, stat } = await createBelow(this.sessions, client, `${this.path}/line/clock-`, null, {

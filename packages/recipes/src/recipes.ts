@@ -19,24 +19,29 @@ import { Registration } from './register';
 import type { RecipeEvent, Sessions } from './sessions';
 import type { WaitOptions } from './waiting';
 
-/** What is done while something is held. */
+/** A function that runs while a hold is held. It should stop when `hold.signal` is aborted. */
 export type Work<T> = (hold: Hold) => Promise<T> | T;
 
-/** Locks, leadership, discovery and caches. One session is behind all of it, and a new one when that has ended. */
+/**
+ * Locks, leader election, barriers, service discovery, caches, counters and queues, created by {@link connectRecipes}. All recipes share
+ * one session, which is replaced automatically if it ends.
+ *
+ * Calls that wait reject with a {@link WaitTimeoutError} after `timeoutMs`, or with the reason of `signal`.
+ */
 export class Recipes implements AsyncDisposable {
   constructor(private readonly sessions: Sessions) {}
 
-  /** The client of the present session, for everything else; after the session has ended it is another one. */
+  /** The client of the current session, for direct operations. Do not store it: it changes when the session is replaced. */
   get client(): GroveClient {
     return this.sessions.latest;
   }
 
-  /** Told when the session had to be replaced; the answer takes the listener away. */
+  /** Calls `listener` when the session is replaced or a recipe cannot be restored. Returns a function that removes the listener. */
   onEvent(listener: (event: RecipeEvent) => void): () => void {
     return this.sessions.onEvent(listener);
   }
 
-  /** Releases all there is, at once. */
+  /** Closes the session, which releases all holds and registrations. */
   close(): Promise<void> {
     return this.sessions.close();
   }
@@ -45,28 +50,36 @@ export class Recipes implements AsyncDisposable {
     return this.close();
   }
 
-  /** Runs `work` while nobody else holds the lock. Without `work` it answers the hold, to be released by the caller. */
+  /**
+   * Acquires an exclusive lock, runs `work`, releases the lock and returns the result. The lock is granted in request order and is not
+   * reentrant.
+   * @throws {@link HoldLostError} if the lock is lost before `work` finishes.
+   * @throws {@link WaitTimeoutError} if the lock is not acquired within `timeoutMs`.
+   */
   lock<T>(path: string, work: Work<T>, options?: HoldOptions): Promise<T>;
   lock(path: string, options?: HoldOptions): Promise<Hold>;
   lock<T>(path: string, work?: Work<T> | HoldOptions, options?: HoldOptions): Promise<T | Hold> {
     return this.hold(path, exclusive, work, options);
   }
 
-  /** Like `lock`, beside other readers. */
+  /** Like {@link Recipes.lock}, but shared with other readers. Waits for writers that are ahead in the queue. */
   readLock<T>(path: string, work: Work<T>, options?: HoldOptions): Promise<T>;
   readLock(path: string, options?: HoldOptions): Promise<Hold>;
   readLock<T>(path: string, work?: Work<T> | HoldOptions, options?: HoldOptions): Promise<T | Hold> {
     return this.hold(path, reading, work, options);
   }
 
-  /** Like `lock`, when no reader is left. Readers who come later wait. */
+  /** Like {@link Recipes.lock}, for the write side of a read-write lock. Waits for earlier readers and writers, and blocks later ones. */
   writeLock<T>(path: string, work: Work<T>, options?: HoldOptions): Promise<T>;
   writeLock(path: string, options?: HoldOptions): Promise<Hold>;
   writeLock<T>(path: string, work?: Work<T> | HoldOptions, options?: HoldOptions): Promise<T | Hold> {
     return this.hold(path, writing, work, options);
   }
 
-  /** Like `lock`, for so many at once. All callers give the same number. */
+  /**
+   * Like {@link Recipes.lock}, but allows up to `permits` concurrent holders. All callers must pass the same number.
+   * @throws RangeError if `permits` is not a positive 32-bit integer.
+   */
   semaphore<T>(path: string, permits: number, work: Work<T>, options?: HoldOptions): Promise<T>;
   semaphore(path: string, permits: number, options?: HoldOptions): Promise<Hold>;
   semaphore<T>(path: string, permits: number, work?: Work<T> | HoldOptions, options?: HoldOptions): Promise<T | Hold> {
@@ -75,27 +88,39 @@ export class Recipes implements AsyncDisposable {
     return this.hold(path, oneOf(permits), work, options);
   }
 
-  /** Runs `lead` as the only leader, again if leadership is lost before it has done its work. */
+  /**
+   * Waits to become the leader, runs `lead` and returns its result. If leadership is lost first, the hold's signal is aborted; after `lead`
+   * returns, the call campaigns again and reruns it. Aborting `options.signal` gives up leadership.
+   * @throws {@link WaitTimeoutError} if a campaign takes longer than `timeoutMs`.
+   */
   elect<T>(path: string, lead: Work<T>, options?: HoldOptions): Promise<T> {
     return elect(this.sessions, path, lead, options);
   }
 
-  /** Who leads now; null: nobody. */
+  /** Returns the current leader of an election, or null if there is none. */
   leader(path: string, options: WaitOptions = {}): Promise<Leader | null> {
     return boundedCall(path, options, () => leaderOf(this.sessions, path));
   }
 
-  /** Something that others wait at until somebody removes it. */
+  /** Returns a handle to the barrier at `path`, without creating it. */
   barrier(path: string): Barrier {
     return new Barrier(this.sessions, path);
   }
 
-  /** Begins `work` when so many have come, and resolves when all of them have finished. */
+  /**
+   * Starts `work` once `members` participants have arrived, and resolves once all of them have finished or crashed. `timeoutMs` applies to
+   * each wait separately.
+   * @throws {@link HoldLostError} if the membership is lost before `work` finishes.
+   * @throws RangeError if `members` is not a positive integer.
+   */
   doubleBarrier<T>(path: string, members: number, work: Work<T>, options?: WaitOptions): Promise<T> {
     return doubleBarrier(this.sessions, path, members, work, options);
   }
 
-  /** Makes this process known as an instance of the service, for as long as it lives. */
+  /**
+   * Registers this process as an instance of the service at `path`, until the registration is removed or the process exits. `options` apply
+   * only to the initial registration.
+   */
   register(path: string, data: DataInput | null, options: WaitOptions = {}): Promise<Registration> {
     return boundedStart(
       path,
@@ -105,7 +130,7 @@ export class Recipes implements AsyncDisposable {
     );
   }
 
-  /** The instances of a service, as they come and go. */
+  /** Returns a live list of the instances of the service at `path`. `options` apply only to the initial load. */
   discover(path: string, options: WaitOptions = {}): Promise<Discovery> {
     return boundedStart(
       path,
@@ -115,7 +140,7 @@ export class Recipes implements AsyncDisposable {
     );
   }
 
-  /** A live copy of a znode and all below it. */
+  /** Returns a live in-memory copy of the subtree at `path`. `options` apply only to the initial load. */
   cache(path: string, options: WaitOptions = {}): Promise<Cache> {
     return boundedStart(
       path,
@@ -133,7 +158,11 @@ export class Recipes implements AsyncDisposable {
     return new Queue(this.sessions, path);
   }
 
-  /** Does the work unless somebody has done it, and answers the result, which is kept as JSON. */
+  /**
+   * Runs `work` under a lock unless a result is already recorded at `path`, and returns the result, which is stored as JSON. If a worker
+   * crashes, another caller runs `work` again.
+   * @throws {@link HoldLostError} if the lock is lost before the result is recorded.
+   */
   once<T>(path: string, work: Work<T>, options: HoldOptions = {}): Promise<T> {
     return once(this.sessions, path, work, options);
   }

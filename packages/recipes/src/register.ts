@@ -7,7 +7,7 @@ import { Standing } from './standing';
 import { readAndWatch } from './waiting';
 import { checkedPath, createBelow, patiently, remove } from './znodes';
 
-/** An instance of a service that others find for as long as this process lives. Where its session ends, it is registered again in the next one. */
+/** The registration of a service instance. If the session ends, the instance is registered again in the next session. */
 export class Registration implements AsyncDisposable {
   private readonly standing: Standing;
   private at: { readonly client: GroveClient; readonly znode: string } | null = null;
@@ -15,7 +15,7 @@ export class Registration implements AsyncDisposable {
 
   constructor(
     private readonly sessions: Sessions,
-    /** The service. */
+    /** The path of the service. */
     readonly path: string,
     private data: DataInput | null,
   ) {
@@ -28,12 +28,12 @@ export class Registration implements AsyncDisposable {
     return this;
   }
 
-  /** Its znode; null while it is being registered again. */
+  /** The path of the instance's znode; null while it is being registered again. */
   get znode(): string | null {
     return this.at?.znode ?? null;
   }
 
-  /** What others see of it from now on, also after it was registered again. */
+  /** Replaces the instance's data. Later re-registrations also use the new data. */
   async update(data: DataInput | null): Promise<void> {
     // Invalid data must not be kept: every later registration would fail.
     if (data !== null) bytesOf(data, `the data of ${this.path}`);
@@ -43,7 +43,7 @@ export class Registration implements AsyncDisposable {
     try {
       await patiently(this.sessions, () => at.client.setData(at.znode, data));
     } catch (error) {
-      // It is about to be registered again, with this data.
+      // The instance is about to be registered again with the new data.
       if (!hasCode(error, ErrorCode.NONODE) && !endsSession(error)) throw error;
     }
   }
@@ -58,7 +58,7 @@ export class Registration implements AsyncDisposable {
     return this.remove();
   }
 
-  /** A name of its own each time: one of a session that is about to expire is never in the way. */
+  /** Uses a new name each time, so that it cannot collide with a znode of an expiring session. */
   private async create(client: GroveClient): Promise<void> {
     this.at = null;
     const { data } = this;
@@ -77,7 +77,7 @@ export class Registration implements AsyncDisposable {
       while ((await (await readAndWatch(client, znode)).changed) !== 'deleted');
       if (!this.isRemoved) this.standing.again();
     } catch {
-      // Who may not read its znode does not see it go; the end of the session is seen elsewhere.
+      // Without READ permission, a deletion cannot be detected. The setup loop handles the end of the session.
     }
   }
 }

@@ -4,7 +4,10 @@ import type { Acl, GroveClient, SessionState } from '@grove/client';
 import { endsSession } from './errors';
 import { unless } from './unless';
 
-/** What sessions are made of; a simulator gives its own. */
+/**
+ * The I/O dependencies of {@link Sessions}. The simulator provides its own.
+ * @internal
+ */
 export interface SessionsPorts {
   /** Opens a session. May reject early if `signal` is aborted. */
   open(signal?: AbortSignal): Promise<GroveClient>;
@@ -13,9 +16,9 @@ export interface SessionsPorts {
 }
 
 export type RecipeEvent =
-  /** The last session ended, and a new one has begun. What was held is lost; registrations and caches are being set up again. */
+  /** The session ended and was replaced. All holds are lost; registrations and caches are being restored. */
   | { readonly type: 'renewed'; readonly sessionId: number; readonly previousSessionId: number }
-  /** A registration or a cache could not be set up in the new session. It is tried again every second. */
+  /** A registration or cache could not be restored. It is retried every second. */
   | { readonly type: 'failed'; readonly path: string; readonly error: unknown };
 
 const RETRY_MS_MIN = 50;
@@ -25,10 +28,12 @@ export function isOver(state: SessionState): boolean {
   return state === 'EXPIRED' || state === 'CLOSED' || state === 'AUTH_FAILED';
 }
 
-/** The session in use, and the next one when that has ended. No session sees an older state than those before it. */
+/**
+ * Holds the current session and replaces it when it ends. A new session never sees an older state than the previous one.
+ * @internal
+ */
 export class Sessions {
   private opening: Promise<GroveClient> | null = null;
-  /** Nothing more is to be done. */
   isClosed = false;
   private readonly closing = new AbortController();
   /** Aborted by `close`. */
@@ -38,18 +43,18 @@ export class Sessions {
   constructor(
     private current: GroveClient,
     private readonly ports: SessionsPorts,
-    /** Of every znode that is made; left out: everybody may do everything. */
+    /** The ACL of every znode that the recipes create. Default: `world:anyone`, all permissions. */
     readonly acl?: readonly Acl[],
   ) {
     setMaxListeners(0, this.closed);
   }
 
-  /** The last one, alive or not. */
+  /** The most recent client, even if its session has ended. */
   get latest(): GroveClient {
     return this.current;
   }
 
-  /** A session that is not over, as far as it knows. */
+  /** Returns a client whose session is not known to have ended, opening a new session if necessary. */
   client(): Promise<GroveClient> {
     if (this.isClosed) return Promise.reject(closedError());
     if (!isOver(this.current.state)) return Promise.resolve(this.current);
@@ -97,12 +102,12 @@ export class Sessions {
   }
 }
 
-/** Its replica may be behind the last one's: the first read waits until it is not, and a session never goes back. */
+/** Waits until the new session's replica has applied `zxid`. The session never sees an older state after that. */
 async function seeAsMuch(client: GroveClient, zxid: number): Promise<void> {
   try {
     await client.exists('/', { minZxid: zxid });
   } catch (error) {
-    // Who may not read the root has waited as well.
+    // A read that fails with NOAUTH has also waited for the zxid.
     if (!(error instanceof GroveError && error.code === ErrorCode.NOAUTH)) throw error;
   }
 }

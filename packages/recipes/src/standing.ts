@@ -5,9 +5,9 @@ import type { Sessions } from './sessions';
 
 const RETRY_MS = 1_000;
 
-/** Sets something up, and again whenever its session has ended or `again` was called, until it is stopped. */
+/** Runs a setup function, and reruns it after each session loss or `rerun` call, until stopped. */
 export class Standing {
-  /** Resolves when it was set up first; rejects where that failed, and then it is over. */
+  /** Resolves after the first successful setup. If the first setup fails, it rejects and the loop stops. */
   readonly ready: Promise<void>;
   private isStopped = false;
   private wake = (): void => undefined;
@@ -21,7 +21,7 @@ export class Standing {
     this.ready = new Promise((resolve, reject) => void this.run(resolve, reject));
   }
 
-  /** What was set up is not there any more. */
+  /** Requests another setup, because the result of the previous one is gone. */
   again(): void {
     this.isWanted = true;
     this.wake();

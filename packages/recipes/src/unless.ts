@@ -1,9 +1,9 @@
-/** What `promise` settles with, unless the caller gives up before. */
+/** Settles like `promise`, or rejects with the signal's reason if the signal is aborted first. */
 export function unless<T>(signal: AbortSignal, promise: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const giveUp = (): void => reject(signal.reason as Error);
     if (signal.aborted) {
-      // Nobody waits for it any more.
+      // Suppress the unhandled rejection of the abandoned promise.
       promise.catch(() => undefined);
       giveUp();
       return;

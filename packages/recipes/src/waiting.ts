@@ -11,21 +11,24 @@ export { unless };
 /** With `timeoutMs: 0`, a call still needs responses from the cluster. This bounds the wait for them. */
 const NO_WAIT_ANSWER_MS = 2_000;
 
-/** How long to wait, for whatever is waited for. */
+/** Timeout and cancellation options for calls that wait. */
 export interface WaitOptions {
-  /** Gives up when it fires; the call rejects with its reason. */
+  /** Aborts the call, which rejects with the signal's reason. */
   readonly signal?: AbortSignal;
-  /** Rejects with a WaitTimeoutError after this time. 0: does not wait for other clients, and waits at most 2 s for the cluster. Default: no timeout. */
+  /**
+   * Reject with a {@link WaitTimeoutError} after this many milliseconds. With 0, the call does not wait for other clients, and waits at
+   * most 2 s for the cluster. Default: no timeout.
+   */
   readonly timeoutMs?: number;
 }
 
 /** The range of `timeoutMs` is checked separately. */
 const waitTypes = { timeoutMs: optionTypes.unchecked, signal: optionTypes.signal };
 
-/** The caller's patience as one signal. */
+/** Combines the caller's timeout and abort signal into one signal. */
 export class Patience {
   readonly signal: AbortSignal;
-  /** Not to wait for anybody. */
+  /** True for `timeoutMs: 0`: the call must not wait for other clients. */
   readonly isNone: boolean;
   private readonly controller = new AbortController();
   private readonly timer: NodeJS.Timeout | undefined;
@@ -39,7 +42,7 @@ export class Patience {
     const { signal, timeoutMs } = options;
     if (timeoutMs !== undefined && !(timeoutMs >= 0)) throw new RangeError(`timeoutMs is ${timeoutMs}`);
     this.signal = this.controller.signal;
-    // Many may wait at once, and one signal may end them all.
+    // One signal may be shared by any number of waiters.
     setMaxListeners(0, this.signal, ...(signal === undefined ? [] : [signal]));
     this.isNone = timeoutMs === 0;
     if (timeoutMs !== undefined && (this.isNone || timeoutMs > 0) && timeoutMs < 2 ** 31) {
@@ -59,7 +62,7 @@ export class Patience {
   }
 }
 
-/** The same for what a watch settles, which never happens where the session ends before. */
+/** Like `abortable`, but also rejects if the session ends, because a pending watch would then never fire. */
 export function whileAlive<T>(client: GroveClient, signal: AbortSignal, promise: Promise<T>): Promise<T> {
   let stop = (): void => undefined;
   const end = new Promise<never>((_, reject) => {
@@ -72,7 +75,7 @@ export function whileAlive<T>(client: GroveClient, signal: AbortSignal, promise:
   return unless(signal, Promise.race([promise, end])).finally(stop);
 }
 
-/** Resolves when the session is confirmed, or over. */
+/** Resolves when the session is confirmed or has ended. */
 export function untilConfirmed(client: GroveClient): Promise<void> {
   return new Promise((resolve) => {
     const stop = client.onState((state) => {
@@ -88,13 +91,18 @@ export function untilConfirmed(client: GroveClient): Promise<void> {
 }
 
 export interface WatchedRead {
-  /** Null: there is no such znode, and nothing is watched. */
+  /** Null if the znode does not exist, in which case no watch is set. */
   readonly node: { readonly data: Uint8Array; readonly stat: Stat } | null;
-  /** Its next change; also `dataChanged` if an access change may have hidden one. Never settles where the session ends before. */
+  /**
+   * Resolves at the next change, or with `dataChanged` if an access change may have hidden one. Never settles if the session ends first.
+   */
   readonly changed: Promise<WatchEventType>;
 }
 
-/** By `getData`, since `exists` would leave a watch behind where the znode is gone already. `onDenied` is called if READ is revoked. */
+/**
+ * Reads a znode and sets a watch on it. Uses `getData` because `exists` would leak a watch if the znode is already gone. `onDenied` is
+ * called if READ is revoked.
+ */
 export async function readAndWatch(client: GroveClient, path: string, onDenied?: () => void): Promise<WatchedRead> {
   let resolveChanged: (type: WatchEventType) => void = () => undefined;
   const changed = new Promise<WatchEventType>((resolve) => (resolveChanged = resolve));
@@ -112,14 +120,14 @@ export async function readAndWatch(client: GroveClient, path: string, onDenied?:
   }
 }
 
-/** Called with the type of the change, or with the error that kept it from being watched. */
+/** Called with the event type, or with the error if the watch could not be set. */
 type Waiter = (type: WatchEventType | null, error?: unknown) => void;
 
 const watched = new WeakMap<GroveClient, Map<string, Set<Waiter>>>();
 
 /**
- * Resolves at the next change of the znode, or with `deleted` at once if it is not there. All who wait for one znode in one session share one
- * watch, and `signal` takes a waiter away: trying again and again leaves no heap behind.
+ * Resolves at the znode's next change, or immediately with `deleted` if it does not exist. Waiters for the same znode in a session share
+ * one watch, and `signal` removes a waiter, so repeated timeouts do not leak memory.
  */
 export function nextChange(client: GroveClient, path: string, signal: AbortSignal): Promise<WatchEventType> {
   const paths = watched.get(client) ?? new Map<string, Set<Waiter>>();

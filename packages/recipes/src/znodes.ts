@@ -11,7 +11,7 @@ export interface Created {
   readonly stat: Stat;
 }
 
-/** Does it again as often as an overloaded cluster refuses it. */
+/** Retries `operation` for as long as it fails with THROTTLEDOP. */
 export async function patiently<T>(sessions: Sessions, operation: () => Promise<T>): Promise<T> {
   for (;;) {
     try {
@@ -23,7 +23,7 @@ export async function patiently<T>(sessions: Sessions, operation: () => Promise<
   }
 }
 
-/** Creates a znode. Parents that are missing become containers, which go when nothing is in them any more; with `parents` they are persistent. */
+/** Creates a znode. Missing parents are created as containers or, with `parents`, as persistent znodes. */
 export async function createBelow(
   sessions: Sessions,
   client: GroveClient,
@@ -42,7 +42,10 @@ export async function createBelow(
   }
 }
 
-/** An empty container may go at any time: whoever needs it must be ready to make it again. */
+/**
+ * Creates `path` and its missing ancestors as containers. An empty container can be deleted at any time, so callers must be prepared to
+ * retry.
+ */
 export async function makeContainers(sessions: Sessions, client: GroveClient, path: string): Promise<void> {
   const acl = sessions.acl !== undefined && { acl: sessions.acl };
   const names = path.split('/').slice(1);
@@ -52,7 +55,7 @@ export async function makeContainers(sessions: Sessions, client: GroveClient, pa
       await patiently(sessions, () => client.create(each, null, { container: true, ...acl }));
     } catch (error) {
       if (hasCode(error, ErrorCode.NONODE)) return;
-      // Who may not create here may still create below.
+      // The caller may lack CREATE on this ancestor but have it further down.
       if (!hasCode(error, ErrorCode.NODEEXISTS, ErrorCode.NOAUTH)) throw error;
       if (hasCode(error, ErrorCode.NOAUTH) && (await client.exists(each)) === null) throw error;
     }
@@ -79,7 +82,7 @@ async function deleteOwn(sessions: Sessions, client: GroveClient, path: string):
   try {
     await patiently(sessions, () => client.delete(path));
   } catch (error) {
-    // With the session its ephemeral znodes are gone.
+    // Ephemeral znodes are deleted with their session.
     if (hasCode(error, ErrorCode.NONODE) || endsSession(error)) return;
     if (isTemporaryRefusal(error)) void retryRemoval(sessions, client, path);
     throw error;
@@ -111,7 +114,7 @@ export function nameOf(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1);
 }
 
-/** The path as it was given, or a TypeError that says what is wrong with it, before anything is sent. */
+/** Validates a recipe path and returns it. Throws a TypeError if it is invalid. */
 export function checkedPath(path: string): string {
   if (typeof path !== 'string' || !/^(\/[^/]+)+$/.test(path)) {
     throw new TypeError(`${JSON.stringify(path)} is no path for a recipe: it begins with / and does not end with it, as /locks/report`);
