@@ -19,7 +19,7 @@ const stat = (mzxid: number, version: number): Stat => ({
 const put = (znodes: CachedZnodes, path: string, text: string, mzxid: number, version = 0) =>
   znodes.put(path, Buffer.from(text), stat(mzxid, version));
 
-test('an older read changes nothing; two writes of one multi both count', () => {
+test('ignores an older read and applies both writes of one multi', () => {
   const znodes = new CachedZnodes();
   expect(put(znodes, '/a', 'new', 7, 3)).toMatchObject({ path: '/a', previous: null });
   expect(put(znodes, '/a', 'old', 5, 2)).toBeNull();
@@ -28,7 +28,7 @@ test('an older read changes nothing; two writes of one multi both count', () => 
   expect(znodes.get('/a')?.text).toBe('second');
 });
 
-test('children are known by their parents, also below the root', () => {
+test('indexes children by parent, including the root', () => {
   const znodes = new CachedZnodes();
   for (const path of ['/', '/a', '/a/b', '/a/c']) put(znodes, path, 'x', 1);
   const names = (path: string): string[] => znodes.children(path).map(({ name }) => name);
@@ -38,7 +38,7 @@ test('children are known by their parents, also below the root', () => {
   expect(names('/a')).toEqual(['c']);
 });
 
-test('what changed between two looks: gone, new, changed; and nothing else', () => {
+test('changesTo reports exactly the deleted, created and changed znodes', () => {
   const before = new CachedZnodes();
   const after = new CachedZnodes();
   for (const [path, mzxid] of [

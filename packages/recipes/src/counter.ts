@@ -41,7 +41,7 @@ export class Counter {
       const { value, version } = await this.read(client, 'local');
       signal.throwIfAborted();
       const next = value + difference;
-      if (!Number.isSafeInteger(next)) throw new RangeError(`${this.path}: ${value} + ${difference} is no whole number up to 2^53 - 1`);
+      if (!Number.isSafeInteger(next)) throw new RangeError(`${this.path}: ${value} + ${difference} is not a safe integer`);
       try {
         if (version === null) await createBelow(this.sessions, client, this.path, String(next));
         else await patiently(this.sessions, () => client.setData(this.path, String(next), { version }));
@@ -58,7 +58,7 @@ export class Counter {
       const { data, stat } = await client.getData(this.path, { consistency });
       const text = textOf(data);
       const value = Number(text);
-      if (!Number.isSafeInteger(value)) throw new TypeError(`${this.path} holds ${JSON.stringify(text.slice(0, 40))}, which is no count`);
+      if (!Number.isSafeInteger(value)) throw new TypeError(`${this.path} contains ${JSON.stringify(text.slice(0, 40))}, which is not an integer`);
       return { value, version: stat.version };
     } catch (error) {
       if (!hasCode(error, ErrorCode.NONODE)) throw error;

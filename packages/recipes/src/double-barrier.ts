@@ -25,7 +25,7 @@ export async function doubleBarrier<T>(
 ): Promise<T> {
   checkFunction(work, 'the work');
   checkedPath(path);
-  if (!Number.isInteger(members) || members < 1) throw new RangeError(`members is ${members}, not 1 or more`);
+  if (!Number.isInteger(members) || members < 1) throw new RangeError(`members must be a positive integer, not ${members}`);
   const patience = new Patience(path, options);
   let group: Group | null = null;
   try {

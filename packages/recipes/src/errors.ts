@@ -12,10 +12,10 @@ import { ErrorCode, GroveError } from '@grove/client';
 export type LossReason = 'in doubt' | 'session over' | 'deleted' | 'access revoked' | 'released';
 
 const explanations: Readonly<Record<LossReason, string>> = {
-  'in doubt': 'the cluster has not confirmed the session for two thirds of its timeout, and somebody else may hold it soon',
-  'session over': 'the session is over, and somebody else may hold it',
-  deleted: 'somebody deleted its znode, and somebody else may hold it',
-  'access revoked': 'the session may no longer read its znode, so a deletion would go unnoticed',
+  'in doubt': 'the cluster has not confirmed the session for two thirds of its timeout, so another client may acquire it soon',
+  'session over': 'the session has ended, so another client may hold it',
+  deleted: 'its lock node was deleted, so another client may hold it',
+  'access revoked': 'the session can no longer read its lock node, so a deletion would go unnoticed',
   released: 'it was released',
 };
 
@@ -30,7 +30,7 @@ export class HoldLostError extends Error {
     readonly path: string,
     readonly lost: LossReason,
   ) {
-    super(`${path} is not held any more: ${explanations[lost]}`);
+    super(`${path} is no longer held: ${explanations[lost]}`);
   }
 }
 
@@ -42,7 +42,7 @@ export class WaitTimeoutError extends Error {
     readonly path: string,
     readonly timeoutMs: number,
   ) {
-    super(`${path}: waited for ${timeoutMs} ms in vain`);
+    super(`${path}: timed out after ${timeoutMs} ms`);
   }
 }
 

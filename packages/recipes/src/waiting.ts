@@ -40,7 +40,7 @@ export class Patience {
   ) {
     checkOptions(options, waitTypes);
     const { signal, timeoutMs } = options;
-    if (timeoutMs !== undefined && !(timeoutMs >= 0)) throw new RangeError(`timeoutMs is ${timeoutMs}`);
+    if (timeoutMs !== undefined && !(timeoutMs >= 0)) throw new RangeError(`timeoutMs must be a non-negative number, not ${timeoutMs}`);
     this.signal = this.controller.signal;
     // One signal may be shared by any number of waiters.
     setMaxListeners(0, this.signal, ...(signal === undefined ? [] : [signal]));
@@ -67,7 +67,7 @@ export function whileAlive<T>(client: GroveClient, signal: AbortSignal, promise:
   let stop = (): void => undefined;
   const end = new Promise<never>((_, reject) => {
     const look = (): void => {
-      if (isOver(client.state)) reject(new GroveError(ErrorCode.SESSIONEXPIRED, '', 'the session ended while something was waited for'));
+      if (isOver(client.state)) reject(new GroveError(ErrorCode.SESSIONEXPIRED, '', 'the session ended while the call was waiting'));
     };
     stop = client.onState(look);
     look();
