@@ -36,52 +36,51 @@ import { version } from './version';
 import { WorkerPool } from './workers/worker-pool';
 import { ZooKeeperServer } from './zookeeper/server';
 
-/** What the shell puts together, given so that tests can put in something else. */
+/** The dependencies of a Replica, injectable for tests. */
 export interface ReplicaParts {
-  /** `onFailure`: the disk failed, and the process must end. */
+  /** `onFailure` reports a disk failure, after which the process must exit. */
   openStores(dataDir: string, onFailure: (error: Error) => void, snapshotEveryBytes?: number, options?: OpenOptions): Promise<Stores>;
   createEngine(options: EngineOptions, ports: EnginePorts): EngineApi;
-  /** Ends the process at once. */
+  /** Exits the process immediately. */
   exit(code: number): void;
-  /** Called each time that it begins to serve clients. */
+  /** Called whenever the replica becomes ready. */
   onReady?(): void;
 }
 
-/** Where a replica listens. */
+/** The ports that a replica has bound. */
 export interface Listening {
   readonly clientPort: number;
   readonly peerPort: number;
   readonly httpPort: number;
-  /** Null: ZooKeeper's clients are not served. */
+  /** Null if the ZooKeeper protocol is disabled. */
   readonly zooKeeperPort: number | null;
 }
 
-/** How often health and readiness are compared with the engine's. */
+/** Interval for polling the engine's readiness. */
 const readinessEveryMs = 50;
-/** And as long as clients' connections wait for the first time that it serves. */
+/** Shorter polling interval while client connections wait for the replica to first become ready. */
 const openingEveryMs = 10;
-/** What calls under way may take to be answered before the engine stops: a write may wait for another leader. */
+/** Maximum time for active calls to finish before the engine stops. A write may have to wait for a new leader. */
 const drainMsMax = 5_000;
-/** What calls under way may take to end once the engine has stopped. */
+/** Time allowed for active calls to end after the engine has stopped. */
 const callGraceMs = 500;
-/** What the engine and the doors may take to close behind all that. */
+/** Part of the shutdown timeout reserved for stopping the engine and closing the listeners. */
 const closeMs = 2_000;
-/** Connections of clients that come before this replica has served wait so long for that, and longer where it has a leader and catches up. */
+/** Maximum time to hold early client connections at startup: this long without a leader, or `openMs` while catching up with a leader. */
 const openWithoutLeaderMs = 3_000;
 const openMs = 30_000;
 
 type Stage = 'starting' | 'running' | 'stopping' | 'stopped';
 
 /**
- * One replica from start to end.
- *
- * Start: HTTP first (alive, not ready), then the disk, then the engine, and only when that has read its disk the
- * doors to peers and clients; a client's connection waits there until this replica serves. End: not ready, clients are sent elsewhere while
- * the engine hands over, and what they had asked for is answered; then the engine ends and the doors close.
+ * Runs one replica from startup to graceful shutdown.
+ * Startup order: the HTTP endpoints (live but not ready), the stores, the engine, and then the peer and client listeners. Client
+ * connections are held until the replica is ready.
+ * Shutdown order: report not ready, drain clients while the engine transfers leadership, stop the engine, and close the listeners.
  */
 export class Replica {
   private readonly clock = new SystemClock();
-  /** Tells this start from all others, also of the same folder. */
+  /** Distinguishes this process from all others, including those that use the same data directory. */
   private readonly processId = randomBytes(8).toString('hex');
   private readonly metrics: Metrics;
   private readonly certificates: Certificates;
@@ -95,15 +94,15 @@ export class Replica {
   private tokens: Tokens | null = null;
   private audit: AuditWriter | null = null;
   private examiner: Examiner | null = null;
-  /** Null: nobody wants them. */
+  /** Null if tracing is disabled. */
   private readonly traces: TraceExport | null;
   private zooKeeperServer: ZooKeeperServer | null = null;
-  /** Null: the members are changed by command alone. */
+  /** Null unless membership follows a StatefulSet. */
   private readonly keeper: MemberKeeper | null;
   private stage: Stage = 'starting';
   private readinessTimer: NodeJS.Timeout | null = null;
   private served = false;
-  /** When it began to listen; null: clients' connections wait no more. */
+  /** When the client port started holding connections, or null if it is not holding them. */
   private heldSinceMs: number | null = null;
 
   constructor(
@@ -113,7 +112,7 @@ export class Replica {
   ) {
     const { client, peer } = configuration;
     this.certificates = new Certificates(client.tls, peer.tls, logger);
-    // Whoever opens or takes a connection asks these, and gets renewed ones.
+    // Substitute the reloading certificates, so that every new connection uses the current ones.
     this.configuration = {
       ...configuration,
       client: { ...client, tls: this.certificates.client },
@@ -150,7 +149,7 @@ export class Replica {
     const options = (await this.keeper?.founding(configuration.engine)) ?? configuration.engine;
     const stores = await this.parts.openStores(configuration.dataDir, (error) => this.fatal('the disk failed', error));
     const access = await this.openAccess();
-    // The transport and the engine need each other; nothing is dialled before the engine asks for it.
+    // The transport and the engine depend on each other. This is safe because the transport dials nothing until the engine tells it to.
     const events: PeerEvents = {
       onPeerHello: (from, dialler, judged) => this.engine?.onPeerHello(from, dialler, judged),
       onPeerMessage: (from, channel, bytes, incarnation, sender) => this.engine?.onPeerMessage(from, channel, bytes, incarnation, sender),
@@ -160,7 +159,7 @@ export class Replica {
         this.engine?.onPeerReset(peer, of);
       },
     };
-    // A message holds at least one block, however large, and its frame; or a session of a snapshot, with its answers.
+    // A message must fit at least one block of any size with its framing, or one session of a snapshot with its cached responses.
     const messageBytesMax = 2 * Math.max(options.appendMessageBytesMax, options.blockBytesMax, options.maxFrameBytes) + 16 * 1024 * 1024;
     const random = new SystemRandom();
     const transport = new GrpcPeerTransport(
@@ -232,7 +231,7 @@ export class Replica {
     return { clientPort, peerPort, httpPort, zooKeeperPort };
   }
 
-  /** The orderly end. Resolves when everything is closed. */
+  /** Performs a graceful shutdown. Resolves after everything is closed. */
   async stop(): Promise<void> {
     if (this.stage === 'stopping' || this.stage === 'stopped') return;
     this.stage = 'stopping';
@@ -245,9 +244,9 @@ export class Replica {
     this.traces?.stop();
     this.clientServer?.setServing(false);
     this.clientServer?.leave();
-    // Those who look at readiness have seen it by then, and send nobody here any more.
+    // Give load balancers time to notice that this replica is not ready.
     if (this.served) await pause(shutdownPauseMs);
-    // It has no health service by which clients would know.
+    // ZooKeeper clients have no health check, so stop accepting their connections.
     this.zooKeeperServer?.stopListening();
     const drained = this.clientServer?.drain(Math.min(drainMsMax, (shutdownTimeoutMs - shutdownPauseMs) / 2));
     const { engine } = this;
@@ -332,7 +331,7 @@ export class Replica {
     return { replica, cluster, featureLevel, process, ...volume, ...(lineage === null ? { joins: true } : { lineage }) };
   }
 
-  /** Null where this replica serves clients. */
+  /** Returns the reason why the replica is not ready, or null if it is ready. */
   private whyNotReady(): string | null {
     return this.readinessChecks().find(({ problem }) => problem !== null)?.problem ?? null;
   }
@@ -359,8 +358,9 @@ export class Replica {
   }
 
   /**
-   * Plain clients send their calls to whoever they are connected to, so one that comes early is not connected yet. Without a leader there is still somebody to serve: who asks
-   * for this replica's status, and who reads from a replica without a quorum.
+   * Releases held client connections once the replica is ready or the hold has timed out. Plain gRPC clients send calls to any connected
+   * server, so they must not connect too early. Without a leader the timeout is short, because status requests and stale reads can still be
+   * served.
    */
   private openWhereUseful(isServing: boolean, heldMs: number): void {
     const isAlone = this.engine?.status().leader === 0;

@@ -1,6 +1,6 @@
 /**
- * To be imported before `@bufbuild/protobuf`, which looks for `Uint8Array.prototype.toBase64` when it is loaded. Older versions of Node lack it, and without it a
- * megabyte takes 150 ms, with this one 1 ms.
+ * This module polyfills `Uint8Array.prototype.toBase64` for older Node.js versions. Import it before `@bufbuild/protobuf`, which checks for
+ * that method when it loads. Encoding one megabyte takes 1 ms with the polyfill and 150 ms without.
  */
 interface Encoding {
   readonly alphabet?: 'base64' | 'base64url';

@@ -1,11 +1,11 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 
-/** What check-native.cjs gives; it is plain JavaScript because it runs before anything is built. */
+/** The exports of check-native.cjs, which is plain JavaScript because it runs before the build. */
 interface NativeCheck {
-  /** Null: it loads and works. Else what happened to the process that tried. */
+  /** Returns null if the binding works, or a description of the failure. */
   checkBinding(): string | null;
-  /** The package's folder, or what GROVE_ROCKSDB_MODULE names. */
+  /** Returns the package's directory, or the value of GROVE_ROCKSDB_MODULE. */
   moduleToLoad(): string;
 }
 
@@ -13,15 +13,14 @@ function nativeCheck(): NativeCheck {
   return createRequire(__filename)(join(__dirname, '..', 'check-native.cjs')) as NativeCheck;
 }
 
-/** What to `require` for the binding. */
+/** Returns the path to `require` for the binding. */
 export function bindingToLoad(): string {
   return nativeCheck().moduleToLoad();
 }
 
 /**
- * Null where the RocksDB binding works on this Node; else one clear line that says what to do (S55). The binding
- * aborts the process on a Node that it was not built for, so a child process tries it first; the result is kept
- * beside the packages, for this Node and this binary.
+ * Returns null if the RocksDB binding works on this Node.js version, or a one-line error with the remedy (S55). An incompatible binding
+ * aborts the process, so a child process tries it first. The result is cached per Node.js version and binary.
  */
 export function ensureNativeBinding(): string | null {
   const reason = nativeCheck().checkBinding();

@@ -2,12 +2,12 @@ import type { loadSync, PackageDefinition } from '@grpc/proto-loader';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-/** The protocol's files that clients may see, from the folder `proto`. */
+/** The client-facing .proto files, relative to the `proto` directory. */
 const clientFiles = ['coordination', 'maintenance', 'recipe', 'diagnostics'].map((name) => `grove/v1/${name}.proto`);
 
 /**
- * The folder `proto`: the nearest one above this file. So it is found in the repository, from sources and from
- * built code, and in a container that keeps the repository's layout.
+ * Returns the nearest `proto` directory at or above `start`. This works from source, from built code, and in a container that keeps the
+ * repository layout.
  */
 export function findProtoFolder(start: string = __dirname): string {
   for (let folder = start; ; folder = dirname(folder)) {
@@ -17,12 +17,15 @@ export function findProtoFolder(start: string = __dirname): string {
   }
 }
 
-/** The descriptors of those files, as an encoded google.protobuf.FileDescriptorSet. */
+/** Returns the descriptors of the client-facing .proto files as an encoded google.protobuf.FileDescriptorSet. */
 export function clientDescriptors(): Buffer {
   return readFileSync(join(findProtoFolder(), 'grove', 'v1', 'descriptors.binpb'));
 }
 
-/** The definitions of `grove.v1`: int64 as numbers, enums as numbers, names in camel case. `load`: proto-loader's, which is loaded when it is needed. */
+/**
+ * Loads the `grove.v1` definitions, with int64 and enum values as numbers and names in camel case. The caller passes `load` so that
+ * proto-loader is imported only when needed.
+ */
 export function loadClientProtocol(load: typeof loadSync): PackageDefinition {
   return load(clientFiles, { includeDirs: [findProtoFolder()], longs: Number, enums: Number, defaults: true, keepCase: false });
 }

@@ -1,12 +1,12 @@
 import { AskedThread, threadProgram } from './asked-thread';
 import type { ReflectionAnswer, ReflectionQuestion } from './reflection-worker';
 
-/** A tool asks many times in a row. */
+/** Keeps the worker running between requests, because tools send many in a row. */
 const LINGER_MS = 30_000;
 
 const HEAP_MEGABYTES_MAX = 128;
 
-/** The thread that answers reflection (`reflection-worker.ts`). */
+/** Client for the worker thread that serves reflection (`reflection-worker.ts`). */
 export class ReflectionThread {
   private readonly thread: AskedThread<Pick<ReflectionQuestion, 'service'>, ReflectionAnswer>;
 
@@ -15,14 +15,14 @@ export class ReflectionThread {
   }
 
   /**
-   * `request`: an encoded ServerReflectionRequest of the version `service`. Answers with an encoded ServerReflectionResponse, null where the
-   * request is malformed; questions are answered in their order.
+   * Takes an encoded ServerReflectionRequest for the service version `service`. Resolves to an encoded ServerReflectionResponse, or to null
+   * if the request is malformed. Requests are handled in order.
    */
   async ask(service: string, request: Uint8Array): Promise<Uint8Array | null> {
     return (await this.thread.ask({ service }, 'request', request)).response;
   }
 
-  /** Ends the thread; questions without an answer fail. */
+  /** Terminates the worker. Pending requests fail. */
   close(): void {
     this.thread.close();
   }

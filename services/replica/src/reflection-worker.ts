@@ -5,10 +5,10 @@ import { errorDetailFiles } from './grpc/error-details';
 import { loadClientProtocol } from './proto-files';
 import { giveWay } from './thread-priority';
 
-/** Of one reflection stream. */
+/** A request sent to the reflection worker. */
 export interface ReflectionQuestion {
   readonly id: number;
-  /** The version of reflection that is asked, by its full name. */
+  /** Fully qualified name of the reflection service (v1 or v1alpha). */
   readonly service: string;
   /** An encoded ServerReflectionRequest. */
   readonly request: Uint8Array<ArrayBuffer>;
@@ -16,31 +16,31 @@ export interface ReflectionQuestion {
 
 export interface ReflectionAnswer {
   readonly id: number;
-  /** An encoded ServerReflectionResponse; null where the request is malformed. */
+  /** An encoded ServerReflectionResponse, or null if the request is malformed. */
   readonly response: Uint8Array<ArrayBuffer> | null;
 }
 
 type Message = object;
 
-/** Who asks has time. */
+/** Low priority, because reflection is not latency-sensitive. */
 const NICE = 10;
 
-/** One version of the service, as the library adds it to a server. */
+/** One version of the reflection service, as registered by the library. */
 interface Version {
   readonly method: MethodDefinition<Message, Message>;
   readonly handle: (call: OneCall) => void;
 }
 
 /**
- * A thread beside the event loop that answers server reflection (`reflection-thread.ts` starts it). What the library does for that (it reads
- * all protocol files and takes their descriptors apart) takes hundreds of milliseconds in one piece, in which a leader would send no heartbeat.
+ * Entry point of the worker thread that `reflection-thread.ts` starts. The library blocks for hundreds of milliseconds while it parses the
+ * .proto files, which on the event loop would stop the leader's heartbeats.
  */
 async function answerQuestions(): Promise<void> {
   if (parentPort === null) throw new Error('this file runs in a worker thread');
   const port = parentPort;
   giveWay(NICE);
   const versions = await load();
-  // Questions that come earlier wait in the port.
+  // Requests that arrived during loading are queued in the port.
   port.on('message', ({ id, service, request }: ReflectionQuestion) => {
     const response = answerOf(versions.get(service), request);
     const answer: ReflectionAnswer = { id, response };
@@ -62,7 +62,7 @@ async function load(): Promise<ReadonlyMap<string, Version>> {
       }
     },
   };
-  // The library looks for files alone, in whatever definitions it is given.
+  // The library reads only `fileDescriptorProtos`, so a placeholder definition is enough.
   const errorDetails = {
     format: 'Protocol Buffer 3 EnumDescriptorProto' as const,
     type: {},
@@ -73,7 +73,7 @@ async function load(): Promise<ReadonlyMap<string, Version>> {
   return versions;
 }
 
-/** As much of a stream as the library needs to answer one request, which it does at once. */
+/** A minimal fake stream that captures the library's synchronous response to one request. */
 class OneCall extends EventEmitter {
   response: Message | null = null;
 
@@ -94,12 +94,12 @@ function answerOf(version: Version | undefined, request: Uint8Array): Uint8Array
   version.handle(call);
   call.emit('data', message);
   if (call.response === null) throw new Error('the library has not answered');
-  // A copy of its own: what is posted is handed over with all of its memory.
+  // Copy the response, because transferring it gives away its entire underlying buffer.
   return new Uint8Array(version.method.responseSerialize(call.response));
 }
 
 answerQuestions().catch((error: unknown) => {
-  // Thrown where nobody catches it, it ends this thread and is told to the one that started it.
+  // Rethrow as an uncaught exception, which terminates this thread and notifies its parent.
   process.nextTick(() => {
     throw error;
   });

@@ -11,8 +11,8 @@ import { inlineMore } from './process/v8-settings';
 import { version } from './version';
 
 /**
- * Runs one replica as this process: reads the configuration, starts, ends on a signal. The stores read their write-ahead logs while the
- * rest is made.
+ * Runs a replica in this process: reads the configuration, starts the replica, and shuts down gracefully on a signal. The stores open
+ * concurrently with the rest of startup.
  */
 export function runReplica(parts: Omit<ReplicaParts, 'exit'>): void {
   const result = readConfiguration(process.argv.slice(2), process.env, hostname(), version);
@@ -54,7 +54,7 @@ export function runReplica(parts: Omit<ReplicaParts, 'exit'>): void {
     configuration.engine.snapshotEveryBytes,
     { onSetAside: (event) => logger.log('error', 'a corrupted store was set aside', event) },
   );
-  // Whoever waits for them hears it; until then it is no rejection that nobody handles.
+  // `replica.start` handles a rejection later. Until then, it must not count as unhandled.
   stores.catch(() => undefined);
   const replica = new Replica(configuration, { ...parts, openStores: () => stores, exit: exitNow, onReady }, logger);
   stopOnSignals(replica, configuration.shutdownTimeoutMs, logger, fail);
@@ -66,7 +66,7 @@ export function runReplica(parts: Omit<ReplicaParts, 'exit'>): void {
 
 function onReady(): void {
   inlineMore();
-  // A supervisor that started this process with a channel (packages/local) waits for this.
+  // A supervisor with an IPC channel (packages/local) waits for this message.
   if (process.connected) process.send?.('ready');
 }
 
@@ -91,6 +91,6 @@ function stopOnSignals(replica: Replica, timeoutMs: number, logger: Logger, fail
   };
   process.on('SIGTERM', () => stop('SIGTERM'));
   process.on('SIGINT', () => stop('SIGINT'));
-  // A supervisor that started this process with a channel and is gone: nobody would ever stop it.
+  // Shut down if the supervisor exits, because nothing else would stop this process.
   if (process.connected) process.once('disconnect', () => stop('end of the supervisor'));
 }

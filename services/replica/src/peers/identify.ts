@@ -5,18 +5,18 @@ import type { PeerSettings } from '../configuration/configuration';
 import { dialled } from './peer-connection';
 import { connectionOptions, decodeHello, encodeHello, identifyPath, identityOf, type PeerHello } from './peer-protocol';
 
-/** Behind it nobody is there: who dials waits for the answer, for 2 s at most. */
+/** Time after which the peer counts as unreachable. It must be below the 2 s that a dialing peer waits for this check. */
 const TIMEOUT_MS = 1_000;
-/** A process that has just started may dial a moment before its own door is open. */
+/** Retry delays. A process that has just started may dial before its own listener is open. */
 const againAfterMs = [5, 20, 80];
 const ANSWER_BYTES_MAX = 4_096;
 
-/** Nothing is known of one whose version answers no such question. */
+/** The identity of a peer whose version does not implement Identify. */
 const unnamed: PeerIdentity = { incarnation: '', process: '', volumeAge: null };
 
 type Answer = PeerIdentity | 'nobody' | 'refused';
 
-/** Asks which process of replica `peer` answers at the address now; null where none does. */
+/** Calls Identify to find out which process of replica `peer` is listening at the address. Passes null to `done` if none responds. */
 export function identify(
   peer: number,
   address: string,

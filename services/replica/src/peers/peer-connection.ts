@@ -7,18 +7,18 @@ import { secureOptions, type Tls } from '../configuration/tls';
 import { WriteBacklog } from '../connections/write-backlog';
 import { connectionOptions, notCountedField, pathOfChannel, processField, standingOf } from './peer-protocol';
 
-/** What a connection tells its owner. */
+/** Connection state notifications. */
 export interface PeerConnectionEvents {
   onUp(standing: PeerStanding): void;
   /**
-   * A connection that was up broke, or one could not be made. `counted`: not one on which this process did not count. `distrust`: what is wrong with the certificate that the
-   * peer showed, by Node's code; null where that is not why.
+   * Called when an established connection breaks or a dial fails. `counted` is false if the connection was up but the peer did not
+   * recognize this process as a member. `distrust` is the Node.js error code if the peer's certificate failed verification, or null.
    */
   onDown(wasUp: boolean, counted: boolean, distrust: string | null): void;
 }
 
 type State =
-  /** Waits to be told to dial. */
+  /** Waiting for `redial` to be called. */
   | { readonly type: 'held' }
   | { readonly type: 'waiting'; readonly timer: TimerHandle }
   | {
@@ -29,24 +29,26 @@ type State =
     }
   | { readonly type: 'closed' };
 
-/** Waits between dials: at once (control), then these, then the configured longest, each shortened at random. */
+/**
+ * Backoff between dials, followed by the configured maximum. Each delay is shortened by random jitter. Only the control channel redials
+ * immediately.
+ */
 const redialDelaysMs = [0, 20, 50, 100, 200, 400, 800];
-/** A dial that neither succeeds nor fails (packets vanish) is given up after this. */
+/** Timeout for a dial that gets no response, for example because packets are dropped. */
 const dialTimeoutMs = 2_000;
 
 /**
- * One dialled stream to one peer, made again whenever it breaks.
- *
- * Each dial resolves the name anew, and the TCP connection is the stream's alone. Messages given while the stream is not up are dropped; the stream
- * is up when the peer has accepted the hello.
+ * An outgoing stream to one peer that reconnects automatically.
+ * Each dial resolves the hostname again and uses a dedicated TCP connection. The stream is up once the peer has accepted the hello.
+ * Messages sent while it is down are dropped.
  */
 export class PeerConnection {
   private state: State;
   private failures = 0;
-  /** The peer's, of the newest connection that was up; empty where it says none. */
+  /** The peer's process ID on the latest established connection, or empty if the peer did not report one. */
   process = '';
   private standing: PeerStanding = 'counts';
-  /** Null where none runs. */
+  /** Null if no dial is in progress. */
   private dialTimer: TimerHandle = null;
 
   constructor(
@@ -58,7 +60,7 @@ export class PeerConnection {
     private readonly clock: Clock,
     private readonly random: Random,
     private readonly events: PeerConnectionEvents,
-    /** Whether dialling makes sense now; where it does not, the connection waits for `redial`. */
+    /** Whether to dial now. If it returns false, the connection waits for `redial`. */
     private readonly mayDial: () => boolean,
   ) {
     this.state = this.later(0);
@@ -68,12 +70,12 @@ export class PeerConnection {
     return this.state.type === 'up';
   }
 
-  /** And the peer counts this process. */
+  /** True if the stream is up and the peer recognizes this process as a member. */
   get isCounted(): boolean {
     return this.isUp && this.standing === 'counts';
   }
 
-  /** False where the message was dropped. A peer that does not read loses the connection, not our memory. */
+  /** Returns false if the message was dropped. If the peer is not reading, the connection is closed to bound memory use. */
   send(bytes: Uint8Array): boolean {
     const state = this.state;
     if (state.type !== 'up') return false;
@@ -82,12 +84,12 @@ export class PeerConnection {
       return false;
     }
     state.backlog.write(bytes);
-    // A message holds what a turn gathered already.
+    // Flush now, because the message is already a batch for this event loop iteration.
     state.connection.flush();
     return true;
   }
 
-  /** Dials now where it would otherwise wait. */
+  /** Dials immediately instead of waiting for the backoff. */
   redial(): void {
     const state = this.state;
     if ((state.type !== 'waiting' && state.type !== 'held') || !this.mayDial()) return;
@@ -95,7 +97,7 @@ export class PeerConnection {
     this.dial();
   }
 
-  /** The peer is known to live: dials now, and what failed before counts no more. */
+  /** Resets the backoff and dials immediately, because the peer is known to be alive. */
   revive(): void {
     this.failures = 0;
     this.redial();
@@ -127,7 +129,7 @@ export class PeerConnection {
     });
     const lost = (): void => this.lost(connection);
     const call = connection.call(pathOfChannel[this.channel], this.address, tls === null ? 'http' : 'https', {
-      // A refusal has its status among the first fields, and ends the call.
+      // A rejection is a trailers-only response, so its status is in the headers.
       onHeaders: (headers) => {
         if (headers.has('grpc-status') || headers.get(':status') !== '200') lost();
         else this.accepted(connection, headers.get(processField) ?? '', standingOf(headers.get(notCountedField)));
@@ -156,7 +158,7 @@ export class PeerConnection {
   private lost(connection: Connection): void {
     const state = this.state;
     if ((state.type !== 'dialling' && state.type !== 'up') || state.connection !== connection) return;
-    // Where the peer died its streams break one after another: the others wait to see whether the control stream stands.
+    // If the peer died, all its streams break in turn. The other channels wait longer, to see whether the control stream survives.
     const skipped = this.channel === 'control' ? 0 : 2;
     const delayMs = redialDelaysMs[skipped + this.failures] ?? this.settings.redialMsMax;
     this.failures += 1;
@@ -177,16 +179,16 @@ export class PeerConnection {
   }
 }
 
-/** A replica that is dialled makes no calls. */
+/** Ignores incoming calls, which a dialed peer never makes. */
 const stranger = { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };
 
 function distrustOf(socket: Socket): string | null {
-  // A string, whatever its type says.
+  // At run time this is a string, despite its declared type.
   const error: unknown = socket instanceof TLSSocket ? socket.authorizationError : null;
   return typeof error === 'string' ? error : null;
 }
 
-/** A connection under way to `host:port`. With certificates, to the one whose certificate has that name. */
+/** Starts connecting to `host:port`. With TLS, the peer's certificate must match the host. */
 export function dialled(address: string, tls: Tls | null): Socket {
   const colon = address.lastIndexOf(':');
   const host = address.slice(0, colon).replace(/^\[(.*)\]$/, '$1');
@@ -199,7 +201,7 @@ export function dialled(address: string, tls: Tls | null): Socket {
           port,
           ...secureOptions(tls),
           ALPNProtocols: ['h2'],
-          // A name is asked for by name; an address has none to ask by.
+          // SNI allows only hostnames, not IP addresses.
           ...(isIP(host) === 0 ? { servername: host } : {}),
         });
   return socket.setNoDelay(true);

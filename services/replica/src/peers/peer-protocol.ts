@@ -6,26 +6,26 @@ import { reportFault } from '../process/fault-scope';
 
 export const peerChannels: readonly PeerChannel[] = ['control', 'append', 'snapshot'];
 
-/** The method of grove.peer.v1.PeerService whose stream carries a channel. */
+/** The grove.peer.v1.PeerService method for each channel. */
 export const pathOfChannel: { readonly [Channel in PeerChannel]: string } = {
   control: '/grove.peer.v1.PeerService/Control',
   append: '/grove.peer.v1.PeerService/Append',
   snapshot: '/grove.peer.v1.PeerService/Snapshot',
 };
 
-/** The one that tells who answers. */
+/** The method that returns the identity of the listening process. */
 export const identifyPath = '/grove.peer.v1.PeerService/Identify';
 
-/** Fields of the answer to a stream: which process was dialled, and why it does not count who dials. */
+/** Response headers of a stream: the ID of the listening process, and the reason why it does not recognize the dialer as a member. */
 export const processField = 'grove-process';
 export const notCountedField = 'grove-not-counted';
 
 export const channelOfPath: ReadonlyMap<string, PeerChannel> = new Map(peerChannels.map((channel) => [pathOfChannel[channel], channel]));
 
-/** Several of the largest append messages: a block shall never wait for the receiver's event loop half way. */
+/** Fits several maximum-size append messages, so that a block never stalls halfway on flow control. */
 const RECEIVE_WINDOW_BYTES = 8 * 1024 * 1024;
 
-/** What the field for it says; a word of a later version is one of those that need nothing but waiting. */
+/** Known values of `grove-not-counted`. An unknown value from a later version is treated as 'unreached', which only requires waiting. */
 const notCountedStandings: readonly PeerStanding[] = ['copy', 'other', 'forgotten', 'superseded', 'foreign'];
 
 export function standingOf(notCounted: string | undefined): PeerStanding {
@@ -33,7 +33,7 @@ export function standingOf(notCounted: string | undefined): PeerStanding {
   return notCountedStandings.find((standing) => standing === notCounted) ?? 'unreached';
 }
 
-/** What both ends of a connection between replicas go by. */
+/** Returns the HTTP/2 options for both ends of a peer connection. */
 export function connectionOptions(settings: PeerSettings, messageBytesMax: number, callsMax: number): ConnectionOptions {
   const { keepaliveMs, keepaliveTimeoutMs } = settings;
   return {
@@ -47,7 +47,10 @@ export function connectionOptions(settings: PeerSettings, messageBytesMax: numbe
   };
 }
 
-/** The first message of every stream: who dials. It is the same field, so the same bytes, on all three channels, and in question and answer of Identify. */
+/**
+ * The first message of every stream, which identifies the dialer. Its encoding is the same on all three channels and in the Identify
+ * request and response.
+ */
 export type PeerHello = Omit<WireHello, 'type'>;
 
 export function identityOf({ incarnation, process = '', volumeAge = null, lineage, joins = false }: PeerHello): PeerIdentity {
@@ -58,7 +61,7 @@ export function encodeHello(hello: PeerHello): Uint8Array {
   return encodeControl({ type: 'hello', ...hello });
 }
 
-/** Null where the message is malformed or no hello. */
+/** Returns null if the message is malformed or is not a hello. */
 export function decodeHello(message: Uint8Array): PeerHello | null {
   const decoded = decodeControl(message);
   return decoded?.type === 'hello' && decoded.replica >= 1 && decoded.replica <= 9 ? decoded : null;

@@ -20,14 +20,14 @@ import {
   type PeerHello,
 } from './peer-protocol';
 
-/** Each peer has three, and may dial anew before it knows that the old ones are gone. */
+/** Each peer needs three connections, and may redial before its old ones are known to be closed. */
 const CONNECTIONS_MAX = 1_000;
-/** Each carries one. */
+/** A peer normally uses one call per connection. */
 const CONNECTION_CALLS_MAX = 16;
 const HANDSHAKE_MS_MAX = 10_000;
-/** One that does not count is told to dial anew after so long, and is judged again. */
+/** A stream from a process that is not recognized as a member ends after this long, so that the process redials and is evaluated again. */
 const UNCOUNTED_MS = 1_000;
-/** Of what a stranger says, repeated to him. */
+/** Maximum length of remote input quoted in an error message. */
 const DETAILS_LETTERS_MAX = 64;
 
 const answerFields = [
@@ -35,13 +35,13 @@ const answerFields = [
   { name: 'content-type', value: 'application/grpc' },
 ] as const;
 
-/** Takes in the streams that the other replicas dial, and hands their messages on as they came. */
+/** Accepts streams from other replicas and passes their messages to the engine without decoding them. */
 export class PeerServer {
   private readonly acceptor: ConnectionAcceptor;
   private readonly options: ConnectionOptions;
   /**
-   * The newest stream of each peer, process and channel; an older one that is still open says nothing any more. Another process under the same
-   * number silences nobody, before the engine has found that it is the one that counts.
+   * The newest stream per peer, process and channel. Messages on older streams are ignored. Another process with the same replica ID
+   * displaces no stream until the engine has recognized it as the member.
    */
   private readonly current = new Map<string, PeerStream>();
 
@@ -52,7 +52,7 @@ export class PeerServer {
     messageBytesMax: number,
     private readonly logger: Logger,
     private readonly metrics: Metrics,
-    /** A peer has dialled and was accepted. */
+    /** Called after a peer's hello was accepted. */
     private readonly onDialled: (peer: number) => void = () => undefined,
   ) {
     this.options = connectionOptions(settings, messageBytesMax, CONNECTION_CALLS_MAX);
@@ -63,7 +63,7 @@ export class PeerServer {
     this.acceptor = new ConnectionAcceptor({ connectionsMax: CONNECTIONS_MAX, fileShare: 'peer', tls }, (socket) => this.open(socket));
   }
 
-  /** Answers the port. */
+  /** Starts listening and returns the bound port. */
   listen(host: string, port: number): Promise<number> {
     return this.acceptor.listen(host, port);
   }
@@ -91,7 +91,7 @@ export class PeerServer {
     return stream;
   }
 
-  /** Whoever asks learns which process this is. */
+  /** Handles Identify, which returns this process's identity. */
   private identified(call: ByteCall): CallEvents {
     return {
       onMessage: (message) => {
@@ -109,7 +109,7 @@ export class PeerServer {
     };
   }
 
-  /** Takes the stream in, or refuses it, by its first message. */
+  /** Accepts or rejects a stream based on its first message. */
   hello(stream: PeerStream, message: Buffer): void {
     const hello = decodeHello(message);
     const refusal = this.refusal(hello);
@@ -132,12 +132,14 @@ export class PeerServer {
     this.current.set(stream.key, stream);
   }
 
-  /** This replica has reached the peer: who waits for that dials anew, and may count. */
+  /**
+   * Called after this replica has connected to the peer. Ends the peer's 'unreached' streams, so that it redials and is evaluated again.
+   */
   peerReached(peer: number): void {
     for (const stream of this.streamsOf(peer)) if (stream.standing === 'unreached') stream.dismiss();
   }
 
-  /** It was told to dial anew: its end is no news of the peer. */
+  /** Removes a stream that this replica ended, so that its closing is not reported as a peer failure. */
   dismissed(stream: PeerStream): void {
     if (this.current.get(stream.key) === stream) this.current.delete(stream.key);
   }
@@ -157,7 +159,7 @@ export class PeerServer {
   gone(stream: PeerStream): void {
     if (stream.peer === 0 || this.current.get(stream.key) !== stream) return;
     this.current.delete(stream.key);
-    // The quickest sign of a dead process: its kernel closes what it had dialled.
+    // This is the earliest sign of a dead process, because its kernel closes its connections.
     this.events.onPeerReset(stream.peer, stream.process);
   }
 
@@ -170,15 +172,15 @@ export class PeerServer {
   }
 }
 
-/** One channel of one peer, from its hello on. */
+/** One incoming channel from a peer. */
 class PeerStream implements CallEvents {
-  /** 0: it has not said who it is. */
+  /** The peer's replica ID, or 0 until its hello arrives. */
   peer = 0;
   incarnation = '';
   process = '';
   key = '';
   standing: PeerStanding = 'counts';
-  /** Refused, told to dial anew, or gone. */
+  /** True once the stream was rejected, dismissed or lost. */
   isOver = false;
   private isAccepted = false;
   private timer: NodeJS.Timeout | null = null;
@@ -197,7 +199,7 @@ class PeerStream implements CallEvents {
     this.key = `${replica} ${this.channel} ${incarnation} ${process}`;
   }
 
-  /** The header fields tell the dialler that it was accepted, by whom, and whether it counts. */
+  /** Sends response headers with this process's ID and whether the dialer is recognized as a member. */
   accept(standing: PeerStanding, self: string): void {
     this.isAccepted = true;
     this.standing = standing;
@@ -210,7 +212,7 @@ class PeerStream implements CallEvents {
     this.call.sendHeaders(fields);
   }
 
-  /** The dialler is to dial anew, and is judged anew. */
+  /** Ends the stream so that the peer redials and is evaluated again. */
   dismiss(): void {
     if (this.isOver) return;
     this.over();

@@ -11,13 +11,13 @@ interface Peer {
   readonly connections: { readonly [Channel in PeerChannel]: PeerConnection };
 }
 
-/** Dials every other replica with one connection per channel, and sends on them (DESIGN.md). */
+/** Sends messages to the other replicas, over one connection per peer and channel. See DESIGN.md. */
 export class GrpcPeerTransport implements PeerTransport {
   private readonly peers = new Map<ReplicaId, Peer>();
-  /** What is wrong with the certificates of peers, as it was told. */
+  /** The last certificate error reported for each peer. */
   private readonly distrusted = new Map<ReplicaId, string>();
 
-  /** `messageBytesMax`: the largest message that is ever sent. `hello` is asked at each dial. */
+  /** `messageBytesMax` is the maximum message size. `hello` is called for every dial. */
   constructor(
     private readonly events: PeerEvents,
     private readonly hello: () => PeerHello,
@@ -26,9 +26,12 @@ export class GrpcPeerTransport implements PeerTransport {
     private readonly clock: Clock,
     private readonly random: Random,
     private readonly metrics: Metrics,
-    /** The peer has answered where it is dialled. */
+    /** Called when the control connection to a peer is established. */
     private readonly onReached: (peer: ReplicaId) => void = () => undefined,
-    /** The certificate that the peer shows is not accepted: told once until it is, or until there is another reason. */
+    /**
+     * Called when a peer's certificate fails verification. It is called again only if the reason changes or a connection has succeeded
+     * since.
+     */
     private readonly onDistrusted: (peer: ReplicaId, address: string, reason: string) => void = () => undefined,
   ) {}
 
@@ -52,7 +55,7 @@ export class GrpcPeerTransport implements PeerTransport {
     this.metrics.peerSentBytesTotal.add(channel, bytes.length);
   }
 
-  /** The others follow when the control connection stands. */
+  /** Redials the control connection. The other channels follow once it is up. */
   redial(to: ReplicaId): void {
     this.peers.get(to)?.connections.control.redial();
   }
@@ -70,7 +73,7 @@ export class GrpcPeerTransport implements PeerTransport {
     this.peers.set(id, this.connect(id, peer.address));
   }
 
-  /** The peer has dialled this replica, so it is there to be dialled: a backoff grown while it was down ends. */
+  /** Resets the backoff for a peer that has just dialed this replica, because it is evidently up. */
   peerDialled(from: ReplicaId): void {
     this.peers.get(from)?.connections.control.revive();
   }
@@ -88,8 +91,8 @@ export class GrpcPeerTransport implements PeerTransport {
   }
 
   /**
-   * The control connection comes first. Where it is refused, dialling the others would be refused as well, and a dial costs
-   * milliseconds of CPU just when a leader has died and votes are wanted.
+   * Dials the control connection first. If it is refused, the others would be too, and each dial costs milliseconds of CPU time just when
+   * an election may be urgent.
    */
   private connect(id: ReplicaId, address: string): Peer {
     const open = (channel: PeerChannel, onUp: (standing: PeerStanding) => void, mayDial: () => boolean): PeerConnection =>

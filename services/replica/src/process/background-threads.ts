@@ -1,29 +1,29 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
 
-/** Linux: a folder for each thread of this process, with its name in `comm`. */
+/** On Linux, contains a directory per thread of this process, with the thread's name in `comm`. */
 const TASKS = '/proc/self/task';
 
-/** How RocksDB calls the threads that flush and compact. It starts them with their first work, one from within the other at times. */
+/** Name prefix of RocksDB's flush and compaction threads. They start on demand, sometimes from one another. */
 const BACKGROUND = 'rocksdb:';
 
-/** A third of an equal share where all cores are busy: what flushes has time, but must keep up in the end. */
+/** Gives flushes about a third of a normal CPU share under contention. They are not urgent, but must keep up. */
 const NICE = 5;
 
-/** Those that compact. Theirs is most of the work, and nobody waits for it for long: a tenth. */
+/** Name prefix of compaction threads. They do most of the work and are the least urgent, so they get about a tenth of a normal share. */
 const COMPACTION = 'rocksdb:low';
 const COMPACTION_NICE = 10;
 
 const LOOK_INTERVAL_MS = 1_000;
 
 /**
- * RocksDB's threads give way to the event loop, which waited for them otherwise: up to 40 ms while a log is flushed or compacted on a
- * machine whose cores are all busy (DESIGN.md, "Thread priorities"). Only of effect on Linux; elsewhere they stay as they are.
+ * Lowers the priority of RocksDB's threads, which could otherwise delay the event loop by up to 40 ms if all cores are busy (DESIGN.md,
+ * "Thread priorities"). Has an effect only on Linux.
  */
 export class BackgroundThreads {
   private known = new Set<string>();
 
-  /** Looks now and every second for threads that are new. */
+  /** Checks for new threads now and then every second. */
   watch(): void {
     this.look();
     setInterval(() => this.look(), LOOK_INTERVAL_MS).unref();
@@ -42,7 +42,7 @@ export class BackgroundThreads {
     try {
       return readdirSync(TASKS);
     } catch {
-      // No Linux.
+      // Not Linux.
       return [];
     }
   }
@@ -55,6 +55,6 @@ function giveWay(task: string): void {
     const nice = name.startsWith(COMPACTION) ? COMPACTION_NICE : NICE;
     if (getPriority(Number(task)) < nice) setPriority(Number(task), nice);
   } catch {
-    // The thread has ended meanwhile, or the system does not let us: it stays as it is.
+    // The thread has exited, or the change is not permitted.
   }
 }

@@ -3,14 +3,14 @@ import { certificatesIn } from '../configuration/pem';
 import type { Tls } from '../configuration/tls';
 
 const dayMs = 86_400_000;
-/** One that ends within it should have been renewed. */
+/** How long before expiry the warnings start. */
 const warningMs = 21 * dayMs;
-/** The last moment that a Date can hold. */
+/** The maximum value of a Date. */
 const NEVER_MS = 8.64e15;
 
 /**
- * When the own certificate ends, or any that it is verified through: whichever is first. Its authority counts too where it is among the roots of this side, as it is between
- * replicas; of several that have signed it, the one that lasts.
+ * Returns the earliest expiry time in the certificate chain. This includes the issuing CA if it is in the CA bundle, as it is for peer
+ * certificates. If several CA certificates match, the one that expires last counts.
  */
 export function endOfChain({ cert, ca }: Tls): number {
   const chain = certificatesIn(cert);
@@ -25,7 +25,7 @@ function hasSigned(authority: X509Certificate, certificate: X509Certificate): bo
   try {
     return certificate.checkIssued(authority) && certificate.verify(authority.publicKey);
   } catch {
-    // A kind of key that this Node.js does not know.
+    // This Node.js version does not support the key type.
     return false;
   }
 }
@@ -35,7 +35,7 @@ function endOf({ validTo }: X509Certificate): number {
   return Number.isNaN(ms) ? NEVER_MS : ms;
 }
 
-/** Null where the certificate may be used now. */
+/** Returns the reason why the certificate is not currently valid, or null if it is. */
 export function whyNotValid({ validFrom, validTo }: X509Certificate, nowMs: number): string | null {
   if (Date.parse(validFrom) > nowMs) return `is valid only from ${timeText(Date.parse(validFrom))}`;
   return Date.parse(validTo) <= nowMs ? `has expired at ${timeText(Date.parse(validTo))}` : null;
@@ -49,14 +49,14 @@ export function isEnding(endMs: number, nowMs: number): boolean {
   return endMs - nowMs < warningMs;
 }
 
-/** What `/readyz?verbose` says behind the certificate's name. */
+/** Formats a certificate's expiry for `/readyz?verbose`. */
 export function termText(endMs: number, nowMs: number): string {
   if (endMs <= nowMs) return `warning: expired at ${timeText(endMs)} (${span(nowMs - endMs)} ago), new connections fail`;
   const valid = `ok: valid until ${timeText(endMs)} (${span(endMs - nowMs)})`;
   return isEnding(endMs, nowMs) ? `${valid}, warning: less than 21 days are left` : valid;
 }
 
-/** In whole days, and in smaller units below one. */
+/** Formats a duration in whole days, hours or minutes. */
 function span(ms: number): string {
   const [unit, unitMs] = ms >= dayMs ? ['day', dayMs] : ms >= 3_600_000 ? ['hour', 3_600_000] : ['minute', 60_000];
   const count = Math.floor(ms / unitMs);

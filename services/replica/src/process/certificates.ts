@@ -5,11 +5,11 @@ import { isEnding, termText, timeText } from './certificate-term';
 import { RenewedTls } from './renewed-tls';
 
 const lookEveryMs = 2_000;
-/** Between two looks at files that have changed. */
+/** Delay before rereading changed files, to check that they have stopped changing. */
 const restMs = 500;
 const hourMs = 3_600_000;
 
-/** The certificates of this replica: they follow their files, and it is said early and often that one ends. */
+/** Reloads this replica's certificates when their files change, and logs warnings before they expire. */
 export class Certificates {
   readonly client: RenewedTls | null;
   readonly peer: RenewedTls | null;
@@ -29,7 +29,7 @@ export class Certificates {
     this.sides = [this.client, this.peer].filter((side) => side !== null);
   }
 
-  /** Follows the files until `stop`. */
+  /** Polls the files until `stop` is called. */
   start(): void {
     if (this.sides.length === 0) return;
     this.remind();
@@ -48,12 +48,12 @@ export class Certificates {
     return this.sides.map(({ side, endMs }) => ({ certificate: side, endMs }));
   }
 
-  /** One line for each on `/readyz?verbose`. */
+  /** Returns one line per certificate for `/readyz?verbose`. */
   lines(): string[] {
     return this.sides.map(({ side, endMs }) => `[+]${side} certificate ${termText(endMs, this.nowMs())}`);
   }
 
-  /** One side after the other, and no second look while one lasts: a volume that hangs holds one thread and no more. */
+  /** Polls are sequential and never overlap, so a hung file system blocks at most one thread. */
   private async look(): Promise<void> {
     if (this.isLooking) return;
     this.isLooking = true;
@@ -63,7 +63,7 @@ export class Certificates {
     this.isLooking = false;
   }
 
-  /** Says that one ends: each day of its last 21, at once when it has ended, and each hour from then on. */
+  /** Logs expiry warnings: daily during the last 21 days, immediately on expiry, and hourly after that. */
   remind(): void {
     for (const side of this.sides) this.remindOf(side);
   }

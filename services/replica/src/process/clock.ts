@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks';
 import type { Clock, TimerHandle } from '@grove/engine';
 
-/** Real time. */
+/** A Clock backed by the system clock and Node.js timers. */
 export class SystemClock implements Clock {
   nowMs(): number {
     return performance.now();

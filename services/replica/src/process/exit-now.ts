@@ -1,20 +1,21 @@
 import { spawn } from 'node:child_process';
 
-/** How long an exit may take before the process is killed. It waits for RocksDB's threads, which sleep for a second after a flush that failed. */
+/**
+ * Time allowed for the exit before the process is killed. Exiting waits for RocksDB's threads, which sleep for one second after a failed
+ * flush.
+ */
 const hangMs = 1_500;
 
 /**
- * Ends the process at once: nothing that is queued is sent, nothing is closed.
- *
- * Node joins its worker threads when it exits, and a worker that hangs in an fsync is joined for as long as the
- * disk hangs (measured: `process.exit` never returned). So a small watcher is left behind that kills what is still
- * there after 1.5 s; the exit code is `code`, or that of SIGKILL.
+ * Exits immediately, without sending queued data or closing anything.
+ * Node.js joins its worker threads on exit, so `process.exit` never returns while a thread hangs in fsync. A small watchdog process
+ * therefore kills this one after 1.5 s, in which case the exit status is SIGKILL instead of `code`.
  */
 export function exitNow(code: number): never {
   const script = `setTimeout(() => { if (process.ppid === ${process.pid}) process.kill(${process.pid}, 'SIGKILL') }, ${hangMs})`;
   try {
     const watcher = spawn(process.execPath, ['-e', script], { stdio: 'ignore', detached: true, env: {} });
-    // Without a watcher a hanging exit could hang for good; better an uglier exit code.
+    // Without a watchdog the exit could hang forever, so fall back to SIGKILL.
     watcher.once('error', () => undefined);
     if (watcher.pid === undefined) process.kill(process.pid, 'SIGKILL');
     watcher.unref();

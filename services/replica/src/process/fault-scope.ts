@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 /** A client can repeat whatever causes an exception, so reports are rate-limited. */
 const REPORT_GAP_MS = 1_000;
 
-/** `suppressed`: exceptions since the last report that were not reported. */
+/** `suppressed` is the number of unreported exceptions since the last report. */
 export type FaultListener = (error: Error, suppressed: number) => void;
 
 let listener: FaultListener = (error) => process.emitWarning(error);
@@ -31,8 +31,8 @@ export function reportFault(error: unknown): void {
 }
 
 /**
- * Limits the effect of an exception to one connection or call. Exceptions inside the engine never rely on reaching the top of the stack:
- * `engine-boundary.ts` ends the process before a scope can catch them.
+ * Limits the effect of an exception to one connection or call. This does not apply to exceptions inside the engine: `engine-boundary.ts`
+ * terminates the process before a scope can catch them.
  */
 export class FaultScope {
   hasFailed = false;

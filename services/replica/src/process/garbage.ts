@@ -4,7 +4,7 @@ import { processMemoryBytes } from '../configuration/memory-share';
 
 const MIB = 1024 * 1024;
 const LOOK_EVERY_MS = 200;
-/** Buffers may grow by so large a part of the process's memory before they are looked at: at least, and at most. */
+/** Buffer memory growth that triggers a collection: this fraction of process memory, clamped to the bounds below. */
 const GROWTH_SHARE = 1 / 16;
 const GROWTH_BYTES_MIN = 24 * MIB;
 const GROWTH_BYTES_MAX = 256 * MIB;
@@ -12,11 +12,9 @@ const GROWTH_BYTES_MAX = 256 * MIB;
 type Collect = (options?: { readonly type: 'minor' }) => void;
 
 /**
- * Collects buffers that nobody uses any more before they take the memory that the data needs.
- *
- * V8 lets its heap grow several times over before it looks at old objects (`v8-settings.ts`), and our buffers are by far the most of it. A start that loaded 1.2 GiB of data
- * took 2.3 GiB for that reason, and replaced values of a megabyte each would pile up in the same way. It costs a collection of a small heap each time that buffers
- * have grown by so much, for good or not.
+ * Forces garbage collection when buffer memory grows, so that dead buffers do not take the memory that the data needs.
+ * V8 lets its heap grow severalfold between major collections (`v8-settings.ts`), and buffers account for most of that growth. Without this
+ * class, loading 1.2 GiB of data at startup took 2.3 GiB. The cost is one collection of a small heap per growth step.
  */
 export class GarbageWatch {
   private leastBytes = 0;
@@ -36,7 +34,7 @@ export class GarbageWatch {
 
   look(): void {
     if (!this.hasGrown()) return;
-    // Most are young: messages, and what was read from the disk.
+    // Try a minor collection first, because most buffers (messages and disk reads) are short-lived.
     this.collect({ type: 'minor' });
     if (!this.hasGrown()) return;
     this.collect();

@@ -3,17 +3,17 @@ import type { AddressInfo, Socket } from 'node:net';
 import { reportFault } from './fault-scope';
 import { openFiles } from './open-files';
 
-/** What the HTTP side asks of the replica. */
+/** The data sources of the HTTP endpoints. */
 export interface HttpSources {
-  /** In Prometheus' text format. */
+  /** Returns the metrics in the Prometheus text format. */
   metrics(): Promise<{ readonly contentType: string; readonly text: string }>;
-  /** Null where it serves clients, else why not. */
+  /** Returns the reason why the replica is not ready, or null if it is ready. */
   whyNotReady(): string | null;
-  /** What it does not do although it is ready; null for nothing. */
+  /** Describes any functionality that is unavailable although the replica is ready, or returns null. */
   limitation(): string | null;
-  /** Every check behind `whyNotReady`, one line each, and what will need attention. */
+  /** Returns one line per readiness check and per certificate. */
   readinessLines(): readonly string[];
-  /** Null before there is anything to tell. */
+  /** Returns null during startup. */
   status(): object | null;
 }
 
@@ -23,7 +23,7 @@ interface Reply {
   readonly body: string;
 }
 
-/** `/metrics`, `/livez`, `/readyz` and `/status` for machines and people who look. */
+/** Serves `/metrics`, `/livez`, `/readyz` and `/status`. */
 export class HttpEndpoints {
   private readonly server: Server;
   private readonly sockets = new Set<Socket>();
@@ -53,7 +53,7 @@ export class HttpEndpoints {
     oldest.destroy();
   }
 
-  /** Answers the port. */
+  /** Starts listening and returns the bound port. */
   listen(host: string, port: number): Promise<number> {
     return new Promise((resolve, reject) => {
       this.server.on('error', (error) => reject(new Error(`cannot listen on ${host}:${port}: ${error.message}`)));
@@ -90,14 +90,14 @@ export class HttpEndpoints {
         const { contentType, text } = await this.sources.metrics();
         return { code: 200, contentType, body: text };
       }
-      // Whoever gets this answer knows that the event loop turns, and that is the whole question.
+      // Any response shows that the event loop is running, which is all that liveness means.
       case '/livez':
         return plain(200, 'ok');
       case '/readyz': {
         const reason = this.sources.whyNotReady();
         if (new URLSearchParams(query).has('verbose')) return this.verbose(reason === null);
         if (reason !== null) return plain(503, reason);
-        // Still ready: it answers reads, and keeps sessions and watches.
+        // A limited replica is still ready, because it serves reads and maintains sessions and watches.
         const limitation = this.sources.limitation();
         return plain(200, limitation === null ? 'ok' : `ok, but ${limitation}`);
       }
@@ -111,7 +111,7 @@ export class HttpEndpoints {
     }
   }
 
-  /** As Kubernetes' own servers answer it. */
+  /** Uses the same format as the Kubernetes API server. */
   private verbose(isReady: boolean): Reply {
     const lines = [...this.sources.readinessLines(), `readyz check ${isReady ? 'passed' : 'failed'}`];
     return plain(isReady ? 200 : 503, lines.join('\n'));

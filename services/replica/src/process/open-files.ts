@@ -21,7 +21,7 @@ function partOf(limit: number, divisor: number, min: number, max: number): numbe
   return Math.floor(Math.min(max, Math.max(min, limit / divisor)));
 }
 
-/** Counts accepted connections against their share. The gRPC and ZooKeeper ports use the same one. */
+/** Counts accepted connections against their share of the open-file limit. The gRPC and ZooKeeper ports both use the client share. */
 export class OpenFiles {
   readonly shares: Shares;
   /** RocksDB's `maxOpenFiles`. Log and snapshots get a quarter of the reserve each; log segments, Node and outgoing connections need the rest. */

@@ -1,14 +1,14 @@
 import { randomBytes } from 'node:crypto';
 import type { Random } from '@grove/engine';
 
-/** Randomness of this machine; the bytes are fit for secrets. */
+/** System randomness. `bytes` is cryptographically secure. */
 export class SystemRandom implements Random {
   next(): number {
     return Math.random();
   }
 
   bytes(length: number): Uint8Array {
-    // An own array: Buffer shares a pool, and who keeps sixteen bytes would keep the pool.
+    // Copy the bytes, because retaining a small Buffer can retain its entire shared pool.
     return Uint8Array.from(randomBytes(length));
   }
 }

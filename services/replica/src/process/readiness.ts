@@ -1,20 +1,20 @@
 import type { EngineStatus } from '@grove/engine';
 
-/** A disk that has confirmed nothing for so long is none that clients should depend on. */
+/** A replica is not ready if its disk writes have been stalled for this long. */
 const diskHangsMs = 10_000;
 
 const REMOVED = 'removed from the members: stop this replica, or add it again (grove member add)';
 
-/** One thing that a replica needs to serve. */
+/** One condition for readiness. */
 export interface ReadinessCheck {
   readonly name: string;
-  /** What is wrong; null where it is well. */
+  /** The reason for failure, or null if the check passes. */
   readonly problem: string | null;
-  /** What does not work although the replica serves. */
+  /** Functionality that is unavailable although the check passes. */
   readonly limitation?: string | null;
 }
 
-/** All of them; the first problem is why a replica is not ready. */
+/** Returns all readiness checks. The first failure is reported as the reason for not being ready. */
 export function readinessChecks({ ready, diskWaitingMs, diverged, removed, leader, limitation }: EngineStatus): readonly ReadinessCheck[] {
   const unless = (isWell: boolean, problem: string): string | null => (isWell ? null : problem);
   return [
@@ -25,7 +25,7 @@ export function readinessChecks({ ready, diskWaitingMs, diverged, removed, leade
   ];
 }
 
-/** In Kubernetes' style. */
+/** Formats a check like the Kubernetes API server's `/readyz?verbose`. */
 export function checkLine({ name, problem, limitation = null }: ReadinessCheck): string {
   if (problem !== null) return `[-]${name} failed: ${problem}`;
   return `[+]${name} ok${limitation === null ? '' : `, but ${limitation}`}`;

@@ -6,10 +6,10 @@ import { certificatesIn, isCutOff, pemOf } from '../configuration/pem';
 import { fittingTls, unreadable, type Tls, type TlsOrigin } from '../configuration/tls';
 import { endOfChain, timeText, whyNotValid } from './certificate-term';
 
-/** Files that were refused and stay as they are get another chance after so long: time may be what they lacked. To judge them takes some 10 ms. */
+/** Interval for validating rejected files again, because a certificate may become valid over time. Validation takes about 10 ms. */
 const judgeAgainMs = 60_000;
 
-/** What the three files held at one look. */
+/** The contents of the three files at one poll. */
 interface Contents {
   readonly cert: Buffer;
   readonly key: Buffer;
@@ -17,23 +17,21 @@ interface Contents {
 }
 
 /**
- * The certificates of one side, which follow their files.
- *
- * Files are compared by what is in them: Kubernetes swaps a link, other tools write one file after the other. So a change is taken over when two looks have seen the same, and
- * when certificate, key and roots fit; until then the old ones stay.
+ * The client or peer certificates, reloaded when their files change.
+ * Files are compared by content, because Kubernetes swaps a symlink and other tools write one file at a time. A change takes effect after
+ * two polls see the same content and validation succeeds. Until then, the old certificates stay in use.
  */
 export class RenewedTls implements Tls {
-  /** When the certificate, or one that it depends on, ends. */
+  /** The earliest expiry time in the certificate chain. */
   endMs: number;
-  /** Changed files as the last look saw them, or why they could not be read; null where they are those in use. */
+  /** The changed content or read error from the last poll, or null if the files match the certificates in use. */
   private changed: Contents | ConfigurationMistake | null = null;
-  /** What was said of files that are not taken over: once. */
+  /** The last logged rejection reason, to avoid repeating it. */
   private complaint = '';
-  /** When `changed` was refused. */
+  /** When `changed` was last rejected. */
   private refusedMs = -Infinity;
 
   constructor(
-    /** `client` or `peer`. */
     readonly side: 'client' | 'peer',
     private current: Tls,
     private readonly logger: Logger,
@@ -53,7 +51,7 @@ export class RenewedTls implements Tls {
     return this.current.ca;
   }
 
-  /** Answers whether the files have changed and should be looked at again soon, when they have come to rest. */
+  /** Polls the files. Returns true if they have just changed and should be polled again soon. */
   async look(nowMs: number): Promise<boolean> {
     const { origin } = this.current;
     if (origin === undefined) return false;
@@ -84,7 +82,7 @@ export class RenewedTls implements Tls {
       this.logger.log('info', `renewed ${this.side} certificates are in use`, { changed: flags, validUntil: timeText(this.endMs) });
     } catch (error) {
       this.refusedMs = nowMs;
-      // OpenSSL's own words could quote a file.
+      // Do not log OpenSSL's message, which could quote the file's content.
       const complaint = error instanceof ConfigurationMistake ? error.message : `--${origin.name}-cert: the files are not accepted.`;
       if (complaint === this.complaint) return;
       this.complaint = complaint;
@@ -92,7 +90,7 @@ export class RenewedTls implements Tls {
     }
   }
 
-  /** Stricter than a start: there is something to lose. */
+  /** Validates new files more strictly than at startup, because they would replace working certificates. */
   private accepted(origin: TlsOrigin, { cert, key, ca }: Contents, nowMs: number): Tls {
     const { name, files } = origin;
     for (const [flag, pem] of Object.entries({ cert, key, ca })) {
@@ -110,7 +108,7 @@ export class RenewedTls implements Tls {
   }
 }
 
-/** Null where one of them can be read only once: a pipe, as a shell makes it for `<(command)`. */
+/** Reads the files. Returns null if one is not a regular file, such as a pipe from `<(command)` that can be read only once. */
 async function contentsOf({ name, files }: TlsOrigin): Promise<Contents | ConfigurationMistake | null> {
   const contents: { cert: Buffer; key: Buffer; ca: Buffer | null } = { cert: Buffer.alloc(0), key: Buffer.alloc(0), ca: null };
   for (const each of ['cert', 'key', 'ca'] as const) {

@@ -1,6 +1,6 @@
 import type { SlowRequest } from '@grove/engine';
 
-/** Whole milliseconds; each part of its time is a field. */
+/** Returns the log fields for a slow request, with one field per phase, in whole milliseconds. */
 export function slowRequestFields(request: SlowRequest): Record<string, string | number> {
   const { operation, path, sessionId, address, ms, parts, diskMs, untold } = request;
   return {

@@ -3,7 +3,7 @@ import { votersOf } from '@grove/raft';
 import type { ReplicaGauges } from '@grove/telemetry';
 import { version } from '../version';
 
-/** What `/status` and Maintenance.Status tell. */
+/** The response of `/status` and of the Status RPC. */
 export interface StatusReport {
   readonly replica: number;
   readonly role: EngineStatus['role'];
@@ -34,7 +34,7 @@ export interface StatusReport {
   readonly ready: boolean;
   readonly diverged: boolean;
   readonly featureLevel: number;
-  /** A learner that stays one. */
+  /** True for a learner that is never promoted to voter. */
   readonly observer: boolean;
   readonly members: readonly {
     readonly id: number;

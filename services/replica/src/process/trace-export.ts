@@ -3,7 +3,7 @@ import type { SlowRequest } from '@grove/engine';
 
 const SEND_EVERY_MS = 2_000;
 const SEND_TIMEOUT_MS = 5_000;
-/** Requests that wait to be sent; what comes beyond is lost. */
+/** Maximum number of queued traces. Further traces are dropped. */
 const WAITING_MAX = 100;
 
 export interface TraceSource {
@@ -28,21 +28,21 @@ interface Span {
   readonly attributes: readonly Attribute[];
 }
 
-/** Numbers of the protocol's enum SpanKind. */
+/** Values of OTLP's SpanKind enum. */
 const INTERNAL = 1;
 const SERVER = 2;
 
-/** Sends slow requests as traces to a collector: a span for each, and one below it for each part of its time. By OTLP over HTTP, in JSON. */
+/** Exports slow requests as traces, using OTLP over HTTP with JSON. Each request is a span with one child span per phase. */
 export class TraceExport {
   private waiting: Span[][] = [];
   private timer: NodeJS.Timeout | null = null;
   private hasFailed = false;
 
   constructor(
-    /** Of the collector: http://HOST:4318. */
+    /** The collector's URL, such as http://HOST:4318. */
     private readonly endpoint: string,
     private readonly source: TraceSource,
-    /** Told once, until it works again. */
+    /** Called on the first failure, and not again until an export has succeeded. */
     private readonly onFailure: (reason: string) => void,
   ) {}
 
@@ -120,12 +120,12 @@ function text(key: string, stringValue: string): Attribute {
   return { key, value: { stringValue } };
 }
 
-/** As a text: a number of JavaScript cannot hold them. */
+/** Returns a string, because nanosecond timestamps exceed the safe integer range. */
 function nanoseconds(ms: number): string {
   return String(BigInt(Math.round(ms * 1_000)) * 1_000n);
 }
 
-/** What `fetch` rejects with hides the cause. */
+/** Unwraps the cause, because `fetch` rejects with a generic error. */
 function reasonOf(error: unknown): string {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
   return cause instanceof Error ? cause.message : String(cause);

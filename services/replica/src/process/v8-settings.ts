@@ -1,41 +1,41 @@
 import { setFlagsFromString } from 'node:v8';
 
 /**
- * V8 counts the bytes of buffers to the heap when it decides about a major collection. Our heap of objects is small (some 20 MB: the
- * tree lies in typed arrays), while buffers of messages come and go at 100 MB/s and more, so with its own bounds it marks the
- * whole heap four times a second for nothing (DESIGN.md, "Garbage collection"). Minor collections free those buffers; this lets a major one wait.
+ * Heap growth allowed between major collections. V8 counts buffer memory when it schedules them. The object heap is small (about 20 MB,
+ * because the tree is in typed arrays), but message buffers are allocated at 100 MB/s or more, so the default causes four needless major
+ * collections per second. Minor collections already free those buffers. See DESIGN.md, "Garbage collection".
  */
 const HEAP_GROWTH_PERCENT = 300;
 
 /**
- * Bytes of bytecode that a function runs through before V8 looks whether to compile it well; 67,584 by itself. A server runs the same
- * few hundred functions for ever, many of them once for a message, and those would stay half compiled for minutes (DESIGN.md, "Compilation").
- * V8 12 (Node 22) and newer count calls instead, and fewer of them gained nothing: by turns with the default, reads were faster and writes slower.
+ * Bytes of bytecode that a function executes before V8 considers optimizing it (default 67,584). With the default, functions that run once
+ * per message stay unoptimized for minutes. V8 12 (Node.js 22) and later count calls instead, and lowering that threshold had no net
+ * benefit. See DESIGN.md, "Compilation".
  */
 const INTERRUPT_BUDGET_BYTES = 8_192;
 const countsCalls = Number.parseInt(process.versions.v8, 10) >= 12;
 
 /**
- * By how much V8 lets its space for new objects grow at a time: not at all, it stays at the 2 MiB that it has at the start instead of growing to 48.
- * What lives longer than a turn here is little, and a larger space for it is memory alone (DESIGN.md, "Garbage collection").
+ * Keeps V8's young generation at its initial 2 MiB instead of letting it grow to 48 MiB. Few objects outlive one event loop iteration, so a
+ * larger size only costs memory. See DESIGN.md, "Garbage collection".
  */
 const NEW_SPACE_GROWTH_FACTOR = 1;
 
 /**
- * Bytes of bytecode that V8 compiles into a caller: of one function, and of all together; 460 and 920 by itself. Applying a write is some fifty small
- * functions, and most of them would stay calls (DESIGN.md, "Compilation").
+ * V8's inlining limits in bytes of bytecode, per function and in total (defaults 460 and 920). Applying a write calls about fifty small
+ * functions, most of which would otherwise not be inlined. See DESIGN.md, "Compilation".
  */
 const INLINED_BYTES_MAX = 1_000;
 const INLINED_TOGETHER_BYTES_MAX = 3_000;
 
-/** To be called once, first of all. The upper bound of the heap (`--max-old-space-size`) stays what it was. */
+/** Call once, before anything else. Does not change the heap limit (`--max-old-space-size`). */
 export function setUpV8(): void {
   setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
   setFlagsFromString(`--semi-space-growth-factor=${NEW_SPACE_GROWTH_FACTOR}`);
   if (!countsCalls) setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET_BYTES}`);
 }
 
-/** To be called when the replica serves: a start would wait for the longer compilations. */
+/** Raises the inlining limits. Call after the replica is ready, because longer compilations would slow startup. */
 export function inlineMore(): void {
   setFlagsFromString(`--max-inlined-bytecode-size=${INLINED_BYTES_MAX}`);
   setFlagsFromString(`--max-inlined-bytecode-size-cumulative=${INLINED_TOGETHER_BYTES_MAX}`);

@@ -7,13 +7,13 @@ import { singleRequest, type Call, type Method } from '../grpc/grpc-call';
 import { PartStream } from '../grpc/part-stream';
 import { StreamLimit } from '../grpc/stream-limit';
 
-/** grove.v1.RecipeService, by the names of its methods. */
+/** Returns the methods of grove.v1.RecipeService, keyed by name. */
 export function recipeMethods(engine: EngineApi, streamsMax: number, clock: Clock, metrics: Metrics): Readonly<Record<string, Method>> {
   const holding = new Holding({ engine, clock });
   return { Hold: holdMethod(holding, metrics), FollowHolders: followMethod(holding, new StreamLimit(streamsMax), metrics) };
 }
 
-/** It waits for others, so that how long it takes is not measured. */
+/** Implements Hold. Its latency is not recorded, because it includes waiting for other holders. */
 function holdMethod(holding: Holding, metrics: Metrics): Method {
   return singleRequest((bytes, call) => {
     const request = decodeHoldRequest(bytes);

@@ -1,15 +1,15 @@
-/** What `grove-replica recover` is told beside the settings of the replica. */
+/** The parsed arguments of `grove-replica recover`. */
 export interface RecoveryArguments {
-  /** A data folder or a backup; null: the replica's own folder. */
+  /** A data directory or backup file, or null for the replica's own data directory. */
   readonly from: string | null;
-  /** Although a member answers. */
+  /** Proceed even if another member is running and has data. */
   readonly isForced: boolean;
   readonly wantsHelp: boolean;
-  /** Everything else, for the replica's own settings. */
+  /** The remaining arguments, which are replica settings. */
   readonly settings: readonly string[];
 }
 
-/** A string says what is wrong. */
+/** Returns the parsed arguments, or an error message. */
 export function readRecoveryArguments(args: readonly string[]): RecoveryArguments | string {
   let from: string | null = null;
   let isForced = false;

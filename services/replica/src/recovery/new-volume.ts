@@ -2,10 +2,13 @@ import { chownSync, existsSync, lchownSync, mkdirSync, readdirSync, renameSync, 
 import { join } from 'node:path';
 import { syncFolder } from '../disk/sync-folder';
 
-/** What a replica keeps in its data folder. The witness is the last to go and the first to come: a folder with it alone forms no cluster. */
+/**
+ * The stores in a data directory. The tail marker (`witness`) is moved out last and moved in first, because its presence prevents a replica
+ * from bootstrapping a new cluster after an interrupted move.
+ */
 const PARTS = ['log', 'snapshots', 'journal', 'witness'] as const;
 
-/** Parts of a data folder that was in use, also those that were set aside as corrupt. */
+/** Lists the stores in a data directory, including those set aside as corrupted, with the tail marker last. */
 export function partsOf(folder: string): readonly string[] {
   if (!existsSync(folder)) return [];
   const names = readdirSync(folder).filter((name) => PARTS.some((part) => name === part || name.startsWith(`${part}.`)));
@@ -13,8 +16,8 @@ export function partsOf(folder: string): readonly string[] {
 }
 
 /**
- * A volume that is written within the data folder and takes its place there when it is whole. Within, because the folder may be where a disk is mounted, and its parent
- * not this user's.
+ * A staging directory for recovered data, whose content replaces the current stores once it is complete. It is inside the data directory,
+ * because that may be a mount point whose parent is not writable.
  */
 export class NewVolume {
   readonly folder: string;
@@ -29,11 +32,11 @@ export class NewVolume {
     rmSync(this.folder, { recursive: true, force: true });
   }
 
-  /** Answers where the parts of before are; null where there were none. */
+  /** Moves the staged stores into place. Returns the directory that now holds the previous stores, or null if there were none. */
   async takePlace(): Promise<string | null> {
     const { dataDir, folder } = this;
     const { uid, gid } = statSync(dataDir);
-    // As root for another user: his replica has to open it.
+    // If running as root, give the files to the data directory's owner so that the replica can open them.
     if (process.getuid?.() === 0) chownAll(folder, uid, gid);
     const before = partsOf(dataDir);
     const kept = join(dataDir, `before-recovery-${new Date().toISOString().replaceAll(/[:.]/g, '-')}`);

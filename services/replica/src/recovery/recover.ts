@@ -14,14 +14,14 @@ import { NewVolume, partsOf } from './new-volume';
 import { rescueHost } from './rescue-host';
 
 export interface RecoveryOutput {
-  /** Of the result. */
+  /** Prints a line of the result. */
   out(line: string): void;
-  /** Beside it: warnings, and what is being done. */
+  /** Prints a warning or a progress message. */
   say(line: string): void;
 }
 
 interface Source extends RescuedState {
-  /** Whose folder it is; 0: nobody's. */
+  /** The ID of the replica that owns the data, or 0 if there is none. */
   readonly replica: number;
   readonly described: readonly string[];
 }
@@ -34,7 +34,7 @@ const nobody: PeerTransport = {
   leave: () => undefined,
 };
 
-/** Makes a new cluster from a data folder or a backup; throws, with everything as it was, where that cannot be. */
+/** Creates a new cluster from a data directory or a backup. Throws if that is not possible, leaving the existing data in place. */
 export async function recoverCluster(
   configuration: Configuration,
   from: string | null,
@@ -47,7 +47,7 @@ export async function recoverCluster(
   if (!existsSync(source)) throw new Error(`there is no ${source}`);
   const isTargetUsed = partsOf(target).length > 0;
   await expectNobody(configuration, isForced, output);
-  // Opened once, so that no replica runs there while it is put aside.
+  // Open the target once, to verify that no running replica holds its lock.
   if (!isInPlace && isTargetUsed) await inFolder<boolean>(target, output, (_ports, done) => done(null, true));
 
   const state = statSync(source).isDirectory()
@@ -82,7 +82,7 @@ export async function recoverCluster(
   );
 }
 
-/** A member that answers with data may have a majority with it, which would know more than what is recovered. */
+/** Throws, unless forced, if another member is running and has data. It may be part of a majority with newer data than the source. */
 async function expectNobody({ engine, peer }: Configuration, isForced: boolean, output: RecoveryOutput): Promise<void> {
   const { replica, clusterName, featureLevel, initialMembers } = engine;
   const hello = { replica, cluster: clusterName, featureLevel, incarnation: '', process: randomBytes(8).toString('hex'), joins: true };
@@ -159,7 +159,7 @@ async function readBackup({ engine }: Configuration, file: string, output: Recov
   };
 }
 
-/** Opens the stores of a folder for `work`, and closes them. */
+/** Opens the stores in a data directory, runs `work`, and closes them. */
 async function inFolder<T>(
   folder: string,
   output: RecoveryOutput,

@@ -15,7 +15,7 @@ const unmeasured: EngineObserver = {
   slowRequest: () => undefined,
 };
 
-/** Of work on a folder in which no replica lives: what goes wrong ends it. */
+/** Returns an engine Host for offline recovery. It prints warnings and errors, and passes fatal errors to `fail`. */
 export function rescueHost(say: (line: string) => void, fail: (error: Error) => void): Host {
   return {
     fatal: (reason, error) => fail(new Error(error === null ? reason : `${reason}: ${error.message}`)),

@@ -4,7 +4,7 @@ import { version } from '../version';
 import { readRecoveryArguments, recoveryHelp } from './arguments';
 import { recoverCluster } from './recover';
 
-/** `grove-replica recover …`. */
+/** Entry point of `grove-replica recover`. */
 export function runRecovery(args: readonly string[]): void {
   const mistake = (message: string): void => {
     process.stderr.write(`grove-replica recover: ${message} (--help tells more)\n`);
