@@ -140,14 +140,14 @@ export class Replica {
     const limit = platformLimit(process.platform);
     if (limit !== null) logger.log('warn', limit);
     onContainedFault(({ message: reason, stack }, suppressed) =>
-      logger.log('error', 'an internal error ended a connection or call', { reason, stack: stack ?? '', suppressed }),
+      logger.log('error', 'closed a connection or call after an internal error', { reason, stack: stack ?? '', suppressed }),
     );
     this.certificates.start();
     const listenHost = await usableHost(configuration.listenHost);
     const httpPort = await this.http.listen(listenHost, configuration.httpPort);
 
     const options = (await this.keeper?.founding(configuration.engine)) ?? configuration.engine;
-    const stores = await this.parts.openStores(configuration.dataDir, (error) => this.fatal('the disk failed', error));
+    const stores = await this.parts.openStores(configuration.dataDir, (error) => this.fatal('disk failure', error));
     const access = await this.openAccess();
     // The transport and the engine depend on each other. This is safe because the transport dials nothing until the engine tells it to.
     const events: PeerEvents = {
@@ -172,7 +172,7 @@ export class Replica {
       this.metrics,
       (peer) => this.peerServer?.peerReached(peer),
       (peer, address, reason) =>
-        logger.log('error', 'cannot connect to a peer: its certificate is not accepted', { peer, address, reason }),
+        logger.log('error', "cannot connect to a peer: the peer's certificate failed verification", { peer, address, reason }),
     );
     this.transport = transport;
     const unguarded = this.parts.createEngine(options, {
@@ -198,7 +198,7 @@ export class Replica {
     const workers =
       configuration.client.workers === 0
         ? undefined
-        : new WorkerPool(configuration, logger, (error) => this.fatal('clients cannot be served', error));
+        : new WorkerPool(configuration, logger, (error) => this.fatal('cannot serve clients', error));
     this.clientServer = new ClientServer(frontEndEngine, configuration, this.clock, this.metrics, workers);
     this.clientServer.add('grove.v1.RecipeService', recipeMethods(engine, configuration.client.streamsMax, this.clock, this.metrics));
     this.examiner = new Examiner(engine, this.configuration, this.metrics, () => this.certificates.ends());
@@ -207,7 +207,7 @@ export class Replica {
       diagnosticsMethods(engine.diagnosis, this.examiner, options.maxFrameBytes, this.clock, this.metrics),
     );
     this.connectCalls = new ConnectCalls(configuration.client.browserOrigins, (reason) =>
-      logger.log('warn', 'the thread that converts JSON was lost', { reason }),
+      logger.log('warn', 'the JSON conversion thread exited unexpectedly', { reason }),
     );
     this.clientServer.serveOthers(this.connectCalls.take);
     this.clientServer.hold();
@@ -300,7 +300,7 @@ export class Replica {
     if (otlpEndpoint === null) return null;
     const source = { cluster: engine.clusterName, replica: engine.replica, version };
     return new TraceExport(otlpEndpoint, source, (reason) =>
-      this.logger.log('warn', 'traces cannot be sent', { to: new URL(otlpEndpoint).host, reason }),
+      this.logger.log('warn', 'failed to export traces', { to: new URL(otlpEndpoint).host, reason }),
     );
   }
 

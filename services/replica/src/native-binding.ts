@@ -25,5 +25,5 @@ export function bindingToLoad(): string {
 export function ensureNativeBinding(): string | null {
   const reason = nativeCheck().checkBinding();
   if (reason === null) return null;
-  return `the RocksDB binding does not work on Node ${process.version} (${reason}); \`node services/replica/check-native.cjs\` makes it work, or says what is missing`;
+  return `the RocksDB binding does not work on Node ${process.version} (${reason}); run \`node services/replica/check-native.cjs\` to repair it`;
 }

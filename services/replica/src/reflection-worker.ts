@@ -36,7 +36,7 @@ interface Version {
  * .proto files, which on the event loop would stop the leader's heartbeats.
  */
 async function answerQuestions(): Promise<void> {
-  if (parentPort === null) throw new Error('this file runs in a worker thread');
+  if (parentPort === null) throw new Error('this file must run in a worker thread');
   const port = parentPort;
   giveWay(NICE);
   const versions = await load();
@@ -83,7 +83,7 @@ class OneCall extends EventEmitter {
 }
 
 function answerOf(version: Version | undefined, request: Uint8Array): Uint8Array<ArrayBuffer> | null {
-  if (version === undefined) throw new Error('the library does not serve this version of reflection');
+  if (version === undefined) throw new Error('unsupported version of the reflection service');
   let message: Message;
   try {
     message = version.method.requestDeserialize(Buffer.from(request.buffer, request.byteOffset, request.byteLength));
@@ -93,7 +93,7 @@ function answerOf(version: Version | undefined, request: Uint8Array): Uint8Array
   const call = new OneCall();
   version.handle(call);
   call.emit('data', message);
-  if (call.response === null) throw new Error('the library has not answered');
+  if (call.response === null) throw new Error('the reflection library did not respond');
   // Copy the response, because transferring it gives away its entire underlying buffer.
   return new Uint8Array(version.method.responseSerialize(call.response));
 }

@@ -21,7 +21,7 @@ export function runReplica(parts: Omit<ReplicaParts, 'exit'>): void {
     return;
   }
   if (result.type === 'mistake') {
-    process.stderr.write(`grove-replica: ${result.message} (--help tells more)\n`);
+    process.stderr.write(`grove-replica: ${result.message} (see --help)\n`);
     process.exitCode = 2;
     return;
   }
@@ -50,7 +50,7 @@ export function runReplica(parts: Omit<ReplicaParts, 'exit'>): void {
   preparePodVolume(configuration, logger);
   const stores = parts.openStores(
     configuration.dataDir,
-    (error) => fail('fatal: the disk failed', error),
+    (error) => fail('fatal: disk failure', error),
     configuration.engine.snapshotEveryBytes,
     { onSetAside: (event) => logger.log('error', 'a corrupted store was set aside', event) },
   );
@@ -74,13 +74,13 @@ function stopOnSignals(replica: Replica, timeoutMs: number, logger: Logger, fail
   let stopping = false;
   const stop = (why: string): void => {
     if (stopping) {
-      logger.log('warn', `${why} again: ending at once`);
+      logger.log('warn', `${why} received during shutdown; exiting immediately`);
       logger.flush();
       exitNow(1);
     }
     stopping = true;
     logger.log('info', `${why} received`);
-    setTimeout(() => fail('could not stop', new Error(`the orderly end took longer than ${timeoutMs} ms`)), timeoutMs).unref();
+    setTimeout(() => fail('could not stop', new Error(`graceful shutdown timed out after ${timeoutMs} ms`)), timeoutMs).unref();
     replica.stop().then(
       () => {
         logger.flush();
@@ -92,5 +92,5 @@ function stopOnSignals(replica: Replica, timeoutMs: number, logger: Logger, fail
   process.on('SIGTERM', () => stop('SIGTERM'));
   process.on('SIGINT', () => stop('SIGINT'));
   // Shut down if the supervisor exits, because nothing else would stop this process.
-  if (process.connected) process.once('disconnect', () => stop('end of the supervisor'));
+  if (process.connected) process.once('disconnect', () => stop('supervisor disconnect'));
 }

@@ -87,7 +87,7 @@ export class PeerServer {
     if (path === identifyPath) return this.identified(call);
     const channel = channelOfPath.get(path);
     const stream = new PeerStream(call, channel ?? 'control', address, this);
-    if (channel === undefined) stream.refuse(GrpcStatus.UNIMPLEMENTED, `no method ${path.slice(0, DETAILS_LETTERS_MAX)}`);
+    if (channel === undefined) stream.refuse(GrpcStatus.UNIMPLEMENTED, `unknown method ${path.slice(0, DETAILS_LETTERS_MAX)}`);
     return stream;
   }
 
@@ -114,7 +114,7 @@ export class PeerServer {
     const hello = decodeHello(message);
     const refusal = this.refusal(hello);
     if (hello === null || refusal !== null) {
-      this.logger.log('warn', 'refused a peer', { from: stream.address, reason: refusal });
+      this.logger.log('warn', 'rejected a peer connection', { from: stream.address, reason: refusal });
       stream.refuse(GrpcStatus.FAILED_PRECONDITION, refusal ?? '');
       return;
     }
@@ -164,10 +164,10 @@ export class PeerServer {
   }
 
   private refusal(hello: ReturnType<typeof decodeHello>): string | null {
-    if (hello === null) return 'the first message is no hello';
+    if (hello === null) return 'the first message is not a hello';
     const { cluster, replica } = this.self();
-    if (hello.cluster !== cluster) return `cluster '${hello.cluster.slice(0, DETAILS_LETTERS_MAX)}' is not '${cluster}'`;
-    if (hello.replica === replica) return `it calls itself replica ${hello.replica}, as this one`;
+    if (hello.cluster !== cluster) return `cluster name mismatch: the dialer has '${hello.cluster.slice(0, DETAILS_LETTERS_MAX)}', but this replica has '${cluster}'`;
+    if (hello.replica === replica) return `the dialer has the same replica ID (${hello.replica}) as this replica`;
     return null;
   }
 }

@@ -37,8 +37,8 @@ function endOf({ validTo }: X509Certificate): number {
 
 /** Returns the reason why the certificate is not currently valid, or null if it is. */
 export function whyNotValid({ validFrom, validTo }: X509Certificate, nowMs: number): string | null {
-  if (Date.parse(validFrom) > nowMs) return `is valid only from ${timeText(Date.parse(validFrom))}`;
-  return Date.parse(validTo) <= nowMs ? `has expired at ${timeText(Date.parse(validTo))}` : null;
+  if (Date.parse(validFrom) > nowMs) return `is not valid until ${timeText(Date.parse(validFrom))}`;
+  return Date.parse(validTo) <= nowMs ? `expired at ${timeText(Date.parse(validTo))}` : null;
 }
 
 export function timeText(ms: number): string {
@@ -53,7 +53,7 @@ export function isEnding(endMs: number, nowMs: number): boolean {
 export function termText(endMs: number, nowMs: number): string {
   if (endMs <= nowMs) return `warning: expired at ${timeText(endMs)} (${span(nowMs - endMs)} ago), new connections fail`;
   const valid = `ok: valid until ${timeText(endMs)} (${span(endMs - nowMs)})`;
-  return isEnding(endMs, nowMs) ? `${valid}, warning: less than 21 days are left` : valid;
+  return isEnding(endMs, nowMs) ? `${valid}, warning: expires in less than 21 days` : valid;
 }
 
 /** Formats a duration in whole days, hours or minutes. */

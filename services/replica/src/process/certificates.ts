@@ -83,11 +83,11 @@ export class Certificates {
     const fields = { validUntil: timeText(endMs), setting: `--${side.side}-tls-cert` };
     if (isOver) this.logger.log('error', `the ${side.side} certificate has expired: ${consequence[side.side]}`, fields);
     else
-      this.logger.log('warn', `the ${side.side} certificate expires in less than 21 days: renew its files, no restart is needed`, fields);
+      this.logger.log('warn', `the ${side.side} certificate expires in less than 21 days; replace its files (no restart is needed)`, fields);
   }
 }
 
 const consequence = {
-  client: 'clients that connect anew refuse this replica. Renew its files; no restart is needed',
-  peer: 'replicas go on only on connections that stand, and none that restarts comes back. Renew its files; no restart is needed',
+  client: 'new client connections fail. Replace its files; no restart is needed',
+  peer: 'existing peer connections still work, but restarted replicas cannot reconnect. Replace its files; no restart is needed',
 } as const;

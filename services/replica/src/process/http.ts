@@ -83,7 +83,7 @@ export class HttpEndpoints {
   }
 
   private async reply(request: IncomingMessage): Promise<Reply> {
-    if (request.method !== 'GET' && request.method !== 'HEAD') return plain(405, 'only GET');
+    if (request.method !== 'GET' && request.method !== 'HEAD') return plain(405, 'method not allowed; use GET');
     const [path, query] = request.url?.split('?', 2) ?? [];
     switch (path) {
       case '/metrics': {
@@ -107,7 +107,7 @@ export class HttpEndpoints {
         return { code: 200, contentType: 'application/json; charset=utf-8', body: `${JSON.stringify(status)}\n` };
       }
       default:
-        return plain(404, 'here are /metrics, /livez, /readyz and /status');
+        return plain(404, 'not found; the endpoints are /metrics, /livez, /readyz and /status');
     }
   }
 

@@ -5,11 +5,11 @@
  */
 export function platformLimit(platform: NodeJS.Platform): string | null {
   if (platform !== 'darwin') return null;
-  return 'macOS is for trying out: acknowledged writes survive the end of the process, but a loss of power may take those that the drive still had in its cache';
+  return 'macOS is supported for development only: acknowledged writes survive a process crash, but a power loss can lose writes that are still in the drive cache';
 }
 
 /** Returns the reason why a replica cannot run on this platform, or null if it can. */
 export function platformObstacle(platform: NodeJS.Platform): string | null {
   if (platform !== 'win32') return null;
-  return 'Windows cannot sync a folder, so no write would be safe there: run the server under WSL 2 or in a container. The command grove and the client work on Windows as they are';
+  return 'the server cannot run on Windows, which cannot sync directories to make writes durable; use WSL 2 or a container. The grove CLI and the client library work on Windows';
 }

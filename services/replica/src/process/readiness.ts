@@ -3,7 +3,7 @@ import type { EngineStatus } from '@grove/engine';
 /** A replica is not ready if its disk writes have been stalled for this long. */
 const diskHangsMs = 10_000;
 
-const REMOVED = 'removed from the members: stop this replica, or add it again (grove member add)';
+const REMOVED = 'removed from the cluster: stop this replica, or add it again (grove member add)';
 
 /** One condition for readiness. */
 export interface ReadinessCheck {
@@ -18,8 +18,8 @@ export interface ReadinessCheck {
 export function readinessChecks({ ready, diskWaitingMs, diverged, removed, leader, limitation }: EngineStatus): readonly ReadinessCheck[] {
   const unless = (isWell: boolean, problem: string): string | null => (isWell ? null : problem);
   return [
-    { name: 'disk', problem: unless(diskWaitingMs < diskHangsMs, 'the disk does not answer'), limitation },
-    { name: 'state', problem: unless(ready || !diverged, 'rebuilding: the state was not what a majority has') },
+    { name: 'disk', problem: unless(diskWaitingMs < diskHangsMs, 'the disk is not responding'), limitation },
+    { name: 'state', problem: unless(ready || !diverged, "rebuilding: the state differed from the majority's") },
     { name: 'leader', problem: removed === true ? REMOVED : unless(ready || leader !== 0, 'no leader') },
     { name: 'log', problem: unless(ready || diverged || removed === true || leader === 0, 'catching up') },
   ];

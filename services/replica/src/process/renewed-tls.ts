@@ -79,14 +79,14 @@ export class RenewedTls implements Tls {
       this.changed = null;
       this.complaint = '';
       const flags = changed.map((each) => `--${origin.name}-${each}`).join(', ');
-      this.logger.log('info', `renewed ${this.side} certificates are in use`, { changed: flags, validUntil: timeText(this.endMs) });
+      this.logger.log('info', `reloaded the ${this.side} certificates`, { changed: flags, validUntil: timeText(this.endMs) });
     } catch (error) {
       this.refusedMs = nowMs;
       // Do not log OpenSSL's message, which could quote the file's content.
-      const complaint = error instanceof ConfigurationMistake ? error.message : `--${origin.name}-cert: the files are not accepted.`;
+      const complaint = error instanceof ConfigurationMistake ? error.message : `--${origin.name}-cert: the files are invalid.`;
       if (complaint === this.complaint) return;
       this.complaint = complaint;
-      this.logger.log('warn', `changed ${this.side} certificates are not used, the old ones stay`, { reason: complaint });
+      this.logger.log('warn', `failed to reload the ${this.side} certificates; keeping the previous ones`, { reason: complaint });
     }
   }
 
@@ -96,7 +96,7 @@ export class RenewedTls implements Tls {
     for (const [flag, pem] of Object.entries({ cert, key, ca })) {
       if (pem !== null && isCutOff(pem)) {
         throw new ConfigurationMistake(
-          `--${name}-${flag}: '${files[flag as keyof Contents]}' ends within a block: it is not written to its end.`,
+          `--${name}-${flag}: '${files[flag as keyof Contents]}' is truncated: it ends inside a PEM block.`,
         );
       }
     }

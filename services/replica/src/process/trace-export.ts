@@ -68,7 +68,7 @@ export class TraceExport {
         signal: AbortSignal.timeout(SEND_TIMEOUT_MS),
       });
       await response.arrayBuffer();
-      if (!response.ok) throw new Error(`it answers ${response.status}`);
+      if (!response.ok) throw new Error(`the collector returned HTTP status ${response.status}`);
       this.hasFailed = false;
     } catch (error) {
       if (!this.hasFailed) this.onFailure(reasonOf(error));

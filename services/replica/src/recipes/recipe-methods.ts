@@ -18,7 +18,7 @@ function holdMethod(holding: Holding, metrics: Metrics): Method {
   return singleRequest((bytes, call) => {
     const request = decodeHoldRequest(bytes);
     if (request === null) {
-      fail(call, metrics, 'Hold', ErrorCode.MARSHALLINGERROR, 'the message is no request of Hold');
+      fail(call, metrics, 'Hold', ErrorCode.MARSHALLINGERROR, 'malformed Hold request');
       return null;
     }
     const { credentials, path } = request;
@@ -39,11 +39,11 @@ function followMethod(holding: Holding, limit: StreamLimit, metrics: Metrics): M
   return singleRequest((bytes, call) => {
     const request = decodeFollowHoldersRequest(bytes);
     if (request === null) {
-      fail(call, metrics, 'FollowHolders', ErrorCode.MARSHALLINGERROR, 'the message is no request of FollowHolders');
+      fail(call, metrics, 'FollowHolders', ErrorCode.MARSHALLINGERROR, 'malformed FollowHolders request');
       return null;
     }
     if (!limit.enter()) {
-      fail(call, metrics, 'FollowHolders', ErrorCode.THROTTLEDOP, 'too many streams at this replica', request.path);
+      fail(call, metrics, 'FollowHolders', ErrorCode.THROTTLEDOP, 'too many streams on this replica', request.path);
       return null;
     }
     const count = (code: number): void => metrics.unaryCallsTotal.inc({ method: 'FollowHolders', code: String(code) });

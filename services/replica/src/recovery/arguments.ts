@@ -19,7 +19,7 @@ export function readRecoveryArguments(args: readonly string[]): RecoveryArgument
     const arg = args[n] ?? '';
     if (arg === '--from' || arg.startsWith('--from=')) {
       from = arg === '--from' ? (args[(n += 1)] ?? '') : arg.slice('--from='.length);
-      if (from === '') return '--from needs a folder or a file';
+      if (from === '') return '--from requires a data directory or a backup file';
     } else if (arg === '--force') isForced = true;
     else if (arg === '--help' || arg === '-h') wantsHelp = true;
     else settings.push(arg);

@@ -44,7 +44,7 @@ export async function recoverCluster(
   const target = resolve(configuration.dataDir);
   const source = resolve(from ?? configuration.dataDir);
   const isInPlace = source === target;
-  if (!existsSync(source)) throw new Error(`there is no ${source}`);
+  if (!existsSync(source)) throw new Error(`${source} does not exist`);
   const isTargetUsed = partsOf(target).length > 0;
   await expectNobody(configuration, isForced, output);
   // Open the target once, to verify that no running replica holds its lock.
@@ -54,12 +54,12 @@ export async function recoverCluster(
     ? await readFolder(configuration, source, output)
     : await readBackup(configuration, source, output);
   if (isInPlace && state.replica !== 0 && state.replica !== configuration.engine.replica) {
-    throw new Error(`${source} belongs to replica ${state.replica}: recover it with --replica ${state.replica}, and start it so`);
+    throw new Error(`${source} belongs to replica ${state.replica}; recover and start it with --replica ${state.replica}`);
   }
   for (const line of state.described) output.out(line);
   const { znodeCount, sessionCount } = state.tree;
 
-  output.say('writing the new data …');
+  output.say('writing the recovered data …');
   const volume = new NewVolume(target);
   let zxid: number;
   try {
@@ -72,13 +72,13 @@ export async function recoverCluster(
 
   const { replica, initialMembers } = configuration.engine;
   const others = initialMembers.filter(({ id }) => id !== replica).map(({ id, peerAddress }) => `${id} (${peerAddress})`);
-  output.out(`The new cluster has ${state.tree.znodeCount} znodes and begins at zxid ${zxid}.`);
-  if (sessionCount > 0) output.out(`${sessionCount} sessions have ended, with ${znodeCount - state.tree.znodeCount} ephemeral znodes.`);
-  if (kept !== null) output.out(`What was there before: ${kept}. Delete it when all is well.`);
+  output.out(`The new cluster has ${state.tree.znodeCount} znodes and starts at zxid ${zxid}.`);
+  if (sessionCount > 0) output.out(`Closed ${sessionCount} sessions and deleted their ${znodeCount - state.tree.znodeCount} ephemeral znodes.`);
+  if (kept !== null) output.out(`The previous data was moved to ${kept}. Delete it after you have verified the new cluster.`);
   output.out(
     others.length === 0
       ? `Now start replica ${replica}.`
-      : `Now start replica ${replica}, then ${others.join(' and ')} with empty data folders: they are taken in and vote by themselves.`,
+      : `Now start replica ${replica}, then ${others.join(' and ')} with empty data directories. They join and become voters automatically.`,
   );
 }
 
@@ -93,7 +93,7 @@ async function expectNobody({ engine, peer }: Configuration, isForced: boolean, 
         ({ id, peerAddress }) =>
           new Promise<string | null>((done) => {
             identify(id, peerAddress, hello, peer, new SystemClock(), (there) =>
-              done(there === null || there.lineage === null ? null : `replica ${id} answers at ${peerAddress} and has data`),
+              done(there === null || there.lineage === null ? null : `replica ${id} is running at ${peerAddress} and has data`),
             );
           }),
       ),
@@ -103,21 +103,21 @@ async function expectNobody({ engine, peer }: Configuration, isForced: boolean, 
   const what = alive.join(', ');
   if (!isForced) {
     throw new Error(
-      `${what}. If the data is there and a majority of the members lives, nothing is lost: start this replica with an empty folder instead. Otherwise stop all replicas, also those that a supervisor has started again with empty folders, and recover then`,
+      `${what}. If a majority of the members is running with its data, no recovery is needed: start this replica with an empty data directory instead. Otherwise, stop all replicas, including any that a supervisor restarted with an empty data directory, and run this command again`,
     );
   }
-  output.say(`${what}: its clients will not be in the cluster that begins here`);
+  output.say(`${what}; continuing because of --force, but the old cluster's clients will not see the new cluster's data`);
 }
 
 async function readFolder({ engine }: Configuration, folder: string, output: RecoveryOutput): Promise<Source> {
-  if (!partsOf(folder).includes('log')) throw new Error(`${folder} holds no data of a replica`);
+  if (!partsOf(folder).includes('log')) throw new Error(`${folder} contains no replica data`);
   output.say(`reading ${folder} …`);
   let toldMs = Date.now();
   const rescued = await inFolder<RescuedVolume>(folder, output, (ports, done) => {
     const progress = (applied: number, all: number): void => {
       if (Date.now() - toldMs < 1_000) return;
       toldMs = Date.now();
-      output.say(`applied ${applied} of ${all} entries of the log`);
+      output.say(`applied ${applied} of ${all} log entries`);
     };
     readVolume(engine, ports, progress, done);
   });
@@ -125,16 +125,16 @@ async function readFolder({ engine }: Configuration, folder: string, output: Rec
   const last = tree.appliedZxid;
   const others = votersOf(config).filter((id) => id !== engine.replica);
   const described = [
-    `${folder} holds ${tree.znodeCount} znodes, up to zxid ${last}${tree.lastTimeMs === 0 ? '' : `, written at ${new Date(tree.lastTimeMs).toISOString()}`}.`,
+    `${folder} contains ${tree.znodeCount} znodes, up to zxid ${last}${tree.lastTimeMs === 0 ? '' : `, written at ${new Date(tree.lastTimeMs).toISOString()}`}.`,
     last > committed
-      ? `Up to zxid ${committed} a majority is known to have had it; what is behind that is kept, though some of it may never have been acknowledged.`
-      : 'A majority is known to have had all of it.',
+      ? `Writes up to zxid ${committed} are known to be committed. Later writes are kept too, although some may never have been acknowledged.`
+      : 'All of these writes are known to be committed.',
     ...(others.length === 0
       ? []
       : [
-          `What may be missing: writes that were acknowledged after that by ${others.map((id) => `replica ${id}`).join(' and ')} without this one.`,
+          `Possibly lost: any later writes that ${others.map((id) => `replica ${id}`).join(' and ')} committed without this replica.`,
         ]),
-    ...(damage === null ? [] : [`The log is damaged (${damage}): what lay behind that is missing too.`]),
+    ...(damage === null ? [] : [`The log is corrupted (${damage}). All entries after the corruption are missing from the recovered data.`]),
   ];
   return { ...rescued, described };
 }
@@ -153,8 +153,8 @@ async function readBackup({ engine }: Configuration, file: string, output: Recov
     lineage: { clusterId, earlierClusterIds },
     term: 0,
     described: [
-      `${file} holds ${tree.znodeCount} znodes of cluster ${header.cluster}, up to zxid ${header.zxid}, written at ${new Date(header.timeMs).toISOString()}.`,
-      'What was written after that is not in it.',
+      `${file} contains ${tree.znodeCount} znodes of cluster ${header.cluster}, up to zxid ${header.zxid}, written at ${new Date(header.timeMs).toISOString()}.`,
+      'Writes after that zxid are not in the backup.',
     ],
   };
 }
@@ -172,11 +172,11 @@ async function inFolder<T>(
   failure.catch(() => undefined);
   const options: OpenOptions = {
     alwaysProbe: true,
-    onSetAside: ({ movedTo, reason }) => output.say(`a corrupted store was set aside as ${movedTo}: ${reason}`),
+    onSetAside: ({ movedTo, reason }) => output.say(`moved a corrupted store to ${movedTo}: ${reason}`),
   };
   const stores = await openStores(folder, failed, Infinity, options).catch((error: unknown) => {
     const reason = error instanceof Error ? error.message : String(error);
-    throw new Error(/lock/i.test(reason) ? `${folder} is in use: stop the replica that runs there (${reason})` : `${folder}: ${reason}`);
+    throw new Error(/lock/i.test(reason) ? `${folder} is in use; stop the replica that uses it (${reason})` : `${folder}: ${reason}`);
   });
   try {
     const ports: EnginePorts = {
@@ -189,7 +189,7 @@ async function inFolder<T>(
     const result = new Promise<T>((done, fail) =>
       work(ports, (error, value) => {
         if (error === null && value !== null) done(value);
-        else fail(error ?? new Error('nothing was read'));
+        else fail(error ?? new Error('the operation returned no result'));
       }),
     );
     return await Promise.race([result, failure]);

@@ -7,7 +7,7 @@ import { recoverCluster } from './recover';
 /** Entry point of `grove-replica recover`. */
 export function runRecovery(args: readonly string[]): void {
   const mistake = (message: string): void => {
-    process.stderr.write(`grove-replica recover: ${message} (--help tells more)\n`);
+    process.stderr.write(`grove-replica recover: ${message} (see --help)\n`);
     process.exitCode = 2;
   };
   const read = readRecoveryArguments(args);
