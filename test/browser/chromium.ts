@@ -5,7 +5,7 @@ const { GROVE_BROWSER: chosen } = process.env;
 const places = chosen === undefined ? ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'] : [chosen];
 const program = places.find((place) => existsSync(place));
 
-/** Runs the tests where there is a browser. Elsewhere they are skipped with a line that says so, or fail where GROVE_BROWSER_REQUIRED says that there must be one. */
+/** Runs the tests if Chromium is installed. Otherwise skips them with a note, or fails if GROVE_BROWSER_REQUIRED is 1. */
 export function describeInBrowser(name: string, tests: () => void): void {
   if (program !== undefined) {
     describe(name, tests);
@@ -18,8 +18,8 @@ export function describeInBrowser(name: string, tests: () => void): void {
   }
 }
 
-/** A browser without a window. */
+/** Starts a headless browser. */
 export function startBrowser(...args: readonly string[]): Promise<Browser> {
-  // Root has no sandbox, which CI is.
+  // CI runs as root, and Chromium's sandbox does not work as root.
   return chromium.launch({ executablePath: program ?? '', args: ['--no-sandbox', ...args] });
 }

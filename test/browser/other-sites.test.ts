@@ -25,9 +25,9 @@ describeInBrowser('a page of another site', () => {
     grove = await RunningConsole.start(cluster.endpoints());
     site = createServer((_, response) => response.setHeader('content-type', 'text/html').end('<title>another site</title>'));
     await new Promise<void>((resolve) => site.listen(0, '127.0.0.1', resolve));
-    // Somebody's name server says that this name is here.
+    // Simulate DNS rebinding: resolve a foreign name to loopback.
     browser = await startBrowser('--host-resolver-rules=MAP rebound.example 127.0.0.1');
-    // The person has the console open in the same browser.
+    // The user has the console open in the same browser.
     person = await browser.newContext();
     await (await person.newPage()).goto(grove.url);
   }, 2 * minutes);
@@ -39,7 +39,7 @@ describeInBrowser('a page of another site', () => {
     await cluster.close();
   }, minutes);
 
-  /** Runs a script there; whatever it did, the znode is as it was. */
+  /** Runs a script on the page at `url`, and asserts that the znode is unchanged afterwards. */
   async function seenFrom(url: string, script: string): Promise<string> {
     const page = await person.newPage();
     try {

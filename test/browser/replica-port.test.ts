@@ -16,7 +16,7 @@ describeInBrowser("a page that calls a replica's own port", () => {
   let cluster: GroveCluster;
   let client: UnaryClient;
   let browser: Browser;
-  /** One site under two names, of which the replica's settings allow one. */
+  /** One site under two origins. The replica's settings allow only one of them. */
   let foreign: string;
   let allowed: string;
 
@@ -29,7 +29,7 @@ describeInBrowser("a page that calls a replica's own port", () => {
     cluster = await GroveCluster.start({ name: 'replica-port', replicas: 1, flags: { 'browser-origins': allowed } });
     client = new UnaryClient(cluster.endpoint(1));
     await client.create('/kept', Buffer.from('secret'));
-    // Somebody's name server says that this name is here.
+    // Simulate DNS rebinding: resolve a foreign name to loopback.
     browser = await startBrowser('--host-resolver-rules=MAP rebound.example 127.0.0.1');
   }, 2 * minutes);
   afterAll(async () => {
@@ -39,7 +39,7 @@ describeInBrowser("a page that calls a replica's own port", () => {
     site.close();
   }, minutes);
 
-  /** What a script sees that runs in a page of `from`. */
+  /** Runs a script on a page at `from` and returns its result. */
   async function seen(from: string, script: string): Promise<string> {
     const page = await browser.newPage();
     try {

@@ -5,11 +5,11 @@ import { until } from '../cluster/until';
 
 const command = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
 
-/** `grove console`, as people start it. */
+/** A `grove console` child process. */
 export class RunningConsole {
   private constructor(
     private readonly child: ChildProcess,
-    /** As it was printed, with the secret. */
+    /** The printed URL, including the access token. */
     readonly url: string,
   ) {}
 
@@ -30,7 +30,7 @@ export class RunningConsole {
     return Number(new URL(this.url).port);
   }
 
-  /** As Ctrl-C does; answers the exit code. */
+  /** Sends SIGINT and returns the exit code. */
   async stop(): Promise<number | null> {
     this.child.kill('SIGINT');
     await until('the end of the console', 10_000, () => this.child.exitCode !== null || this.child.signalCode !== null);

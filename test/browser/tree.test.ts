@@ -13,7 +13,7 @@ describeInBrowser('the console in a browser', () => {
   let grove: RunningConsole;
   let browser: Browser;
   let page: Page;
-  /** Another client, at a replica that stays. */
+  /** A second client, connected to a replica that is never stopped. */
   let other: UnaryClient;
 
   beforeAll(async () => {
@@ -79,7 +79,7 @@ describeInBrowser('the console in a browser', () => {
       await open('/edited');
       await page.getByRole('button', { name: 'Edit' }).click();
       await page.getByLabel('Data').fill('mine');
-      // What was typed is still there behind a look at another znode.
+      // The unsaved edit survives navigating to another znode.
       await open('/');
       await page.getByRole('heading', { name: '/', exact: true }).waitFor();
       await open('/edited');
@@ -105,12 +105,12 @@ describeInBrowser('the console in a browser', () => {
       await page.getByRole('button', { name: 'Edit' }).click();
       await page.getByLabel('Data').fill('mine');
       await other.delete('/remade');
-      // Its version is 0, as that of the old one was.
+      // The new znode has version 0, like the old one.
       await other.create('/remade', Buffer.from('theirs'));
       await page.getByRole('button', { name: 'Save' }).click();
       await page.getByRole('region', { name: 'Their version' }).getByText('theirs', { exact: true }).waitFor();
       expect((await other.getData('/remade')).data.toString()).toBe('theirs');
-      // What was typed can be read, and forgotten, when there is no znode any more.
+      // After the znode is deleted, the unsaved edit can still be viewed and discarded.
       await other.delete('/remade');
       await open('/');
       await page.getByRole('heading', { name: '/', exact: true }).waitFor();

@@ -45,7 +45,7 @@ describeInBrowser('locks, sessions and the cluster in a browser', () => {
       const first = await one.lock('/locks/report', { data: 'host-a' });
       const next = two.lock('/locks/report', { data: '<b>host-b</b>' });
       await open('Locks');
-      // Nobody knows the path by heart: what is in use is offered.
+      // Active locks are listed, so the user need not know the path.
       await page.getByRole('link', { name: '/locks/report' }).first().click();
       await page.getByRole('heading', { name: 'host-a holds it, 1 waits' }).waitFor();
       const last = three.lock('/locks/report', { data: 'host-c' });

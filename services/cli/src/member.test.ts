@@ -89,7 +89,7 @@ test('a dry run tells whether it would be done and who is behind; where it would
     code: 1,
     err: 'it would be refused: NEWCONFIGNOQUORUM: only 1 is heard\nnothing was changed (--dry-run)\n',
   });
-  // A version that knows no dry run finds nothing to do in it, and does not say so.
+  // A server that predates dry runs treats the request as an empty change.
   made.server.dryRun = null;
   expect((await grove('remove', '1', '--dry-run')).err).toContain('knows no dry run: nothing was done');
   expect(made.server.membership.version).toBe(7);

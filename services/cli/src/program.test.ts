@@ -38,7 +38,7 @@ describe('data from standard input', () => {
     expect(await grove(['get', '/a'])).toEqual(ok('given'));
     expect(await grove(['set', '/a', ''], { stdin: 'x' })).toEqual(ok(''));
     expect(await grove(['get', '/a'])).toEqual(ok(''));
-    // A terminal, or /dev/null.
+    // stdin is a terminal or /dev/null.
     await grove(['set', '/a', 'more']);
     expect(await grove(['set', '/a'])).toEqual(ok(''));
     expect(await grove(['get', '/a'])).toEqual(ok(''));
@@ -176,7 +176,7 @@ describe('what goes wrong', () => {
 });
 
 describe('import and export', () => {
-  /** Everything below a folder: folders as null, files as base64. */
+  /** Reads a directory tree. Directories map to null and files to base64. */
   function contents(root: string, below = ''): Record<string, string | null> {
     const found: Record<string, string | null> = {};
     for (const entry of readdirSync(join(root, below), { withFileTypes: true })) {

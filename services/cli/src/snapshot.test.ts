@@ -25,7 +25,7 @@ beforeEach(async () => {
 });
 afterEach(() => made.stop());
 
-/** A cluster's state with a bit of everything. */
+/** A sample tree that covers the features of a backup. */
 function sample(): TreeDriver {
   const driver = new TreeDriver();
   driver.raiseFeatureLevel(Feature.absentData);

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-/** The version of the software: of the nearest package.json above this file, in the repository as in what people install. */
+/** Returns the version in the nearest package.json above this file. This works in both the repository and the published package. */
 export function version(): string {
   for (let folder = __dirname; ; folder = dirname(folder)) {
     const file = join(folder, 'package.json');

@@ -11,13 +11,12 @@ export interface FoundZnode {
   readonly stat: Stat;
 }
 
-/** Lists in flight at a time: enough to fill frames, few enough to keep the answers small. */
+/** Number of GetChildren requests in flight: enough to fill frames, but few enough to bound the buffered responses. */
 const WALKERS = 128;
 
 /**
- * Visits a znode and all below it, parents before their children, otherwise in no order. Lists come in pages with the
- * Stats of the children, so that only znodes with children are asked for. What is deleted meanwhile is passed over; the
- * start itself must exist (NONODE).
+ * Visits a subtree, parents before children and otherwise in no particular order. Children are listed with their stats, so leaves need no
+ * request of their own. Znodes deleted during the walk are skipped. Throws NONODE if the root does not exist.
  */
 export async function walkTree(client: GroveClient, root: string, visit: (found: FoundZnode) => Promise<void> | void): Promise<void> {
   const waiting: string[] = [root];

@@ -7,9 +7,9 @@ import { parseAcl } from '../acl-text';
 import { Failure, usage } from '../failure';
 import { json, jsonData, statTable } from '../format';
 
-/** The verbs that work on one znode. */
+/** Implements the subcommands that operate on a single znode. */
 
-/** Data from the argument, from a file, from stdin (`-`), or none. */
+/** Reads the data from a file, from stdin (`-`) or from the argument. Defaults to empty data. */
 async function dataFrom(context: Context, argument: string | undefined, file: string | undefined): Promise<Uint8Array> {
   if (file !== undefined) return readFile(file);
   if (argument === '-') return context.terminal.readStdin();
@@ -29,7 +29,7 @@ export async function get(context: Context, path: string, options: { readonly st
     return;
   }
   terminal.out(data);
-  // Into a file go the bytes alone; a person wants the prompt on a line of its own.
+  // Redirected output gets the exact bytes. At a terminal, add a newline so that the prompt starts on its own line.
   if ((terminal.isInteractive || options.stat === true) && data.length > 0 && data[data.length - 1] !== 10) terminal.out('\n');
   if (options.stat === true) terminal.out(statTable(stat));
 }
@@ -108,7 +108,7 @@ export async function stat(context: Context, path: string): Promise<void> {
   context.terminal.out(context.output === 'json' ? json({ path, stat: found }) : statTable(found));
 }
 
-/** Answers the exit code: 0 it exists, 1 it does not. */
+/** Returns exit code 0 if the znode exists, and 1 otherwise. */
 export async function exists(context: Context, path: string): Promise<number> {
   checkPath(path);
   const found = await withClient(context, (client) => client.exists(path));

@@ -2,13 +2,13 @@ import { usage } from '../failure';
 
 const DEFAULT_PORT = 2181;
 
-/** Where a ZooKeeper is, and which of its subtrees is meant. */
+/** A ZooKeeper ensemble and a subtree in it. */
 export interface ZooKeeperAddress {
   readonly servers: readonly { readonly host: string; readonly port: number }[];
   readonly path: string;
 }
 
-/** `zookeeper://HOST[:PORT],…/PATH`; an address of IPv6 stands in brackets. No path is the whole tree. */
+/** Parses `zookeeper://HOST[:PORT],…/PATH`. IPv6 addresses go in brackets. The path defaults to `/`. */
 export function parseZooKeeperAddress(text: string): ZooKeeperAddress {
   const [, servers, path = '/'] = /^zookeeper:\/\/([^/]+)(\/.*)?$/s.exec(text) ?? [];
   if (servers === undefined) throw usage(`"${text}" is no zookeeper://HOST:PORT,HOST:PORT/PATH`);
@@ -26,7 +26,7 @@ function parseServer(text: string): { readonly host: string; readonly port: numb
   return { host, port };
 }
 
-/** What a server keeps for itself, in ZooKeeper as in Grove. */
+/** Returns true for the /zookeeper subtree, which both ZooKeeper and Grove reserve. */
 export function isReserved(path: string): boolean {
   return path === '/zookeeper' || path.startsWith('/zookeeper/');
 }

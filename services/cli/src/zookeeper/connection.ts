@@ -17,27 +17,27 @@ import {
 import type { ZooKeeperEvent, ZooKeeperRequest, ZooKeeperResult } from '@grove/zookeeper-wire';
 
 const SESSION_TIMEOUT_MS = 30_000;
-/** A list of children has no bound but the server's memory. */
+/** Generous, because only the server's memory limits the size of a list of children. */
 const PACKET_BYTES_MAX = 256 * 1024 * 1024;
 const CLOSE_MS = 1_000;
 
 export interface ConnectionOptions {
   readonly host: string;
   readonly port: number;
-  /** For the connection to stand and the session to be made. */
+  /** Timeout for connecting and creating the session. */
   readonly openTimeoutMs: number;
-  /** A server that has not reached it refuses: it would show an older state. */
+  /** A server that has not reached this zxid rejects the connection, because it would serve stale data. */
   readonly lastZxidSeen: number;
 }
 
 export interface ZooKeeperReply {
   readonly zxid: number;
   readonly error: number;
-  /** Null where it failed. */
+  /** Null if the request failed. */
   readonly result: ZooKeeperResult | null;
 }
 
-/** What was asked and not answered may have happened or not. */
+/** The connection was lost. Pending requests may or may not have been applied. */
 export class ConnectionLost extends Error {}
 
 interface Waiting {
@@ -48,12 +48,12 @@ interface Waiting {
 }
 
 /**
- * One session on one connection; both end together: who goes on elsewhere has missed what changed meanwhile (ZooKeeper tells a watch that
- * stays of no change before it was set again), so that a session moved would be worth no more than a new one.
+ * A minimal ZooKeeper client with one session on one connection. It never resumes the session: a persistent watch does not report changes
+ * made while disconnected, so a resumed session is no better than a new one.
  */
 export class ZooKeeperConnection {
   readonly server: string;
-  /** The last zxid of an answer. */
+  /** The highest zxid seen in a response. */
   lastZxid: number;
   onEvent: (event: ZooKeeperEvent) => void = () => undefined;
   onLost: (error: ConnectionLost) => void = () => undefined;
@@ -61,7 +61,7 @@ export class ZooKeeperConnection {
   private readonly reader = new JuteReader();
   private readonly writer = new JuteWriter(16 * 1024);
   private readonly waiting: Waiting[] = [];
-  /** Where the next answer's request is in `waiting`; those before it are answered. */
+  /** Index in `waiting` of the oldest request that has no response yet. */
   private answered = 0;
   private nextXid = 1;
   private isFlushing = false;
@@ -110,7 +110,7 @@ export class ZooKeeperConnection {
     });
   }
 
-  /** Requests take effect, and are answered, in the order of the calls. Rejects with ConnectionLost alone. */
+  /** Requests are applied and answered in call order. Rejects only with ConnectionLost. */
   request(request: ZooKeeperRequest): Promise<ZooKeeperReply> {
     if (this.lost !== null) return Promise.reject(this.lost);
     return new Promise((resolve, reject) => {
@@ -118,7 +118,7 @@ export class ZooKeeperConnection {
       this.waiting.push({ xid, type: request.type, resolve, reject });
       writeRequest(this.writer, xid, request);
       if (this.isFlushing) return;
-      // Whatever else is asked for in this turn goes with it.
+      // Batch all requests of this event loop iteration into one write.
       this.isFlushing = true;
       setImmediate(() => {
         this.isFlushing = false;
@@ -127,7 +127,7 @@ export class ZooKeeperConnection {
     });
   }
 
-  /** Ends the session, so that its watches do not wait for its timeout. */
+  /** Closes the session, so that the server drops its watches without waiting for the session timeout. */
   async close(): Promise<void> {
     this.onLost = () => undefined;
     if (this.lost === null) {
