@@ -10,7 +10,7 @@ const minutes = 60_000;
 const path = '/grove.v1.CoordinationService';
 const change = JSON.stringify({ path: '/kept', data: Buffer.from('changed').toString('base64') });
 
-describeInBrowser('a page of another site', () => {
+describeInBrowser('a cross-site page', () => {
   let cluster: GroveCluster;
   let grove: RunningConsole;
   let browser: Browser;
@@ -57,7 +57,7 @@ describeInBrowser('a page of another site', () => {
     `fetch(${JSON.stringify(target)}, ${JSON.stringify(options)}).then(async (answer) => answer.type + answer.status + await answer.text(), String)`;
 
   test(
-    'can post no form and no text that changes anything',
+    'cannot modify data by posting a form or plain text',
     async () => {
       const target = `http://127.0.0.1:${grove.port}${path}/SetData`;
       for (const enctype of ['text/plain', 'application/x-www-form-urlencoded', 'multipart/form-data']) {
@@ -86,7 +86,7 @@ describeInBrowser('a page of another site', () => {
   );
 
   test(
-    'can read nothing and change nothing with fetch',
+    'cannot read or modify data with fetch',
     async () => {
       const headers = { 'content-type': 'application/json' };
       for (const host of ['127.0.0.1', 'localhost']) {
@@ -105,7 +105,7 @@ describeInBrowser('a page of another site', () => {
   );
 
   test(
-    'that has pointed its own name here is not answered',
+    'cannot reach the console through DNS rebinding',
     async () => {
       const rebound = `http://rebound.example:${grove.port}`;
       const options = { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{"path":"/kept"}' };
@@ -117,7 +117,7 @@ describeInBrowser('a page of another site', () => {
   );
 
   test(
-    'is not allowed to frame the console',
+    'cannot embed the console in a frame',
     async () => {
       const page = await person.newPage();
       await page.goto(otherSite());

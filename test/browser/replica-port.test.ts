@@ -11,7 +11,7 @@ const reading = JSON.stringify({ path: '/kept' });
 const change = JSON.stringify({ path: '/kept', data: Buffer.from('changed').toString('base64') });
 const secret = Buffer.from('secret').toString('base64');
 
-describeInBrowser("a page that calls a replica's own port", () => {
+describeInBrowser("a page that calls a replica's client port", () => {
   let site: Server;
   let cluster: GroveCluster;
   let client: UnaryClient;
@@ -61,7 +61,7 @@ describeInBrowser("a page that calls a replica's own port", () => {
   }
 
   test.each(['text/plain', 'application/x-www-form-urlencoded', 'multipart/form-data'])(
-    'changes nothing with a form of the type %s',
+    'cannot modify data with a form of type %s',
     async (enctype) => {
       const answer = await seen(
         foreign,
@@ -84,7 +84,7 @@ describeInBrowser("a page that calls a replica's own port", () => {
   );
 
   test(
-    'changes nothing and reads nothing with fetch',
+    'cannot read or modify data with fetch',
     async () => {
       const here = cluster.endpoint(1);
       for (const host of [here, here.replace('127.0.0.1', 'localhost')]) {
@@ -103,7 +103,7 @@ describeInBrowser("a page that calls a replica's own port", () => {
   );
 
   test(
-    'is refused under a name of its own for this address',
+    'is rejected if it uses DNS rebinding',
     async () => {
       const host = cluster.endpoint(1).replace('127.0.0.1', 'rebound.example');
       for (const [method, body] of [
@@ -120,7 +120,7 @@ describeInBrowser("a page that calls a replica's own port", () => {
   );
 
   test(
-    'reads where the settings name its site',
+    'can read if the settings allow its origin',
     async () => {
       expect(await seen(allowed, fetched(cluster.endpoint(1), 'GetData', reading, json))).toContain(secret);
     },

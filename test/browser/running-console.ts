@@ -18,7 +18,7 @@ export class RunningConsole {
     const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'pipe'] });
     let output = '';
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (piece: Buffer) => (output += piece.toString()));
-    const url = await until('the address of the console', 20_000, () => {
+    const url = await until('the console URL', 20_000, () => {
       const [, address] = /^(http:\S+)\n/m.exec(output) ?? [];
       if (address === undefined) throw new Error(output);
       return address;
@@ -33,7 +33,7 @@ export class RunningConsole {
   /** Sends SIGINT and returns the exit code. */
   async stop(): Promise<number | null> {
     this.child.kill('SIGINT');
-    await until('the end of the console', 10_000, () => this.child.exitCode !== null || this.child.signalCode !== null);
+    await until('the console to exit', 10_000, () => this.child.exitCode !== null || this.child.signalCode !== null);
     return this.child.exitCode;
   }
 }

@@ -52,7 +52,7 @@ describeInBrowser('the console in a browser', () => {
   };
 
   test(
-    'the tree opens with the keyboard, and a value that another client changes arrives by itself',
+    'expands the tree with the keyboard and shows changes by other clients live',
     async () => {
       await other.create('/app');
       await other.create('/app/setting', Buffer.from('{"size":1}'));
@@ -73,7 +73,7 @@ describeInBrowser('the console in a browser', () => {
   );
 
   test(
-    'an edit that another client has overtaken writes nothing until one has chosen',
+    'a conflicting edit writes nothing until the user chooses a version',
     async () => {
       await other.create('/edited', Buffer.from('first'));
       await open('/edited');
@@ -98,7 +98,7 @@ describeInBrowser('the console in a browser', () => {
   );
 
   test(
-    'an edit of a znode that was deleted and made again is not taken for one of the new znode',
+    'detects a conflict if the edited znode was deleted and recreated',
     async () => {
       await other.create('/remade', Buffer.from('first'));
       await open('/remade');
@@ -123,7 +123,7 @@ describeInBrowser('the console in a browser', () => {
   );
 
   test(
-    'a delete asks again where more would go than the question said',
+    'delete asks for confirmation again if the subtree has grown',
     async () => {
       await other.create('/grown');
       await open('/grown');
@@ -145,7 +145,7 @@ describeInBrowser('the console in a browser', () => {
   );
 
   test(
-    'a double click makes one znode',
+    'a double click creates only one znode',
     async () => {
       await other.create('/numbered');
       await open('/numbered');
@@ -160,7 +160,7 @@ describeInBrowser('the console in a browser', () => {
   );
 
   test(
-    'a znode is made, and deleted behind a question that names what goes with it',
+    'creates a znode, and deletes a subtree after a confirmation that lists its children',
     async () => {
       await other.create('/parent');
       await open('/parent');
@@ -183,7 +183,7 @@ describeInBrowser('the console in a browser', () => {
   );
 
   test(
-    'markup in names and data is text',
+    'renders markup in names and data as plain text',
     async () => {
       const markup = '<img src=x onerror=alert(1)>';
       const data = '<script>alert(1)</script>';
@@ -197,7 +197,7 @@ describeInBrowser('the console in a browser', () => {
   );
 
   test(
-    'a search finds a name anywhere, and leads to its place in the tree',
+    'search finds a name at any depth and opens it in the tree',
     async () => {
       await other.create('/deep/down/here/needle', Buffer.from('found'), { parents: true });
       await line('deep').waitFor();
@@ -211,7 +211,7 @@ describeInBrowser('the console in a browser', () => {
   );
 
   longTest(
-    'a hundred thousand children open, and only those on the screen are in the document (npm run test:long)',
+    'expands 100,000 children and renders only the visible rows (npm run test:long)',
     async () => {
       await createChildren('/many', 100_000);
       await line('many').waitFor();
@@ -229,7 +229,7 @@ describeInBrowser('the console in a browser', () => {
   );
 
   test(
-    'more znodes than one write may delete go part by part',
+    'deletes a subtree that exceeds the limit of one write in several writes',
     async () => {
       await other.create('/large');
       for (const name of ['one', 'two']) await createChildren(`/large/${name}`, 6_000);
@@ -244,7 +244,7 @@ describeInBrowser('the console in a browser', () => {
   );
 
   test(
-    'the page goes on at another replica when its own is lost, and says so',
+    'fails over to another replica and shows a notice',
     async () => {
       await other.create('/followed', Buffer.from('before'));
       await open('/followed');

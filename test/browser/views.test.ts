@@ -7,7 +7,7 @@ import { RunningConsole } from './running-console';
 
 const minutes = 60_000;
 
-describeInBrowser('locks, sessions and the cluster in a browser', () => {
+describeInBrowser('the Locks, Sessions and Cluster views in a browser', () => {
   let cluster: GroveCluster;
   let grove: RunningConsole;
   let browser: Browser;
@@ -38,7 +38,7 @@ describeInBrowser('locks, sessions and the cluster in a browser', () => {
   const rows = (text: string | RegExp) => page.getByRole('row').filter({ hasText: text });
 
   test(
-    "a lock's holder and those who wait are found, and seen to change",
+    "shows a lock's holder and waiters, and updates them live",
     async () => {
       const [one, two, three] = clients;
       if (one === undefined || two === undefined || three === undefined) throw new Error('there are three clients');
@@ -65,7 +65,7 @@ describeInBrowser('locks, sessions and the cluster in a browser', () => {
   );
 
   test(
-    'a session is found by its address and by what it owns',
+    'finds a session by its address or its ephemeral znodes',
     async () => {
       const [one, two] = clients;
       if (one === undefined || two === undefined) throw new Error('there are three clients');
@@ -86,7 +86,7 @@ describeInBrowser('locks, sessions and the cluster in a browser', () => {
   );
 
   test(
-    'of thousands of sessions only those on the screen are in the document',
+    'renders only the visible rows among thousands of sessions',
     async () => {
       const client = new UnaryClient(cluster.endpoint(1));
       let last = 0;
@@ -108,7 +108,7 @@ describeInBrowser('locks, sessions and the cluster in a browser', () => {
   );
 
   test(
-    'a lost replica is told in words with what to do, and so is its return',
+    'reports a replica failure with a remedy, and then the recovery',
     async () => {
       await open('Cluster');
       const verdict = page.getByRole('heading', { level: 1 });
@@ -127,7 +127,7 @@ describeInBrowser('locks, sessions and the cluster in a browser', () => {
   );
 
   test(
-    'the charts show the load as it comes',
+    'the charts show the current load',
     async () => {
       await open('Cluster');
       const client = clients[0]?.client;

@@ -18,27 +18,27 @@ afterEach(() => {
 
 const bob = ['--auth', 'digest:bob:secret'];
 
-describe('lists as text', () => {
+describe('ACL syntax', () => {
   test.each([
     'world:anyone:cdrwa',
     'auth::r',
     'ip:::1:r,ip:fe80::a:rw,ip:10.0.0.0/8:a',
     'x509:CN=me,O=we,C=de:cd',
     `digest:${digestIdentity('bob', 'secret').id}:cdrwa,world:anyone:r`,
-  ])('%s comes back', (text) => {
+  ])('%s round-trips', (text) => {
     expect(parseAcl(text).map(formatAcl).join(',')).toBe(text);
   });
 
   test.each(['', 'world:anyone', 'world:anyone:', 'world:anyone:x', 'anyone:r', 'world:anyone:r,', 'world:anyone:r,,world:anyone:r'])(
-    '"%s" is none',
+    'rejects "%s"',
     (text) => {
       expect(() => parseAcl(text)).toThrow('is no access control list');
     },
   );
 });
 
-describe('access', () => {
-  test('a znode with a list of its own is shut to others, open to who proves to be in it', async () => {
+describe('ACLs and authentication', () => {
+  test('an ACL admits the authenticated identity that it lists and denies others', async () => {
     expect(await grove(...bob, 'create', '/mine', 'x', '--acl', 'auth::cdrwa')).toEqual(ok('/mine\n'));
     const refused = await grove('get', '/mine');
     expect(refused).toMatchObject({ code: 1, out: '' });
@@ -54,7 +54,7 @@ describe('access', () => {
     expect((await grove('setAcl', '/mine', 'world:anyone:r', '-v', '0')).err).toContain('BADVERSION');
   });
 
-  test('setAcl -R goes over all below, and getAcl -s shows the version', async () => {
+  test('setAcl -R updates all descendants, and getAcl -s shows the ACL version', async () => {
     await grove('create', '-p', '/a/b/c');
     expect(await grove('setAcl', '-R', '/a', 'world:anyone:cdrwa', '--output', 'json')).toEqual(
       ok('{\n  "path": "/a",\n  "changed": 3\n}\n'),
@@ -62,7 +62,7 @@ describe('access', () => {
     expect((await grove('getAcl', '-s', '/a/b/c')).out).toMatch(/^world:anyone:cdrwa\n(.+\n)*aversion +1\n/);
   });
 
-  test('whoami tells the identities, in words and in JSON', async () => {
+  test('whoami prints the identities as a table or as JSON', async () => {
     expect(await grove(...bob, 'whoami')).toEqual(ok('ip      127.0.0.1\ndigest  bob\n'));
     expect(JSON.parse((await grove('whoami', '--output', 'json')).out)).toEqual([{ scheme: 'ip', id: '127.0.0.1' }]);
   });
@@ -74,14 +74,14 @@ describe('access', () => {
     [['setAcl', '/', 'nonsense'], 2, 'grove: "nonsense" is no access control list'],
     [['--tls-cert', 'x', 'ls', '/'], 2, 'grove: --tls-cert and --tls-key belong together'],
     [['--tls-ca', '/none/such', 'ls', '/'], 2, 'grove: --tls-ca: ENOENT'],
-  ] as const)('%j is one clear line without the secret, exit code %d', async (args, code, line) => {
+  ] as const)('%j prints a one-line error without the secret and exits with %d', async (args, code, line) => {
     const ran = await grove(...args);
     expect({ code: ran.code, out: ran.out }).toEqual({ code, out: '' });
     expect(ran.err.split('\n')[0]).toContain(line);
     expect(ran.err).not.toContain('secret');
   });
 
-  test('--tls does not talk to a replica without it', async () => {
+  test('--tls fails against a plaintext replica', async () => {
     const ran = await grove('--tls', '--timeout', '0.3', 'ls', '/');
     expect(ran.code).toBe(1);
     expect(ran.err).toContain('CONNECTIONLOSS');
@@ -89,7 +89,7 @@ describe('access', () => {
 });
 
 describe('quotas', () => {
-  test('are set, listed with what is used, and removed', async () => {
+  test('sets a quota, lists it with its usage, and removes it', async () => {
     await grove('create', '-p', '/q/n', '12345');
     expect(await grove('quota', 'set', '/q', '-N', '10', '--bytes-soft', '100')).toEqual(ok(''));
     expect(await grove('quota', 'list')).toEqual(
@@ -108,15 +108,15 @@ describe('quotas', () => {
     [['quota', 'set', '/q', '-N', '1.5'], 'error: option'],
     [['quota', 'set', '/q', '-N', '0'], 'error: option'],
     [['quota', 'frobnicate'], "error: unknown command 'frobnicate'"],
-  ] as const)('%j was not used rightly', async (args, line) => {
+  ] as const)('%j is a usage error', async (args, line) => {
     const ran = await grove(...args);
     expect(ran.code).toBe(2);
     expect(ran.err.split('\n')[0]).toContain(line);
   });
 });
 
-describe('kinds and subtrees', () => {
-  test('create makes containers, znodes with a time to live, and parents', async () => {
+describe('znode kinds and subtrees', () => {
+  test('create supports containers, TTL znodes and missing parents', async () => {
     expect(await grove('create', '--container', '/c')).toEqual(ok('/c\n'));
     expect(await grove('create', '-t', '5000', '-s', '/t-')).toEqual(ok('/t-0000000001\n'));
     expect((await grove('stat', '/c')).out).toMatch(/\nkind +container\n/);
@@ -126,7 +126,7 @@ describe('kinds and subtrees', () => {
     expect((await grove('create', '-e', '-c', '/no')).err).toContain('only one of');
   });
 
-  test('deleteall is one write, and goes part by part where the server has a limit below that', async () => {
+  test("deleteall uses one write, or several if the subtree exceeds the server's limit", async () => {
     await grove('create', '-p', '/d/e/f');
     expect(await grove('deleteall', '/d', '--output', 'json')).toEqual(ok('{\n  "path": "/d",\n  "deleted": 3\n}\n'));
     for (let index = 0; index < 4; index++) await grove('create', '-p', `/d/${index}/below/deep`);
@@ -136,7 +136,7 @@ describe('kinds and subtrees', () => {
     expect((await grove('deleteall', '/d')).err).toContain('NONODE');
   });
 
-  test('ls shows lists that have several pages', async () => {
+  test('ls lists children that span several pages', async () => {
     const parts = Array.from({ length: 1_050 }, (_, index) => ({ op: 'create', path: `/n${String(index).padStart(4, '0')}` }));
     await made.run(['multi', '-'], { stdin: JSON.stringify(parts) });
     const names = parts.map(({ path }) => path.slice(1));
@@ -144,7 +144,7 @@ describe('kinds and subtrees', () => {
     expect((await grove('ls', '-R', '/')).out.split('\n')).toHaveLength(1_052);
   });
 
-  test('getEphemerals shows them with their owners', async () => {
+  test('getEphemerals lists ephemeral znodes with their sessions', async () => {
     const holder = await made.connect();
     await holder.create('/mine', new Uint8Array(0), { ephemeral: true });
     await holder.create('/stays', new Uint8Array(0));
@@ -154,7 +154,7 @@ describe('kinds and subtrees', () => {
     await holder.close();
   });
 
-  test('a multi has every kind of part', async () => {
+  test('multi supports every operation type', async () => {
     const parts = [
       { op: 'checkNotExists', path: '/m' },
       { op: 'create', path: '/m/n', data: 'a"b', parents: true, acl: 'world:anyone:cdrwa' },
@@ -178,7 +178,7 @@ describe('kinds and subtrees', () => {
     [{ op: 'create', path: '/a', acl: 'anyone' }, 'is no access control list'],
     [{ op: 'create', path: '/a', acl: [] }, '"acl" must be a text'],
     [{ op: 'frobnicate', path: '/a' }, '"op" must be create'],
-  ])('the part %j is refused', async (part, line) => {
+  ])('multi rejects the part %j', async (part, line) => {
     const ran = await made.run(['multi', '-'], { stdin: JSON.stringify([part]) });
     expect(ran.code).toBe(2);
     expect(ran.err).toContain(line);

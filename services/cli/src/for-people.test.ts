@@ -10,26 +10,26 @@ afterEach(() => made.stop());
 
 const grove = (args: readonly string[], options?: RunOptions): Promise<Ran> => made.run(args, options);
 
-test('binary data is written out at a terminal, and untouched in a pipe', async () => {
+test('binary data is escaped at a terminal and unchanged in a pipe', async () => {
   await grove(['create', '/a', '-'], { stdin: '\x1b[31mred' });
   expect(await grove(['get', '/a'])).toEqual(ok('\x1b[31mred'));
   expect(await grove(['get', '/a'], { person: 'colors' })).toEqual(ok('\\x1b[31mred\n'));
 });
 
-test('errors are red where colours are wanted', async () => {
+test('errors are red if colors are enabled', async () => {
   const missing = 'NONODE: /a (it, or its parent, does not exist; `grove ls` shows what does)\n';
   expect((await grove(['get', '/a'])).err).toBe(`grove: ${missing}`);
   expect((await grove(['get', '/a'], { person: 'plain' })).err).toBe(`grove: ${missing}`);
   expect((await grove(['get', '/a'], { person: 'colors' })).err).toBe(`\x1b[31mgrove:\x1b[0m ${missing}`);
 });
 
-test('Ctrl-C ends also the wait for a replica', async () => {
+test('Ctrl-C interrupts waiting for a replica', async () => {
   const interrupted = new Promise<void>((resolve) => setTimeout(resolve, 50));
   expect(await grove(['get', '/a'], { endpoints: '127.0.0.1:1', interrupted })).toEqual({ code: 130, out: '', err: '' });
 });
 
 describe('ls -l', () => {
-  test('has a line for each child, or for all below', async () => {
+  test('prints one row per child, or per descendant with -R', async () => {
     await grove(['create', '/b', 'data']);
     await grove(['create', '/a']);
     await grove(['create', '/a/名']);
@@ -52,7 +52,7 @@ describe('ls -l', () => {
     await client.close();
   });
 
-  test('of many children comes by pages, under one head', async () => {
+  test('prints many children page by page under one header', async () => {
     const client = await made.connect();
     await Promise.all(Array.from({ length: 2_500 }, (_, number) => client.create(`/n${number}`, '')));
     await client.close();
@@ -76,13 +76,13 @@ describe('watch', () => {
     return (await ran).out;
   };
 
-  test('says the time at a terminal, and writes out and shortens what would fill it', async () => {
+  test('at a terminal, shows the time, escapes binary data and truncates long values', async () => {
     expect(await watching({ person: 'plain' })).toMatch(
       /^\d\d:\d\d:\d\d\.\d{3} {2}30 {2}created {7}\/w {2}now "\\x1b\\xff"\n\S+ {2}31 {2}data changed {2}\/w {2}now "x{500}" … \(600 bytes\)\n$/,
     );
   });
 
-  test('says it to a program that asks', async () => {
+  test('prints the time to a pipe with -t', async () => {
     expect(await watching({}, '-t')).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z {2}30 {2}created {2}\/w {2}now "G\/8="\n/);
   });
 });

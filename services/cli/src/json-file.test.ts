@@ -12,7 +12,7 @@ test.each<[string, Buffer]>([
   ['UTF-16 without a mark', utf16],
   ['UTF-16 with the other byte order', bigEndian(Buffer.from(`\ufeff${text}`, 'utf16le'))],
   ['UTF-16 with the other byte order, without a mark', bigEndian(utf16)],
-])('%s is read alike', (_, bytes) => {
+])('parses %s', (_, bytes) => {
   expect(jsonOfFile(bytes, 'parts.json')).toEqual(value);
 });
 
@@ -26,7 +26,7 @@ test.each<[string, Buffer, string]>([
     Buffer.from('[{"path": "/\xe4"}]', 'latin1'),
     'parts.json is no text in UTF-8 or UTF-16: save it as UTF-8',
   ],
-])('%s: the error says where, or what to do', (_, bytes, message) => {
+])('%s: the error gives the position or a remedy', (_, bytes, message) => {
   expect(() => jsonOfFile(bytes, 'parts.json')).toThrow(message);
 });
 

@@ -11,7 +11,7 @@ afterEach(() => made.stop());
 
 const head = 'REPLICA  PART   PEERS    CLIENTS\n';
 
-test('list tells the members and the version', async () => {
+test('list prints the members and the membership version', async () => {
   const rows = [1, 2, 3].map((n) => `${n}        voter  h${n}:7420  h${n}:7410\n`).join('');
   expect(await grove('list')).toEqual({ code: 0, out: head + rows, err: 'version 7\nfeature level 2\n' });
   expect(JSON.parse((await made.run(['member', 'list', '--output', 'json'])).out)).toMatchObject({
@@ -20,7 +20,7 @@ test('list tells the members and the version', async () => {
   });
 });
 
-test('add, move and remove change what was seen, as the one who asks', async () => {
+test("add, move and remove send the version they read and the caller's credentials", async () => {
   expect((await grove('add', '4=h4:7420', '5=[::1]:7421/c5:9000')).out).toContain('4        awaited  h4:7420');
   expect((await grove('move', '3=n3:7420')).code).toBe(0);
   expect((await grove('remove', '4', '5')).code).toBe(0);
@@ -40,7 +40,7 @@ test('add, move and remove change what was seen, as the one who asks', async () 
   ]);
 });
 
-test('observers are added, promoted and made of voters; voters are replaced by those that are added', async () => {
+test('adds and promotes observers, demotes voters, and replaces voters', async () => {
   const four = { replica: 4, peerAddress: 'h4:7420', clientAddress: 'h4:7410' };
   await grove('add', '4=h4:7420', '--observer');
   await grove('add', '4=h4:7420', '--replace', '1', '2');
@@ -58,7 +58,7 @@ test('observers are added, promoted and made of voters; voters are replaced by t
   expect(made.server.changes).toHaveLength(4);
 });
 
-test('at a terminal add goes on until the copy is in step; Ctrl-C ends the looking alone', async () => {
+test('at a terminal, add waits until the replica has caught up, and Ctrl-C stops only the waiting', async () => {
   const { server } = made;
   const add = (replica: number, options: RunOptions): Promise<Ran> =>
     made.run(['member', 'add', `${replica}=h${replica}:7420`], { person: 'plain', ...options });
@@ -71,7 +71,7 @@ test('at a terminal add goes on until the copy is in step; Ctrl-C ends the looki
   expect(interrupted).toMatchObject({ code: 0, err: expect.stringContaining('by themselves') as string });
 });
 
-test('a dry run tells whether it would be done and who is behind; where it would not, the exit code is 1', async () => {
+test('a dry run prints the outcome and the lag, and exits with 1 if the change would be rejected', async () => {
   const states = [1, 2, 3].map((replica) => ({ replica, heard: replica !== 3, behind: replica === 3 ? 40 : 0 }));
   made.server.dryRun = { code: 0, message: '', members: states };
   expect(await grove('move', '3=n3:7420', '--dry-run')).toEqual({
@@ -95,13 +95,13 @@ test('a dry run tells whether it would be done and who is behind; where it would
   expect(made.server.membership.version).toBe(7);
 });
 
-test('raise asks for a feature level, or for the highest', async () => {
+test('raise requests the given feature level, or the highest by default', async () => {
   expect((await grove('raise', '3')).err).toContain('feature level 3\n');
   await grove('raise');
   expect(made.server.changes.map(({ featureLevel }) => featureLevel)).toEqual([3, -1]);
 });
 
-test('what is refused for another change, or a version that is outdated, is tried again; all else is told', async () => {
+test('retries after a concurrent change or an outdated version, and reports other errors', async () => {
   made.server.changeCodes.push(ErrorCode.RECONFIGINPROGRESS, ErrorCode.BADVERSION);
   expect((await grove('remove', '3')).code).toBe(0);
   expect(made.server.changes).toHaveLength(3);
@@ -112,7 +112,7 @@ test('what is refused for another change, or a version that is outdated, is trie
   expect(made.server.changes).toHaveLength(5);
 });
 
-test('where one replica cannot be reached the next one is asked', async () => {
+test('fails over if a replica is unreachable', async () => {
   const endpoints = `127.0.0.1:1,${made.endpoint}`;
   expect((await made.run(['--timeout', '5', 'member', 'list'], { endpoints })).code).toBe(0);
 });
@@ -122,7 +122,7 @@ test.each([
   ['says that it took too long, and did nothing', ErrorCode.OPERATIONTIMEOUT],
   ['says nothing', null],
 ])(
-  'where the first replica %s the next one is asked, for the members and for a change',
+  'fails over for both listing and changing members if the first replica %s',
   async (_what, code) => {
     const silent = await newGrove();
     try {
@@ -141,7 +141,7 @@ test.each([
 );
 
 test.each([['add', '4'], ['add', '10=h:7420'], ['add', '3=h3:7420'], ['move', '4=h4:7420'], ['remove', 'h4'], ['add'], ['raise', 'up']])(
-  'member %s %s is no right use, and changes nothing',
+  'member %s %s is a usage error and changes nothing',
   async (...args) => {
     expect((await grove(...args.filter((arg): arg is string => arg !== undefined))).code).toBe(2);
     expect(made.server.changes).toEqual([]);

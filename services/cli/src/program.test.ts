@@ -20,7 +20,7 @@ afterEach(() => {
 
 const grove = (args: readonly string[], options?: RunOptions): Promise<Ran> => made.run(args, options);
 
-test('--version alone is that of the software', async () => {
+test('--version prints the package version', async () => {
   const { version } = JSON.parse(readFileSync(join(__dirname, '..', 'package.json'), 'utf8')) as { version: string };
   expect(await grove(['--version'])).toEqual(ok(`${version}\n`));
 });
@@ -28,7 +28,7 @@ test('--version alone is that of the software', async () => {
 describe('data from standard input', () => {
   const bytes = Uint8Array.of(0, 255, 10, 13, 128);
 
-  test('is never read unasked: set refuses where something may be in it, and the znode stays as it is', async () => {
+  test('is not read implicitly: set fails if stdin may have data, and leaves the znode unchanged', async () => {
     await grove(['create', '/a', 'kept']);
     const refused = await grove(['set', '/a'], { stdin: 'x\n' });
     expect(refused.code).toBe(2);
@@ -45,7 +45,7 @@ describe('data from standard input', () => {
     expect(await grove(['create', '/b'], { stdin: 'x' })).toEqual(ok('/b\n'));
   });
 
-  test('is stored byte for byte where "-" asks for it', async () => {
+  test('is stored byte for byte if the data argument is "-"', async () => {
     await grove(['create', '/a', '-'], { stdin: bytes });
     expect([...(server.znodes.get('/a')?.data ?? [])]).toEqual([...bytes]);
     await grove(['set', '/a', '']);
@@ -54,8 +54,8 @@ describe('data from standard input', () => {
   });
 });
 
-describe('verbs', () => {
-  test('create, get, set, ls, exists and delete do what they say', async () => {
+describe('subcommands', () => {
+  test('create, get, set, ls, exists and delete work on a znode', async () => {
     expect(await grove(['create', '/a', 'hello'])).toEqual(ok('/a\n'));
     expect(await grove(['create', '-s', '/a/n-'])).toEqual(ok('/a/n-0000000000\n'));
     expect(await grove(['get', '/a'])).toEqual(ok('hello'));
@@ -73,7 +73,7 @@ describe('verbs', () => {
     expect(server.znodes.size).toBe(1);
   });
 
-  test('multi does a list of parts whole, or says which one failed', async () => {
+  test('multi applies all parts atomically, or reports the part that failed', async () => {
     const parts = [
       { op: 'create', path: '/m', data: 'x' },
       { op: 'check', path: '/m', version: 0 },
@@ -94,7 +94,7 @@ describe('verbs', () => {
     expect(Buffer.from(server.znodes.get('/m')?.data ?? []).toString()).toBe('x');
   });
 
-  test('status shows every endpoint, and fails where one does not answer', async () => {
+  test('status shows every endpoint and fails if one does not respond', async () => {
     const both = await grove(['status'], { endpoints: `${endpoint},127.0.0.1:1` });
     expect(both.code).toBe(1);
     expect(both.out).toMatch(/^ENDPOINT .*\n127\.0\.0\.1:\d+ +1 +leader +3 +1 /);
@@ -102,7 +102,7 @@ describe('verbs', () => {
     expect((await grove(['status', '--output', 'json'])).code).toBe(0);
   });
 
-  test('watch prints changes and ends at Ctrl-C without an error', async () => {
+  test('watch prints events and exits cleanly on Ctrl-C', async () => {
     let interrupt = (): void => {};
     const interrupted = new Promise<void>((resolve) => (interrupt = resolve));
     const watching = grove(['watch', '-r', '/w'], { interrupted });
@@ -113,7 +113,7 @@ describe('verbs', () => {
     expect(await watching).toEqual(ok('30  data changed  /w/x\n'));
   });
 
-  test('watch prints values where they were asked for, and says where they are no longer held', async () => {
+  test('watch prints the requested values and marks those that the server no longer has', async () => {
     const watching = grove(['watch', '-d', '-p', '-n', '2', '/w']);
     while (server.watchStreams.size === 0) await new Promise((resolve) => setTimeout(resolve, 5));
     expect(server.watchRequests[0]).toMatchObject({ withData: true, withPreviousData: true });
@@ -137,7 +137,7 @@ describe('verbs', () => {
   });
 });
 
-describe('what goes wrong', () => {
+describe('errors', () => {
   test.each([
     [['get', '/none'], 1, 'grove: NONODE: /none ('],
     [['get', 'none'], 2, 'grove: "none" is no path'],
@@ -151,7 +151,7 @@ describe('what goes wrong', () => {
     [['multi', '/none/such'], 1, 'grove: ENOENT'],
     [['start', '--replicas', 'many'], 2, "grove: --replicas 'many' is not a whole number from 1 to 9."],
     [['start', 'three'], 2, "grove: Unexpected argument 'three'."],
-  ] as const)('%j is one clear line, exit code %d', async (args, code, line) => {
+  ] as const)('%j prints a one-line error and exits with %d', async (args, code, line) => {
     const ran = await grove(args);
     expect(ran.code).toBe(code);
     expect(ran.out).toBe('');
@@ -159,13 +159,13 @@ describe('what goes wrong', () => {
     expect(ran.err).not.toContain('    at ');
   });
 
-  test('no replica: the line says where it looked', async () => {
+  test('the error names the endpoints if no replica is reachable', async () => {
     const ran = await grove(['--timeout', '0.3', 'ls', '/'], { endpoints: '127.0.0.1:1' });
     expect(ran.code).toBe(1);
     expect(ran.err).toMatch(/^grove: CONNECTIONLOSS: .*127\.0\.0\.1:1.*grove start.*\n$/);
   });
 
-  test('--help is no error', async () => {
+  test('--help exits with 0', async () => {
     const ran = await grove(['--help']);
     expect(ran.code).toBe(0);
     expect(ran.out).toContain('GROVE_ENDPOINTS');
@@ -196,7 +196,7 @@ describe('import and export', () => {
     return source;
   }
 
-  test('come back byte for byte: empty files, empty folders, any bytes, also when the connection breaks in the middle', async () => {
+  test('round-trips empty files, empty directories and binary data, even if the connection breaks midway', async () => {
     const source = makeSource();
     server.breakAfterWrites = 20;
     expect(await grove(['import', source, '/in/here'])).toEqual(ok('42 files and 4 folders, 824 bytes, are now below /in/here\n'));
@@ -206,7 +206,7 @@ describe('import and export', () => {
     expect(contents(target)).toEqual(contents(source));
   });
 
-  test('symbolic links are followed; those that lead nowhere or in a circle are skipped with a note', async () => {
+  test('follows symbolic links, and skips dangling and cyclic ones with a note', async () => {
     const source = makeSource();
     symlinkSync('deep/er', join(source, 'folder link'));
     symlinkSync('deep/Größe', join(source, 'file link'));
@@ -219,7 +219,7 @@ describe('import and export', () => {
     expect(server.znodes.has('/s/folder link/f39')).toBe(true);
   });
 
-  test('nothing is written where something does not fit', async () => {
+  test('writes nothing if any file fails validation', async () => {
     const source = makeSource();
     server.maxDataBytes = 30;
     expect(await grove(['import', source, '/s'])).toMatchObject({
@@ -232,7 +232,7 @@ describe('import and export', () => {
     expect((await grove(['import', join(folder, 'none'), '/s'])).code).toBe(2);
   });
 
-  test('a target that is not empty is refused unless forced', async () => {
+  test('rejects a non-empty target without --force', async () => {
     const source = makeSource();
     await grove(['import', source, '/s']);
     expect(await grove(['import', source, '/s'])).toMatchObject({ code: 1, err: expect.stringContaining('/s is not empty') as string });
@@ -246,7 +246,7 @@ describe('import and export', () => {
     expect(contents(target)).toEqual({ ...contents(source), mine: '' });
   });
 
-  test('a znode with data and children is a folder with its data in a file that no znode could be, and comes back', async () => {
+  test('round-trips a znode with both data and children through a reserved file name', async () => {
     for (const [path, data] of [
       ['/both', 'top'],
       ['/both/in', 'inner'],
@@ -278,7 +278,7 @@ describe('import and export', () => {
     expect(contents(join(folder, 'second'))).toEqual(written);
   });
 
-  test('a single file is named as one', async () => {
+  test('export rejects a path that is a single file', async () => {
     await grove(['create', '/file', 'data']);
     expect(await grove(['export', '/file', join(folder, 'x')])).toMatchObject({
       code: 1,
@@ -295,11 +295,11 @@ describe('import and export', () => {
     [['import', '--from', 'zookeeper://127.0.0.1:9/a', '/zookeeper/a'], 'belongs to Grove itself'],
     [['import', '--from', 'zookeeper://127.0.0.1:9/a', '--from-auth', 'secret'], '--from-auth needs a scheme and its credential'],
     [['export', '--to', 'zookeeper://127.0.0.1:9/zookeeper'], 'never copied'],
-  ])('%p is no right use', async (args, why) => {
+  ])('%p is a usage error', async (args, why) => {
     expect(await grove(args)).toMatchObject({ code: 2, out: '', err: expect.stringContaining(why) as string });
   });
 
-  test('says which ZooKeeper it looked for, and what to do', async () => {
+  test('the error names the unreachable ZooKeeper servers and a remedy', async () => {
     const ran = await grove(['--timeout', '0.1', 'import', '--once', '--from', 'zookeeper://127.0.0.1:9,127.0.0.1:10/a']);
     expect(ran).toMatchObject({ code: 1, out: '' });
     expect(ran.err).toMatch(/^grove: no ZooKeeper could be used for 0.1 s \(.*127.0.0.1:9: .*\)\. Does it run there\?.*\n$/);

@@ -64,7 +64,7 @@ function snapshotOf({ tree, timeMs }: TreeDriver): FakeSnapshot {
 }
 
 describe('grove snapshot save', () => {
-  test('writes a file that verify proves, for its owner alone, as the one who asks', async () => {
+  test("writes a verifiable file that only its owner can read, using the caller's credentials", async () => {
     const ran = await made.run(['--auth', 'digest:super:secret', 'snapshot', 'save', file]);
     expect(ran).toEqual(
       ok(
@@ -84,7 +84,7 @@ describe('grove snapshot save', () => {
     expect((await snapshot(['save', '--force', file])).code).toBe(0);
   });
 
-  test('asks a follower before the leader, and goes on with the next replica where one fails in the middle', async () => {
+  test('prefers a follower to the leader, and fails over if a replica fails midway', async () => {
     const follower = await newGrove();
     try {
       follower.server.role = 'follower';
@@ -101,7 +101,7 @@ describe('grove snapshot save', () => {
   test.each([
     ['that saves none', null, 'UNIMPLEMENTED'],
     ['that ends too early', { breaksAfter: 1 }, 'CONNECTIONLOSS'],
-  ])('leaves nothing behind where there is only a replica %s', async (_what, how, name) => {
+  ])('leaves nothing behind if there is only a replica %s', async (_what, how, name) => {
     made.server.snapshot = how === null ? null : { ...snapshotOf(sample()), ...how };
     const ran = await snapshot(['save', file]);
     expect(ran).toMatchObject({
@@ -157,7 +157,7 @@ describe('grove snapshot save', () => {
     expect((await snapshot(['verify', file])).code).toBe(0);
   });
 
-  test('--dir and --keep hold the newest ones', async () => {
+  test('--dir with --keep retains the newest backups', async () => {
     const folder = join(made.folder, 'daily');
     for (let day = 0; day < 4; day++) {
       const saved = snapshotOf(sample());
@@ -180,7 +180,7 @@ describe('grove snapshot inspect', () => {
     await snapshot(['save', file]);
   });
 
-  test('tells what is in a backup', async () => {
+  test('summarizes a backup', async () => {
     const { out } = await snapshot(['inspect', file]);
     expect(out).toMatch(/^cluster +grove\n/);
     expect(out).toMatch(/\nznodes +13: 10 persistent, 1 container, 1 ttl, 1 ephemeral\n/);
@@ -191,7 +191,7 @@ describe('grove snapshot inspect', () => {
     });
   });
 
-  test('shows a znode with its children, its data alone, and the paths below', async () => {
+  test('shows a znode with its children, only its data, or the paths of its descendants', async () => {
     const { out } = await snapshot(['inspect', file, '/app']);
     expect(out).toMatch(/\nacl +world:anyone:cdrwa\ndata +"top"\n\nZNODES +BYTES +KIND +PATH\n1 +0 +ephemeral +\/app\/alive\n/);
     expect(await snapshot(['inspect', file, '/app/config', '--data'])).toEqual(ok('{"port":80}'));
@@ -212,7 +212,7 @@ describe('grove snapshot inspect', () => {
     [['restore', 'FILE', '/app', '--force', '--missing-only'], 2, 'exclude one another'],
     [['restore', 'FILE', '/nowhere'], 1, '/nowhere is not in FILE'],
     [['restore', 'FILE', '/app/alive'], 1, 'is ephemeral'],
-  ])('%j is one clear line, exit code %d', async (args, code, line) => {
+  ])('%j prints a one-line error and exits with %d', async (args, code, line) => {
     const ran = await snapshot(args.map((arg) => (arg === 'FILE' ? file : arg)));
     expect(ran).toMatchObject({ code, out: '' });
     expect(ran.err.split('\n')[0]).toContain(line.replaceAll('FILE', file));
@@ -229,14 +229,14 @@ describe('grove snapshot restore', () => {
     await snapshot(['save', file]);
   });
 
-  test('--dry-run says what would be done, and does nothing', async () => {
+  test('--dry-run prints the plan and changes nothing', async () => {
     const ran = await snapshot(['restore', file, '/app', '--dry-run']);
     expect(ran).toMatchObject({ code: 0, out: 'nothing was changed (--dry-run)\n' });
     expect(ran.err).toMatch(/^\/app, as it was at 2023-.*: 5 znodes with 14 bytes of data are made; 1 ephemeral ones are left out/);
     expect(made.server.znodes.size).toBe(1);
   });
 
-  test('brings back data, no data, lists and kinds, also at another place', async () => {
+  test('restores data, null data, ACLs and kinds, at the original path or another', async () => {
     expect(await snapshot(['restore', file, '/app'])).toMatchObject({ code: 0, out: '/app is restored\n' });
     expect(saved('/app')).toMatchObject({ data: 'top', kind: 'persistent' });
     expect(saved('/app/config')).toMatchObject({ data: '{"port":80}', acl: bob });
@@ -252,13 +252,13 @@ describe('grove snapshot restore', () => {
     });
   });
 
-  test('brings the znodes above back too, where they are gone', async () => {
+  test('restores missing ancestors', async () => {
     expect(await snapshot(['restore', file, '/app/config'])).toMatchObject({ code: 0, out: '/app/config is restored\n' });
     expect([...made.server.znodes.keys()]).toEqual(['/', '/app', '/app/config']);
     expect(saved('/app')).toMatchObject({ data: 'top' });
   });
 
-  test('what exists is refused, completed or overwritten', async () => {
+  test('rejects an existing target by default, fills it with --missing-only, and overwrites it with --force', async () => {
     await made.run(['create', '/app', 'mine']);
     await made.run(['create', '/app/config', 'mine']);
     await made.run(['create', '/app/new', 'mine']);
@@ -310,7 +310,7 @@ describe('grove snapshot restore', () => {
     await expect(writing.finally(() => client.close())).rejects.toThrow('/app/config is of kind ephemeral');
   });
 
-  test('a counter is raised by a lot only where a sequential child shows that it matters', async () => {
+  test('restores a large sequence counter only if the znode has a sequential child', async () => {
     const driver = new TreeDriver();
     const churn = (path: string): void => {
       driver.create(path);
@@ -328,7 +328,7 @@ describe('grove snapshot restore', () => {
     expect((await snapshot(['restore', file, '/jobs'])).err).not.toContain('anew');
   }, 30_000);
 
-  test('goes on where it lost the connection in the middle', async () => {
+  test('continues after losing the connection midway', async () => {
     made.server.breakAfterWrites = 1;
     expect((await snapshot(['restore', file, '/queue'])).code).toBe(0);
     expect(made.server.breaks).toBe(1);

@@ -13,10 +13,10 @@ test.each([
   ['with the line ends of Windows', Buffer.from(pem.replaceAll('\n', '\r\n'))],
   ['with the line ends of old Macs', Buffer.from(pem.replaceAll('\n', '\r'))],
   ['behind a comment in Latin-1', Buffer.from(`M\xfcller\n${pem}`, 'latin1')],
-])('PEM %s', (_how, bytes) => {
+])('reads PEM %s', (_how, bytes) => {
   expect(Buffer.from(pemOfFile(bytes, 'it')).toString()).toBe(pem);
 });
 
-test('what is no PEM is refused', () => {
+test('rejects a file that is not PEM', () => {
   expect(() => pemOfFile(Uint8Array.of(0x30, 0x82, 1), 'ca.der')).toThrow(/^ca\.der is no PEM/);
 });

@@ -55,7 +55,7 @@ function following(more: Partial<FollowOptions> = {}): {
   };
 }
 
-describe('counters of sequential names', () => {
+describe('sequence counters', () => {
   /** A queue whose items have mostly been consumed. */
   beforeEach(() => {
     for (let n = 0; n < 30; n++) source.create(`/c/job-${n}`);
@@ -67,7 +67,7 @@ describe('counters of sequential names', () => {
       [...target.znodes.keys()].map((path) => [path, source.countOf(path)]),
     );
 
-  test('are as far as in the source when the copy is in step, in as many writes as it takes, and a second run changes nothing', async () => {
+  test('match the source after catching up, using several writes if needed, and a second run changes nothing', async () => {
     target.raisesAtOnce = 10;
     await follow(options());
     same();
@@ -77,7 +77,7 @@ describe('counters of sequential names', () => {
     expect(target.contents).toEqual(source.contents);
   });
 
-  test('go on while it follows, also by children that were made and deleted between two looks', async () => {
+  test('advance while following, even for children created and deleted between two reads', async () => {
     const copy = following();
     await copy.inStep();
     for (let n = 0; n < 5; n++) source.create(`/c/next-${n}`);
@@ -98,7 +98,7 @@ describe('counters of sequential names', () => {
     expect(target.countOf('/c')).toBe(39);
   });
 
-  test('stay where they are ahead, go round with the source, and say so where the caller may not raise them', async () => {
+  test('are kept if ahead, wrap around with the source, and produce a note if raising them is denied', async () => {
     target = new MemoryTree({ '': 'root', '/a': '1', '/c': '' });
     target.counts.set('/c', 100);
     source.counts.set('/a', 3);
@@ -112,8 +112,8 @@ describe('counters of sequential names', () => {
   });
 });
 
-describe('a copy', () => {
-  test('has data, lists and kinds, and neither ephemerals nor what the server keeps for itself', async () => {
+describe('mirroring', () => {
+  test('copies data, ACLs and kinds, and skips ephemeral znodes and reserved paths', async () => {
     source.create('/a/mine', 'x', 'persistent', bob);
     source.create('/box', '', 'container');
     source.create('/a/alive', '', 'ephemeral');
@@ -131,7 +131,7 @@ describe('a copy', () => {
     expect(tally).toMatchObject({ znodes: 6, bytes: 7, written: 6, ephemerals: 1, leftAlone: 0 });
   });
 
-  test('reports a znode whose name an ephemeral znode of the target has', async () => {
+  test('reports a znode whose path is an ephemeral znode in the target', async () => {
     target.create('', 'root');
     target.create('/a', 'alive', 'ephemeral');
     expect((await follow(options())).tally.occupied).toEqual(['/a']);
@@ -139,7 +139,7 @@ describe('a copy', () => {
     expect((await follow(options())).tally.occupied).toEqual([]);
   });
 
-  test('tells no data from empty data, when it is made and when it changes', async () => {
+  test('distinguishes null data from empty data on create and on update', async () => {
     source.create('/none', null);
     source.create('/empty', '');
     await follow(options());
@@ -150,7 +150,7 @@ describe('a copy', () => {
     expect(target.contents).toMatchObject({ '/none': '', '/empty': 'null' });
   });
 
-  test('is brought up to date by a second run, which writes what differs alone', async () => {
+  test('a second run writes only the differences', async () => {
     await follow(options());
     target.writes.length = 0;
     source.set('/a/b', 'new');
@@ -168,7 +168,7 @@ describe('a copy', () => {
     expect(target.contents).toEqual(source.contents);
   });
 
-  test('has what changed while it was made', async () => {
+  test('includes changes made during the initial copy', async () => {
     const reads: string[] = [];
     source.beforeRead = (path) => {
       reads.push(path);
@@ -185,7 +185,7 @@ describe('a copy', () => {
     expect(tally.znodes).toBe(source.znodes.size);
   });
 
-  test('follows until it is ended: znodes set, made, deleted and made again, and what is below them', async () => {
+  test('follows updates, creates, deletes and recreated subtrees until stopped', async () => {
     const copy = following();
     await copy.inStep();
     source.set('/a', 'set');
@@ -204,7 +204,7 @@ describe('a copy', () => {
     expect(tally).toMatchObject({ znodes: 4, bytes: 13, deleted: 1 });
   });
 
-  test('goes on after a session is lost: what was changed, made and deleted meanwhile is found', async () => {
+  test('catches up on changes that it missed while a session was lost', async () => {
     const copy = following();
     await copy.inStep();
     source.lose();
@@ -222,7 +222,7 @@ describe('a copy', () => {
     await copy.ended;
   });
 
-  test('leaves alone what those wrote into it who have moved already, also when sessions are lost', async () => {
+  test('preserves writes by migrated clients in the target, even after a session loss', async () => {
     const copy = following();
     await copy.inStep();
     target.create('/moved', 'by a client');
@@ -238,7 +238,7 @@ describe('a copy', () => {
     expect(target.contents['/a/alive']).toBe('ephemeral: ');
   });
 
-  test('is made though somebody deletes and makes znodes in it meanwhile', async () => {
+  test('completes despite concurrent deletes and creates in the target', async () => {
     let writes = 0;
     target.beforeWrite = (path) => {
       writes++;
@@ -249,28 +249,28 @@ describe('a copy', () => {
     expect(target.contents).toEqual(source.contents);
   });
 
-  test('that somebody else changes again and again is given up', async () => {
+  test('gives up if another client keeps modifying the target', async () => {
     target.beforeWrite = (path) => {
       if (path === '/a/b') target.znodes.delete('/a');
     };
     await expect(follow(options())).rejects.toThrow('changed by somebody else again and again');
   });
 
-  test('of a znode that is not there is none, and nothing is deleted', async () => {
+  test('fails without deleting anything if the source znode does not exist', async () => {
     await follow(options());
     source.delete('');
     await expect(follow(options({ deletes: true }))).rejects.toThrow('is not there in the tree; the copy stays as it is');
     expect(Object.keys(target.contents)).toHaveLength(4);
   });
 
-  test('with a hash that is hidden would let nobody in: it is refused, unless another list is given', async () => {
+  test('rejects an ACL with a masked hash unless a replacement ACL is given', async () => {
     source.setAcl('/c', [{ rights: 31, identity: { scheme: 'digest', id: 'bob:x' } }]);
     await expect(follow(options())).rejects.toThrow('needs the right a there (--auth digest:USER:PASSWORD)');
     await follow(options({ acl: everybody }));
     expect(target.contents['/c']).toBe('');
   });
 
-  test('of a server without watches on whole trees is made once, by comparing until nothing was different', async () => {
+  test('without recursive watches, copies once by comparing until nothing differs', async () => {
     source.hasWatches = false;
     await expect(follow(options({ once: false }))).rejects.toThrow('following needs ZooKeeper 3.6 or newer');
     let reads = 0;
@@ -281,7 +281,7 @@ describe('a copy', () => {
     expect(target.contents).toEqual(source.contents);
   });
 
-  test('ends as interrupted before it is in step, and with the zxid that it had where the source is lost', async () => {
+  test('reports an interruption before catching up, and the last zxid if the source is lost while stopping', async () => {
     source.beforeRead = () => copy.interrupt();
     const copy = following();
     await expect(copy.ended).rejects.toThrow(Interrupted);
@@ -294,7 +294,7 @@ describe('a copy', () => {
     await expect(other.ended).rejects.toThrow(`in step at zxid ${zxid}, what changed since is not known`);
   });
 
-  test('is given up where sessions are lost again and again before it is in step', async () => {
+  test('gives up after repeated session losses before catching up', async () => {
     target.beforeWrite = () => target.lose();
     await expect(follow(options())).rejects.toThrow('lost, 11 times in a row');
     expect(target.opened).toBe(11);

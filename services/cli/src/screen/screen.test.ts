@@ -26,7 +26,7 @@ function written(kind: Kind, write: (screen: Screen) => void): string {
 
 const dangerous = 'a\x1b[31m\r\x07\u009b2J\u202eb\x7f';
 
-test('a program gets every byte, without colours', () => {
+test('a pipe receives every byte, without colors', () => {
   const write = ({ out, note }: Screen): void => {
     out(
       dangerous,
@@ -42,7 +42,7 @@ test('a program gets every byte, without colours', () => {
   expect(written('program', write)).toBe(`${dangerous}\x00\x1b\xff\x9bx名    b\nccc  \x1b\ngrove: ${dangerous}\n`);
 });
 
-test('nothing that is shown to a person moves the cursor, changes colours or turns the writing', () => {
+test('terminal output cannot move the cursor, change colors or reverse the text direction', () => {
   const shown = String.raw`a\x1b[31m\r\x07\u009b2J\u202eb\x7f`;
   expect(written('colors', ({ out }) => out(dangerous))).toBe(shown);
   expect(written('person', ({ note }) => note(dangerous))).toBe(`${shown}\n`);
@@ -53,7 +53,7 @@ test('nothing that is shown to a person moves the cursor, changes colours or tur
   );
 });
 
-test('a person sees columns one below the other, whatever is in them, and colours where they are wanted', () => {
+test('terminal output aligns columns by display width, and uses colors if enabled', () => {
   const rows = [
     ['名前', 'x'],
     ['e\u0301', 'x'],
@@ -70,13 +70,13 @@ test.each([
   ['e\u0301', 1],
   ['🙂', 2],
   ['한글', 4],
-])('%s takes %i columns', (text, width) => {
+])('%s is %i columns wide', (text, width) => {
   expect(textWidth(text)).toBe(width);
   expect(textWidth(cutTo(text, width - 1))).toBeLessThan(width);
   expect(cutTo(text, width)).toBe(text);
 });
 
-test('progress tells how much, how fast and how long, a few times a second', () => {
+test('progress shows the amount, rate and time left a few times per second', () => {
   const now = jest.spyOn(performance, 'now').mockReturnValue(0);
   const told: string[] = [];
   const progress = new Progress({ progress: (line) => told.push(line) }, 'imported', { total: 10_000 });

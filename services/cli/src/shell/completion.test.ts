@@ -44,7 +44,7 @@ test.each([
   [['import', ''], files],
   [['import', 'folder', '/'], ['/-a b']],
   [['completion', 'b'], ['bash']],
-])('%j', async (words, expected) => {
+])('completes %j', async (words, expected) => {
   expect(await candidatesOf(program, words, sources)).toEqual(expected);
 });
 
@@ -55,11 +55,11 @@ test.each([
   [`get "/x`, '/x', '/x-a b'],
   ['snap', 'snap', 'snapshot '],
   [`'snap`, 'snap', `snapshot' `],
-])('%s is completed as it was begun', async (line, typed, found) => {
+])('completes %s in the same quoting style', async (line, typed, found) => {
   expect(await completionOf(program, line, sources)).toMatchObject({ typed, found: [found] });
 });
 
-test('bash gets what stands behind its last break of the word', async () => {
+test('for bash, returns only the part after the last word break', async () => {
   expect(behindBreaks(await completionOf(program, 'get /a:b=c', sources))).toEqual([String.raw`c-a\ b`]);
   expect(behindBreaks(await completionOf(program, `get '/a:b=c`, sources))).toEqual(['/a:b=c-a b']);
 });

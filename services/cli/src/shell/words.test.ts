@@ -9,15 +9,15 @@ test.each([
   [String.raw`"C:\temp\new" "\$\\"`, [String.raw`C:\temp\new`, '$\\']],
   ['a\u00a0b\u3000c\u2003d\te', ['a\u00a0b\u3000c\u2003d', 'e']],
   ['', []],
-])('%s', (line, words) => {
+])('splits %s', (line, words) => {
   expect(wordsOf(line)).toEqual(words);
 });
 
-test('an open quote is no end', () => {
+test('rejects an unterminated quote', () => {
   expect(wordsOf(`set /a 'b`)).toBeNull();
 });
 
-test('what is completed is read back as one word', () => {
+test('a quoted completion parses back as one word', () => {
   for (const word of ['/a b', `/it's`, String.raw`/back\slash`, '/ä']) expect(wordsOf(quoted(word))).toEqual([word]);
   expect(wordsOf(`'${quoted("/it's", "'")}'`)).toEqual(["/it's"]);
   expect(wordsOf(`"${quoted('/a"b$', '"')}"`)).toEqual(['/a"b$']);

@@ -42,7 +42,7 @@ export async function set(
 ): Promise<void> {
   checkPath(path);
   if (argument === undefined && options.file === undefined && context.terminal.hasInput === true) {
-    throw usage(`no data was given, and standard input is a pipe or a file: "-" reads the data from it, '' makes the znode empty`);
+    throw usage(`no data was given, but standard input is a pipe or a file; pass "-" to read the data from it, or '' to set empty data`);
   }
   const data = await dataFrom(context, argument, options.file);
   const { stat, zxid } = await withClient(context, (client) => client.setData(path, data, versionOption(options.version)));
@@ -64,7 +64,7 @@ export async function create(context: Context, path: string, argument: string | 
   const data = await dataFrom(context, argument, options.file);
   const isEphemeral = options.ephemeral === true;
   if ([isEphemeral, options.container === true, options.ttl !== undefined].filter(Boolean).length > 1) {
-    throw usage('only one of --ephemeral, --container and --ttl is possible');
+    throw usage('only one of --ephemeral, --container and --ttl is allowed');
   }
   const kind: CreateOptions = {
     ephemeral: isEphemeral,
@@ -79,7 +79,7 @@ export async function create(context: Context, path: string, argument: string | 
     const made = await client.create(path, data, kind);
     terminal.out(context.output === 'json' ? json(made) : `${made.path}\n`);
     if (!isEphemeral) return;
-    terminal.note('An ephemeral znode lives as long as its session. It is kept until Ctrl-C.');
+    terminal.note('The ephemeral znode exists as long as this session. Press Ctrl-C to close the session and delete it.');
     await heldUntilInterrupted(client, context);
   };
   await withClient(context, work, isEphemeral ? 'work' : 'stop');
@@ -92,7 +92,7 @@ async function heldUntilInterrupted(client: GroveClient, context: Context): Prom
     });
   });
   const isOver = await Promise.race([ended.then(() => true), context.terminal.interrupted.then(() => false)]);
-  if (isOver) throw new Failure('SESSIONEXPIRED: the session ended, and the ephemeral znode with it');
+  if (isOver) throw new Failure('SESSIONEXPIRED: the session ended, so the ephemeral znode was deleted');
 }
 
 export async function remove(context: Context, path: string, options: { readonly version?: number }): Promise<void> {

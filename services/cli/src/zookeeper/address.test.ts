@@ -13,7 +13,7 @@ test.each([
     '/a/b',
   ],
   ['zookeeper://h1:2181/', [['h1', 2181]], '/'],
-])('%s is read', (text, servers, path) => {
+])('parses %s', (text, servers, path) => {
   expect(parseZooKeeperAddress(text)).toEqual({ servers: servers.map(([host, port]) => ({ host, port })), path });
 });
 
@@ -26,7 +26,7 @@ test.each([
   ['zookeeper://bob:secret@h1/a', 'a credential does not stand in the address'],
   ['zookeeper://h1/a/', 'ends with /'],
   ['zookeeper://h1/zookeeper/quota', 'never copied'],
-])('%s is refused', (text, why) => {
+])('rejects %s', (text, why) => {
   expect(() => parseZooKeeperAddress(text)).toThrow(why);
 });
 
@@ -36,6 +36,6 @@ test.each([
   [BigInt.asIntN(64, 0xff000000000003e8n), 'ttl', 1000],
   [0x100000123450000n, 'ephemeral', 0],
   [77, 'ephemeral', 0],
-])('an owner of %s is that of a znode of the kind %s', (ephemeralOwner, kind, ttlMs) => {
+])('ephemeralOwner %s means the znode kind %s', (ephemeralOwner, kind, ttlMs) => {
   expect(kindOf({ ephemeralOwner })).toEqual({ kind, ttlMs });
 });

@@ -11,10 +11,10 @@ export interface ZooKeeperAddress {
 /** Parses `zookeeper://HOST[:PORT],…/PATH`. IPv6 addresses go in brackets. The path defaults to `/`. */
 export function parseZooKeeperAddress(text: string): ZooKeeperAddress {
   const [, servers, path = '/'] = /^zookeeper:\/\/([^/]+)(\/.*)?$/s.exec(text) ?? [];
-  if (servers === undefined) throw usage(`"${text}" is no zookeeper://HOST:PORT,HOST:PORT/PATH`);
-  if (servers.includes('@')) throw usage('a credential does not stand in the address: --help says where it does');
-  if (path.length > 1 && path.endsWith('/')) throw usage(`"${text}" ends with /; leave that out`);
-  if (isReserved(path)) throw usage(`${path} belongs to ZooKeeper itself and is never copied`);
+  if (servers === undefined) throw usage(`invalid ZooKeeper URL "${text}"; expected zookeeper://HOST:PORT,HOST:PORT/PATH`);
+  if (servers.includes('@')) throw usage('the URL must not contain credentials; use --from-auth or --to-auth');
+  if (path.length > 1 && path.endsWith('/')) throw usage(`invalid ZooKeeper URL "${text}": the path must not end with /`);
+  if (isReserved(path)) throw usage(`${path} is reserved by ZooKeeper and cannot be copied`);
   return { servers: servers.split(',').map((server) => parseServer(server.trim())), path };
 }
 
@@ -22,7 +22,7 @@ function parseServer(text: string): { readonly host: string; readonly port: numb
   const [, bracketed, plain, digits] = /^(?:\[([0-9a-fA-F:.]+)\]|([^:[\]\s]+))(?::(\d{1,5}))?$/.exec(text) ?? [];
   const host = bracketed ?? plain;
   const port = Number(digits ?? DEFAULT_PORT);
-  if (host === undefined || port < 1 || port > 65_535) throw usage(`"${text}" is no HOST:PORT (for example 127.0.0.1:2181)`);
+  if (host === undefined || port < 1 || port > 65_535) throw usage(`invalid server "${text}"; expected HOST:PORT (for example 127.0.0.1:2181)`);
   return { host, port };
 }
 

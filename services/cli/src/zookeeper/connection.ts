@@ -85,7 +85,7 @@ export class ZooKeeperConnection {
     return new Promise((resolve, reject) => {
       const socket = connectTcp({ host: options.host, port: options.port, noDelay: true });
       const connection = new ZooKeeperConnection(socket, options);
-      const timer = setTimeout(() => connection.lose('no answer in time'), options.openTimeoutMs);
+      const timer = setTimeout(() => connection.lose('the connection timed out'), options.openTimeoutMs);
       connection.onLost = (error) => {
         clearTimeout(timer);
         reject(error);
@@ -144,7 +144,7 @@ export class ZooKeeperConnection {
   private keepAlive(timeoutMs: number): void {
     this.timer = setInterval(() => {
       if (performance.now() - this.heardAtMs > (timeoutMs * 2) / 3) {
-        this.lose('the server is silent');
+        this.lose('the server stopped responding');
         return;
       }
       writeRequest(this.writer, Xid.ping, { type: 'ping' });
@@ -161,13 +161,13 @@ export class ZooKeeperConnection {
       if (this.opened === null) this.takeReply();
       else this.takeConnected(this.opened);
     }
-    if (this.packets.failed) this.lose(`a packet of ${this.packets.refusedLength} bytes: is this the port for ZooKeeper's clients?`);
+    if (this.packets.failed) this.lose(`received an invalid packet length (${this.packets.refusedLength} bytes); check that this is ZooKeeper's client port`);
   }
 
   private takeConnected(opened: (timeoutMs: number) => void): void {
     const response = readConnectResponse(this.reader);
     if (response === null || response.timeoutMs <= 0) {
-      this.lose('it gave no session');
+      this.lose('the server did not create a session');
       return;
     }
     this.opened = null;
@@ -180,18 +180,18 @@ export class ZooKeeperConnection {
     if (xid === Xid.ping) return;
     if (xid === Xid.notification) {
       const event = readEvent(reader);
-      if (reader.failed) this.lose('an event cannot be read');
+      if (reader.failed) this.lose('received a malformed watch event');
       else this.onEvent(event);
       return;
     }
     const waiting = this.waiting[this.answered];
     if (waiting === undefined || waiting.xid !== xid) {
-      this.lose(`an answer to ${xid}, which was not asked`);
+      this.lose(`received a response with unexpected xid ${xid}`);
       return;
     }
     const result = error === 0 && !reader.isAtEnd ? readResult(reader, OpCode[waiting.type]) : null;
     if (reader.failed) {
-      this.lose(`the answer to ${waiting.type} cannot be read`);
+      this.lose(`received a malformed ${waiting.type} response`);
       return;
     }
     this.answered++;
