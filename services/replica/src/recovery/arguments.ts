@@ -27,26 +27,37 @@ export function readRecoveryArguments(args: readonly string[]): RecoveryArgument
   return { from, isForced, wantsHelp, settings };
 }
 
-export const recoveryHelp = `Usage: grove-replica recover [--from FOLDER|FILE] [--force] [settings of the replica]
+export const recoveryHelp = `Usage: grove-replica recover [--from DIR|FILE] [--force] [replica settings]
 
-Makes a NEW cluster from what is left of one: from the data folder of a single replica, or from a backup (grove snapshot save). For the day on which a majority of
-the members is lost for ever; while a majority lives, or can be brought back, start that instead, and nothing is lost.
+Creates a NEW cluster from the data directory of one replica, or from a backup (grove snapshot save).
+Use it only if a majority of the voters is permanently lost: writes missing from the source are lost.
+If a majority can be restarted with its data, restart it instead; that loses no writes.
 
-  --from FOLDER|FILE   What the cluster goes on from. By default this replica's own --data-dir.
-  --force              Go on although another member answers and has data. Its clients would then be in another cluster than those of this one.
+Options:
+  --from DIR|FILE   Data directory or backup file to recover from. Default: --data-dir.
+  --force           Recover even if another member is running and has data. This can leave two
+                    separate clusters, each with its own clients.
 
-The settings are those with which the replica runs, as flags or GROVE_* variables: --replica, --members, --cluster, --data-dir and the certificates count.
+Pass the replica's usual settings, as flags or GROVE_* variables. In particular, recovery uses
+--replica, --members, --cluster, --data-dir and the --peer-tls-* files.
 
-  1. Stop all replicas, and see that nothing starts them again. Recover from the folder whose log goes furthest: of several, compare what this command says,
-     with --from and a --data-dir to try.
-  2. grove-replica recover --replica 1 --members LIST --data-dir DIR
-     The number is that of the folder. What was in DIR before stays there, in before-recovery-TIME: delete it when all is well.
-     New machines have other addresses? Put them into --members now.
-  3. Start this replica as always. It leads at once, alone.
-  4. Start the others with EMPTY data folders and the same --members. They are taken in and get their votes by themselves.
+Procedure:
+  1. Stop all replicas, and make sure that no supervisor restarts them.
+  2. Choose the surviving data directory with the highest zxid. To see a directory's zxid, run this
+     command with --from set to that directory and --data-dir set to an empty scratch directory.
+  3. Recover the chosen directory:
+       grove-replica recover --replica N --members LIST --data-dir DIR
+     N is the ID of the replica that owned DIR. If any addresses have changed, put the new ones in LIST.
+     The previous data is moved to DIR/before-recovery-TIME. Delete it after verifying the new cluster.
+  4. Start this replica as usual. It becomes the leader and the only voter.
+  5. Start the other replicas with EMPTY data directories and the same --members. They join and become
+     voters automatically.
 
-What changes for clients: all sessions have ended, with their ephemeral znodes and locks; zxids go on far above any that were given before, and cursors of watches
-are COMPACTED, so that whoever resumes reads anew. A lost member that comes back with its old data is turned away.
+Effects:
+  - All sessions are closed, which deletes their ephemeral znodes and releases their locks.
+  - New zxids are far higher than any that the old cluster issued.
+  - Resuming a watch from an old cursor fails with COMPACTED, so the client must read the data again.
+  - A former member that returns with its old data is rejected.
 
-Exit codes: 0 done, 1 failed (nothing was changed), 2 a mistake in the settings.
+Exit codes: 0 success, 1 failure (the existing data was not replaced), 2 invalid arguments or settings.
 `;
