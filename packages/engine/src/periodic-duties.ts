@@ -11,13 +11,13 @@ import { Reaper } from './state/reaper';
 import type { Recovered } from './state/startup';
 import type { WritePath } from './write-path';
 
-/** Session reports go out every so many rounds of it. */
+/** Timer rounds between session reports. */
 const ROUNDS_PER_REPORT = 2;
-/** So many late turns in a row are no stuck turn but an overloaded machine. */
+/** This many consecutive late rounds indicate an overloaded machine instead of a single pause. */
 const LATE_ROUNDS_MAX = 10;
-/** A leader whose disk is nearly full tries so often to hand over: each time it holds writes back for a moment. */
+/** Interval between leadership transfer attempts when the leader's disk is nearly full. Each attempt briefly stalls writes. */
 const HANDOVER_EVERY_MS = 10_000;
-/** Waiters for a zxid that are gone are forgotten every so many rounds. */
+/** Timer rounds between cleanups, such as dropping abandoned read waiters. */
 const ROUNDS_PER_FORGETTING = 20;
 
 export interface DutyParts {
@@ -27,12 +27,12 @@ export interface DutyParts {
   readonly leader: KnownLeader;
   readonly eviction: ClientEviction;
   readonly promises: PromiseMemory;
-  /** Peers that have left are spoken to no more when their time is over. */
+  /** Disconnects removed peers whose grace period has ended. */
   lookAtPeers(nowMs: number): void;
   wantFlush(): void;
 }
 
-/** What this replica looks at every 50 ms, and does about it; some of it only while it leads. */
+/** Housekeeping that runs every 50 ms. Some tasks run only on the leader. */
 export class PeriodicDuties {
   private readonly timer: DutyTimer;
   private readonly reaper: Reaper;
@@ -122,8 +122,8 @@ export class PeriodicDuties {
   private lead(nowMs: number, late: boolean): void {
     const { clients, writes } = this.parts;
     clients.freshness.touch(nowMs);
-    // After a stuck turn the reports of the others may still wait in the sockets: nobody expires in this round.
-    // But a loop that is late every time must still come to a judgement.
+    // Skip session expiry after the event loop was blocked, because reports may still be unread. Run it occasionally anyway if every round
+    // is late.
     this.lateRounds = late ? this.lateRounds + 1 : 0;
     if (this.lateRounds % LATE_ROUNDS_MAX === 0) clients.sessions.expire();
     this.reaper.look();
@@ -133,7 +133,7 @@ export class PeriodicDuties {
     if (config !== null) writes.consensus.step({ type: 'proposeConfig', config });
   }
 
-  /** A leader cannot do without new log, as a follower can for a while. */
+  /** Transfers leadership if this disk is nearly full. Unlike a follower, a leader cannot pause its log. */
   private leaveToOneWithSpace(nowMs: number): void {
     if (nowMs < this.handoverDueMs) return;
     const { raft } = this.parts.writes.consensus;
@@ -148,7 +148,7 @@ export class PeriodicDuties {
     for (const { id } of raft.config.members) this.parts.promises.onAcknowledged(id, raft.matchIndexOf(id));
   }
 
-  /** A damaged log that has caught up counts as whole again, over restarts too. */
+  /** Durably marks a damaged log as repaired once it has caught up. */
   private settleRepair(): void {
     if (!this.damaged || this.parts.writes.consensus.raft.damaged) return;
     this.damaged = false;

@@ -4,20 +4,20 @@ import type { Auditor } from '@grove/tree';
 import type { Lineage, Membership, MembershipChange, QuotaUse, SessionsPage, SessionsQuery, Traffic } from '@grove/wire';
 import type { Inspection } from './inspection';
 
-/** Handle of a timer of the clock port. */
+/** An opaque handle returned by `Clock.setTimer`. */
 export type TimerHandle = unknown;
 
-/** Time as one replica sees it. */
+/** A replica's clocks and timers. */
 export interface Clock {
-  /** Monotonic milliseconds, with fractions. All timeouts and expiry are decided on it. */
+  /** Monotonic time in fractional milliseconds. All timeouts and session expiry use it. */
   nowMs(): number;
-  /** Milliseconds since 1970; may jump. Only for time stamps. */
+  /** Milliseconds since the Unix epoch. It may jump, so it is not used for timeouts. */
   wallMs(): number;
   setTimer(delayMs: number, fire: () => void): TimerHandle;
   clearTimer(timer: TimerHandle): void;
   /**
-   * Runs `fire` at the end of this turn of the event loop, after the sockets that were readable have been read
-   * (setImmediate). Batches form between now and then.
+   * Runs `fire` at the end of this event loop iteration (tick), after readable sockets have been read, like `setImmediate`. Work that
+   * arrives until then is batched.
    */
   defer(fire: () => void): void;
 }
@@ -25,93 +25,107 @@ export interface Clock {
 export interface Random {
   /** Uniform in [0, 1). */
   next(): number;
-  /** Random bytes fit for secrets. */
+  /** Returns cryptographically secure random bytes. */
   bytes(length: number): Uint8Array;
 }
 
-/** Separate connections, so that bulk data never delays a vote. */
+/** Each channel has its own connection, so that bulk data never delays a vote. */
 export type PeerChannel = 'control' | 'append' | 'snapshot';
 
-/** How far a volume has come; none of it goes back below what it has promised, unless an older copy is put in its place. */
+/** Progress counters of a data directory. They fall below acknowledged values only if it is replaced by an older copy. */
 export interface VolumeAge {
   readonly starts: number;
   readonly term: number;
-  /** The end of its log. */
+  /** The last log index. */
   readonly lastIndex: number;
 }
 
-/** What a replica's process says of itself. */
+/** The identity that a replica process reports to its peers. */
 export interface PeerIdentity {
-  /** The random id of its volume; empty where it does not say. */
+  /** The random ID of its data directory, or empty if not reported. */
   readonly incarnation: string;
-  /** The random id of this start; empty where its version says none. */
+  /** The random ID of this process start, or empty for older versions. */
   readonly process: string;
-  /** Null where it is not known, or its log is damaged. */
+  /** Null if unknown or if the log is damaged. */
   readonly volumeAge: VolumeAge | null;
-  /** Of the cluster that its volume belongs to; null: to none yet. Left out: one that was formed. */
+  /**
+   * The cluster that the data directory belongs to. Null if it has none yet; undefined for a cluster that was never recovered or restored.
+   */
   readonly lineage?: Lineage | null;
 }
 
 /**
- * How a process stands with a peer that it has dialled: it counts; another process with the same volume, or with another one, answers at its address; nobody does;
- * it is at its address, with a volume that is older than what it has promised. Of one that does not count only probes and their replies are heard.
+ * A peer's verdict on a process that connected to it.
  *
- * Its volume may also belong to the cluster that this one was recovered from, or to another one of the same name: then nothing of it is heard.
+ * - `counts`: accepted.
+ * - `copy`: another process with the same incarnation is at the registered address.
+ * - `other`: a process with a different incarnation is at the registered address.
+ * - `unreached`: the process was not found at the registered address.
+ * - `forgotten`: its data directory was rolled back.
+ * - `superseded`: its data predates a recovery of this cluster.
+ * - `foreign`: it belongs to another cluster with the same name.
+ *
+ * All messages from `superseded` and `foreign` processes are dropped. Other unaccepted processes may send only probes and probe replies.
  */
 export type PeerStanding = 'counts' | 'copy' | 'other' | 'unreached' | 'forgotten' | 'superseded' | 'foreign';
 
 /**
- * Messages between replicas. On one channel to one peer messages arrive in order or not at all; after a reset
- * some of the last ones may be missing.
+ * Carries messages between replicas. Messages on one channel to one peer arrive in order. The most recent ones may be lost when a
+ * connection resets.
  */
 export interface PeerTransport {
-  /** Starts (or re-targets) connections to these peers and drops all others. `address` is host:port, resolved at each dial. */
+  /** Connects to exactly these peers and drops all other connections. `address` is host:port and is resolved on every dial. */
   setPeers(peers: readonly { readonly id: ReplicaId; readonly address: string }[]): void;
-  /** Queues a message; dropped where there is no connection. Nobody changes the bytes from then on, the transport included. */
+  /** Queues a message, or drops it if there is no connection. Neither the caller nor the transport may modify `bytes` afterwards. */
   send(to: ReplicaId, channel: PeerChannel, bytes: Uint8Array): void;
-  /** Tries the connection again now. */
+  /** Retries the connection immediately. */
   redial(to: ReplicaId): void;
-  /** Asks by a connection of its own who answers at the peer's address now. Null: nobody who has its number, or it is no peer. */
+  /**
+   * Opens a separate connection to identify the process at the peer's address. The result is null if no process with that replica ID
+   * responds, or if `peer` is unknown.
+   */
   identify(peer: ReplicaId, done: (there: PeerIdentity | null) => void): void;
-  /** This process answers at the peer's address: connections to another one are made anew. */
+  /** Declares that `process` is at the peer's address. Connections to any other process are re-established. */
   leave(peer: ReplicaId, process: string): void;
 }
 
-/** Tells the transport's news to the engine; the engine has these methods. */
+/** Callbacks from the transport to the engine. */
 export interface PeerEvents {
-  /** A process has dialled under the number of this peer; the connection stands once it is judged. */
+  /** Called when a process connects with this peer's ID. The connection is established after the callback reports the verdict. */
   onPeerHello(from: ReplicaId, dialler: PeerIdentity, judged: (standing: PeerStanding) => void): void;
-  /** `incarnation` and `process`: of the sender, where it says so. */
+  /** `incarnation` and `process` identify the sender, if it reports them. */
   onPeerMessage(from: ReplicaId, channel: PeerChannel, bytes: Uint8Array, incarnation?: string, process?: string): void;
-  /** A connection to the peer was made on this channel. `standing`: of this process there; left out where it counts. */
+  /** Called when a channel to the peer is connected. `standing` is the peer's verdict on this process, and defaults to `counts`. */
   onPeerConnected(peer: ReplicaId, channel: PeerChannel, standing?: PeerStanding): void;
-  /** A connection to the peer, or one from this process of it, was reset or refused. */
+  /** Called when a connection to the peer, or from the given process of the peer, is reset or refused. */
   onPeerReset(peer: ReplicaId, process?: string): void;
 }
 
-/** Every line has these three already; a field of the same name would replace them. */
+/** `level`, `time` and `message` are reserved because every log line has them. */
 type LogFields = Record<string, string | number | boolean | null> & { level?: never; time?: never; message?: never };
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
-/** What the engine tells its host; all but `fatal` may do nothing. */
+/** Callbacks from the engine to its host process. All except `fatal` may be no-ops. */
 export interface Host {
-  /** The disk failed or an invariant broke: the process must end at once with a non-zero exit. Nothing may be sent afterwards. */
+  /**
+   * Called after a disk failure or an invariant violation. The process must exit immediately with a nonzero status and send nothing more.
+   */
   fatal(reason: string, error: Error | null): void;
   log(level: LogLevel, message: string, fields?: LogFields): void;
-  /** Measurements, one call per batch or event, never per request. */
+  /** Receives metrics once per batch or event, never per request. */
   readonly observe: EngineObserver;
 }
 
-/** Counted or timed things for metrics. All durations in milliseconds. */
+/** Metrics callbacks. Durations are in milliseconds. */
 export interface EngineObserver {
-  /** Reads answered in one turn. */
+  /** Reads answered in one tick. */
   reads(count: number): void;
-  /** Client writes taken in from own clients, in one turn. */
+  /** Writes received from local clients in one tick. */
   writesReceived(count: number): void;
-  /** Writes of own clients answered in one block: number, and the time the oldest waited since it came in. */
+  /** Local clients' writes answered in one batch, and the latency of the oldest. */
   writesAnswered(count: number, oldestMs: number): void;
-  /** Blocks proposed by the leader. */
+  /** A block proposed by the leader. */
   proposed(entries: number, bytes: number): void;
   applied(entries: number, durationMs: number): void;
   fsync(durationMs: number, bytes: number): void;
@@ -119,60 +133,65 @@ export interface EngineObserver {
   snapshot(durationMs: number, bytes: number): void;
   watchEvents(count: number): void;
   sessionsExpired(count: number): void;
-  /** A peer has another digest at the same zxid: one of the two is wrong. */
+  /** A peer reported a different state digest at the same zxid. */
   digestDiffered(): void;
-  /** A request of an own client took longer than `slowRequestMs`; of many at once only some are told. */
+  /** A local client's request exceeded `slowRequestMs`. Reports are rate-limited. */
   slowRequest(request: SlowRequest): void;
 }
 
-/** A request that took long, and where its time went. */
+/** A slow request and its latency breakdown. */
 export interface SlowRequest {
-  /** `session`: the begin or the end of one, a credential, or a write that was refused. */
+  /** The operation name. `session` stands for a session open or close, a credential, or a rejected write. */
   readonly operation: string;
-  /** Empty: it has none. */
+  /** Empty if the operation has no path. */
   readonly path: string;
   readonly sessionId: number;
-  /** The client's host:port, or its host; empty: not known. */
+  /** The client's host:port or host, or empty if unknown. */
   readonly address: string;
-  /** Since it came in here. */
+  /** Total time since the request arrived at this replica. */
   readonly ms: number;
   /**
-   * One after another. Of a write: `waiting` to be sent to the leader, `leader` until this replica had it in its log, `majority` until it was known to be on the disks of
-   * one, `apply` until it was applied here. Of a read what it waited for: the `leader`, a newer `state`, or the `queue` of requests before it.
+   * Consecutive phases. For a write: `waiting` (until sent to the leader), `leader` (until appended locally), `majority` (until committed)
+   * and `apply`. For a read, what it waited for: the `leader`, a newer `state`, or the `queue` of earlier requests.
    */
   readonly parts: readonly { readonly name: string; readonly ms: number }[];
-  /** How long this replica's own disk took, meanwhile; null: not known, or no write. */
+  /** Duration of the local disk write, which overlaps the phases. Null if unknown or for a read. */
   readonly diskMs: number | null;
-  /** Slow ones since the last one that was told. */
+  /** Number of slow requests suppressed since the previous report. */
   readonly untold: number;
 }
 
-/** Free space of the volume that holds the log. */
+/** Measures free space on the disk that holds the log. */
 export interface DiskSpace {
-  /** Bytes that can still be written; null where that cannot be told. Answers once, never from within the call. */
+  /** Reports the writable bytes, or null if unknown. Calls `done` once, asynchronously. */
   freeBytes(done: (freeBytes: number | null) => void): void;
 }
 
-/** Whether a proof holds. `unavailable`: that cannot be told now; another replica may know. A reason never repeats the proof. */
+/**
+ * The result of verifying a credential. `unavailable` means that this replica cannot verify it now, but another might. `reason` never
+ * contains the credential.
+ */
 export type Verdict<Proved = null> =
   { readonly type: 'valid'; readonly proved: Proved } | { readonly type: 'refused' | 'unavailable'; readonly reason: string };
 
 export interface TokenClaims {
-  /** `scheme:id`, the bearer's own name first. */
+  /** Identities as `scheme:id`, with the token's subject first. */
   readonly identities: readonly string[];
   readonly expiresAtMs: number;
 }
 
-/** Checks what takes cryptography. It answers once, also from within the call. Callers of different addresses take turns. */
+/**
+ * Verifies tokens and passwords. Each method calls `done` once, possibly synchronously. Work is scheduled fairly across client addresses.
+ */
 export interface Verifier {
   readonly takesTokens: boolean;
   token(token: Uint8Array, address: string, done: (verdict: Verdict<TokenClaims>) => void): void;
-  /** `hash` is null for a user that does not exist, which takes as long to refuse. */
+  /** `hash` is null for an unknown user. Rejecting it must take as long as rejecting a wrong password. */
   password(password: Uint8Array, hash: string | null, address: string, done: (verdict: Verdict) => void): void;
 }
 
 export interface AuditLog extends Auditor {
-  /** Writes of this replica's earlier runs are recorded up to here; those above are recorded when the log is replayed. */
+  /** The last zxid audited before this process started. Later writes are audited during log replay. */
   readonly recordedZxid: number;
 }
 
@@ -183,25 +202,25 @@ export interface EnginePorts {
   readonly log: KeyValueStore;
   readonly snapshots: KeyValueStore;
   readonly witness: WitnessFile;
-  /** Makes the log's small writes durable before the store behind it does; absent: the store does. */
+  /** Makes small log writes durable ahead of the key-value store. If absent, the store syncs them itself. */
   readonly journal?: JournalFile;
-  /** Absent: the free space is not watched. */
+  /** If absent, free space is not monitored. */
   readonly diskSpace?: DiskSpace;
-  /** Absent: passwords and tokens are refused. */
+  /** If absent, passwords and tokens are rejected. */
   readonly verifier?: Verifier;
   readonly audit?: AuditLog;
   readonly host: Host;
 }
 
-/** Who is at the other end of a connection, as the connection itself proves it. */
+/** The client at the other end of a connection, as authenticated by the transport. */
 export interface Caller {
-  /** `scheme:id`: `ip:…` always, `x509:…` and `spiffe:…` where a client's certificate was verified. */
+  /** Identities as `scheme:id`: always `ip:…`, plus `x509:…` and `spiffe:…` for a verified client certificate. */
   readonly identities: readonly string[];
-  /** Its other end as people read it, host:port. */
+  /** The client's host:port, for display. */
   readonly address?: string;
-  /** What it speaks, where that is not Grove's own protocol. */
+  /** The client's protocol, if it is not Grove's own. */
   readonly protocol?: 'zookeeper';
-  /** From the `authorization` header of the call; not checked yet. */
+  /** The unverified credential from the call's `authorization` header. */
   readonly authorization?: Credential;
   /**
    * The result of `EngineApi.authenticate`, for calls that the replica makes on a client's behalf. Credentials are then not checked again, so
@@ -210,84 +229,90 @@ export interface Caller {
   readonly authenticated?: readonly string[];
 }
 
-/** A proof of identity as a client gave it: `user:password` in the schemes `digest` and `password`, a token in `bearer`. */
+/** A credential as sent by a client: `user:password` for the `digest` and `password` schemes, or a token for `bearer`. */
 export interface Credential {
   readonly scheme: string;
   readonly credential: Uint8Array;
 }
 
-/** How the requests of one stream are treated, for a front end whose clients know less than Grove's own; what is absent is as for those. */
+/** Per-stream options for front ends of other protocols, such as ZooKeeper's. The defaults are those for Grove's own clients. */
 export interface StreamManner {
-  /** Hard quotas warn its writes and do not refuse them. */
+  /** Writes that exceed a hard quota cause a warning instead of failing. */
   readonly quotaWarnsOnly?: boolean;
-  /** The front end asks `EngineApi.hasRoomFor` before each write and waits itself: none is refused for want of room. */
+  /** The front end applies backpressure with `EngineApi.hasRoomFor`, so its writes are not rejected when the pending queue is full. */
   readonly waitsForRoom?: boolean;
-  /** Bytes of the longest list. Absent: what a gRPC message may hold. */
+  /** Maximum size of a list in a response. Defaults to what fits in a gRPC message. */
   readonly listBytesMax?: number;
-  /** A credential of the scheme `digest` may be any text, as in ZooKeeper, not `user:password` alone. */
+  /** Accepts any text as a `digest` credential, as ZooKeeper does, instead of only `user:password`. */
   readonly takesAnyDigest?: boolean;
-  /** Checks a credential of the scheme `sasl`, which answers the front end's challenge. The user that it proves, or null. */
+  /** Verifies a `sasl` response to the front end's challenge. Returns the authenticated user name, or null. */
   readonly checkSasl?: (response: Uint8Array, secretOf: (user: string) => string | undefined) => string | null;
 }
 
-/** Where the engine writes to one client. */
+/** The engine's output to one client. */
 export interface ClientSink {
-  /** One whole frame (an encoded SessionResponse). The bytes belong to the sink from then on. */
+  /** Sends one encoded SessionResponse. The sink takes ownership of the bytes. */
   send(frame: Uint8Array): void;
-  /** Bytes given to `send` that have not left the process: the engine cuts off a client whose backlog passes its bound. */
+  /** Returns the bytes passed to `send` that have not left the process. The engine disconnects a client whose backlog exceeds the limit. */
   backlogBytes(): number;
-  /** The same of all clients of this replica together. Absent: not known. */
+  /** Returns the total backlog of all clients of this replica, if known. */
   backlogOfAllBytes?(): number;
-  /** No frame comes after this. */
+  /** Ends the stream. No more frames are sent. */
   end(): void;
 }
 
 /** One client's session stream. */
 export interface SessionStream {
-  /** One whole frame (an encoded SessionRequest). The engine may keep views of it. From within `send` too: its turn then comes behind what is at hand. */
+  /**
+   * Processes one encoded SessionRequest. The engine may retain views of the frame. If called from within `send`, the frame is queued
+   * behind the current one.
+   */
   receive(frame: Uint8Array): void;
-  /** Much of what `backlogBytes` told has left the process: who waits for room goes on. Absent: it needs no telling. */
+  /** Signals that the backlog has drained, so paused reads can resume. */
   drained?(): void;
-  /** After `receive`, for a sink that can send now: a client that asks one thing at a time need not wait for the end of the turn. */
+  /**
+   * May be called after `receive` if the sink can send now. A client that sends one request at a time then gets its response before the end
+   * of the tick.
+   */
   answerIfAlone?(): void;
-  /** The connection is gone. */
+  /** Signals that the connection has closed. */
   disconnected(): void;
 }
 
-/** Unread bytes of one client below which its sink says `drained`, each time that they fall below it. */
+/** A sink must call `drained` whenever a client's backlog falls below this many bytes. */
 export const clientDrainedBytes = 512 * 1024;
 
 /** A unary call: one operation with its options. */
 export interface UnaryCall {
-  /** The oneof field of grove.v1.Request, tag included, without CallOptions. */
+  /** The encoded oneof field of grove.v1.Request, including its tag but without CallOptions. */
   readonly operation: Uint8Array;
   readonly sessionId: number;
   readonly sessionSecret: Uint8Array;
   readonly linearizable: boolean;
   readonly minZxid: number;
-  /** A read is made also where this replica has no leader, or has not caught up since its start. */
+  /** Allows a stale read from a replica that has no leader or has not caught up since it started. */
   readonly allowReadOnly?: boolean;
-  /** 16 bytes; empty or absent for none. Another length is BADARGUMENTS. */
+  /** 16 bytes, or empty or absent for none. Any other length fails with BADARGUMENTS. */
   readonly requestId?: Uint8Array;
-  /** Absent where the call comes from this process. */
+  /** Absent for calls from within this process. */
   readonly caller?: Caller;
   readonly credentials?: readonly Credential[];
 }
 
-/** A call about the membership. */
+/** Options of a membership call. */
 export interface MembershipCall extends SessionCredentials {
-  /** Of a list: how fresh it must be. */
+  /** The consistency required when listing members. */
   readonly linearizable: boolean;
   readonly minZxid: number;
   readonly allowReadOnly?: boolean;
-  /** Absent where the call comes from this process. */
+  /** Absent for calls from within this process. */
   readonly caller?: Caller;
   readonly credentials?: readonly Credential[];
-  /** The replica asks for itself, by what it was set up to do: nobody has to prove who he is. Never taken from a request. */
+  /** Marks a call that the replica makes itself, which skips authorization. It must never be set from a request. */
   readonly isOwn?: boolean;
 }
 
-/** An encoded grove.v1.Answer without its id. */
+/** An encoded grove.v1.Answer without its ID. */
 export type AnswerBytes = Uint8Array;
 
 export interface SessionCredentials {
@@ -297,46 +322,46 @@ export interface SessionCredentials {
 
 export type SessionResult<T> =
   | { readonly ok: true; readonly value: T }
-  /** `retryAfterMs`: with THROTTLEDOP, and where this replica does not serve yet. */
+  /** `retryAfterMs` is set for THROTTLEDOP, and if this replica is not serving yet. */
   | { readonly ok: false; readonly code: number; readonly message: string; readonly retryAfterMs?: number };
 
 export interface WatchCall {
   readonly path: string;
   readonly recursive: boolean;
-  /** Empty: from now. */
+  /** If empty, the stream starts at the current state. */
   readonly startCursor: Uint8Array;
-  /** EventType numbers; empty for all. */
+  /** EventType numbers, or empty for all types. */
   readonly types: readonly number[];
   readonly minZxid: number;
   readonly withData?: boolean;
   readonly withPreviousData?: boolean;
-  /** A response without events comes at least so often; 0 or absent for the default. */
+  /** Maximum interval between responses, even without events. 0 or absent selects the default. */
   readonly bookmarkIntervalMs?: number;
-  /** It is served also where this replica has no leader, or has not caught up since its start. */
+  /** Allows the stream on a replica that has no leader or has not caught up since it started. */
   readonly allowReadOnly?: boolean;
-  /** The session whose identities count too; 0 or absent for none. */
+  /** A session whose identities also apply, or 0 or absent for none. */
   readonly sessionId?: number;
   readonly sessionSecret?: Uint8Array;
   readonly caller?: Caller;
   readonly credentials?: readonly Credential[];
 }
 
-/** Where a Watch stream's responses go. */
+/** The output of a Watch stream. */
 export interface WatchSink {
-  /** An encoded WatchResponse. */
+  /** Sends an encoded WatchResponse. */
   send(response: Uint8Array): void;
   backlogBytes(): number;
-  /** code 0: cancelled by the server's shutdown. `retryAfterMs`: this replica may serve it then. */
+  /** Code 0 means that the server's shutdown cancelled the stream. `retryAfterMs` suggests when to retry on this replica. */
   end(code: number, message: string, retryAfterMs?: number): void;
 }
 
-/** Where the parts of a stream go. */
+/** The output of a server-streaming call. */
 export interface PartSink {
-  /** An encoded message. */
+  /** Sends an encoded message. */
   send(part: Uint8Array): void;
-  /** Given to `send`, and not gone from the process. */
+  /** Returns the bytes passed to `send` that have not left the process. */
   backlogBytes(): number;
-  /** code 0: all was sent. */
+  /** Code 0 means that everything was sent. */
   end(code: number, message: string, retryAfterMs?: number): void;
 }
 
@@ -352,92 +377,92 @@ export interface EngineStatus {
   readonly historyFirstZxid: number;
   readonly historyBytes: number;
   readonly znodes: number;
-  /** Limits of quotas that are exceeded. */
+  /** Number of exceeded quota limits. */
   readonly quotasExceeded: number;
-  /** Of the volume that holds the log; null where it is not known. */
+  /** Free space on the disk that holds the log, or null if unknown. */
   readonly diskFreeBytes: number | null;
-  /** The disk reserve is reached. */
+  /** True if free space is below the disk reserve. */
   readonly diskLow: boolean;
-  /** What the replicated state takes, by count, and its limit; 0 for none. */
+  /** Accounted memory use, and its limit (0 for none). */
   readonly memoryBytes: number;
   readonly memoryMaxBytes: number;
-  /** This replica refused a watch in the last five minutes, because `maxWatchBytes` was reached. */
+  /** True if this replica rejected a watch in the last five minutes because `maxWatchBytes` was reached. */
   readonly watchLimitReached?: boolean;
-  /** Writes that grow the data are refused in the whole cluster, for want of it. */
+  /** True if the cluster rejects writes that add data because of memory or disk pressure, respectively. */
   readonly refusedForMemory: boolean;
   readonly refusedForDisk: boolean;
-  /** The replicas that are short of it; none where nothing is refused. */
+  /** The replicas under resource pressure. Empty if no writes are rejected. */
   readonly shortReplicas: readonly ReplicaId[];
-  /** What it does not do although it is ready, in words; null for nothing. */
+  /** Describes any restriction on service, such as rejected writes, or null if there is none. */
   readonly limitation: string | null;
-  /** For how long the log's disk has confirmed nothing of what waits for it; 0 where nothing waits. */
+  /** How long pending log writes have waited for the disk, or 0 if none is pending. */
   readonly diskWaitingMs: number;
   readonly watches: number;
   readonly sessions: number;
   readonly connections: number;
-  /** Serves clients: has a leader, has caught up, is not rebuilding. */
+  /** True if the replica has a leader, is caught up and is not being rebuilt. */
   readonly ready: boolean;
-  /** Its state was found to be wrong: it serves nobody, and ends to be made anew by a start. */
+  /** True if the state has diverged. The replica serves no clients and exits so that a restart rebuilds the state. */
   readonly diverged: boolean;
-  /** It was told that it is no member any more. */
+  /** True if the replica was notified of its removal from the cluster. */
   readonly removed?: boolean;
-  /** Leader only: by how much cluster time is ahead of the voters' clocks; negative if it is behind. */
+  /** Leader only: how far cluster time is ahead of the voters' clocks; negative if it is behind. */
   readonly clusterTimeOffsetMs?: number;
   readonly featureLevel: number;
-  /** The members as of `appliedIndex`: what is not committed may never have been. */
+  /** The membership as of `appliedIndex`. Uncommitted changes are excluded because they may be rolled back. */
   readonly config: ClusterConfig;
 }
 
-/** Who asks: by the connection, the credentials, or a session. */
+/** The caller of a diagnostic call, identified by its connection, credentials or session. */
 export type DiagnosisCaller = Pick<MembershipCall, 'sessionId' | 'sessionSecret' | 'caller' | 'credentials'>;
 
-/** What a person is told who looks for the cause of something. Nothing here waits, for a leader or for anybody else. */
+/** Diagnostics for operators. These methods use only local state, so they work without a leader. */
 export interface DiagnosisApi {
-  /** Tells why this one may not ask; null: it may. `operation`: its name in the audit log. */
+  /** Authorizes a diagnostic call. Passes the error to `done`, or null if the call is allowed. `operation` is its name in the audit log. */
   judge(
     call: DiagnosisCaller,
     operation: string,
     done: (refusal: { readonly code: number; readonly message: string } | null) => void,
   ): void;
-  /** A part of the sessions: bounded work. */
+  /** Returns one page of sessions. */
   sessions(query: SessionsQuery): SessionsPage;
-  /** Who asks for most here, and for what; `limit` as `TrafficShares` has it. */
+  /** Returns the top `limit` clients and paths on this replica. A limit of 0 selects the default. */
   traffic(limit: number): Traffic;
-  /** Members that this leader hears and that are hardly behind, without itself; empty where it is none. */
+  /** Returns the other members that are reachable and caught up, or an empty list if this replica is not the leader. */
   inStep(): readonly ReplicaId[];
-  /** All quotas with what is used of them. */
+  /** Returns all quotas and their usage. */
   quotas(): readonly QuotaUse[];
-  /** Of the client's stream here that has most. */
+  /** Returns the highest watch count of any session on this replica. */
   mostWatches(): number;
 }
 
-/** What services/replica and the simulator call. Implemented by `Engine`. */
+/** The API that services/replica and the simulator use. Implemented by `Engine`. */
 export interface EngineApi extends PeerEvents {
-  /** The random id of its volume; empty before that is open. */
+  /** The random ID of the data directory, or empty until it is opened. */
   readonly incarnation: string;
-  /** Of its volume; null before that is open, and while the log is damaged. */
+  /** Null until the data directory is opened, and while the log is damaged. */
   readonly volumeAge: VolumeAge | null;
-  /** Of the cluster that its volume belongs to; null before it does. */
+  /** The cluster that the data directory belongs to, or null until it has joined one. */
   readonly lineage: Lineage | null;
-  /** It belongs to no cluster yet, and has heard one: it will never form one itself. */
+  /** True if the replica is waiting to join an existing cluster that it has found, so it will not bootstrap one. */
   readonly hasHeardCluster: boolean;
   start(done: (error: Error | null) => void): void;
   openStream(sink: ClientSink, caller?: Caller, manner?: StreamManner): SessionStream;
   /**
-   * A write of this kind (a field of `OperationField`) has a place on its way to the leader now. For those who wait themselves; what is refused because the
-   * cluster is short of memory or disk gets an error, however long they wait.
+   * Returns true if a write of this `OperationField` can be queued for the leader now. Used by front ends that apply backpressure. Memory
+   * and disk pressure are not covered; they cause errors instead.
    */
   hasRoomFor(operationField: number): boolean;
-  /** Whether clients have a leader here, as `EngineStatus.ready` says it. */
+  /** Same as `EngineStatus.ready`. */
   readonly isReady: boolean;
-  /** Of the last change of the access policy; 0 where there is none. What was read under another one must be read again. */
+  /** The zxid of the last access policy change, or 0 if there is no policy. Data read under a different value must be read again. */
   readonly policyZxid: number;
   call(call: UnaryCall, done: (answer: AnswerBytes) => void): void;
   openSession(
     timeoutMs: number,
     done: (result: SessionResult<{ sessionId: number; sessionSecret: Uint8Array; timeoutMs: number; zxid: number }>) => void,
     caller?: Caller,
-    /** 16 bytes; a random one where it is left out. */
+    /** 16 bytes. Defaults to a random secret. */
     secret?: Uint8Array,
     credentials?: readonly Credential[],
   ): void;
@@ -456,35 +481,37 @@ export interface EngineApi extends PeerEvents {
   terminateSession(sessionId: number, done: (result: SessionResult<{ zxid: number }>) => void): void;
   openWatch(call: WatchCall, sink: WatchSink): { cancel(): void };
   listMembers(call: MembershipCall, done: (result: SessionResult<Membership>) => void): void;
-  /** Adds members, removes them, changes their addresses: by the superuser alone. Answers when it is committed; with `dryRun` nothing is done. */
+  /**
+   * Adds, removes or moves members, and calls `done` after the change is committed. Requires a superuser. With `dryRun`, nothing is
+   * changed.
+   */
   changeMembers(call: MembershipCall, change: MembershipChange, done: (result: SessionResult<Membership>) => void): void;
-  /** Everything at one moment, for the superuser alone: encoded SaveSnapshotResponses. */
+  /** Streams a consistent snapshot as encoded SaveSnapshotResponse messages. Requires a superuser. */
   saveSnapshot(call: MembershipCall, sink: PartSink): { cancel(): void };
   status(): EngineStatus;
-  /**
-   * Sessions and, `withPaths`, ephemeral znodes and watches one by one, for a person: costs as much as there are, within its bound.
-   */
+  /** Lists sessions and, with `withPaths`, ephemeral znodes and watches. The cost is linear in their number, up to a limit. */
   inspect(withPaths: boolean): Inspection;
-  /** For a person who looks for the cause of something. */
   readonly diagnosis: DiagnosisApi;
-  /** Lets another replica lead, null: the one that is least behind; answers which one leads then. */
+  /** Transfers leadership and passes the new leader to `done`. If `to` is null, the most up-to-date voter is chosen. */
   transferLeadership(to: ReplicaId | null, done: (result: SessionResult<ReplicaId>) => void): void;
-  /** The first half of an orderly end: hands over leadership, then ends the clients' streams and takes no more of them. Unary calls are answered until `stop`. */
+  /**
+   * First step of a graceful shutdown: transfers leadership, ends client streams and rejects new ones. Unary calls are served until `stop`.
+   */
   retire(done: () => void): void;
-  /** Retires where it has not, answers what is under way, closes the stores. */
+  /** Completes a graceful shutdown: retires the replica if necessary, answers pending calls and closes the stores. */
   stop(done: () => void): void;
 }
 
-/** Settings; every one has a default in `defaults.ts`. */
+/** Engine settings. The defaults are in `defaults.ts`. */
 export interface EngineOptions {
   readonly replica: ReplicaId;
-  /** The members that form the first cluster, this one included. */
+  /** The members that bootstrap the cluster, including this replica. */
   readonly initialMembers: readonly { readonly id: ReplicaId; readonly peerAddress: string; readonly clientAddress: string }[];
-  /** There is a cluster already: with an empty volume this replica waits until it is taken in, and never forms one. */
+  /** With an empty data directory, wait to join an existing cluster and never bootstrap a new one. */
   readonly joinsOnly: boolean;
-  /** With an empty volume, and no other among `initialMembers`, it begins a cluster of itself alone at once, and does not listen for one first. */
+  /** With an empty data directory and no other initial member, bootstrap immediately instead of first listening for an existing cluster. */
   readonly mayFormAlone: boolean;
-  /** The highest feature level that this replica supports: its version's newest, but where another version is acted. */
+  /** The highest feature level that this replica supports. It is lower than the newest only to emulate an older version. */
   readonly featureLevel: number;
   readonly clusterName: string;
   readonly heartbeatIntervalMs: number;
@@ -497,44 +524,47 @@ export interface EngineOptions {
   readonly sessionTimeoutMsDefault: number;
   readonly maxDataBytes: number;
   readonly maxFrameBytes: number;
-  /** Longest path of a new znode, in UTF-8 bytes. */
+  /** Maximum path length of a new znode, in UTF-8 bytes. */
   readonly maxPathBytes: number;
   readonly maxMultiParts: number;
   readonly maxOutstandingRequests: number;
-  /** Sessions of the cluster: beyond it none is opened (THROTTLEDOP). Told by each replica from its own state. */
+  /** Maximum sessions in the cluster; further opens fail with THROTTLEDOP. Each replica checks its own state. */
   readonly maxSessions: number;
-  /** Watches of one session on this replica. */
+  /** Maximum watches per session on this replica. */
   readonly maxWatchesPerSession: number;
-  /** Memory of all watches and Watch streams on this replica; 0: derived from `memoryMaxBytes`. */
+  /** Memory limit for all watches and Watch streams on this replica. 0 derives it from `memoryMaxBytes`. */
   readonly maxWatchBytes: number;
-  /** Bytes of this replica's clients' writes that wait for the leader: above it they are refused at the door (THROTTLEDOP). */
+  /** Maximum bytes of local clients' unapplied writes. Further writes fail with THROTTLEDOP. */
   readonly maxPendingBytes: number;
-  /** Bytes of groups that wait for a block at the leader: above it it takes none, and those who sent them send again. */
+  /** Maximum bytes of groups waiting for a block on the leader. Further groups are rejected and resent by their origins. */
   readonly maxWaitingBytes: number;
-  /** Below so much free space this replica is short of disk, for which the cluster may refuse writes (THROTTLEDOP); 0: not watched. */
+  /**
+   * Free disk space below which this replica reports disk pressure, which may make the cluster reject writes with THROTTLEDOP. 0 disables
+   * monitoring.
+   */
   readonly diskReserveBytes: number;
-  /** With so many bytes of replicated state in memory the cluster refuses writes that grow it (THROTTLEDOP); 0: not watched. */
+  /** Memory limit for the replicated state. At the limit, writes that add data fail with THROTTLEDOP. 0 disables the limit. */
   readonly memoryMaxBytes: number;
-  /** How often the leader looks for container and TTL znodes whose time is up. */
+  /** How often the leader scans for expired TTL znodes and empty containers. */
   readonly reapIntervalMs: number;
-  /** Who passes every check of rights: `user:base64(SHA-1(user:password))`; empty for nobody. */
+  /** The superuser's digest, `user:base64(SHA-1(user:password))`, or empty for none. */
   readonly superuserDigest: string;
-  /** The same, by the subject of a client's certificate; empty for nobody. */
+  /** The subject of the superuser's client certificate, or empty for none. */
   readonly superuserX509: string;
-  /** A client whose unread frames pass this is cut off. */
+  /** A client is disconnected if its unread frames exceed this size. */
   readonly maxClientBacklogBytes: number;
-  /** Unread frames of all clients together: the fuller, the less is borne of each. */
+  /** Limit on the unread frames of all clients. The per-client limit shrinks as it is approached. */
   readonly maxBacklogBytes: number;
-  /** Take a snapshot after so many entries, or so many bytes of log, since the last. */
+  /** A snapshot is taken after this many entries, or after `snapshotEveryBytes` of log. */
   readonly snapshotEveryEntries: number;
-  /** 0: no request is slow. */
+  /** Threshold for reporting slow requests. 0 disables reporting. */
   readonly slowRequestMs: number;
   readonly snapshotEveryBytes: number;
-  /** Entries kept in the log behind a snapshot for followers that are a little behind. */
+  /** Log entries retained before a snapshot, for followers that lag slightly. */
   readonly logKeepEntries: number;
   readonly snapshotsKept: number;
   readonly historyMaxBytes: number;
-  /** Bytes of values of changes that are kept for watches that ask for them. */
+  /** Maximum size of the values retained for watches that request them. */
   readonly valueHistoryMaxBytes: number;
   readonly appendWindowBytes: number;
   readonly appendMessageBytesMax: number;

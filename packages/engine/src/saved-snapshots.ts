@@ -12,15 +12,15 @@ import { RETRY_AFTER_MS } from './reads/freshness';
 import type { SnapshotSchedule } from './state/snapshot-schedule';
 import type { Snapshots } from './state/snapshots';
 
-/** Each costs reads of the disk and a place that is kept there; backups are made one at a time. */
+/** Maximum concurrent snapshot streams. Each one reads from disk and pins a snapshot. */
 const SAVED_AT_ONCE_MAX = 4;
-/** What a caller has not taken yet, before more is read from the disk. */
+/** Reading from disk pauses while the caller's backlog is at least this large. */
 const BACKLOG_BYTES = 1024 * 1024;
-/** How often a caller with a backlog is looked at: with the backlog this bounds the speed, to some 100 MB a second. */
+/** Polling interval for a backlogged caller. With the backlog limit, this caps throughput at about 100 MB/s. */
 const LOOK_EVERY_MS = 10;
-/** A caller that takes nothing for so long is left. */
+/** The stream is ended if the caller reads nothing for this long. */
 const SILENCE_MS_MAX = 60_000;
-/** Without a leader for so long, who asks is sent to another replica: an election takes less. */
+/** After this long without a leader, callers are sent to another replica. A normal election takes less time. */
 const LEADERLESS_MS = 2_000;
 
 const SUPERUSER_ALONE =
@@ -36,13 +36,13 @@ export interface SavingReplica {
   readonly clock: Clock;
   readonly host: Host;
   tree(): TreeApi;
-  /** For how long clients have had no leader here; 0 while they have one. */
+  /** Returns how long this replica has been without a leader, or 0 if it has one. */
   leaderlessMs(): number;
 }
 
 /**
- * Snapshots that callers save (SaveSnapshot). What they get is a snapshot of this replica's own, read from the disk as fast as they take it: a slow caller
- * costs no memory, and several share one.
+ * Implements the SaveSnapshot RPC. It streams one of this replica's snapshots from disk at the caller's pace, so a slow caller uses little
+ * memory and concurrent callers can share a snapshot.
  */
 export class SavedSnapshots {
   private readonly savings = new Set<Saving>();
@@ -76,13 +76,13 @@ export class SavedSnapshots {
     };
   }
 
-  /** The replica goes down, or its state is wrong. */
+  /** Ends all streams, for example on shutdown or divergence. */
   endAll(message: string): void {
     for (const saving of [...this.savings]) saving.end(ErrorCode.CONNECTIONLOSS, message, RETRY_AFTER_MS);
   }
 }
 
-/** One call. */
+/** One SaveSnapshot call. */
 class Saving {
   isOver = false;
   private stopWaiting = (): void => undefined;
@@ -92,7 +92,7 @@ class Saving {
   private chunks = 0;
   private bytes = 0;
   private isWhole = false;
-  /** What waited for the caller at the last look, and since when it has been so much. */
+  /** The caller's backlog at the last poll, and when it last changed. */
   private backlog = 0;
   private movedMs = 0;
 
@@ -109,7 +109,7 @@ class Saving {
       this.end(code, message, retryAfterMs);
     };
     this.awaitLeader();
-    // Behind this everything is applied here that was acknowledged anywhere before the call.
+    // The snapshot must include every write acknowledged before the call.
     replica.unary.whenFresh(NEWEST, fail, () => {
       if (this.isOver) return;
       if (!isPermitted()) {
@@ -123,7 +123,7 @@ class Saving {
     });
   }
 
-  /** Nobody waits long for a leader that another replica may have. */
+  /** Fails early if there is no leader, because another replica may have one. */
   private awaitLeader(): void {
     if (this.replica.leaderlessMs() >= LEADERLESS_MS) {
       this.end(ErrorCode.CONNECTIONLOSS, 'this replica has no leader, so its state may be old: ask another', RETRY_AFTER_MS);
@@ -166,7 +166,7 @@ class Saving {
     });
   }
 
-  /** Such a one is no good to a start either: the next call gets another. */
+  /** Deletes a corrupted snapshot, which is also useless for recovery. The next call gets another one. */
   private refuseDamaged(stored: SnapshotInfo, reason: string): void {
     const { snapshots, host } = this.replica;
     const { index } = stored.meta;
@@ -194,14 +194,14 @@ class Saving {
         featureLevel,
         members: clusterMembers(stored.meta.config),
         bytes: stored.bytes,
-        // Known to the front end.
+        // Filled in by the front end.
         version: '',
       }),
     );
     return true;
   }
 
-  /** Reads on, or ends, when the caller has taken enough of what was sent. */
+  /** Reads the next chunk, or finishes, once the caller's backlog allows it. */
   private goOn(stored: SnapshotInfo): void {
     if (this.isOver) return;
     const { clock } = this.replica;
@@ -237,7 +237,7 @@ class Saving {
     this.sink.end(code, message, retryAfterMs);
   }
 
-  /** Holds nothing any more, and tells the caller nothing. */
+  /** Releases all resources without notifying the caller. */
   leave(): void {
     if (this.isOver) return;
     this.isOver = true;

@@ -2,34 +2,36 @@ import type { LogStore } from '@grove/storage';
 import type { DiskReserve } from './admission/disk-reserve';
 import type { EngineOptions } from './ports';
 
-/** Of the log behind a snapshot so much is kept in any case, where there are so many entries. */
+/** Lower bound for the size limit of the log retained before a snapshot. */
 const KEPT_BYTES_MIN = 32 * 1024 * 1024;
 /**
- * What is kept of the log behind a snapshot, and what comes before the next one, each as a part of the disk's reserve: RocksDB needs as much room again when it
- * rewrites its tables. Less where less than twice the reserve is free.
+ * Size limit for both the retained log and the log between snapshots, as a fraction of the disk reserve. RocksDB needs the same space again
+ * for compaction. The smaller fraction applies if less than twice the reserve is free.
  */
 const LOG_SHARE = 1 / 4;
 const CLOSE_FACTOR = 2;
 const LOG_SHARE_WHEN_CLOSE = 1 / 8;
-/** A snapshot that the settings ask for is begun where it fits, and leaves so large a part of the reserve. */
+/** A scheduled snapshot starts only if it would leave this fraction of the reserve free. */
 const LEFT_SHARE_MIN = 1 / 4;
-/** For so many looks after a snapshot space is asked back: what it makes needless is deleted bit by bit. */
+/** Number of polls after a snapshot in which disk space is reclaimed, because obsolete data is deleted incrementally. */
 const RECLAIM_LOOKS = 10;
 
 export interface PaceSources {
   readonly log: Pick<LogStore, 'byteLength' | 'logStart' | 'logEnd'>;
-  /** Null before it is watched. */
+  /** Returns null until disk monitoring has started. */
   disk(): Pick<DiskReserve, 'isReached' | 'leftBytes' | 'reserveBytes'> | null;
-  /** About as much as a snapshot takes. */
+  /** Returns the approximate size of a snapshot. */
   dataBytes(): number;
   isTaking(): boolean;
-  /** What was deleted on the disk can go. */
+  /** Asks the stores to release the space of deleted data. */
   reclaim(): void;
 }
 
-/** The settings of the log and its snapshots as far as they follow the disk; and what follows a snapshot that was taken on one that is nearly full. */
+/**
+ * Adapts the snapshot and log retention settings to the free disk space, and reclaims space after a snapshot if the disk is nearly full.
+ */
 export class SnapshotPace {
-  /** To be read at the moment of use. */
+  /** The snapshot settings are getters, so they must not be cached. */
   readonly options: EngineOptions;
   private wasTaking = false;
   private reclaimsLeft = 0;
@@ -55,20 +57,20 @@ export class SnapshotPace {
     };
   }
 
-  /** No bound where the disk is not watched. */
+  /** Infinity if the disk is not monitored. */
   private get logBytesMax(): number {
     const disk = this.sources.disk();
     if (disk === null || disk.leftBytes === Infinity) return Infinity;
     return disk.reserveBytes * (disk.leftBytes < disk.reserveBytes * CLOSE_FACTOR ? LOG_SHARE_WHEN_CLOSE : LOG_SHARE);
   }
 
-  /** One that does not fit would end the process. */
+  /** True if a snapshot fits on the disk. A failed write would stop the process. */
   private get fits(): boolean {
     const disk = this.sources.disk();
     return disk === null || disk.leftBytes >= this.sources.dataBytes() + disk.reserveBytes * LEFT_SHARE_MIN;
   }
 
-  /** A start reads and holds all of the log: where entries are long there are fewer. */
+  /** Retains fewer entries if they are large, because startup loads the entire log into memory. */
   private keptEntries({ logKeepEntries, snapshotEveryBytes }: EngineOptions): number {
     const { byteLength, logStart, logEnd } = this.sources.log;
     const entries = Math.max(1, logEnd.index - logStart.index);
@@ -76,7 +78,7 @@ export class SnapshotPace {
     return Math.min(logKeepEntries, Math.floor((entries * bytesMax) / Math.max(1, byteLength)));
   }
 
-  /** Called each second. */
+  /** Must be called once per second. */
   look(): void {
     const { sources } = this;
     const isTaking = sources.isTaking();

@@ -1,30 +1,33 @@
 import type { ReadBarrier } from './read-barrier';
 
-/** How long who reads this replica's own state may wait for it to be fresh: an election takes less, and another replica may have a leader. */
+/**
+ * Maximum time that a local read waits for the replica to catch up. This covers an election; after that, another replica is a better
+ * choice.
+ */
 export const FRESH_WAIT_MS = 2_000;
 export const NOT_FRESH = 'this replica is not in step with the cluster: ask another one';
-/** When this replica may serve who was sent away because it has not caught up, or has no leader. */
+/** Retry delay suggested when this replica is behind or has no leader. */
 export const RETRY_AFTER_MS = 1_000;
 
 /**
- * Whether this replica may answer from its own state those who name no zxid that they have seen. Its state may be of long ago: it has just
- * started, was cut off, or its process stood still. So a read index has to be asked for and applied here first, and again behind each
- * silence, of the leader or of this process itself.
+ * Decides whether reads without a minimum zxid may be served from local state. The state may be arbitrarily stale after a start, a
+ * partition or a process pause. The replica must therefore obtain and apply a read index at startup, and again after every gap in contact
+ * with the leader.
  */
 export class Freshness {
   private touchedMs = -Infinity;
   private silences = 0;
-  /** As of which silence the state was shown to be fresh. */
+  /** The value of `silences` for which freshness was last verified. */
   private provenSilences = -1;
   private isAsking = false;
 
   constructor(
     private readonly barrier: ReadBarrier,
-    /** In touch with the leader for so long after it was last heard. */
+    /** Maximum time without a message from the leader that still counts as being in contact. */
     private readonly silenceMsMax: number,
   ) {}
 
-  /** The leader was heard, or this replica leads and looks after it. */
+  /** Records contact with the leader. A leader calls this periodically. */
   touch(nowMs: number): void {
     const wasSilent = nowMs - this.touchedMs > this.silenceMsMax;
     this.touchedMs = nowMs;
@@ -33,7 +36,7 @@ export class Freshness {
     this.prove();
   }
 
-  /** It was fresh since this process started. */
+  /** True if the state has been fresh at least once since startup. */
   get wasFresh(): boolean {
     return this.provenSilences >= 0;
   }
@@ -50,7 +53,7 @@ export class Freshness {
       onBarrier: () => {
         this.isAsking = false;
         this.provenSilences = asked;
-        // What came to pass during a silence after the question is not in the answer.
+        // The read index does not cover a gap that began after it was requested.
         if (asked !== this.silences) this.prove();
       },
     });

@@ -1,8 +1,8 @@
-/** Waits for a state that is fresh enough. */
+/** A reader that waits for a sufficiently fresh state. */
 export interface BarrierWaiter {
-  /** The state asked for is applied. `zxid` is the index that was waited for. */
+  /** Called once the required state is applied. `zxid` is the index that was waited for. */
   onBarrier(zxid: number): void;
-  /** Nobody waits any more: the waiter may be forgotten. */
+  /** Returns true if the reader has gone, so the waiter can be dropped. */
   isGone?(): boolean;
 }
 
@@ -12,8 +12,8 @@ interface Waiting {
 }
 
 /**
- * Linearizable reads and reads at a zxid (Raft §6.4). All who ask within a turn share one read index; each goes on
- * when this replica has applied it.
+ * Implements linearizable reads and reads with a minimum zxid (Raft dissertation, §6.4). All readers in one tick share a read index and
+ * continue after this replica has applied it.
  */
 export class ReadBarrier {
   private asking: BarrierWaiter[] = [];
@@ -28,13 +28,13 @@ export class ReadBarrier {
     private readonly wantFlush: () => void,
   ) {}
 
-  /** Calls back once everything is applied here that had been acknowledged anywhere before this call. */
+  /** Notifies the waiter once every write acknowledged anywhere before this call is applied here. */
   linearizable(waiter: BarrierWaiter): void {
     this.asking.push(waiter);
     this.wantFlush();
   }
 
-  /** Calls back once this zxid is applied here; at once where it is. */
+  /** Notifies the waiter once `zxid` is applied here, synchronously if it already is. */
   atLeast(zxid: number, waiter: BarrierWaiter): void {
     if (zxid <= this.appliedZxid()) {
       waiter.onBarrier(zxid);
@@ -45,7 +45,7 @@ export class ReadBarrier {
     this.waiting.splice(at, 0, { zxid, waiter });
   }
 
-  /** Asks the leader for those who came in this turn. */
+  /** Requests one read index for the readers of this tick. */
   flush(): void {
     if (this.asking.length === 0) return;
     const token = this.nextToken;
@@ -55,20 +55,20 @@ export class ReadBarrier {
     this.askLeader(token);
   }
 
-  /** The answer of consensus; null: refused, they ask again with `retry`. */
+  /** Handles Raft's result. A null index means that the request failed; `retry` repeats it. */
   onReady(token: number, index: number | null): void {
     const waiters = this.inFlight.get(token);
     if (waiters === undefined) return;
     this.inFlight.delete(token);
     if (index === null) {
-      // Not at once: without a leader the answer would be the same. `retry` comes with the next leader or tick.
+      // An immediate retry would fail again without a leader. `retry` runs on the next leader change or timer round.
       for (const waiter of waiters) this.asking.push(waiter);
       return;
     }
     for (const waiter of waiters) this.atLeast(index, waiter);
   }
 
-  /** Asks again for those who were refused. */
+  /** Schedules a new read index request for the readers whose request failed. */
   retry(): void {
     if (this.asking.length > 0) this.wantFlush();
   }
@@ -81,7 +81,7 @@ export class ReadBarrier {
     for (const { waiter, zxid: wanted } of this.waiting.splice(0, ready)) waiter.onBarrier(wanted);
   }
 
-  /** Called now and then: a zxid may never come, or come long after whoever waited for it has left. */
+  /** Called periodically to drop abandoned waiters, whose zxid may never be reached. */
   forgetGone(): void {
     if (this.waiting.some(({ waiter }) => waiter.isGone?.() === true)) {
       this.waiting = this.waiting.filter(({ waiter }) => waiter.isGone?.() !== true);

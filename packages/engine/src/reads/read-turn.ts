@@ -1,20 +1,23 @@
-/** A simple read is one unit of work, some 2 µs; a turn has 8 ms of them. */
+/** Read budget per tick. One unit is a simple read of about 2 µs, so the budget is about 8 ms. */
 export const READ_WORK_PER_TURN = 4_000;
-/** A unit is also so many rows that were looked at, or so many bytes of an answer. */
+/** Rows scanned, or response bytes, that count as one unit. */
 const ROWS_PER_UNIT = 16;
 const BYTES_PER_UNIT = 16 * 1024;
 
-/** Work of one read. */
+/** Returns the cost of a read in budget units. */
 export function readWork(rows: number, answerBytes: number): number {
   return 1 + rows / ROWS_PER_UNIT + answerBytes / BYTES_PER_UNIT;
 }
 
-/** Reads that stand before a write of their own session hold up applying; beyond this much in a second they are refused: 1,000,000 rows. */
+/**
+ * Per-session limit for reads that block the apply loop because they precede a write of their session. It equals 1,000,000 rows per second;
+ * further reads are rejected.
+ */
 const HOLDING_WORK_PER_SECOND = 62_500;
-/** Of that in one turn. */
+/** Per-tick limit for reads that block the apply loop. */
 export const HOLDING_WORK_PER_TURN = READ_WORK_PER_TURN / 2;
 
-/** How long one session's reads may keep the state as it is. */
+/** Limits how long one session's reads may block the apply loop. */
 export class HoldAllowance {
   private sinceMs = 0;
   private work = 0;
@@ -32,15 +35,15 @@ export class HoldAllowance {
   }
 }
 
-/** Somebody whose reads go on in a later turn. */
+/** A reader that continues in a later tick. */
 export interface WaitingReader {
   drain(): void;
 }
 
 /**
- * What all reads together may cost in a turn, counted and not measured: ten thousand that cost 10 ms each fit into one frame. When it is
- * spent, reads wait where they stand, and each who waits has his turn after the others. Those who wait have a turn's worth of their own at
- * each end of a turn, and those who come have one: neither can keep the other from it.
+ * The per-tick budget for all reads, counted in work units instead of time. It is needed because one frame can hold thousands of expensive
+ * reads. When the budget is spent, readers wait and are served round-robin. Waiting readers and new readers each get a full budget per
+ * tick, so neither starves the other.
  */
 export class ReadTurn {
   private work = 0;
@@ -48,7 +51,7 @@ export class ReadTurn {
 
   constructor(private readonly wantFlush: () => void) {}
 
-  /** One more read is begun only while this is false; it may then cost more than is left. */
+  /** A read may start only while this is false. It may then exceed the remaining budget. */
   get isSpent(): boolean {
     return this.work >= READ_WORK_PER_TURN;
   }
@@ -66,7 +69,7 @@ export class ReadTurn {
     this.waiting.delete(reader);
   }
 
-  /** The end of a turn: those who wait go on, the longest first. */
+  /** Resumes waiting readers at the end of a tick, oldest first. */
   end(): void {
     this.work = 0;
     let left = this.waiting.size;

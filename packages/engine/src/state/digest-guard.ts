@@ -2,38 +2,38 @@ import type { ReplicaId } from '@grove/raft';
 import type { TreeApi } from '@grove/tree';
 import type { DigestCheckpoint, DigestNews } from '../consensus/peer-codec';
 
-/** Checkpoints of a peer that are kept, as many as a tree keeps of its own. */
+/** Checkpoints kept per peer. The tree keeps the same number of its own. */
 const HEARD_MAX = 64;
 
 export interface DigestComparison {
   tree(): TreeApi;
-  /** The voters of the configuration in force, this replica among them or not. */
+  /** Returns the voters of the latest configuration, which may not include this replica. */
   voters(): readonly ReplicaId[];
-  /** Two replicas differ; who of them is right is not said. Once for each peer and zxid. */
+  /** Called once per peer and zxid if their digests differ. It is not yet known which replica is wrong. */
   differs(peer: ReplicaId, zxid: number, mine: string, theirs: string): void;
   /**
-   * A majority of the voters agrees on another digest than this replica has: its state is not what its log gives. `soundZxid`: the last
-   * checkpoint at which it agreed, 0 where none is known.
+   * Called if a majority of voters agrees on a digest that differs from this replica's. `soundZxid` is the last checkpoint at which this
+   * replica matched, or 0.
    */
   outvoted(zxid: number, mine: string, theirs: string, soundZxid: number): void;
 }
 
 /**
- * Compares digests of all replicated state at equal zxids (P11). A difference means that two replicas applied the same log to different
- * states: a bug or broken memory.
+ * Compares state digests at equal zxids (P11). A mismatch means that two replicas applied the same log with different results, because of a
+ * bug or memory corruption.
  *
- * The leader hears everybody's checkpoints and looks for a digest that more than half of the voters have at one zxid; its heartbeats carry the
- * newest such. Whoever has another one there is wrong, the leader too. One against one is an alarm, and nobody is called wrong.
+ * The leader collects all checkpoints and announces in its heartbeats the newest digest that a majority of voters shares. Any replica with
+ * a different digest has diverged, including the leader. Without a majority, a mismatch is only reported.
  */
 export class DigestGuard {
-  /** By peer, oldest first. */
+  /** Checkpoints by peer, oldest first. */
   private readonly heard = new Map<ReplicaId, DigestCheckpoint[]>();
   private readonly told = new Map<ReplicaId, number>();
   private agreed: DigestCheckpoint | null = null;
   private soundZxid = 0;
-  /** The newest checkpoint at which a peer had another digest. */
+  /** The zxid of the newest checkpoint that differed from a peer's. */
   private differedZxid = 0;
-  /** The newest own checkpoint that was there when what others said was judged last. */
+  /** This replica's newest checkpoint at the time of the last comparison. */
   private judgedZxid = 0;
 
   constructor(
@@ -41,12 +41,12 @@ export class DigestGuard {
     private readonly host: DigestComparison,
   ) {}
 
-  /** Whether a peer differs and no majority has confirmed this replica's state since. */
+  /** True if a peer's digest differs and no majority has confirmed this replica's state since. */
   get isDisputed(): boolean {
     return this.differedZxid > this.soundZxid;
   }
 
-  /** For the next heartbeat. What was heard before it was applied here is judged by now. */
+  /** Returns the digests for the next heartbeat. Also compares peer checkpoints that arrived before this replica reached their zxid. */
   news(): DigestNews {
     const checkpoints = this.host.tree().checkpoints();
     const newest = checkpoints[checkpoints.length - 1] ?? null;
@@ -58,7 +58,7 @@ export class DigestGuard {
     return { newest, agreed: this.agreed };
   }
 
-  /** A new leader begins with what it hears itself; the state may have been replaced as well. */
+  /** Discards the collected checkpoints after a leader change. */
   forget(): void {
     this.heard.clear();
     this.agreed = null;
@@ -82,7 +82,7 @@ export class DigestGuard {
     this.count(newest);
   }
 
-  /** More than half of the voters have this digest there: then that is what the log gives. */
+  /** Records the digest as agreed if a majority of voters has it at this zxid. */
   private count({ zxid, digest }: DigestCheckpoint): void {
     if (zxid <= (this.agreed?.zxid ?? 0)) return;
     const voters = this.host.voters();

@@ -2,24 +2,25 @@ import type { Input, ReplicaId } from '@grove/raft';
 import type { Clock, Host } from '../ports';
 import type { Snapshots } from './snapshots';
 
-/** A leader that is outvoted waits so long for another to take over. */
+/** Maximum time that a diverged leader waits for a leadership transfer. */
 const HANDOVER_MS_MAX = 1_000;
 const LOOK_EVERY_MS = 20;
 
 export interface RebuildSteps {
   readonly replica: ReplicaId;
   leader(): ReplicaId | null;
-  /** Whether anybody could lead in this replica's place. */
+  /** Returns true if another replica could become leader. */
   hasOtherVoters(): boolean;
   step(input: Input): void;
   endClients(message: string): void;
 }
 
 /**
- * What a replica does whose state is not what its log gives (P11): from that moment on it serves nobody; a leader hands over first; snapshots
- * that may hold the wrong state go; and the process ends. Nothing in its memory is to be trusted, so the state is made anew by a start: from the
- * newest snapshot before the difference and the log behind it. Both are sound, so the replica votes as soon as it is back. Where the log
- * does not reach back to such a snapshot, the state comes from the leader, and there is no vote until then.
+ * Handles a diverged state (P11). The replica stops serving, transfers leadership, deletes the snapshots that may be affected, and exits,
+ * because nothing in its memory can be trusted.
+ *
+ * The restart rebuilds the state from the last snapshot before the divergence and the log after it, so the replica can vote immediately. If
+ * the log does not reach back to such a snapshot, the replica gets its state from the leader and does not vote until then.
  */
 export class Divergence {
   private startedAtMs: number | null = null;
@@ -31,7 +32,6 @@ export class Divergence {
     private readonly process: Host,
   ) {}
 
-  /** Serves nobody any more. */
   get isDiverged(): boolean {
     return this.startedAtMs !== null;
   }

@@ -10,35 +10,35 @@ import type { EngineOptions, EnginePorts } from '../ports';
 import { Snapshots } from './snapshots';
 import { newIncarnation, recoverAlone, treeOptions } from './startup';
 
-/** What a new cluster goes on from: the state of a folder, or of a backup. */
+/** The state that a recovered cluster starts from, read from a data directory or a backup. */
 export interface RescuedState {
   readonly tree: TreeApi;
   readonly lineage: Lineage;
-  /** The term of its last entry. */
+  /** The term of the last entry. */
   readonly term: number;
 }
 
-/** All that one folder holds. */
+/** The full contents of a data directory. */
 export interface RescuedVolume extends RescuedState {
-  /** The number of the replica that it belongs to; 0: that is not known. */
+  /** The ID of the replica that owns the directory, or 0 if unknown. */
   readonly replica: number;
-  /** The members that it knew last. */
+  /** The last known membership. */
   readonly config: ClusterConfig;
-  /** Up to here it is known that a majority had the log; behind it are writes that may never have been acknowledged. */
+  /** The highest index known to be committed. Later writes may never have been acknowledged. */
   readonly committed: number;
-  /** Why the log is not whole; null where it is. */
+  /** Describes the damage to the log, or null if it is intact. */
   readonly damage: string | null;
 }
 
 /**
- * Where a recovered cluster begins, so that zxids, session ids, and the cursors and fencing tokens made of them never repeat. The clock gives the number: no cluster writes a
- * million times a second for long, so that none that went on from the same data, from older or from newer data, has come so far before. The numbers last until the year 2290.
+ * A recovered cluster derives its first zxid from the wall clock, so that zxids, session IDs, cursors and fencing tokens never repeat. No
+ * cluster sustains a million writes per second, so no earlier cluster can have reached that zxid. The range lasts until the year 2290.
  *
- * Where the data is ahead of the clock, one of the two clocks was wrong. Then it begins far above the data, and at each moment elsewhere.
+ * If the data is ahead of the clock, one of the clocks was wrong. The first zxid is then far above the data and still depends on the time.
  */
 const ZXIDS_A_MS = 2 ** 10;
 const ZXIDS_LEFT_OUT = 2 ** 40;
-/** The year 2020. */
+/** 2020-01-01T00:00:00Z. */
 const CLOCK_START_MS = 1_577_836_800_000;
 
 export function firstZxid(newestKnown: number, newestMs: number, wallMs: number): number {
@@ -57,12 +57,15 @@ const unheard: ApplyEvents = {
   onProgress: () => undefined,
 };
 
-/** Takes the chunks of a saved snapshot; its `finish` proves the digest. */
+/** Returns a loader for the chunks of a saved snapshot. Its `finish` verifies the digest. */
 export function savedStateLoader(options: EngineOptions): SnapshotLoader {
   return new SnapshotLoader(treeOptions(options));
 }
 
-/** Reads everything that a volume holds, with the end of its log that nobody can confirm any more. `progress`: entries applied, of how many. */
+/**
+ * Reads a data directory and applies its entire log, including the uncommitted tail. `progress` receives the applied and total entry
+ * counts.
+ */
 export function readVolume(
   options: EngineOptions,
   ports: EnginePorts,
@@ -108,8 +111,8 @@ export function readVolume(
 }
 
 /**
- * Makes an empty volume the first and only voter of a new cluster that goes on from this state. The others among the members are awaited with empty folders, and
- * taken in as they come.
+ * Initializes an empty data directory as the only voter of a new cluster with the given state. The other initial members are admitted when
+ * they start with empty data directories.
  */
 export function beginRecoveredCluster(
   options: EngineOptions,
@@ -134,7 +137,7 @@ export function beginRecoveredCluster(
   const fail = (error: Error): void => {
     done(error, 0);
   };
-  /** Each step writes behind the one before. */
+  /** The steps run in sequence. */
   const steps: ((next: (error: Error | null) => void) => void)[] = [];
   const run = (): void => {
     const step = steps.shift();

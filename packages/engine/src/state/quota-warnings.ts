@@ -1,6 +1,5 @@
 import type { QuotaOverrun } from '@grove/tree';
 
-/** Quotas are looked at so often. */
 const INTERVAL_MS = 10_000;
 
 export interface QuotaReport {
@@ -9,9 +8,9 @@ export interface QuotaReport {
 }
 
 /**
- * Tells, once each time it happens, that a limit is exceeded, and that it is no more. A hard one is where writes came that it only warns
- * (most hard limits refuse with QUOTAEXCEEDED), or where it was set below what there was.
- * The leader alone warns, so that three replicas do not say it three times; each has the metric.
+ * Logs once when a quota limit is exceeded and once when usage falls below it again. A hard limit can be exceeded by writes for which it
+ * only warns, or if it was set below the current usage.
+ * Only the leader logs, to avoid duplicates. Every replica exports the metric.
  */
 export class QuotaWarnings {
   private exceeded = new Map<string, QuotaOverrun>();
@@ -19,7 +18,7 @@ export class QuotaWarnings {
 
   constructor(private readonly host: QuotaReport) {}
 
-  /** Called now and then. `nowMs` is monotonic. */
+  /** Must be called periodically with the monotonic time. */
   look(nowMs: number): void {
     if (nowMs < this.dueMs) return;
     this.dueMs = nowMs + INTERVAL_MS;

@@ -2,23 +2,23 @@ import type { TreeApi } from '@grove/tree';
 import { EntryKind, encodeZnodesReaped } from '@grove/wire';
 import type { EntryOwner, Forwarder } from '../log/forwarder';
 
-/** Znodes of one entry, so that no turn deletes very many. */
+/** Maximum deletions per entry, to bound the work in one tick. */
 const ZNODES_PER_ENTRY = 1000;
 
 export interface ReapableTree {
   readonly forwarder: Pick<Forwarder, 'addWithdrawable'>;
   readonly intervalMs: number;
   tree(): Pick<TreeApi, 'lastTimeMs' | 'reapable' | 'reapPassPending'>;
-  /** Monotonic. */
+  /** Returns the monotonic time. */
   nowMs(): number;
 }
 
 /**
- * The leader's look for container and TTL znodes whose time is up. It proposes their deletion; whether each is still what was
- * looked at, and due, is judged again when the entry is applied. What a leader proposed is withdrawn when it leads no more.
+ * Deletes expired TTL znodes and empty containers. The leader scans for them and proposes their deletion, and each znode is checked again
+ * when the entry is applied. Pending proposals are withdrawn if leadership is lost.
  *
- * Their time is the log's, which a wrong wall clock cannot carry far ahead (`log-clock.ts`). So each look begins with an entry that
- * carries the leader's clock forward: without writes the log's time would stand still.
+ * Expiry uses log time, which a wrong wall clock cannot advance far (`log-clock.ts`). Log time stands still without writes, so each scan
+ * starts with an entry that advances it.
  */
 export class Reaper implements EntryOwner {
   private phase: 'off' | 'resting' | 'proposed' | 'looking' = 'off';
@@ -35,7 +35,7 @@ export class Reaper implements EntryOwner {
     this.phase = 'off';
   }
 
-  /** Called now and then, in a turn of its own: one step of a look. */
+  /** Called periodically. Performs one step of a scan. */
   look(): void {
     if (this.phase === 'resting' && this.host.nowMs() >= this.dueMs) {
       this.dueMs = this.host.nowMs() + this.host.intervalMs;
@@ -48,7 +48,7 @@ export class Reaper implements EntryOwner {
     }
   }
 
-  /** The clock has moved, or what was due is gone: the next step looks at what there is. */
+  /** Continues the scan after the clock entry or a deletion entry is applied. */
   onApplied(): void {
     if (this.phase === 'proposed') this.phase = 'looking';
   }

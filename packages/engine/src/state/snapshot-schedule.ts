@@ -6,22 +6,25 @@ import type { Snapshots } from './snapshots';
 import { treeOptions } from './startup';
 import type { Recovered } from './startup';
 
-/** A start is to replay no more than takes about so long, if snapshots can be had for their share. */
+/** Target duration of log replay at startup, as far as the snapshot CPU budget allows. */
 const REPLAY_MS = 1_000;
-/** A start applies so much slower than a replica that has run for a while: its code is not compiled yet, and the others of the machine start too. */
+/** Replay at startup is this much slower than steady-state applying, because the JIT is cold and other processes may be starting too. */
 const START_SLOWNESS = 2.5;
-/** What a MiB of a snapshot costs in CPU time, all threads together: to copy, to compress, to write, to compact. */
+/** CPU time per MiB of snapshot across all threads, for copying, compression, writing and compaction. */
 const COST_MS_PER_MIB = 13;
-/** Of one core, for the snapshots that are taken to keep starts short. */
+/** CPU budget, as a fraction of one core, for snapshots taken only to shorten replay. */
 const COST_SHARE = 0.1;
-/** They are no closer together; and a replica that has just started has more urgent things to do. */
+/** Minimum interval between such snapshots, and between startup and the first one. */
 const INTERVAL_MS_MIN = 5_000;
 
-/** How often it is looked whether the disk is short of space. */
+/** How often disk pressure is checked. */
 const SHORTAGE_LOOK_MS = 2_000;
-/** Then a snapshot is worth its own bytes if the log that it lets go is so much longer; and there must be so much room for it. */
+/**
+ * Under disk pressure, a snapshot is taken early if the log since the last one exceeds this multiple of its size. The same multiple must be
+ * free.
+ */
 const SHORTAGE_GAIN = 2;
-/** Or if it is so much newer than the last one, for what was deleted meanwhile is in that one still. */
+/** Under disk pressure, a snapshot is also taken after this interval, because the previous one still contains deleted data. */
 const SHORTAGE_INTERVAL_MS = 30_000;
 
 /** While the state is disputed, the log may grow to this multiple of the usual distance between snapshots. */
@@ -32,31 +35,31 @@ const MIB = 1024 * 1024;
 export interface SnapshotEvents {
   tree(): TreeApi;
   position(): LogPosition;
-  /** The state is that at `position`. */
+  /** Returns true if the state corresponds exactly to `position`. */
   isAtBlockEnd(): boolean;
   appliedBytes(): number;
   config(): ClusterConfig;
-  /** The disk is short of space, and has so much left; null: it is not. */
+  /** Returns the free space if the disk is under pressure, otherwise null. */
   shortage(): { readonly freeBytes: number } | null;
-  /** Whether this replica's digest differs from a peer's, and no majority has decided yet. */
+  /** Returns true if this replica's digest differs from a peer's and no majority has decided yet. */
   isDisputed(): boolean;
   step(input: Input): void;
   setApplyPaused(paused: boolean): void;
-  /** From now on this is the state. */
+  /** Makes an installed snapshot the current state. */
   replaceState(tree: TreeApi, meta: SnapshotMeta): void;
 }
 
-/** Somebody waits for a snapshot of a state that is not before this index. */
+/** A request for a snapshot at or after `index`. */
 interface Wanted {
   readonly index: number;
   readonly onStored: (stored: SnapshotInfo) => void;
 }
 
-/** When snapshots are taken, what they allow to drop from the log, and how one from the leader becomes this replica's state. */
+/** Schedules snapshots, compacts the log after them, and installs snapshots received from the leader. */
 export class SnapshotSchedule {
   private lastIndex: number;
   private lastBytes = 0;
-  /** When the last one began, and what it took to apply all behind it. */
+  /** When the last snapshot started, and the time spent applying entries since then. */
   private lastMs: number;
   private applyMs = 0;
   private isShort = false;
@@ -80,7 +83,7 @@ export class SnapshotSchedule {
     this.noteLevelOf(recovered.tree);
   }
 
-  /** Of a state that was just loaded. Never one that this version would refuse at its next start. */
+  /** Records the feature level of a loaded state in the log store, unless this version would then refuse to start. */
   private noteLevelOf({ featureLevel }: TreeApi): void {
     if (featureLevel <= this.options.featureLevel) this.log.noteLevel(featureLevel);
   }
@@ -95,8 +98,8 @@ export class SnapshotSchedule {
   }
 
   /**
-   * Calls back with a snapshot on disk of a state that is not before this index: one that is there, or the next, which is taken as soon as can be.
-   * Those who come meanwhile share it. The answer ends the waiting.
+   * Calls `onStored` with a stored snapshot at or after `index`, taking one as soon as possible if needed. Concurrent callers share it.
+   * Returns a function that cancels the request.
    */
   want(index: number, onStored: (stored: SnapshotInfo) => void): () => void {
     const wanted = { index, onStored };
@@ -108,7 +111,7 @@ export class SnapshotSchedule {
   }
 
   private serveWanted(): void {
-    // What is being installed is not proven yet.
+    // A snapshot that is being installed is not verified yet.
     if (this.installing || this.wanted.size === 0 || this.snapshots.isStopped) return;
     const { newest } = this.snapshots;
     for (const wanted of [...this.wanted]) {
@@ -117,7 +120,7 @@ export class SnapshotSchedule {
     if (this.wanted.size > 0 && !this.snapshots.isTaking && this.events.isAtBlockEnd()) this.take();
   }
 
-  /** Some blocks were applied, which took so long. */
+  /** Called after blocks are applied, with the time that took. */
   onApplied(durationMs: number): void {
     this.applyMs += durationMs;
     if (this.snapshots.isTaking || this.installing || !this.events.isAtBlockEnd()) return;
@@ -133,7 +136,7 @@ export class SnapshotSchedule {
     if (events.position().index - this.lastIndex >= factor * options.snapshotEveryEntries) return true;
     if (events.appliedBytes() - this.lastBytes >= factor * options.snapshotEveryBytes) return true;
     if (isDisputed) return false;
-    // Infinite while there is no room for one.
+    // The threshold is Infinity while there is no disk space for a snapshot.
     if (options.snapshotEveryEntries === Infinity || this.applyMs * START_SLOWNESS < REPLAY_MS) return false;
     return this.isAffordable(INTERVAL_MS_MIN);
   }
@@ -155,8 +158,8 @@ export class SnapshotSchedule {
   }
 
   /**
-   * Where the disk is short of space, the newest snapshot is enough, and the next one comes sooner: deletions bring no space back before, for what was deleted
-   * is in the log and in older snapshots still.
+   * Under disk pressure, keeps only the newest snapshot and takes the next one sooner. Deletions free no space until then, because the log
+   * and older snapshots still contain the data.
    */
   private lookAtSpace(): void {
     const shortage = this.events.shortage();
@@ -188,7 +191,7 @@ export class SnapshotSchedule {
     });
   }
 
-  /** A complete snapshot: the log before it may go, but for a tail that followers a little behind can still be served from. */
+  /** Compacts the log after a snapshot, retaining a tail for followers that lag slightly. */
   private afterTaken(stored: SnapshotInfo): void {
     if (this.installing) return;
     const compactTo = this.log.blockEndAtOrBefore(Math.max(this.log.logStart.index, stored.meta.index - this.options.logKeepEntries));
@@ -214,8 +217,8 @@ export class SnapshotSchedule {
   }
 
   /**
-   * All chunks are here: prove them by loading, then make the log start at their end, then take the state. Whatever
-   * a crash leaves in between is sound: a proven snapshot beside a log that it covers or continues.
+   * Installs a fully received snapshot: verifies it by loading it, resets the log to its index, and then replaces the state. A crash
+   * between these steps is safe, because it leaves a verified snapshot and a log that the snapshot covers or precedes.
    */
   install(meta: SnapshotMeta): void {
     this.installing = true;
@@ -267,7 +270,8 @@ export class SnapshotSchedule {
         this.host.log('info', 'state taken from a snapshot of the leader', { index: meta.index, znodes: tree.znodeCount });
       });
     };
-    // What the snapshot covers is deleted in parts before: the reset is one batch, and with 200,000 blocks that would be a turn of half a second.
+    // Delete the covered blocks incrementally first. The reset is a single batch, which would block the event loop for about 500 ms with
+    // 200,000 blocks.
     const covered = log.blockEndAtOrBefore(meta.index);
     if (covered.index <= log.logStart.index) {
       reset();
