@@ -153,8 +153,8 @@ export class PeriodicDuties {
     if (!this.damaged || this.parts.writes.consensus.raft.damaged) return;
     this.damaged = false;
     this.recovered.log.markRepaired((error) => {
-      if (error !== null) this.ports.host.fatal('the log could not be marked as repaired', error);
-      else this.ports.host.log('info', 'the log is whole again: this replica votes');
+      if (error !== null) this.ports.host.fatal('failed to mark the log as repaired', error);
+      else this.ports.host.log('info', 'log repair complete; this replica can vote again');
     });
   }
 }

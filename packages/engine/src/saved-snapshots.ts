@@ -24,8 +24,8 @@ const SILENCE_MS_MAX = 60_000;
 const LEADERLESS_MS = 2_000;
 
 const SUPERUSER_ALONE =
-  'the superuser alone saves snapshots, for they hold all data whatever its access lists say: prove it by a credential of the call, by the certificate, ' +
-  'or by a session that has (--superuser-digest and --superuser-x509 say who that is)';
+  'only a superuser can save a snapshot, because it contains all data regardless of ACLs: authenticate with a credential, a client certificate ' +
+  'or a superuser session (see --superuser-digest and --superuser-x509)';
 
 export interface SavingReplica {
   readonly clusterName: string;
@@ -61,7 +61,7 @@ export class SavedSnapshots {
       } else if (this.savings.size >= SAVED_AT_ONCE_MAX) {
         fail(
           ErrorCode.THROTTLEDOP,
-          `${SAVED_AT_ONCE_MAX} snapshots are being saved at this replica: ask another, or later`,
+          `this replica is already streaming ${SAVED_AT_ONCE_MAX} snapshots; retry later or on another replica`,
           RETRY_AFTER_MS,
         );
       } else {
@@ -126,7 +126,7 @@ class Saving {
   /** Fails early if there is no leader, because another replica may have one. */
   private awaitLeader(): void {
     if (this.replica.leaderlessMs() >= LEADERLESS_MS) {
-      this.end(ErrorCode.CONNECTIONLOSS, 'this replica has no leader, so its state may be old: ask another', RETRY_AFTER_MS);
+      this.end(ErrorCode.CONNECTIONLOSS, 'this replica has no leader, so its state may be stale; retry on another replica', RETRY_AFTER_MS);
       return;
     }
     this.timer = this.replica.clock.setTimer(LEADERLESS_MS / 10, () => {
@@ -147,16 +147,16 @@ class Saving {
     snapshots.readChunk(index, chunk, (error, raw) => {
       if (this.isOver) return;
       if (error !== null) {
-        host.fatal('a snapshot could not be read', error);
+        host.fatal('failed to read a snapshot', error);
         return;
       }
       const opened = raw === null ? null : openChunk(raw, index, chunk);
       if (opened === null) {
-        this.end(ErrorCode.CONNECTIONLOSS, 'the snapshot is not there any more: save it anew', RETRY_AFTER_MS);
+        this.end(ErrorCode.CONNECTIONLOSS, 'the snapshot was deleted during the transfer; retry', RETRY_AFTER_MS);
       } else if (!opened.ok || opened.digest !== stored.digest) {
-        this.refuseDamaged(stored, opened.ok ? `chunk ${chunk} is of another state` : opened.reason);
+        this.refuseDamaged(stored, opened.ok ? `chunk ${chunk} belongs to a different snapshot` : opened.reason);
       } else if (chunk === 0 && !this.sendHeader(stored, opened.payload)) {
-        this.refuseDamaged(stored, 'it does not begin with a header');
+        this.refuseDamaged(stored, 'the header is missing');
       } else {
         this.sink.send(encodeSavedSnapshotChunk(opened.payload));
         this.chunks += 1;
@@ -170,10 +170,10 @@ class Saving {
   private refuseDamaged(stored: SnapshotInfo, reason: string): void {
     const { snapshots, host } = this.replica;
     const { index } = stored.meta;
-    host.log('error', `the snapshot at ${index} is not whole (${reason}): it is removed`);
+    host.log('error', `the snapshot at index ${index} is corrupted (${reason}); deleting it`);
     snapshots.discard(index, (error) => {
-      if (error !== null) host.fatal('a snapshot could not be removed', error);
-      else this.end(ErrorCode.CONNECTIONLOSS, `the snapshot was damaged on the disk (${reason}): save it anew`, RETRY_AFTER_MS);
+      if (error !== null) host.fatal('failed to delete a snapshot', error);
+      else this.end(ErrorCode.CONNECTIONLOSS, `the snapshot on disk was corrupted (${reason}); retry`, RETRY_AFTER_MS);
     });
   }
 
@@ -218,12 +218,12 @@ class Saving {
       this.sink.send(encodeSavedSnapshotEnd(this.chunks, this.bytes));
     } else if (this.isWhole && backlog === 0) {
       const durationMs = Math.round(nowMs - this.startMs);
-      this.replica.host.log('info', 'a snapshot was saved', { zxid: stored.meta.index, bytes: this.bytes, durationMs });
+      this.replica.host.log('info', 'snapshot sent to client', { zxid: stored.meta.index, bytes: this.bytes, durationMs });
       this.end(ErrorCode.OK, '');
       return;
     }
     if (nowMs - this.movedMs >= SILENCE_MS_MAX) {
-      this.end(ErrorCode.OPERATIONTIMEOUT, `the caller has taken nothing for ${SILENCE_MS_MAX / 1000} s`);
+      this.end(ErrorCode.OPERATIONTIMEOUT, `the client has not read any data for ${SILENCE_MS_MAX / 1000} s`);
       return;
     }
     this.timer = clock.setTimer(LOOK_EVERY_MS, () => {

@@ -5,7 +5,7 @@ import type { ReadBarrier } from './read-barrier';
  * choice.
  */
 export const FRESH_WAIT_MS = 2_000;
-export const NOT_FRESH = 'this replica is not in step with the cluster: ask another one';
+export const NOT_FRESH = 'this replica has not caught up with the cluster; retry on another replica';
 /** Retry delay suggested when this replica is behind or has no leader. */
 export const RETRY_AFTER_MS = 1_000;
 

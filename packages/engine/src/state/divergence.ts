@@ -39,19 +39,19 @@ export class Divergence {
   begin(zxid: number, mine: string, theirs: string, soundZxid: number): void {
     if (this.startedAtMs !== null) return;
     this.startedAtMs = this.clock.nowMs();
-    this.process.log('error', 'this replica’s state is not what a majority has at the same zxid: it serves nobody and is rebuilt', {
+    this.process.log('error', 'state has diverged from the majority of replicas; this replica stops serving and will rebuild its state', {
       zxid,
       mine,
       theirs,
       soundZxid,
     });
-    this.host.endClients('this replica rebuilds its state: attach elsewhere');
+    this.host.endClients('this replica is rebuilding its state: connect to another replica');
     if (this.host.leader() === this.host.replica && this.host.hasOtherVoters()) this.host.step({ type: 'transferLeadership', to: null });
     this.whenHandedOver(this.startedAtMs + HANDOVER_MS_MAX, () => {
       this.snapshots.stop();
       this.snapshots.discardAfter(soundZxid, (error) => {
         this.process.fatal(
-          `the state differed from a majority’s at zxid ${zxid} (${mine}, not ${theirs}): starting anew from a snapshot not newer than ${soundZxid}`,
+          `state diverged from the majority at zxid ${zxid} (digest ${mine}, expected ${theirs}); a restart rebuilds it from a snapshot at or before zxid ${soundZxid}`,
           error,
         );
       });

@@ -76,7 +76,7 @@ export function readVolume(
   recoverAlone(options, ports, snapshots, (error, recovered) => {
     const first = recovered?.config ?? null;
     if (error !== null || recovered === null || first === null) {
-      done(error ?? new Error('the volume has no configuration'), null);
+      done(error ?? new Error('the data directory has no cluster configuration'), null);
       return;
     }
     const { tree, blocks, position, log, committed } = recovered;
@@ -150,11 +150,11 @@ export function beginRecoveredCluster(
   };
   LogStore.open(ports.log, ports.witness, { clusterName: options.clusterName, levelMax: options.featureLevel }, (error, opened) => {
     if (error !== null || opened === null) {
-      fail(error ?? new Error('the log could not be opened'));
+      fail(error ?? new Error('failed to open the log'));
       return;
     }
     if (opened.kind !== 'empty') {
-      fail(new Error('the folder is not empty'));
+      fail(new Error('the data directory is not empty'));
       return;
     }
     const log = opened.store;
@@ -167,7 +167,7 @@ export function beginRecoveredCluster(
       },
       (next) => {
         snapshots.take(tree, position, config, (takeError, stored) => {
-          next(takeError ?? (stored === null ? new Error('the state could not be written') : null));
+          next(takeError ?? (stored === null ? new Error('failed to write the state') : null));
         });
       },
       (next) => {

@@ -30,7 +30,7 @@ export class QuotaWarnings {
       if (!this.exceeded.has(key)) this.host.warn(`a ${kindOf(isHard)} quota is exceeded`, { path, of, used, limit });
     }
     for (const [key, { path, isHard, of, limit }] of this.exceeded) {
-      if (!now.has(key)) this.host.warn(`a ${kindOf(isHard)} quota is kept again`, { path, of, limit });
+      if (!now.has(key)) this.host.warn(`a ${kindOf(isHard)} quota is no longer exceeded`, { path, of, limit });
     }
     this.exceeded = now;
   }

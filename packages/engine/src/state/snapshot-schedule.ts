@@ -183,7 +183,7 @@ export class SnapshotSchedule {
     this.applyMs = 0;
     this.snapshots.take(this.events.tree(), position, this.events.config(), (error, stored) => {
       if (error !== null) {
-        this.host.fatal('a snapshot could not be written', error);
+        this.host.fatal('failed to write a snapshot', error);
         return;
       }
       if (stored !== null) this.afterTaken(stored);
@@ -198,20 +198,20 @@ export class SnapshotSchedule {
     this.events.step({ type: 'snapshotTaken', meta: stored.meta, chunks: stored.chunks, compactTo });
     if (compactTo.index <= this.log.logStart.index) return;
     this.log.compactTo(compactTo, (error) => {
-      if (error !== null) this.host.fatal('the log could not be compacted', error);
+      if (error !== null) this.host.fatal('failed to compact the log', error);
     });
   }
 
   loadChunk(peer: ReplicaId, lastIndex: number, chunk: number): void {
     this.snapshots.readChunk(lastIndex, chunk, (error, data) => {
-      if (error !== null) this.host.fatal('a snapshot could not be read', error);
+      if (error !== null) this.host.fatal('failed to read a snapshot', error);
       else this.events.step({ type: 'chunkLoaded', peer, lastIndex, chunk, data });
     });
   }
 
   storeChunk(from: ReplicaId, meta: SnapshotMeta, chunk: number, chunks: number, data: Uint8Array): void {
     this.snapshots.storeChunk(meta, chunk, chunks, data, (error, ok) => {
-      if (error !== null) this.host.fatal('a snapshot could not be written', error);
+      if (error !== null) this.host.fatal('failed to write a snapshot', error);
       else this.events.step({ type: 'chunkStored', from, lastIndex: meta.index, chunk, ok });
     });
   }
@@ -224,15 +224,15 @@ export class SnapshotSchedule {
     this.installing = true;
     this.events.setApplyPaused(true);
     const failed = (flaw: string): void => {
-      this.host.log('error', `the snapshot at ${meta.index} from the leader is refused: ${flaw}`);
+      this.host.log('error', `rejected the leader's snapshot at index ${meta.index}: ${flaw}`);
       this.snapshots.discard(meta.index, (error) => {
-        if (error !== null) this.host.fatal('a snapshot could not be removed', error);
+        if (error !== null) this.host.fatal('failed to delete a snapshot', error);
         else this.finish(meta, false);
       });
     };
     this.snapshots.finishReceive(meta.index, (error, stored) => {
       if (error !== null) {
-        this.host.fatal('a snapshot could not be finished', error);
+        this.host.fatal('failed to finalize a received snapshot', error);
         return;
       }
       if (stored === null) {
@@ -241,7 +241,7 @@ export class SnapshotSchedule {
       }
       this.snapshots.load(stored, treeOptions(this.options), (loadError, loaded, flaw) => {
         if (loadError !== null) {
-          this.host.fatal('a snapshot could not be read', loadError);
+          this.host.fatal('failed to read a snapshot', loadError);
           return;
         }
         if (loaded === null) {
@@ -258,7 +258,7 @@ export class SnapshotSchedule {
     const reset = (): void => {
       log.resetTo({ index: meta.index, term: meta.term, chain: meta.chain }, meta.config, (error) => {
         if (error !== null) {
-          this.host.fatal('the log could not be reset to a snapshot', error);
+          this.host.fatal('failed to reset the log to a snapshot', error);
           return;
         }
         this.lastIndex = meta.index;
@@ -267,7 +267,7 @@ export class SnapshotSchedule {
         this.noteLevelOf(tree);
         this.events.replaceState(tree, meta);
         this.finish(meta, true);
-        this.host.log('info', 'state taken from a snapshot of the leader', { index: meta.index, znodes: tree.znodeCount });
+        this.host.log('info', 'installed a snapshot from the leader', { index: meta.index, znodes: tree.znodeCount });
       });
     };
     // Delete the covered blocks incrementally first. The reset is a single batch, which would block the event loop for about 500 ms with
@@ -278,7 +278,7 @@ export class SnapshotSchedule {
       return;
     }
     log.compactTo(covered, (error) => {
-      if (error !== null) this.host.fatal('the log could not be compacted', error);
+      if (error !== null) this.host.fatal('failed to compact the log', error);
       else reset();
     });
   }
