@@ -17,10 +17,10 @@ import { checkUnknownOutcomes } from './rules/unknown-outcomes';
 import { checkHeldWatches } from './rules/held-watches';
 import { checkWatches } from './rules/watches';
 
-/** Where one rule is broken often, the first tell all. */
+/** Maximum number of violations reported per rule. Later ones rarely add information. */
 const TOLD_MAX = 5;
 
-/** Every way in which the history breaks a rule. */
+/** Checks a history against all rules and returns the violations. */
 export function check(history: History): Violation[] {
   const violations: Violation[] = [];
   const report: Report = (rule, message) => {

@@ -6,21 +6,21 @@ import { digestOf } from './credentials';
 import { isWrite, type Line, type Operation, type OperationOf, type Outcome } from './history';
 import { Model, type ModelChange } from './model';
 
-/** Histories that keep every rule: the model itself answers, at one moment between each call and its answer. */
+/** Generates valid histories. The model executes each call at a single point between its request and its response. */
 
 type CallLine = Extract<Line, { readonly type: 'call' }>;
 type EventLine = Extract<Line, { readonly type: 'event' }>;
 
 interface Client {
   readonly client: number;
-  /** 0: somebody who makes unary calls. */
+  /** Session ID, or 0 for a client that makes unary calls. */
   readonly session: number;
   nextId: number;
-  /** Asks more. */
+  /** Whether the client still sends requests. */
   isOpen: boolean;
   hasEnded: boolean;
   isReadOnly: boolean;
-  /** What it watches, by the id of the call. */
+  /** Active watches, keyed by the ID of the call that set them. */
   readonly watches: Map<number, OperationOf<'addWatch' | 'getData'>>;
 }
 
@@ -40,9 +40,9 @@ export function goodHistory(seed: number, steps = 600): Line[] {
   let unique = 0;
   let told = 0;
   const clients: Client[] = [];
-  /** Sent, and not taken up by the cluster; answered by it, and not yet heard of. */
+  /** Calls that have been sent but not yet executed. */
   const waiting: { readonly client: Client; readonly line: CallLine }[] = [];
-  /** What each path held before. */
+  /** The previous data of each path. */
   const held = new Map<string, string>();
 
   const open = (isUnary = false): Client => {
@@ -142,7 +142,7 @@ export function goodHistory(seed: number, steps = 600): Line[] {
     }
   };
 
-  /** The cluster takes up the oldest call of a random client, and its answer is heard at once. */
+  /** Executes the oldest call of a random client and records the response immediately. */
   const answer = (): void => {
     const asked = waiting.length === 0 ? undefined : random.pick(waiting);
     const next = waiting.find(({ client }) => client === asked?.client);
@@ -301,7 +301,7 @@ function userOf({ client }: Client): string {
   return USERS[client % USERS.length] ?? USERS[0];
 }
 
-/** What a watch tells of a change; null for nothing. */
+/** Returns the event that a watch reports for a change, or null if there is none. */
 function eventOf(
   watch: OperationOf<'addWatch' | 'getData'>,
   { kind, path, zxid, data }: ModelChange,
@@ -318,7 +318,7 @@ function eventOf(
   return isParent && kind !== 'dataChanged' ? { ...event, event: 'childrenChanged', path: watch.path } : null;
 }
 
-/** Newest first, as replicas do it; a token is the zxid of the creation of the last child given. */
+/** Returns a page of children, newest first, as replicas do. The page token is the creation zxid of the last child returned. */
 function page(model: Model, operation: OperationOf<'getChildren'>, session: number): { code: number; outcome: Outcome } {
   const { path, pageSize = 1, pageToken, withData, withStat } = operation;
   const { code, outcome } = model.read({ type: 'getChildren', path, watch: false }, { session });
@@ -342,7 +342,7 @@ function page(model: Model, operation: OperationOf<'getChildren'>, session: numb
   };
 }
 
-/** The model has no clock: times that follow the zxid. */
+/** Adds timestamps derived from the zxid, because the model has no clock. */
 function stamped<T>(value: T): T {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map(stamped) as T;

@@ -2,10 +2,10 @@ import type { Line, Operation } from './history';
 import { namesOf } from './page';
 import type { Rule } from './report';
 
-/** How tests break histories that are good. */
+/** An edit that makes a valid history invalid. */
 
 export type Change = (lines: Line[]) => void;
-/** What is done, the rule that must find it, and how it is done. */
+/** A test case: its description, the rule that must detect the defect, and the edit that introduces it. */
 export type Mistake = readonly [string, Rule, Change];
 export type AnswerLine = Extract<Line, { readonly type: 'answer' }>;
 export type CallLine = Extract<Line, { readonly type: 'call' }>;
@@ -16,14 +16,14 @@ export function callOf(lines: readonly Line[], answer: AnswerLine): CallLine {
   return call;
 }
 
-/** Positions of answers whose call and answer fit. */
+/** Returns the positions of the responses that match the predicate `fits`. */
 export function answers(lines: readonly Line[], fits: (operation: Operation, answer: AnswerLine, call: CallLine) => boolean): number[] {
   const calls = new Map<string, CallLine>();
   return lines.flatMap((line, at) => {
     if (line.type === 'call') calls.set(`${line.client}/${line.id}`, line);
     if (line.type !== 'answer') return [];
     const call = calls.get(`${line.client}/${line.id}`) ?? callOf(lines, line);
-    // Of a call that is made again several lines would have to change.
+    // Skip calls with a request ID: they may be retried, so several lines would have to be edited.
     return call.requestId === undefined && fits(call.operation, line, call) ? [at] : [];
   });
 }
@@ -59,7 +59,7 @@ export function isLastPage(operation: Operation, { outcome }: AnswerLine): boole
   return isPaged && outcome.nextPageToken === undefined && namesOf(outcome).length > 0;
 }
 
-/** The answer to a unary create that was made again. */
+/** Finds the response to a retried unary create. */
 export function again(lines: readonly Line[]): { readonly at: number } {
   const seen = new Set<string>();
   const call = lines.find((line): line is CallLine => {

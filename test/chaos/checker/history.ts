@@ -3,14 +3,14 @@ import type { Child, OperationResult, Operation as WireOperation, Stat } from '@
 import type { Text } from './text';
 
 /**
- * A recorded history: one JSON object a line, in the order in which one process saw them. The order of the lines is the
- * real-time order: A was answered before B was sent where A's answer stands above B's call. No clock is compared.
+ * A recorded history has one JSON object per line, in the order in which a single process observed the events. Line order is real-time
+ * order: A completed before B was sent if A's response precedes B's call. Clocks are never compared.
  *
- * A client is one session, in the order of its stream (who opens another session is another client), or somebody who makes unary
- * calls, which have no order.
+ * A client is either one session, whose calls are ordered by its stream, or a source of unary calls, which are unordered. A new session
+ * counts as a new client.
  */
 
-/** What users ask for. How a session sets its watches again is its library's. */
+/** An operation that an application can request. Excludes `setWatches`, which only the client library sends. */
 export type Operation = Text<Exclude<WireOperation, { readonly type: 'setWatches' }>>;
 export type OperationOf<Type extends Operation['type']> = Extract<Operation, { readonly type: Type }>;
 
@@ -18,7 +18,7 @@ export type Write = OperationOf<'create' | 'delete' | 'setData' | 'setAcl' | 'mu
 export type Read = Exclude<Operation, Write>;
 export type Part = OperationOf<'multi'>['parts'][number];
 
-/** The protocol's result; fields that an answer does not have are left out. */
+/** An operation's result as defined by the protocol. Fields that the response lacks are omitted. */
 export interface Outcome {
   readonly type?: OperationResult['type'];
   readonly path?: string;
@@ -28,7 +28,7 @@ export interface Outcome {
   readonly children?: readonly string[];
   readonly entries?: readonly Text<Child>[];
   readonly nextPageToken?: string;
-  /** Of a multi and a multiRead. */
+  /** Results of the parts of a `multi` or `multiRead`. */
   readonly results?: readonly { readonly code: number; readonly result: Outcome | null }[];
   readonly acl?: Extract<OperationResult, { readonly type: 'getAcl' }>['acl'];
   readonly count?: number;
@@ -40,7 +40,7 @@ export interface Outcome {
 export type EventType = 'created' | 'deleted' | 'dataChanged' | 'childrenChanged';
 
 export type Line =
-  /** What was run, for people; and the address that all clients have, which is an identity. */
+  /** Describes the run. `address` is the IP address shared by all clients, which is also an ACL identity. */
   | { readonly type: 'run'; readonly seed: number; readonly replicas: number; readonly text: string; readonly address: string }
   | { readonly type: 'open'; readonly client: number; readonly session: number; readonly timeoutMs: number; readonly atMs: number }
   | {
@@ -51,11 +51,11 @@ export type Line =
       readonly linearizable: boolean;
       readonly minZxid: number;
       readonly atMs: number;
-      /** A unary call: of no order with the others of its client. */
+      /** Marks a unary call, which is unordered relative to the client's other calls. */
       readonly unary?: true;
-      /** The same with every attempt, and with a call that is made again although it was answered. */
+      /** Identical for all attempts of a call, including retries sent after a response was received. */
       readonly requestId?: string;
-      /** Identities that the call proves beside those of its session, `scheme:id`. */
+      /** Identities (`scheme:id`) that the call authenticates in addition to those of its session. */
       readonly identities?: readonly string[];
     }
   | {
@@ -67,7 +67,7 @@ export type Line =
       readonly outcome: Outcome;
       readonly atMs: number;
     }
-  /** A watch of a session tells; `watch` is the id of the call that set it. */
+  /** A watch event received by a session. `watch` is the ID of the call that set the watch. */
   | {
       readonly type: 'event';
       readonly client: number;
@@ -75,15 +75,15 @@ export type Line =
       readonly event: EventType;
       readonly path: string;
       readonly zxid: number;
-      /** Null where they were asked for and are not held any more; left out where they were not asked for or there are none. */
+      /** Null if the value was requested but is no longer retained. Omitted if it was not requested or does not exist. */
       readonly data?: string | null;
       readonly previousData?: string | null;
     }
-  /** The watch is gone, and says so (COMPACTED). */
+  /** The watch ended with COMPACTED. */
   | { readonly type: 'lost'; readonly client: number; readonly watch: number }
-  /** What the client believes of its session, and the replica it talks to. */
+  /** The session state as seen by the client, and the replica it is connected to. */
   | { readonly type: 'state'; readonly client: number; readonly state: string; readonly endpoint: string | null }
-  /** A change of any znode, told to the observer: a Watch stream on the whole tree, bound to no session. */
+  /** A znode change received by the observer, a sessionless Watch stream on the whole tree. */
   | {
       readonly type: 'change';
       readonly zxid: number;
@@ -92,7 +92,7 @@ export type Line =
       readonly data: string | null;
       readonly atMs: number;
     }
-  /** At the end, when nothing was on its way any more. */
+  /** A replica's final state digest, taken when no requests are in flight. */
   | { readonly type: 'digest'; readonly replica: number; readonly zxid: number; readonly digest: string }
   | { readonly type: 'note'; readonly text: string; readonly atMs: number };
 
@@ -115,14 +115,14 @@ export interface Call {
   readonly identities?: readonly string[];
   readonly position: number;
   readonly atMs: number;
-  /** Null where none came before the record ended. */
+  /** Null if no response arrived before the recording ended. */
   answer: Answer | null;
 }
 
 export type Positioned<T> = T & { readonly position: number };
 type LineOf<Type extends Line['type']> = Positioned<Extract<Line, { readonly type: Type }>>;
 
-/** What one session saw, in order. */
+/** Everything that one session observed, in order. */
 export interface ClientHistory {
   readonly client: number;
   session: number;
@@ -133,16 +133,16 @@ export interface ClientHistory {
   readonly states: LineOf<'state'>[];
 }
 
-/** A history, sorted by what the rules ask for. */
+/** A parsed history, indexed for the checker's rules. */
 export class History {
   readonly clients = new Map<number, ClientHistory>();
-  /** All calls in the order in which they were sent, but for those made again. */
+  /** All calls in the order sent, excluding `repeats`. */
   readonly calls: Call[] = [];
-  /** Calls with the request id of one before: made again although that was answered, so that they have no place of their own. */
+  /** Calls that reuse the request ID of a completed call. They have no position of their own in the write order. */
   readonly repeats: { readonly call: Call; readonly first: Call }[] = [];
   readonly changes: LineOf<'change'>[] = [];
   readonly digests: LineOf<'digest'>[] = [];
-  /** Of all clients. */
+  /** The IP address shared by all clients. */
   readonly address: string;
 
   constructor(readonly lines: readonly Line[]) {
@@ -222,7 +222,7 @@ export function isWrite(operation: Operation): operation is Write {
   return isWriteType(operation.type);
 }
 
-/** For messages. */
+/** Formats a call for a violation message. */
 export function describe(call: Call): string {
   const where = 'path' in call.operation ? ` ${call.operation.path}` : '';
   const answer = call.answer === null ? 'unanswered' : `code ${call.answer.code} at zxid ${call.answer.zxid}`;

@@ -2,7 +2,7 @@ import { ErrorCode } from '@grove/wire';
 import { answers, callOf, middle, edit, isGood, withoutZxid, stayingEvents, oneShotEvents } from './history-edits.testkit';
 import type { AnswerLine, Mistake } from './history-edits.testkit';
 
-/** What is done to a good history, and the rule that must find it. */
+/** Defects to introduce into a valid history, each with the rule that must detect it. */
 export const mistakes: readonly Mistake[] = [
   [
     'an acknowledged write is lost: nobody sees its effect',
@@ -221,7 +221,7 @@ export const mistakes: readonly Mistake[] = [
     'a session expires although it was heard',
     'ephemerals',
     (lines) => {
-      // The close that ended it is nobody's: the ephemerals went by themselves, just after a write.
+      // Without the close call, the deletion of the ephemerals looks like an expiry right after a write.
       const at = middle(
         answers(
           lines,
@@ -237,7 +237,7 @@ export const mistakes: readonly Mistake[] = [
     'two clients hold one lock',
     'locks',
     (lines) => {
-      // The holder never says that it gives it back, and another one gets it.
+      // Another client acquires the lock although the holder never released it.
       const got = answers(lines, (operation, answer) => operation.type === 'create' && operation.path === '/lock/one' && isGood(answer));
       const given = answers(lines, (operation, answer) => operation.type === 'delete' && operation.path === '/lock/one' && isGood(answer));
       const at = given.find((n) => {

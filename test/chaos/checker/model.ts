@@ -13,30 +13,33 @@ export interface ModelChange {
   readonly zxid: number;
   readonly kind: 'created' | 'deleted' | 'dataChanged';
   readonly path: string;
-  /** Empty where it was deleted. */
+  /** Empty if the znode was deleted. */
   readonly data: string;
 }
 
-/** Who asks: a session (0 for none), and what a call proves beside it. */
+/** The caller: its session (0 for none) and any additional identities that the call authenticates. */
 export type Caller = Pick<Call, 'identities'> & { readonly session: number };
 
 const MAX_DATA_BYTES = 1024 * 1024 - 1;
-/** Longer than any time to live that is used, and than a container that was never used stays. */
+/** Longer than every TTL in the workloads, and longer than the lifetime of an unused container znode. */
 const REAPED_AFTER_MS = 3_600_000;
 
-/** The simple tree that a history is compared with: the reference of the tree's own tests, with all sessions open from the start. */
+/**
+ * The model that a history is compared with. Wraps the tree package's reference implementation and treats all sessions as open from the
+ * start.
+ */
 export class Model {
-  /** Every change so far that can be told of, in order. */
+  /** All changes so far that a watch can report, in order. */
   readonly changes: ModelChange[] = [];
   private readonly tree = new ReferenceTree(MAX_DATA_BYTES);
   private readonly opened = new Set<number>();
   private looked = 0;
   private timeMs = 0;
 
-  /** `address`: of all clients. */
+  /** @param address The IP address shared by all clients. */
   constructor(private readonly address = '127.0.0.1') {}
 
-  /** In the order of their creation. */
+  /** Returns a session's ephemeral znodes in creation order. */
   ephemeralsOf(session: number): readonly string[] {
     return this.tree.ephemerals(session);
   }
@@ -71,7 +74,7 @@ export class Model {
     this.follow();
   }
 
-  /** Container and TTL znodes that went by themselves; the tree says whether they could at all, not when. */
+  /** Deletes container and TTL znodes that the server removed automatically. Checks that they were eligible, but not the timing. */
   reap(paths: readonly string[], zxid: number): void {
     const named = paths.flatMap((path) => {
       const stat = this.tree.stat(path);
@@ -82,13 +85,13 @@ export class Model {
     this.follow();
   }
 
-  /** As of now. A page of children is answered with all of them. */
+  /** Reads the current state. A request for a page of children returns all children. */
   read(operation: Read, { session, identities = [] }: Caller): ModelAnswer {
     this.open(session);
     return answered(this.tree.read(asBytes<Operation>(operation), session, [`ip:${this.address}`, ...identities]));
   }
 
-  /** A child as a list with data or Stat shows it; without READ its name alone. */
+  /** Returns a child's entry in a listing with data or Stat. Without the READ permission, the entry has only the name. */
   child(path: string, { withData = false, withStat = false }: OperationOf<'getChildren'>, caller: Caller): Outcome {
     const { code, outcome } = this.read({ type: 'getData', path, watch: false }, caller);
     return { stat: withStat && code === 0 ? (outcome.stat ?? null) : null, data: withData && code === 0 ? (outcome.data ?? '') : '' };
@@ -108,13 +111,13 @@ export class Model {
   }
 }
 
-/** Nobody is told of a new list of rights. */
+/** ACL changes do not trigger watches. */
 function isTold(change: ReferenceChange): change is ReferenceChange & ModelChange {
   return change.kind !== 'aclChanged';
 }
 
 function answered(answer: ReferenceAnswer | null): ModelAnswer {
-  // Without sequence numbers there are no repeats.
+  // The reference tree returns null only for duplicates, which cannot occur without sequence numbers.
   if (answer === null) return { code: ErrorCode.OUTCOMEUNKNOWN, outcome: {} };
   return { code: answer.code, outcome: answer.result === null ? {} : asText(answer.result) };
 }

@@ -4,7 +4,7 @@ import type { AnswerLine, Mistake } from './history-edits.testkit';
 import { isWrite } from './history';
 import type { Operation, OperationOf, Outcome } from './history';
 
-/** As in `mistakes.testkit.ts`, of rights, quotas, pages, request ids, replicas without a leader and watches that are asked for. */
+/** More defects, as in `mistakes.testkit.ts`: ACLs, quotas, pagination, request IDs, read-only mode and watch management. */
 export const operationMistakes: readonly Mistake[] = [
   [
     'a secret is shown to somebody without ADMIN',
@@ -77,7 +77,7 @@ export const operationMistakes: readonly Mistake[] = [
           n < at && line.type === 'answer' && line.client === (lines[at] as AnswerLine).client && line.outcome.nextPageToken === pageToken,
       );
       const { children, entries, stat } = (lines[before] as AnswerLine).outcome;
-      // As it was seen then, so that the rule has nothing but the repetition to find.
+      // Reuse the earlier page's zxid, so that the duplicate is the only defect.
       const { zxid } = lines[before] as AnswerLine;
       edit(lines, at, 'answer', (line) => ({ ...line, zxid, outcome: { ...line.outcome, ...{ children, entries, stat } } as Outcome }));
     },

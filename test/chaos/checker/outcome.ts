@@ -1,13 +1,13 @@
 import { ErrorCode } from '@grove/wire';
 import type { Call, Outcome } from './history';
 
-/** What the client's answer says of a write. */
+/** What the response implies about a write. */
 export type Fate =
-  /** It has its place in the order, whether it succeeded or failed there. */
+  /** The write has a position in the total order, whether it succeeded or failed. */
   | 'applied'
-  /** It happened or it did not. */
+  /** The write may or may not have been applied. */
   | 'unknown'
-  /** It did not happen. */
+  /** The write was not applied. */
   | 'refused';
 
 const REFUSED: ReadonlySet<number> = new Set([
@@ -16,30 +16,30 @@ const REFUSED: ReadonlySet<number> = new Set([
   ErrorCode.THROTTLEDOP,
   ErrorCode.CONNECTIONLOSS,
   ErrorCode.NOTREADONLY,
-  // Of a credential, and of whatever its session had not been answered by then.
+  // Returned for a rejected credential, and for all of the session's requests that were still pending.
   ErrorCode.AUTHFAILED,
 ]);
 
 export function fateOf(call: Call): Fate {
   if (call.answer === null || call.answer.code === ErrorCode.OUTCOMEUNKNOWN) return 'unknown';
-  // A close that finds its session gone has nothing to say of when it went.
+  // A close that finds its session already gone does not reveal when the session ended.
   return REFUSED.has(call.answer.code) ? 'refused' : 'applied';
 }
 
-/** A read that says something of the tree. */
+/** Whether a read's response describes the tree at some zxid. */
 export function isAnsweredRead(call: Call): boolean {
   return call.answer !== null && call.answer.zxid > 0 && fateOf(call) === 'applied';
 }
 
-/** What these lists hold is in order; others are compared as sets. */
+/** Array fields that are compared in order. All others are compared as sets. */
 const ORDERED: ReadonlySet<string> = new Set(['results', 'acl', 'quotas']);
 
-/** Times are the leader's; they have a rule of their own. */
+/** Timestamps come from the leader's clock and are checked by a separate rule. */
 const TIMES: ReadonlySet<string> = new Set(['ctimeMs', 'mtimeMs']);
 
 /**
- * Where two outcomes differ, as text; null where they do not. What the recorded one does not have is not compared, but a
- * field that the model does not have, and the record has, is a difference.
+ * Describes the first difference between two outcomes, or returns null if they match. Fields missing from the recorded outcome are ignored.
+ * A recorded field that the model lacks is a difference.
  */
 export function difference(expected: Outcome, recorded: Outcome): string | null {
   for (const [key, value] of Object.entries(recorded)) {

@@ -7,8 +7,8 @@ export function namesOf({ children, entries }: Outcome): readonly string[] {
 }
 
 /**
- * Where a list of children with data or Stat, or a page of one, differs from what is there now; null where it does not. Which children
- * belong to a later page is seen over all pages (rule "pages").
+ * Compares a listing of children, or one page of it, with the model. Describes the difference, or returns null if they match. Completeness
+ * across pages is checked by the "pages" rule.
  */
 export function pageDifference(model: Model, operation: OperationOf<'getChildren'>, caller: Caller, recorded: Outcome): string | null {
   const { path, pageSize = Infinity, pageToken } = operation;

@@ -7,20 +7,20 @@ import { pageDifference } from './page';
 import { UnknownWrites } from './unknown-writes';
 import type { Report, Rule } from './report';
 
-/** What the order of all writes means, by the model. */
+/** The result of replaying all writes against the model. */
 export interface Replayed {
-  /** Every change of every znode, in order. */
+  /** All znode changes, in order. */
   readonly changes: readonly ModelChange[];
-  /** Where sessions ended, by session id: their close, or the expiry that took their ephemerals. */
+  /** The zxid at which each session was closed or its ephemerals expired, keyed by session ID. */
   readonly sessionEnds: ReadonlyMap<number, { readonly zxid: number; readonly isExpiry: boolean }>;
 }
 
 type ObservedChange = History['changes'][number];
 
 /**
- * Applies every write at its zxid to the model and compares all that was answered: writes at their place (rule "total
- * order"), reads with the state at exactly their zxid ("reads"), refusals for a right ("access"), and all changes with
- * what the observer was told ("changes"). What has no answer is put where the observer saw its effect.
+ * Applies every write to the model in zxid order and compares the responses. Checks write results (rule "total order"), reads against the
+ * state at exactly their zxid ("reads"), permission errors ("access"), and the changes that the observer received ("changes"). A write
+ * without a response is placed at the zxid at which the observer saw its effect.
  */
 export function replay(history: History, report: Report): Replayed {
   return new Replay(history, report).run();
@@ -80,7 +80,7 @@ class Replay {
     return { changes: this.model.changes, sessionEnds: this.sessionEnds };
   }
 
-  /** One violation of a rule is followed by many that only say the same again. */
+  /** Reports only the first violation of each rule, because later ones are usually its consequences. */
   private report(rule: Rule, message: string): void {
     if (this.told.has(rule)) return;
     this.told.add(rule);
@@ -115,7 +115,7 @@ class Replay {
   private compareRead(call: Call): void {
     const { operation } = call;
     if (isWrite(operation)) return;
-    // What is watched is no part of the tree.
+    // Watches are not part of the tree model.
     if (operation.type === 'addWatch' || operation.type === 'removeWatches' || operation.type === 'checkWatches') return;
     const caller = this.callerOf(call);
     const expected = this.model.read(operation, caller);
@@ -140,7 +140,10 @@ class Replay {
     } else if (problem !== null) this.report(rule, `${describe(call)}: ${problem}`);
   }
 
-  /** Something changed and no answered write has this zxid: a write without an answer, the end of a session, or the reaper. */
+  /**
+   * Explains changes at a zxid that no acknowledged write has. The cause is a write without a response, the end of a session, or the
+   * reaper.
+   */
   private applyUnanswered(zxid: number, observed: readonly ObservedChange[]): void {
     const call = this.unknown.take(observed, (client) => !this.sessionEnds.has(this.sessionOf.get(client) ?? 0));
     if (call !== null) {
@@ -170,7 +173,7 @@ class Replay {
     }
   }
 
-  /** Its close was sent, and has no answer: this may be it. */
+  /** Whether the client sent a close, which may be what ended its session. */
   private closesItself(client: number): boolean {
     return this.history.clients.get(client)?.calls.some(({ operation }) => operation.type === 'close') ?? false;
   }

@@ -1,4 +1,4 @@
-/** The rules, by the names under which violations are told. */
+/** The rule names that appear in violation reports. */
 export const RULES = [
   'total order',
   'real-time order',

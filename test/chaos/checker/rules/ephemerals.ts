@@ -4,16 +4,16 @@ import type { Replayed } from '../replay';
 import type { Report } from '../report';
 
 /**
- * Rule "ephemerals": no session expires that the leader heard of in time. That all its ephemerals go at one zxid, and that
- * nothing of the session happens after it, is seen by the replay.
+ * Rule "ephemerals": a session does not expire if the leader received a request from it within its timeout. The replay checks that all of a
+ * session's ephemerals are deleted at one zxid and that none of its writes is applied later.
  */
 export function checkExpiries(history: History, replayed: Replayed, report: Report): void {
   for (const { client, session, timeoutMs, calls } of history.clients.values()) {
     const end = replayed.sessionEnds.get(session);
     if (end?.isExpiry !== true) continue;
-    // It was seen at or after it happened, so the time between cannot be longer than this.
+    // The observer saw the expiry after it happened, so this time is an upper bound.
     const seen = history.changes.find(({ zxid }) => zxid === end.zxid);
-    // A write that was answered was heard by a leader at or after it was sent.
+    // The leader received each acknowledged write no earlier than it was sent.
     const heardMs = calls.reduce(
       (latest, call) => (isWrite(call.operation) && fateOf(call) === 'applied' ? Math.max(latest, call.atMs) : latest),
       0,
