@@ -12,7 +12,7 @@ export type CallLine = Extract<Line, { readonly type: 'call' }>;
 
 export function callOf(lines: readonly Line[], answer: AnswerLine): CallLine {
   const call = lines.find((line): line is CallLine => line.type === 'call' && line.client === answer.client && line.id === answer.id);
-  if (call === undefined) throw new Error('an answer without its call');
+  if (call === undefined) throw new Error('response has no matching call');
   return call;
 }
 
@@ -30,7 +30,7 @@ export function answers(lines: readonly Line[], fits: (operation: Operation, ans
 
 export function middle(positions: readonly number[]): number {
   const at = positions[Math.floor(positions.length / 2)];
-  if (at === undefined) throw new Error('the history has no line to change');
+  if (at === undefined) throw new Error('the history has no matching line to edit');
   return at;
 }
 
@@ -41,7 +41,7 @@ export function edit<Type extends Line['type']>(
   with_: (line: Extract<Line, { type: Type }>) => Line,
 ): void {
   const line = lines[at];
-  if (line?.type !== type) throw new Error(`line ${at} is no ${type}`);
+  if (line?.type !== type) throw new Error(`line ${at} is not of type ${type}`);
   lines[at] = with_(line as Extract<Line, { type: Type }>);
 }
 
@@ -69,7 +69,7 @@ export function again(lines: readonly Line[]): { readonly at: number } {
     return false;
   });
   const at = lines.findIndex((line) => line.type === 'answer' && line.client === call?.client && line.id === call.id);
-  if (at < 0) throw new Error('no call was made again');
+  if (at < 0) throw new Error('the history has no retried call');
   return { at };
 }
 

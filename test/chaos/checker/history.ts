@@ -172,8 +172,8 @@ export class History {
         }
         case 'answer': {
           const call = open.get(`${line.client}/${line.id}`);
-          if (call === undefined) throw new Error(`line ${position + 1}: an answer without its call`);
-          if (call.answer !== null) throw new Error(`line ${position + 1}: a second answer to one call`);
+          if (call === undefined) throw new Error(`line ${position + 1}: response has no matching call`);
+          if (call.answer !== null) throw new Error(`line ${position + 1}: duplicate response to a call`);
           call.answer = { ...line, position };
           break;
         }

@@ -5,7 +5,7 @@ import type { AnswerLine, Mistake } from './history-edits.testkit';
 /** Defects to introduce into a valid history, each with the rule that must detect it. */
 export const mistakes: readonly Mistake[] = [
   [
-    'an acknowledged write is lost: nobody sees its effect',
+    'an acknowledged write is lost',
     'exactly once',
     (lines) => {
       const at = middle(answers(lines, (operation, answer) => operation.type === 'create' && isGood(answer)));
@@ -20,13 +20,13 @@ export const mistakes: readonly Mistake[] = [
         lines.flatMap((line, n) => (line.type === 'change' && line.path === '/register/a' && line.event === 'dataChanged' ? [n] : [])),
       );
       const change = lines[at];
-      if (change?.type !== 'change') throw new Error('no change');
+      if (change?.type !== 'change') throw new Error('expected a change line');
       const last = Math.max(...lines.map((line) => ('zxid' in line ? line.zxid : 0)));
       lines.push({ ...change, zxid: last + 1 });
     },
   ],
   [
-    'two writes have one zxid',
+    'two writes have the same zxid',
     'total order',
     (lines) => {
       const writes = answers(lines, (operation, answer) => operation.type === 'setData' && isGood(answer));
@@ -35,7 +35,7 @@ export const mistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a write answers with the version of another',
+    'a write returns the wrong version',
     'total order',
     (lines) => {
       const at = middle(answers(lines, (operation, answer) => operation.type === 'setData' && isGood(answer)));
@@ -46,13 +46,13 @@ export const mistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a refused write is answered as done',
+    'a failed write is reported as successful',
     'total order',
     (lines) =>
       edit(lines, middle(answers(lines, (_, answer) => answer.code === ErrorCode.NODEEXISTS)), 'answer', (line) => ({ ...line, code: 0 })),
   ],
   [
-    'a write is ordered before one that was answered before it was sent',
+    'a write is ordered before a write that completed before it was sent',
     'real-time order',
     (lines) => {
       const at = middle(answers(lines, (operation, answer) => operation.type === 'setData' && isGood(answer)));
@@ -65,7 +65,7 @@ export const mistakes: readonly Mistake[] = [
     },
   ],
   [
-    'two answers of a session are swapped',
+    'two responses of a session are swapped',
     'session order',
     (lines) => {
       for (let at = 0; at < lines.length; at++) {
@@ -78,7 +78,7 @@ export const mistakes: readonly Mistake[] = [
         lines[next] = line;
         return;
       }
-      throw new Error('no two answers to swap');
+      throw new Error('no pair of responses to swap');
     },
   ],
   [
@@ -97,7 +97,7 @@ export const mistakes: readonly Mistake[] = [
     },
   ],
   [
-    'an answer is left out, and those after it came',
+    'a response is missing although later responses arrived',
     'session order',
     (lines) => {
       const at = middle(answers(lines, (operation) => operation.type === 'getChildren'));
@@ -105,7 +105,7 @@ export const mistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a read shows other data than its zxid says',
+    'a read returns data that does not match its zxid',
     'reads',
     (lines) => {
       const at = middle(answers(lines, (operation, answer) => operation.type === 'getData' && isGood(answer)));
@@ -113,7 +113,7 @@ export const mistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a list has a child too few',
+    'getChildren omits a child',
     'reads',
     (lines) => {
       const at = middle(
@@ -127,7 +127,7 @@ export const mistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a linearizable read is stale: right for its zxid, which is too old',
+    'a linearizable read returns data from a stale zxid',
     'fresh reads',
     (lines) => {
       const at = middle(answers(lines, (_, answer, call) => call.linearizable && isGood(answer)));
@@ -137,7 +137,7 @@ export const mistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a sync is behind what was acknowledged before it',
+    'a sync returns a zxid older than a previously acknowledged write',
     'fresh reads',
     (lines) => {
       const at = middle(answers(lines, (operation) => operation.type === 'sync'));
@@ -145,7 +145,7 @@ export const mistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a write stays unknown while its session lives',
+    'a write has an unknown outcome although its session is alive',
     'unknown outcomes',
     (lines) => {
       const clients = new Set(lines.flatMap((line) => (line.type === 'state' && line.state === 'CLOSED' ? [line.client] : [])));
@@ -153,9 +153,9 @@ export const mistakes: readonly Mistake[] = [
       edit(lines, at, 'answer', (line) => ({ ...line, code: ErrorCode.OUTCOMEUNKNOWN }));
     },
   ],
-  ['an event of a watch that stays is dropped', 'watches', (lines) => void lines.splice(middle(stayingEvents(lines)), 1)],
+  ['an event of a persistent watch is dropped', 'watches', (lines) => void lines.splice(middle(stayingEvents(lines)), 1)],
   [
-    'an event of a watch that stays comes twice',
+    'an event of a persistent watch is delivered twice',
     'watches',
     (lines) => {
       const at = middle(stayingEvents(lines));
@@ -164,7 +164,7 @@ export const mistakes: readonly Mistake[] = [
     },
   ],
   [
-    'an event comes after an answer that shows its change',
+    'an event arrives after a response that shows its change',
     'watches',
     (lines) => {
       const at = middle(
@@ -176,19 +176,19 @@ export const mistakes: readonly Mistake[] = [
         }),
       );
       const [event] = lines.splice(at, 1);
-      if (event?.type !== 'event') throw new Error('no event');
+      if (event?.type !== 'event') throw new Error('expected an event line');
       const after = lines.findIndex((line, n) => n >= at && line.type === 'answer' && line.client === event.client);
       lines.splice(after + 1, 0, event);
     },
   ],
-  ['a one-shot watch never tells', 'watches', (lines) => void lines.splice(middle(oneShotEvents(lines)), 1)],
+  ['a one-shot watch never fires', 'watches', (lines) => void lines.splice(middle(oneShotEvents(lines)), 1)],
   [
-    'a one-shot watch tells of a later change',
+    'a one-shot watch reports a later change',
     'watches',
     (lines) => edit(lines, middle(oneShotEvents(lines)), 'event', (line) => ({ ...line, zxid: line.zxid + 1 })),
   ],
   [
-    'the observer is told of a change that nobody made',
+    'the observer receives a change that no client made',
     'changes',
     (lines) => {
       const at = middle(lines.flatMap((line, n) => (line.type === 'change' ? [n] : [])));
@@ -196,7 +196,7 @@ export const mistakes: readonly Mistake[] = [
     },
   ],
   [
-    'an ephemeral survives its session',
+    'an ephemeral znode outlives its session',
     'changes',
     (lines) => {
       const at = middle(
@@ -206,7 +206,7 @@ export const mistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a session writes after its end',
+    'a session writes after it has ended',
     'ephemerals',
     (lines) => {
       const at = middle(answers(lines, (operation) => operation.type === 'close'));
@@ -218,7 +218,7 @@ export const mistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a session expires although it was heard',
+    'a session expires although the leader received its requests',
     'ephemerals',
     (lines) => {
       // Without the close call, the deletion of the ephemerals looks like an expiry right after a write.
@@ -234,7 +234,7 @@ export const mistakes: readonly Mistake[] = [
     },
   ],
   [
-    'two clients hold one lock',
+    'two clients hold the same lock',
     'locks',
     (lines) => {
       // Another client acquires the lock although the holder never released it.
@@ -251,7 +251,7 @@ export const mistakes: readonly Mistake[] = [
     },
   ],
   [
-    'two sequentials have the same number',
+    'two sequential znodes have the same number',
     'sequentials',
     (lines) => {
       const made = answers(lines, (operation, answer) => operation.type === 'create' && operation.path === '/seq/n-' && isGood(answer));
@@ -260,7 +260,7 @@ export const mistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a sequential has the wrong number',
+    'a sequential znode has the wrong number',
     'total order',
     (lines) => {
       const at = middle(
@@ -270,13 +270,13 @@ export const mistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a write is done without the right to it',
+    'a write succeeds without the required permission',
     'access',
     (lines) =>
       edit(lines, middle(answers(lines, (_, answer) => answer.code === ErrorCode.NOAUTH)), 'answer', (line) => ({ ...line, code: 0 })),
   ],
   [
-    'time goes back from one write to the next',
+    'timestamps decrease from one write to the next',
     'stamps',
     (lines) => {
       const at = middle(answers(lines, (operation, answer) => operation.type === 'setData' && isGood(answer)));
@@ -287,12 +287,12 @@ export const mistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a replica ends with another digest',
+    'a replica ends with a different digest',
     'digests',
     (lines) => edit(lines, lines.length - 1, 'digest', (line) => ({ ...line, digest: 'another' })),
   ],
   [
-    'a linearizable read of a register shows what was overwritten, and its zxid lies',
+    'a linearizable read of a register returns overwritten data with a current zxid',
     'registers',
     (lines) => {
       const reads = answers(
@@ -304,7 +304,7 @@ export const mistakes: readonly Mistake[] = [
         (line): line is AnswerLine => line.type === 'answer' && callOf(lines, line).operation.type === 'setData' && isGood(line),
       );
       const written = early === undefined ? null : callOf(lines, early).operation;
-      if (early === undefined || written?.type !== 'setData') throw new Error('no write');
+      if (early === undefined || written?.type !== 'setData') throw new Error('expected a setData call');
       edit(lines, at, 'answer', (line) => ({ ...line, outcome: { stat: early.outcome.stat ?? null, data: written.data } }));
     },
   ],

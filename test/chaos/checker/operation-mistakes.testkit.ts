@@ -7,7 +7,7 @@ import type { Operation, OperationOf, Outcome } from './history';
 /** More defects, as in `mistakes.testkit.ts`: ACLs, quotas, pagination, request IDs, read-only mode and watch management. */
 export const operationMistakes: readonly Mistake[] = [
   [
-    'a secret is shown to somebody without ADMIN',
+    'a password digest is returned to a caller without ADMIN',
     'reads',
     (lines) => {
       const isMasked = (answer: AnswerLine): boolean => answer.outcome.acl?.some(({ identity }) => identity.id.endsWith(':x')) === true;
@@ -22,7 +22,7 @@ export const operationMistakes: readonly Mistake[] = [
     },
   ],
   [
-    'somebody is taken for another',
+    'a caller is given the wrong identity',
     'reads',
     (lines) =>
       edit(lines, middle(answers(lines, (operation) => operation.type === 'whoAmI')), 'answer', (line) => ({
@@ -31,7 +31,7 @@ export const operationMistakes: readonly Mistake[] = [
       })),
   ],
   [
-    'a write is done beyond a hard quota',
+    'a write that exceeds a hard quota succeeds',
     'quotas',
     (lines) =>
       edit(lines, middle(answers(lines, (_, answer) => answer.code === ErrorCode.QUOTAEXCEEDED)), 'answer', (line) => ({
@@ -40,7 +40,7 @@ export const operationMistakes: readonly Mistake[] = [
       })),
   ],
   [
-    'a write is refused within a hard quota',
+    'a write within a hard quota is rejected',
     'quotas',
     (lines) => {
       const at = middle(
@@ -50,7 +50,7 @@ export const operationMistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a quota shows another use than there is',
+    'a quota reports the wrong usage',
     'reads',
     (lines) =>
       edit(lines, middle(answers(lines, (operation) => operation.type === 'listQuotas')), 'answer', (line) => ({
@@ -59,7 +59,7 @@ export const operationMistakes: readonly Mistake[] = [
       })),
   ],
   [
-    'a page misses a child, and says that there is no further one',
+    'the last page omits a child',
     'pages',
     (lines) => {
       const at = middle(answers(lines, isLastPage));
@@ -67,7 +67,7 @@ export const operationMistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a child comes on two pages',
+    'a child appears on two pages',
     'pages',
     (lines) => {
       const at = middle(answers(lines, isLastPage));
@@ -83,7 +83,7 @@ export const operationMistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a list with Stat shows another one than there is',
+    'a listing returns the wrong Stat for a child',
     'reads',
     (lines) => {
       const at = middle(answers(lines, (_, answer) => answer.outcome.entries?.some(({ stat }) => stat !== null) === true));
@@ -97,7 +97,7 @@ export const operationMistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a page is longer than asked for',
+    'a page exceeds the requested size',
     'reads',
     (lines) => {
       const at = middle(
@@ -114,7 +114,7 @@ export const operationMistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a request id is done twice',
+    'a write with a request ID is applied twice',
     'request ids',
     (lines) => {
       const { at } = again(lines);
@@ -122,7 +122,7 @@ export const operationMistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a request id is answered with something else the second time',
+    'a retry with the same request ID returns a different result',
     'request ids',
     (lines) => {
       const { at } = again(lines);
@@ -130,7 +130,7 @@ export const operationMistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a replica without a leader does a write',
+    'a replica without a leader accepts a write',
     'read-only',
     (lines) => {
       const at = middle(answers(lines, (operation, answer) => isWrite(operation) && answer.code === ErrorCode.NOTREADONLY));
@@ -138,7 +138,7 @@ export const operationMistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a session with a leader is refused as read-only',
+    'a read-write session gets a read-only error',
     'read-only',
     (lines) => {
       const readOnly = new Set(
@@ -151,7 +151,7 @@ export const operationMistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a replica without a leader shows what was never written',
+    'a replica without a leader returns data that was never written',
     'reads',
     (lines) => {
       const states = new Map<number, string>();
@@ -163,7 +163,7 @@ export const operationMistakes: readonly Mistake[] = [
     },
   ],
   [
-    'checkWatches finds a watch that was never set, or has told',
+    'checkWatches finds a watch that was never set or has already fired',
     'held watches',
     (lines) =>
       edit(
@@ -174,7 +174,7 @@ export const operationMistakes: readonly Mistake[] = [
       ),
   ],
   [
-    'checkWatches does not find a watch that there is',
+    'checkWatches does not find an active watch',
     'held watches',
     (lines) =>
       edit(lines, middle(answers(lines, (operation, answer) => operation.type === 'checkWatches' && isGood(answer))), 'answer', (line) => ({
@@ -183,7 +183,7 @@ export const operationMistakes: readonly Mistake[] = [
       })),
   ],
   [
-    'a watch tells after it was removed',
+    'a watch fires after it was removed',
     'held watches',
     (lines) => {
       const at = middle(answers(lines, (operation, answer) => operation.type === 'removeWatches' && isGood(answer)));
@@ -191,12 +191,12 @@ export const operationMistakes: readonly Mistake[] = [
       const [event] = lines
         .filter((line, n) => n < at && line.type === 'event' && line.client === client && line.path === '/register/a')
         .reverse();
-      if (event === undefined) throw new Error('it never told');
+      if (event === undefined) throw new Error('the watch never fired');
       lines.splice(at + 1, 0, event);
     },
   ],
   [
-    'a watch that stays tells of less data than there was',
+    'a persistent watch reports truncated data',
     'watches',
     (lines) => {
       const at = middle(lines.flatMap((line, n) => (line.type === 'event' && (line.data ?? '') !== '' ? [n] : [])));
@@ -204,7 +204,7 @@ export const operationMistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a watch that stays tells of other data before than there was',
+    'a persistent watch reports the wrong previous data',
     'watches',
     (lines) => {
       const at = middle(lines.flatMap((line, n) => (line.type === 'event' && (line.previousData ?? '') !== '' ? [n] : [])));
@@ -212,7 +212,7 @@ export const operationMistakes: readonly Mistake[] = [
     },
   ],
   [
-    'a watch that stays does not tell of a change of the children',
+    'a persistent watch misses a childrenChanged event',
     'watches',
     (lines) => {
       const events = lines.flatMap((line, n) => (line.type === 'event' && line.event === 'childrenChanged' ? [n] : []));

@@ -53,7 +53,7 @@ export function difference(expected: Outcome, recorded: Outcome): string | null 
 function differenceOf(key: string, wanted: unknown, value: unknown): string | null {
   if (TIMES.has(key.slice(key.lastIndexOf('.') + 1)) || value === undefined) return null;
   if (Array.isArray(value)) {
-    if (!Array.isArray(wanted) || wanted.length !== value.length) return `${key}: ${JSON.stringify(value)}, not ${JSON.stringify(wanted)}`;
+    if (!Array.isArray(wanted) || wanted.length !== value.length) return `${key}: got ${JSON.stringify(value)}, expected ${JSON.stringify(wanted)}`;
     const isOrdered = ORDERED.has(key.slice(key.lastIndexOf('.') + 1));
     const left = isOrdered ? (value as unknown[]) : sorted(value);
     const right = isOrdered ? (wanted as unknown[]) : sorted(wanted);
@@ -64,14 +64,14 @@ function differenceOf(key: string, wanted: unknown, value: unknown): string | nu
     return null;
   }
   if (typeof value === 'object' && value !== null) {
-    if (typeof wanted !== 'object' || wanted === null) return `${key}: ${JSON.stringify(value)}, not ${JSON.stringify(wanted)}`;
+    if (typeof wanted !== 'object' || wanted === null) return `${key}: got ${JSON.stringify(value)}, expected ${JSON.stringify(wanted)}`;
     for (const [inner, each] of Object.entries(value)) {
       const problem = differenceOf(`${key}.${inner}`, (wanted as Readonly<Record<string, unknown>>)[inner], each);
       if (problem !== null) return problem;
     }
     return null;
   }
-  return wanted === value ? null : `${key}: ${JSON.stringify(value)}, not ${JSON.stringify(wanted)}`;
+  return wanted === value ? null : `${key}: got ${JSON.stringify(value)}, expected ${JSON.stringify(wanted)}`;
 }
 
 function sorted(list: readonly unknown[]): unknown[] {

@@ -14,12 +14,12 @@ export function pageDifference(model: Model, operation: OperationOf<'getChildren
   const { path, pageSize = Infinity, pageToken } = operation;
   const all = model.children(path);
   const names = namesOf(recorded);
-  if (names.length > pageSize) return `${names.length} children on a page of ${pageSize}`;
+  if (names.length > pageSize) return `page has ${names.length} children, but the page size is ${pageSize}`;
   const stranger = names.find((name) => !all.includes(name));
-  if (stranger !== undefined) return `'${stranger}' is no child`;
+  if (stranger !== undefined) return `'${stranger}' is not a child`;
   const isWhole = pageToken === undefined && recorded.nextPageToken === undefined;
-  if (isWhole && new Set(names).size !== all.length) return `${names.length} children and no further page, there are ${all.length}`;
-  if (recorded.nextPageToken !== undefined && names.length === 0) return 'a page without children, and yet another one';
+  if (isWhole && new Set(names).size !== all.length) return `the only page has ${names.length} children, expected ${all.length}`;
+  if (recorded.nextPageToken !== undefined && names.length === 0) return 'an empty page has a next page token';
   for (const { name, ...shown } of recorded.entries ?? []) {
     const problem = difference(model.child(path === '/' ? `/${name}` : `${path}/${name}`, operation, caller), shown);
     if (problem !== null) return `'${name}': ${problem}`;

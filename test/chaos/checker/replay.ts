@@ -55,12 +55,12 @@ class Replay {
   run(): Replayed {
     for (const call of this.history.calls) {
       if (call.operation.type === 'addAuth' && call.answer?.code === ErrorCode.AUTHFAILED && isSound(call.operation)) {
-        this.report('access', `a sound credential was refused: ${describe(call)}`);
+        this.report('access', `a valid credential was rejected: ${describe(call)}`);
       }
       if (!isWrite(call.operation) || fateOf(call) !== 'applied' || call.answer === null) continue;
       const other = this.writes.get(call.answer.zxid);
-      if (other !== undefined) this.report('total order', `two writes have one zxid: ${describe(other)}, ${describe(call)}`);
-      if (call.answer.zxid <= 0) this.report('total order', `a write without a zxid: ${describe(call)}`);
+      if (other !== undefined) this.report('total order', `two writes have the same zxid: ${describe(other)}, ${describe(call)}`);
+      if (call.answer.zxid <= 0) this.report('total order', `a write has no zxid: ${describe(call)}`);
       this.writes.set(call.answer.zxid, call);
     }
     const reads = this.history.calls
@@ -95,14 +95,14 @@ class Replay {
     else this.applyUnanswered(zxid, observed);
     const expected = this.model.changes.slice(before);
     const problem = changesDiffer(expected, observed);
-    if (problem !== null) this.report('changes', `at zxid ${zxid} the observer was told ${problem}`);
+    if (problem !== null) this.report('changes', `at zxid ${zxid} the observer received ${problem}`);
   }
 
   private applyAnswered(call: Call, zxid: number): void {
     const operation = call.operation as Write;
     const session = this.sessionOf.get(call.client) ?? 0;
     const end = this.sessionEnds.get(session);
-    if (end !== undefined) this.report('ephemerals', `after its session ended at zxid ${end.zxid}: ${describe(call)}`);
+    if (end !== undefined) this.report('ephemerals', `write applied after its session ended at zxid ${end.zxid}: ${describe(call)}`);
     if (operation.type === 'close') {
       this.model.endSession(session, zxid);
       this.sessionEnds.set(session, { zxid, isExpiry: false });
@@ -136,7 +136,7 @@ class Replay {
     if (recorded !== code) {
       const isOf = (refusal: number): boolean => recorded === refusal || code === refusal;
       const its = isOf(ErrorCode.NOAUTH) ? 'access' : isOf(ErrorCode.QUOTAEXCEEDED) ? 'quotas' : rule;
-      this.report(its, `${describe(call)}: the model says code ${code}`);
+      this.report(its, `${describe(call)}: expected code ${code}`);
     } else if (problem !== null) this.report(rule, `${describe(call)}: ${problem}`);
   }
 
@@ -152,7 +152,7 @@ class Replay {
     }
     const [first] = observed;
     if (first === undefined || observed.some(({ event }) => event !== 'deleted')) {
-      this.report('changes', `at zxid ${zxid} without a cause: ${observed.map(show).join(', ')}`);
+      this.report('changes', `unexplained changes at zxid ${zxid}: ${observed.map(show).join(', ')}`);
       return;
     }
     const owners = new Set(observed.map(({ path }) => this.model.ownerOf(path)));
@@ -183,7 +183,7 @@ function changesDiffer(expected: readonly ModelChange[], observed: readonly Obse
   const wanted = expected.map(({ kind, path }) => `${kind} ${path}`);
   const found = observed.map(({ event, path }) => `${event} ${path}`);
   if (wanted.length === found.length && wanted.every((each, at) => each === found[at])) return null;
-  return `[${found.join(', ')}], the model says [${wanted.join(', ')}]`;
+  return `[${found.join(', ')}], expected [${wanted.join(', ')}]`;
 }
 
 function show({ event, path }: ObservedChange): string {
