@@ -6,23 +6,23 @@ export interface SessionKey {
   readonly sessionSecret: Uint8Array;
 }
 
-/** The leader's word that a session lives. */
+/** The leader's confirmation that a session is alive. */
 export interface Confirmation {
-  /** It lives for a timeout from then at least, by this replica's clock. */
+  /** The session stays alive for at least one timeout after this time, on this replica's clock. */
   readonly atMs: number;
   readonly timeoutMs: number;
 }
 
-/** Replicas tell the leader ten times a second who was heard. */
+/** Polling interval while waiting for a confirmation. Replicas report active sessions to the leader every 100 ms. */
 const ASK_AGAIN_MS = 40;
-/** A word that is not older than this part of the timeout is as good as a new one: who calls again at once is answered at once. */
+/** A confirmation younger than this fraction of the timeout is accepted without waiting for a new one. */
 const RECENT_PART = 0.1;
-/** The engine tells ages in whole milliseconds, rounded up. */
+/** The engine reports ages rounded up to whole milliseconds. */
 const ROUNDED_MS = 1;
-/** Then this replica has no leader, and another one may have: a caller should not lose the time that it has left. */
+/** After this long, assume that the replica has no leader and fail, so that the caller still has time to try another replica. */
 export const CONFIRMED_WITHIN_MS = 1_500;
 
-/** Renews a session, and answers when the leader has confirmed it, now or a moment ago: `isWanted` says whether somebody still waits for it. */
+/** Renews a session and calls `done` once there is a recent confirmation from the leader. Stops early if `isWanted` returns false. */
 export function confirmSession(
   { engine, clock }: HoldingPorts,
   session: SessionKey,

@@ -5,15 +5,18 @@ import { childOf, type DetailedList, type PathQueue, type QueueListener } from '
 import { PlaceOrder } from './place-order';
 import type { Failure, Result, Who } from './ports';
 
-/** The least time between two lists, and more for long ones: 10,000 holders are told every two seconds. */
+/** The minimum interval between two lists. It grows with the list: 10,000 holders are sent at most every two seconds. */
 const GAP_MS = 100;
 const HOLDERS_PER_MS = 5;
-/** A list comes at least so often: it tells that the replica is there, in touch with its leader, and brings data that was changed. */
+/** The maximum interval between two lists. A list also serves as a heartbeat and carries changes to lock node data. */
 const EVERY_MS = 5_000;
 const LOOK_AGAIN_MS = 500;
 const NO_BYTES = new Uint8Array(0);
 
-/** One stream of FollowHolders. A list is sent when the reader has taken the one before: one that does not read costs no memory. */
+/**
+ * One FollowHolders stream. A list is sent only after the client has consumed the previous one, so a slow client does not accumulate
+ * memory.
+ */
 export class FollowCall implements QueueListener {
   private queue: PathQueue | null = null;
   private timer: TimerHandle | null = null;

@@ -14,7 +14,7 @@ import { asAuthenticated, type Failure, type Result, type Who } from './ports';
 type CallOutcome = Pick<UnaryAnswer<'exists'>, 'code' | 'message' | 'retryAfterMs'>;
 
 const ID_LENGTH = { least: 16, most: 128 };
-/** Less than the deadlines that callers give their calls. */
+/** The default for `wait_ms`. Shorter than typical call deadlines. */
 const WAIT_MS = 1_000;
 const RELEASED = 'released';
 const GONE = 'the place is gone: its session has expired, or somebody has deleted its znode';
@@ -22,11 +22,11 @@ const SPENT = 'this id is used up, and has no place: take another one';
 const NO_BYTES = new Uint8Array(0);
 
 /**
- * One call of Hold. Its steps run strictly in order: find or create the lock node, verify it and the caller's permission, store changed data,
- * renew the session, and wait for the lock. A call that fails a step therefore renews nothing.
+ * One Hold call. Its steps run strictly in order: find or create the lock node, verify it and the caller's permission, store changed data,
+ * renew the session, and wait for the lock. A call that fails before the renewal therefore renews nothing.
  *
- * What it says of time is safe because the caller counts from when it sent the request, which was before this call began: `validMs` is two thirds of the timeout from the
- * leader's confirmation on, less the time from the call's begin to that confirmation where the confirmation came first, and more where it came later.
+ * `validMs` runs from the call's arrival until two thirds of the timeout after the leader's confirmation. The caller counts from the
+ * earlier moment at which it sent the request, so network delay can only shorten its validity.
  */
 export class HoldCall implements QueueListener {
   private readonly keys: PlaceKeys;
@@ -64,7 +64,7 @@ export class HoldCall implements QueueListener {
     }
   }
 
-  /** The caller has left. What was begun for it ends by itself. */
+  /** Stops the call after the caller has disconnected. Operations already started run to completion. */
   cancel(): void {
     this.end();
   }
@@ -115,7 +115,7 @@ export class HoldCall implements QueueListener {
     this.queueUp(place);
   }
 
-  /** The id was used: by this caller at another replica, a moment ago or long ago. */
+  /** Looks for the lock node of an ID that has already been used, possibly through another replica. */
   private findTaken({ takenZxid }: Taken, reason: string): void {
     this.look(takenZxid, ({ order }) => {
       const name = order.find(this.keys.prefix);
@@ -157,7 +157,7 @@ export class HoldCall implements QueueListener {
       });
       return;
     }
-    // Checking a password can be slow, and must not count against the leader's deadline.
+    // Authenticate first: password verification can be slow and must not count against the confirmation timeout.
     const { caller, credentials } = this.who;
     parts.ports.engine.authenticate(
       caller,
@@ -246,7 +246,7 @@ export class HoldCall implements QueueListener {
 
   onOrder(order: PlaceOrder): void {
     const { place } = this;
-    // One that was read before the place was made says nothing of it.
+    // Ignore a list that was read before the lock node was created.
     if (this.isOver || place === null || order.zxid < place.token) return;
     const ahead = order.aheadOf(this.keys.prefix);
     if (ahead === null) {
@@ -263,7 +263,7 @@ export class HoldCall implements QueueListener {
     this.fail(failure);
   }
 
-  /** Answers where there is something to tell, and the leader has said that the place is there. */
+  /** Responds once the leader has confirmed the session and either the lock is granted or the wait time has elapsed. */
   private answer(): void {
     const { confirmation, place, order, request } = this;
     if (this.isOver || confirmation === null || place === null) return;
@@ -273,7 +273,7 @@ export class HoldCall implements QueueListener {
     if (this.holds) {
       const known = this.parts.knownPlaces.get(this.keys.prefix);
       if (known !== undefined) known.holds = true;
-      // Enough must be left for the next call.
+      // Confirm again if too little validity would remain for the caller's next renewal.
       if (nowMs - atMs > timeoutMs / 3) this.confirm();
       else {
         const validMs = Math.floor((timeoutMs * 2) / 3 + atMs - this.arrivedMs);
@@ -282,7 +282,7 @@ export class HoldCall implements QueueListener {
       return;
     }
     if (order === null) return;
-    // Not each time that one of those before it goes: of a thousand who wait, each would then be answered a thousand times.
+    // Respond to a waiter only after its wait time. Responding at every queue change would cost one response per waiter per release.
     if (this.hasWaited) {
       const ahead = order.aheadOf(this.keys.prefix) ?? 0;
       const queue = this.queue;
@@ -300,7 +300,7 @@ export class HoldCall implements QueueListener {
     });
   }
 
-  /** A callback for a part of the work: failures end the call, and nothing runs once it is over. */
+  /** Wraps the callback of a step: a failure ends the call, and nothing runs after the call has ended. */
   private wanted<T>(then: (value: T) => void): (result: Result<T>) => void {
     return (result) => {
       if (this.isOver) return;

@@ -19,7 +19,7 @@ describe('a lock', () => {
     const waits = world.hold(3, { id: idOf('b'), token: tokenOf(second) });
     world.cluster.clock.run(100);
     expect(waits.answer).toBeNull();
-    // Renewed at other replicas, it is the same place.
+    // Renewing on other replicas finds the same lock node.
     for (const replica of [1, 2, 3])
       expect(world.held(replica, { id: idOf('a'), token: tokenOf(first) })).toMatchObject({ state: 'held', token: tokenOf(first) });
     expect(world.held(2, { id: idOf('a'), token: tokenOf(first), release: true })).toEqual({ state: 'lost', reason: 'released' });
@@ -35,15 +35,15 @@ describe('a lock', () => {
   test("nobody holds for longer than two thirds of the timeout from the leader's confirmation, and who is silent loses it", () => {
     const world = new World();
     const first = world.held(1, { timeoutMs: 3_000 });
-    // The session was asked for a moment after the call came.
+    // The session was requested just after the call arrived.
     expect(first.state === 'held' && Math.round(first.validMs / 10)).toBe(200);
     const sentMs = world.cluster.clock.nowMs;
     const again = world.held(2, { token: tokenOf(first) });
     if (again.state !== 'held') throw new Error(again.state);
-    // What the leader confirmed behind the call's arrival comes on top.
+    // A confirmation after the call's arrival extends the validity.
     expect(sentMs + again.validMs).toBeLessThanOrEqual(world.cluster.clock.nowMs + 2_000);
     expect(again.validMs).toBeGreaterThanOrEqual(1_999);
-    // Where it was confirmed a moment ago, that moment is missing.
+    // The age of an earlier confirmation is subtracted.
     world.cluster.clock.run(200);
     expect(world.held(2, { token: tokenOf(first) })).toMatchObject({ validMs: expect.closeTo(1_800, -2) as number });
     const waits = world.hold(3, { id: idOf('b'), waitMs: 60_000, timeoutMs: 20_000 });
@@ -51,7 +51,7 @@ describe('a lock', () => {
     expect(waits.answer).toBeNull();
     expect(world.answerOf(waits)).toMatchObject({ value: { state: 'held' } });
     expect(world.held(1, { token: tokenOf(first) })).toMatchObject({ state: 'lost', reason: expect.stringContaining('expired') as string });
-    // Without the token it is a first call, whose place is gone.
+    // Without the token this looks like a first call, but the ID has already been used.
     expect(world.held(2, {})).toMatchObject({ state: 'lost' });
   });
 
@@ -269,7 +269,7 @@ describe('what is refused', () => {
       message: expect.stringContaining('another kind') as string,
     });
     expect(world.refused({ token: 2 ** 40 })).toMatchObject({ code: ErrorCode.BADARGUMENTS });
-    // Nobody else is harmed by it.
+    // Other callers are unaffected.
     expect(world.held(1, {})).toMatchObject({ state: 'held' });
   });
 

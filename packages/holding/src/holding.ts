@@ -10,8 +10,8 @@ import type { HoldingPorts, Result, Who } from './ports';
 import { TreeCalls } from './tree-calls';
 
 /**
- * Locks, leadership and lists of instances above one replica. It keeps nothing that another replica would need: all there is to a place is its znode and its session, and
- * the caller's id leads to both.
+ * Implements RecipeService (locks, leader election and service discovery) on one replica. It holds no state that another replica would
+ * need: a caller's state is its lock node and session, and both can be derived from the caller's ID.
  */
 export class Holding {
   private readonly parts: HoldingParts;
@@ -22,12 +22,12 @@ export class Holding {
     this.parts = { ports, calls, queues, newPlaces: new NewPlaces(ports, calls), knownPlaces: new KnownPlaces() };
   }
 
-  /** Paths that somebody asks about at the moment. */
+  /** The number of path queues currently in memory. */
   get pathsInUse(): number {
     return this.parts.queues.size;
   }
 
-  /** Answers once, unless the caller leaves before (`cancel`). */
+  /** Calls `reply` once, unless the call is cancelled first. */
   hold(request: HoldRequest, who: Who, reply: (result: Result<HoldResponse>) => void): { cancel(): void } {
     const call = new HoldCall(this.parts, request, who, reply);
     call.start();

@@ -1,4 +1,4 @@
-/** What never changes about a place. */
+/** The immutable properties of a lock node. `token` is its fencing token. */
 export interface Place {
   readonly znode: string;
   readonly token: number;
@@ -7,7 +7,7 @@ export interface Place {
 
 interface KnownPlace {
   readonly place: Place;
-  /** It holds, and does until it is gone: nobody comes to stand before it. */
+  /** True once the lock is granted. It stays granted until the node is deleted, because no node can be inserted ahead of it. */
   holds: boolean;
 }
 
@@ -15,9 +15,9 @@ const KNOWN_MAX = 20_000;
 /** Longer paths are not cached, which bounds the cache in bytes. */
 const ZNODE_LENGTH_MAX = 512;
 
-/** Places that were renewed here of late, by the beginning of their names: to renew one again, nothing has to be listed. */
+/** An LRU cache of lock nodes by name prefix, which lets a renewal skip listing the path. */
 export class KnownPlaces {
-  /** The first was used longest ago. */
+  /** Ordered from least to most recently used. */
   private readonly places = new Map<string, KnownPlace>();
 
   get(prefix: string): KnownPlace | undefined {

@@ -11,7 +11,9 @@ const TOO_DEEP: Failure = {
   message: `the path has more than ${CREATED_PARENTS_MAX} missing parents: create them first`,
 };
 
-/** Creates a lock path and its missing parents as containers. Writes at most two log entries for each, and stops when the caller leaves. */
+/**
+ * Creates a lock path and its missing parents as containers. Writes at most two log entries for each, and stops if the caller disconnects.
+ */
 export function createLockPath(
   calls: TreeCalls,
   path: string,
@@ -40,7 +42,7 @@ export function createLockPath(
     );
   };
   const start = (): void => create(path, CREATED_PARENTS_MAX, done);
-  // The ancestor that must exist. Checking it first refuses a path that is too deep without logging anything.
+  // This ancestor must already exist. Checking it first rejects a path that is too deep without writing to the log.
   const anchor = path
     .split('/')
     .slice(0, -CREATED_PARENTS_MAX - 1)

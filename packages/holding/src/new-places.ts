@@ -8,7 +8,7 @@ import { createLockPath } from './lock-path';
 import type { HoldingPorts, Result, Who } from './ports';
 import type { TreeCalls } from './tree-calls';
 
-/** The id has had its place before; if that is still there, it is in every state from this zxid on. */
+/** Reports that the ID has already been used. If its lock node still exists, it is visible from `takenZxid` on. */
 export interface Taken {
   readonly takenZxid: number;
 }
@@ -18,29 +18,30 @@ export interface NewPlace {
   readonly confirmation: Confirmation;
 }
 
-/** What is asked for when a place is made. */
+/** A request to create a lock node. */
 export interface PlaceWish {
   readonly request: HoldRequest;
   readonly keys: PlaceKeys;
   readonly who: Who;
-  /** The path does. */
+  /** Whether the lock path exists. */
   readonly exists: boolean;
   readonly isWanted: () => boolean;
   readonly done: (result: Result<NewPlace | Taken>) => void;
 }
 
-/** Nobody knows whether it happened: what was under way is left as it is, and ends with its session where nobody takes it up. */
+/** Errors after which the outcome is unknown. Nothing is cleaned up: the session expires unless a retry adopts it. */
 const UNDECIDED: readonly number[] = [ErrorCode.OUTCOMEUNKNOWN, ErrorCode.CONNECTIONLOSS, ErrorCode.OPERATIONTIMEOUT];
-/** Errors of a create that use up the id, and after which a new id may succeed. */
+/** Create errors that consume the ID, and after which a new ID may succeed. */
 const SPENT_BY: readonly number[] = [ErrorCode.SESSIONEXPIRED, ErrorCode.NONODE];
 const NO_BYTES = new Uint8Array(0);
 
 /**
- * Makes places: a session, and its ephemeral znode. The request id of the create decides between replicas that do this for one caller at the same time: the tree makes one
- * znode, and refuses the id in any other session. Who was refused ends its own session, and finds the other's znode.
+ * Creates lock nodes, each with its own session. If several replicas serve the same caller concurrently, the create's request ID decides
+ * the race: the tree creates one znode and rejects the ID in any other session. The losing replica closes its session and uses the winner's
+ * znode.
  */
 export class NewPlaces {
-  /** By the beginnings of their names: a caller that calls again while its first call is under way waits for the same. */
+  /** Creations in progress, by name prefix. A retry that arrives during a creation waits for the same result. */
   private readonly underWay = new Map<string, PlaceWish[]>();
 
   constructor(
@@ -70,10 +71,10 @@ export class NewPlaces {
     }
   }
 
-  /** Uses up the id, so that a first call that comes late makes no place. Null: it had none before. */
+  /** Consumes the ID, so that a delayed first call cannot create a lock node. The result is null if the ID was unused. */
   spend({ path }: HoldRequest, { requestId }: PlaceKeys, who: Who, done: (result: Result<Taken | null>) => void): void {
     this.calls.do(
-      // Whether the path exists does not matter: what counts is that the id is written down.
+      // The result of the check is irrelevant. The write only records the request ID.
       { type: 'multi', parts: [{ type: 'check', path, version: null }] },
       who,
       ({ code, message, retryAfterMs, zxid }) => {
@@ -87,7 +88,7 @@ export class NewPlaces {
   private open(wish: PlaceWish, wishes: readonly PlaceWish[], done: PlaceWish['done']): void {
     const { engine, clock } = this.ports;
     const { request, keys, who } = wish;
-    // The session lives for a timeout from when it is made, which is later.
+    // A safe lower bound for the confirmation time, because the session is created after this point.
     const atMs = clock.nowMs();
     const opened = (result: Parameters<Parameters<typeof engine.openSession>[1]>[0]): void => {
       if (!result.ok) {
@@ -116,9 +117,9 @@ export class NewPlaces {
           done({ ok: true, value: { place, confirmation } });
           return;
         }
-        // Not where it may have made the znode: the caller may hold by it already, at another replica.
+        // Keep the session if the znode may have been created: the caller may already hold the lock through another replica.
         if (!UNDECIDED.includes(code)) this.close(session);
-        // An id is used up by whatever comes of it: also where the path was not used any more, and is deleted since it was looked at.
+        // A failed create also consumes the ID, for example if the empty lock path was reaped after it was read.
         if (SPENT_BY.includes(code) || message === REQUEST_ID_REUSED) done({ ok: true, value: { takenZxid: zxid } });
         else done({ ok: false, code, message, retryAfterMs });
       },
@@ -126,7 +127,7 @@ export class NewPlaces {
     );
   }
 
-  /** Where this comes to nothing, the session expires. */
+  /** If the close fails, the session expires. */
   private close(session: SessionKey): void {
     this.ports.engine.closeSession(session, () => undefined);
   }

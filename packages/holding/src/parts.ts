@@ -4,7 +4,7 @@ import type { PathQueues } from './path-queues';
 import type { HoldingPorts } from './ports';
 import type { TreeCalls } from './tree-calls';
 
-/** What all calls of a replica share. */
+/** Dependencies shared by all calls on a replica. */
 export interface HoldingParts {
   readonly ports: HoldingPorts;
   readonly calls: TreeCalls;

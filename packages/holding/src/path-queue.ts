@@ -4,10 +4,10 @@ import { PlaceOrder } from './place-order';
 import type { Failure, HoldingPorts, Result, Who } from './ports';
 import type { TreeCalls } from './tree-calls';
 
-/** Who wants to know of each change below a path. */
+/** A subscriber to changes in the lock queue of a path. */
 export interface QueueListener {
   onOrder(order: PlaceOrder): void;
-  /** No more changes come: this replica has lost its leader, or goes down. */
+  /** Ends the subscription, for example because the replica has lost its leader or is shutting down. */
   onFailure(failure: Failure): void;
 }
 
@@ -15,16 +15,16 @@ export interface QueueListener {
 export interface DetailedList {
   readonly children: readonly Child[];
   readonly zxid: number;
-  /** Messages that were made of it, by the number of holders in them: the same for all who follow. */
+  /** Encoded responses by `limit`, shared by all FollowHolders streams. */
   readonly messages: Map<number, Uint8Array>;
 }
 
 type Look = (result: Result<PlaceOrder>) => void;
 
-/** A list and its decoding cost some microseconds a child: the next one waits so long that they take a small part of the time. */
+/** Rate limit for listings. Each child costs a few microseconds, so a pause proportional to the queue length bounds the CPU share. */
 const CHILDREN_PER_PAUSE_MS = 200;
 const PAGE_CHILDREN = 10_000;
-/** Those who wait call again at once: the watch stays for the next of them. */
+/** Waiters call again immediately, so the watch is kept this long after the last one unsubscribes. */
 const WATCH_KEPT_MS = 2_000;
 const LOOK_AGAIN_MS = 5_000;
 const DETAILS_KEPT_MS = 1_000;
@@ -32,38 +32,38 @@ const TYPES = [WatchEventTypeNumber.created, WatchEventTypeNumber.deleted, Watch
 const NO_BYTES = new Uint8Array(0);
 
 /**
- * Who queues below one path, for all who ask at this replica: one watch while anybody waits, and one list after a change, however many wait. Where nobody waits there is no
- * watch, so that locks that nobody fights for cost nothing.
+ * The lock queue of one path, shared by all callers on this replica. It uses one watch and one listing per change, regardless of the number
+ * of waiters. An uncontended lock needs no watch.
  */
 export class PathQueue {
   private order: PlaceOrder | null = null;
-  /** Nothing is known to have happened since `order`. */
+  /** True if no change has been observed since `order` was read. */
   private isCurrent = false;
   private listedMs = 0;
-  /** Under which `order` was read. */
+  /** The version of the access policy under which `order` was read. */
   private policyZxid = 0;
   private looks: Look[] = [];
   private isListing = false;
   private readonly listeners = new Set<QueueListener>();
   private watch: { cancel(): void } | null = null;
-  /** The watch has begun: from then on every change is told. */
+  /** True once the watch is established and reports every change. */
   private isWatching = false;
   private ending: TimerHandle | null = null;
   private first: { readonly name: string; readonly data: Uint8Array } | null = null;
   private detailed: { readonly list: DetailedList; readonly order: PlaceOrder | null; readonly atMs: number } | null = null;
 
-  /** `idle`: nobody asks and nothing is held; it can be forgotten. */
+  /** `idle` is called when the queue is no longer in use and can be discarded. */
   constructor(
     private readonly path: string,
     private readonly who: Who,
-    /** It is read for several callers, with less than they prove. */
+    /** True if the queue is read on behalf of several callers, using a subset of their identities. */
     private readonly isShared: boolean,
     private readonly ports: HoldingPorts,
     private readonly calls: TreeCalls,
     private readonly idle: () => void,
   ) {}
 
-  /** The order as of now, at least as new as a zxid that this replica has reached. */
+  /** Returns the current queue, at least as new as `zxid`, which this replica must already have applied. */
   look(zxid: number, done: Look): void {
     if (this.isValid && this.isWatching && this.order !== null && this.order.zxid >= zxid) {
       done({ ok: true, value: this.order });
@@ -73,7 +73,7 @@ export class PathQueue {
     this.list();
   }
 
-  /** Tells every order that differs from the one that `look` told in this turn. */
+  /** Notifies the listener of later changes. Must be called in the same event loop iteration as the preceding read. */
   subscribe(listener: QueueListener): void {
     this.listeners.add(listener);
     if (this.ending !== null) this.ports.clock.clearTimer(this.ending);
@@ -90,7 +90,7 @@ export class PathQueue {
     });
   }
 
-  /** The data of the first in the order; empty where there is none, or it may not be read. */
+  /** Returns the data of the first lock node; empty if there is none or it is unreadable. */
   holderData(order: PlaceOrder, done: (data: Uint8Array) => void): void {
     const name = order.nodes[0]?.name;
     if (name === undefined || (this.first?.name === name && this.policyZxid === this.ports.engine.policyZxid)) {
@@ -136,8 +136,8 @@ export class PathQueue {
     let hasEnded = false;
     const watch = this.ports.engine.openWatch(call, {
       send: (response) => {
-        // The first response has no events: from then on changes are told. Of the others without events one now and then is a reason to look, since who has lost the
-        // right to read is told of no change.
+        // The first response has no events and marks the start of the watch. Later empty responses trigger an occasional listing, because a
+        // reader that has lost READ receives no events.
         const hasEvents = decodeWatchResponse(response)?.events.length !== 0;
         const isOld = this.ports.clock.nowMs() - this.listedMs >= LOOK_AGAIN_MS;
         if (hasEnded || (this.isWatching && !hasEvents && !isOld)) return;
@@ -176,7 +176,7 @@ export class PathQueue {
     this.rest();
   }
 
-  /** Lists at the end of this turn, for all who ask until then, or behind the list under way. */
+  /** Schedules one listing for all pending readers, at the end of this event loop iteration or after the listing in progress. */
   private list(leastPauseMs = 0): void {
     if (this.isListing) return;
     this.isListing = true;
@@ -217,11 +217,13 @@ export class PathQueue {
   private onNotListed(failure: Failure, looks: readonly Look[]): void {
     this.isCurrent = false;
     for (const done of looks) done(failure);
-    // Those who wait would all come again at once.
+    // Do not fail waiters on throttling: they would all retry at once.
     if (failure.code !== ErrorCode.THROTTLEDOP && this.listeners.size > 0) this.fail(failure);
   }
 
-  /** All children, newest first; from one state where they fit a page. One that is there all the time is in it in any case. */
+  /**
+   * Lists all children, newest first. A single page is a consistent snapshot; across pages, every child that exists throughout is included.
+   */
   private pages<T>(
     withDetails: boolean,
     take: (result: GetChildrenResult) => readonly T[],

@@ -5,7 +5,7 @@ import type { PlaceOrder } from './place-order';
 import { asAuthenticated, type HoldingPorts, type Result, type Who } from './ports';
 import type { TreeCalls } from './tree-calls';
 
-/** A queue, and its order at the time. */
+/** A queue and a snapshot of its contents. */
 export interface SeenQueue {
   readonly queue: PathQueue;
   readonly order: PlaceOrder;
@@ -14,15 +14,15 @@ export interface SeenQueue {
 interface Reader {
   readonly key: string;
   readonly who: Who;
-  /** It proves all that each of its callers does. */
+  /** True if the reader has all identities of each of its callers. */
   readonly isOwn?: boolean;
 }
 
 const NOBODY: Reader = { key: '', who: { credentials: [] } };
 
 /**
- * The queues that somebody asks about. What everybody may read is read once for all; what is not, once for all who prove the same; and for one address alone only where
- * nothing else gives the right.
+ * The path queues in use, shared as widely as permissions allow. A world-readable path has one queue. Otherwise callers with the same
+ * credentials share a queue, and a per-address queue is used only if access depends on the IP address.
  */
 export class PathQueues {
   private readonly queues = new Map<string, PathQueue>();
@@ -32,13 +32,13 @@ export class PathQueues {
     private readonly calls: TreeCalls,
   ) {}
 
-  /** For tests: how many are held. */
+  /** The number of queues in memory, for tests. */
   get size(): number {
     return this.queues.size;
   }
 
   look(path: string, zxid: number, who: Who, done: (result: Result<SeenQueue>) => void): void {
-    // A rule may deny one caller what everybody else may read.
+    // An access policy can deny one caller a path that all others may read, so anonymous sharing is unsafe.
     if (this.ports.engine.policyZxid !== 0 || who.caller?.authorization !== undefined) {
       // The queue outlives this call, so it keeps the verified identities: the password may change meanwhile.
       this.ports.engine.authenticate(who.caller, who.credentials, (result) => {
@@ -48,7 +48,7 @@ export class PathQueues {
       return;
     }
     this.lookAs(NOBODY, path, zxid, (result) => {
-      // To tell who else shares the caller's rights takes digests, which nearly nobody needs.
+      // Compute credential digests only after an anonymous read is denied, which is rare.
       if (isDenied(result)) this.lookAsAny(readersOf(who), path, zxid, result, done);
       else done(result);
     });
@@ -94,7 +94,7 @@ function isDenied(result: Result<SeenQueue>): boolean {
   return !result.ok && result.code === ErrorCode.NOAUTH;
 }
 
-/** As which the caller may read, from what others prove too to what it alone does. */
+/** Returns the identities under which the caller can try to read, from the most widely shared to the most specific. */
 function readersOf({ caller, credentials }: Who): Reader[] {
   const identities = caller?.identities ?? [];
   const proven = identities.filter((identity) => !identity.startsWith('ip:'));
@@ -116,7 +116,7 @@ function secretsOf(credentials: Who['credentials']): string[] {
   return credentials.map(({ scheme, credential }) => `${scheme}:${sha256(credential).join()}`);
 }
 
-/** A digest: passwords do not stay here. */
+/** Hashes the key so that passwords are not retained. */
 function keyOf(identities: readonly string[], secrets: readonly string[]): string {
   return sha256(encodeUtf8([...identities, '', ...secrets].join('\0'))).join();
 }

@@ -2,22 +2,22 @@ import { sha256 } from '@noble/hashes/sha2';
 import { encodeUtf8 } from '@grove/wire';
 
 /**
- * What follows from the id of an attempt, at every replica alike, so that each can go on where another one stopped. The id itself is nowhere in the tree: who sees the
- * name of a place can neither renew it nor give it up.
+ * Keys derived deterministically from the path and the caller's ID, so that any replica can continue an attempt. The ID itself is never
+ * stored, so reading a lock node's name does not allow renewing or releasing it.
  */
 export interface PlaceKeys {
-  /** Begins the name of the place: `_c_`, a UUID and a hyphen, as Curator marks znodes that it must find again. */
+  /** The lock node's name prefix: `_c_`, a UUID and a hyphen, as in Curator's protected znodes. */
   readonly prefix: string;
-  /** Of the session that owns it: 16 bytes. */
+  /** The 16-byte secret of the session that owns the lock node. */
   readonly secret: Uint8Array;
-  /** By which the place is made once: 16 bytes. */
+  /** The 16-byte request ID that makes the create idempotent. */
   readonly requestId: Uint8Array;
 }
 
-/** `_c_`, 36 characters of a UUID, a hyphen. */
+/** The length of `_c_`, a 36-character UUID and a hyphen. */
 export const PREFIX_LENGTH = 40;
 const PART_BYTES = 16;
-/** Hexadecimal digits before each hyphen of a UUID. */
+/** The end offsets of a UUID's groups of hexadecimal digits. */
 const UUID_CUTS = [8, 12, 16, 20, 32] as const;
 
 export function placeKeys(path: string, id: string): PlaceKeys {

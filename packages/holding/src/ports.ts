@@ -1,13 +1,13 @@
 import type { Caller, Clock, EngineApi } from '@grove/engine';
 import type { Credential } from '@grove/wire';
 
-/** What is needed of a replica. */
+/** The part of the engine's API that the service uses. */
 export type HoldingEngine = Pick<
   EngineApi,
   'call' | 'authenticate' | 'openSession' | 'keepAlive' | 'closeSession' | 'openWatch' | 'policyZxid'
 >;
 
-/** By whom a call is judged: as its connection and its credentials prove it. */
+/** The connection identities and credentials used to authorize a call. */
 export interface Who {
   readonly caller?: Caller;
   readonly credentials: readonly Credential[];
@@ -15,7 +15,7 @@ export interface Who {
 
 export interface Failure {
   readonly ok: false;
-  /** One of ErrorCode. */
+  /** An ErrorCode. */
   readonly code: number;
   readonly message: string;
   readonly retryAfterMs?: number;

@@ -14,7 +14,7 @@ const withHeader = (scheme: string, credential: string): Who => ({
 });
 const ANN = withHeader('password', 'ann:one');
 
-/** A closed cluster in which the role `workers` may use /lock. A token is the virtual time at which it expires. */
+/** A cluster whose access policy lets only the role `workers` use /lock. A bearer token encodes the virtual time at which it expires. */
 function closedWorld() {
   const world = new World(
     { superuserX509: 'CN=root' },

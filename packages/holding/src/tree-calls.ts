@@ -10,7 +10,7 @@ export interface CallDetails {
 
 const NO_BYTES = new Uint8Array(0);
 
-/** Operations of a caller, with their answers as types. */
+/** Executes tree operations on behalf of a caller and decodes the responses. */
 export class TreeCalls {
   constructor(private readonly ports: HoldingPorts) {}
 
@@ -33,13 +33,13 @@ export class TreeCalls {
     const isLate = isWrite(operation.type);
     engine.call(call, (bytes) => {
       const answer = decodeUnaryAnswer(operation.type, bytes) ?? unreadable;
-      // Writes are answered while their block is being applied: what follows from them would read in the middle of it.
+      // A write completes while its block is still being applied. Defer the callback so that it cannot read a partly applied block.
       if (isLate) clock.defer(() => done(answer));
       else done(answer);
     });
   }
 
-  /** Waits until this replica has reached a zxid that the caller has seen; `path`: any that the caller asks about. */
+  /** Waits until this replica has applied `zxid`, using a read of `path` whose result is ignored. */
   reach(zxid: number, path: string, who: Who, done: (result: Result<null>) => void): void {
     if (zxid === 0) {
       done(reached);

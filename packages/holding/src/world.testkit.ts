@@ -7,10 +7,10 @@ import { Holding, type Result, type Who } from './index';
 export const ANYBODY: Who = { credentials: [] };
 const NO_BYTES = new Uint8Array(0);
 
-/** Three replicas, each with the service above it. */
+/** A three-replica test cluster with a RecipeService on each replica. */
 export class World {
   readonly cluster: TestCluster;
-  /** Lists that were read, by all. */
+  /** The number of child listings on all replicas. */
   lists = 0;
   private readonly holdings = new Map<number, Holding>();
 
@@ -50,7 +50,7 @@ export class World {
     return call;
   }
 
-  /** Makes a call and waits for its answer. */
+  /** Calls Hold and waits for a successful response. */
   held(replica: number, request: Partial<HoldRequest>, who = ANYBODY): HoldResponse {
     const answer = this.answerOf(this.hold(replica, request, who));
     if (!answer.ok) throw new Error(`${answer.code}: ${answer.message}`);
@@ -112,7 +112,7 @@ export class World {
       clock: ports,
       engine: {
         call: (call, done) => {
-          // Field 34 of the oneof: two bytes of tag.
+          // The two-byte tag of field 34, getChildren.
           if (call.operation[0] === 0x92 && call.operation[1] === 0x02) this.lists += 1;
           engine.call(call, done);
         },

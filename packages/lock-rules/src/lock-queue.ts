@@ -1,9 +1,10 @@
 import { parseLockNode, type LockKind, type LockNode } from './lock-node';
 
 /**
- * The lock nodes below one path in arrival order, and which of them hold.
+ * The lock nodes under one path, in arrival order, and which of them hold the lock.
  *
- * A node's position depends only on earlier nodes. Those can be deleted but never added, so a holder holds until its own node is deleted.
+ * Whether a node holds the lock depends only on earlier nodes. Those can be deleted but never added, so a holder keeps the lock until its
+ * own node is deleted.
  */
 export class LockQueue {
   readonly nodes: readonly LockNode[];
@@ -27,14 +28,17 @@ export class LockQueue {
     return this.nodes.findIndex((node) => node.name === name);
   }
 
-  /** Returns how many nodes must be deleted before the node at `index` holds; 0 if it holds. */
+  /** Returns how many nodes must be deleted before the node at `index` gets the lock; 0 if it holds the lock. */
   ahead(index: number): number {
     const count = this.aheadCounts[index];
     if (count === undefined) throw new RangeError(`no lock node at index ${index}`);
     return count;
   }
 
-  /** Returns the nearest node that must be deleted before the node at `index` holds. Null if it holds, or if any of several permits will do. */
+  /**
+   * Returns the nearest node that blocks the node at `index`. Returns null if that node holds the lock, or is waiting for any of several
+   * semaphore permits.
+   */
   blocker(index: number): LockNode | null {
     const node = this.nodes[index];
     if (node === undefined) throw new RangeError(`no lock node at index ${index}`);
@@ -48,7 +52,7 @@ export class LockQueue {
   }
 }
 
-/** The kinds that never hold together with each kind. Semaphores also limit each other, by their permits. */
+/** The kinds that conflict with each kind. Semaphore nodes also limit each other, through their permits. */
 const CONFLICTS: Readonly<Record<LockKind, readonly LockKind[]>> = {
   exclusive: ['exclusive', 'read', 'write', 'semaphore'],
   write: ['exclusive', 'read', 'write', 'semaphore'],
