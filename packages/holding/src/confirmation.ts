@@ -38,7 +38,7 @@ export function confirmSession(
     if (isWanted()) done(result);
   };
   const limit = clock.setTimer(CONFIRMED_WITHIN_MS, () =>
-    settle({ ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'the leader did not confirm the place in time: ask another replica' }),
+    settle({ ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'the leader did not confirm the session in time; retry on another replica' }),
   );
   const ask = (): void => {
     if (isDone) return;

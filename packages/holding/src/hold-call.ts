@@ -17,8 +17,8 @@ const ID_LENGTH = { least: 16, most: 128 };
 /** The default for `wait_ms`. Shorter than typical call deadlines. */
 const WAIT_MS = 1_000;
 const RELEASED = 'released';
-const GONE = 'the place is gone: its session has expired, or somebody has deleted its znode';
-const SPENT = 'this id is used up, and has no place: take another one';
+const GONE = 'the lock node is gone: its session expired or it was deleted';
+const SPENT = 'this ID has already been used and has no lock node; retry with a new ID';
 const NO_BYTES = new Uint8Array(0);
 
 /**
@@ -100,7 +100,7 @@ export class HoldCall implements QueueListener {
     const kind = request.kind ?? 'exclusive';
     const other = order.nodes.find((node) => !canSharePath(kind, node));
     if (other !== undefined) {
-      const message = `${request.path} is in use for another kind (${other.kind}), and not for ${kind}`;
+      const message = `${request.path} is in use for another kind (${other.kind}) and cannot be used for ${kind}`;
       this.fail({ ok: false, code: ErrorCode.BADARGUMENTS, message });
       return;
     }
@@ -143,7 +143,7 @@ export class HoldCall implements QueueListener {
       this.fail({
         ok: false,
         code: ErrorCode.BADARGUMENTS,
-        message: `the place of this id has the token ${place.token}, not ${request.token}`,
+        message: `the lock node for this ID has fencing token ${place.token}, not ${request.token}`,
       });
       return;
     }
@@ -171,7 +171,7 @@ export class HoldCall implements QueueListener {
     const { request } = this;
     const { calls, ports } = this.parts;
     this.timer = ports.clock.setTimer(CONFIRMED_WITHIN_MS, () =>
-      this.fail({ ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'this replica cannot reach the leader: call another replica' }),
+      this.fail({ ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'this replica cannot reach the leader; retry on another replica' }),
     );
     const readNode = (): void => {
       this.clearTimer();
@@ -339,10 +339,10 @@ export class HoldCall implements QueueListener {
 
 function problemOf({ id, kind, permits, timeoutMs, waitMs }: HoldRequest): string | null {
   if (id.length < ID_LENGTH.least || id.length > ID_LENGTH.most) {
-    return `an id has ${ID_LENGTH.least} to ${ID_LENGTH.most} characters, chosen at random for each attempt; this one has ${id.length}`;
+    return `id must be ${ID_LENGTH.least} to ${ID_LENGTH.most} characters long, not ${id.length}; generate a random ID for each attempt`;
   }
-  if (kind === null) return 'this server does not know this kind';
-  if (kind === 'semaphore' && permits < 1) return `a semaphore has one permit at least, not ${permits}`;
-  if (timeoutMs < 0 || waitMs < 0) return 'a time is negative';
+  if (kind === null) return 'this server does not support the requested kind';
+  if (kind === 'semaphore' && permits < 1) return `permits must be at least 1 for a semaphore, not ${permits}`;
+  if (timeoutMs < 0 || waitMs < 0) return 'timeout_ms and wait_ms must not be negative';
   return null;
 }

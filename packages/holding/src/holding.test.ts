@@ -7,7 +7,7 @@ const bytes = (text: string): Uint8Array => Uint8Array.from(text, (char) => char
 const text = (data: Uint8Array): string => String.fromCharCode(...data);
 
 describe('a lock', () => {
-  test('is held by the first, and then by the next, whichever replicas they call', () => {
+  test('is granted in request order, regardless of the replica called', () => {
     const world = new World();
     const first = world.held(1, { id: idOf('a'), data: bytes('one') });
     expect(first).toMatchObject({
@@ -32,7 +32,7 @@ describe('a lock', () => {
     world.cluster.assertHealthy();
   });
 
-  test("nobody holds for longer than two thirds of the timeout from the leader's confirmation, and who is silent loses it", () => {
+  test("is valid for at most two thirds of the timeout after the leader's confirmation, and expires without renewal", () => {
     const world = new World();
     const first = world.held(1, { timeoutMs: 3_000 });
     // The session was requested just after the call arrived.
@@ -55,7 +55,7 @@ describe('a lock', () => {
     expect(world.held(2, {})).toMatchObject({ state: 'lost' });
   });
 
-  test('two replicas that get the same first call make one place, and leave no session behind', () => {
+  test('creates one lock node and leaks no session if several replicas receive the same first call', () => {
     const world = new World();
     const calls = [1, 2, 3, 1].map((replica) => world.hold(replica, {}));
     const answers = calls.map((call) => world.answerOf(call));
@@ -67,7 +67,7 @@ describe('a lock', () => {
     expect(world.sessions()).toBe(1);
   });
 
-  test('a first call that comes after the release makes no place', () => {
+  test('creates no lock node for a first call that arrives after the release', () => {
     const world = new World();
     expect(world.held(1, { release: true })).toMatchObject({ state: 'lost' });
     expect(world.held(2, {})).toMatchObject({ state: 'lost' });
@@ -76,7 +76,7 @@ describe('a lock', () => {
     expect(world.sessions()).toBe(0);
   });
 
-  test('a caller that leaves while its place is made leaves nothing behind', () => {
+  test('leaks nothing if the caller disconnects while its lock node is being created', () => {
     const world = new World();
     world.held(1, { id: idOf('b'), path: '/other' });
     const call = world.hold(1, {});
@@ -99,7 +99,7 @@ describe('a lock', () => {
     expect(world.held(1, {})).toMatchObject({ state: 'held' });
   });
 
-  test('missing parents are containers, which go when they are not used any more', () => {
+  test('creates missing parents as containers, which are deleted when unused', () => {
     const world = new World();
     const path = '/a/b/c';
     const held = world.held(1, { path });
@@ -108,7 +108,7 @@ describe('a lock', () => {
     expect(world.children('/')).toEqual(['zookeeper']);
   });
 
-  test('a thousand who wait cost a few lists for each release, and the first of them alone is answered at once', () => {
+  test('with 1,000 waiters, a release causes a few listings and an immediate response only to the next holder', () => {
     const world = new World();
     const wait = (id: string) => ({ id, call: world.hold(1, { id, timeoutMs: 40_000, waitMs: 20_000 }) });
     let callers = Array.from({ length: 1_000 }, (_, at) => wait(idOf(`w${at}`)));
@@ -129,7 +129,7 @@ describe('a lock', () => {
 });
 
 describe('other kinds', () => {
-  test('readers hold together, and a writer alone', () => {
+  test('a read-write lock admits several readers or one writer', () => {
     const world = new World();
     const one = world.held(1, { id: idOf('r1'), kind: 'read' });
     const two = world.held(2, { id: idOf('r2'), kind: 'read' });
@@ -143,7 +143,7 @@ describe('other kinds', () => {
     expect(world.held(1, { id: idOf('r3'), kind: 'read' })).toMatchObject({ state: 'held' });
   });
 
-  test('a semaphore lets in as many as it has permits', () => {
+  test('a semaphore admits as many holders as it has permits', () => {
     const world = new World();
     const states = ['a', 'b', 'c', 'd'].map((name) => world.held(1, { id: idOf(name), kind: 'semaphore', permits: 2 }));
     expect(states).toMatchObject([{ state: 'held' }, { state: 'held' }, { state: 'queued', ahead: 1 }, { state: 'queued', ahead: 2 }]);
@@ -151,7 +151,7 @@ describe('other kinds', () => {
     expect(world.held(2, { id: idOf('c'), kind: 'semaphore', permits: 2 })).toMatchObject({ state: 'held' });
   });
 
-  test('instances hold beside each other, and may change what they say', () => {
+  test('instances hold concurrently and can update their data', () => {
     const world = new World();
     for (const name of ['a', 'b'])
       expect(world.held(1, { id: idOf(name), kind: 'instance', data: bytes(name) })).toMatchObject({ state: 'held' });
@@ -183,8 +183,8 @@ function follow(world: World, replica: number, limit = 0) {
   return { lists, reader, stream: world.holding(replica).follow({ path: '/lock', limit, minZxid: 0, credentials: [] }, ANYBODY, sink) };
 }
 
-describe('who follows the holders', () => {
-  test('is told the whole list at once, after changes at a bounded rate, and every few seconds', () => {
+describe('FollowHolders', () => {
+  test('sends the full list immediately, after changes at a limited rate, and periodically', () => {
     const world = new World();
     const { lists, stream } = follow(world, 2);
     world.cluster.clock.until(() => lists.length === 1);
@@ -204,7 +204,7 @@ describe('who follows the holders', () => {
     stream.cancel();
   });
 
-  test('hears the first ones alone where it asks for them', () => {
+  test('truncates the list to the requested limit', () => {
     const world = new World();
     for (const name of ['a', 'b', 'c']) world.held(1, { id: idOf(name), data: bytes(name), waitMs: 1 });
     const { lists, stream } = follow(world, 2, 2);
@@ -217,7 +217,7 @@ describe('who follows the holders', () => {
     stream.cancel();
   });
 
-  test('gets nothing more while it does not read, and the newest when it does', () => {
+  test('pauses for a slow client and then sends the latest list', () => {
     const world = new World();
     const { lists, reader, stream } = follow(world, 2);
     world.cluster.clock.until(() => lists.length === 1);
@@ -234,7 +234,7 @@ describe('who follows the holders', () => {
     expect(world.holding(2).pathsInUse).toBe(0);
   });
 
-  test('is sent elsewhere by a replica that has lost its leader, as is who waits there', () => {
+  test('fails, as do waiting Hold calls, when the replica loses its leader', () => {
     const world = new World();
     world.held(1, { timeoutMs: 40_000 });
     world.cluster.clock.until(() => world.cluster.leader !== undefined);
@@ -249,8 +249,8 @@ describe('who follows the holders', () => {
   });
 });
 
-describe('what is refused', () => {
-  test('wrong arguments, in words that say what is wrong', () => {
+describe('rejected calls', () => {
+  test('invalid arguments fail with a descriptive message', () => {
     const world = new World();
     expect(world.refused({ id: 'short' })).toMatchObject({
       code: ErrorCode.BADARGUMENTS,
@@ -273,7 +273,7 @@ describe('what is refused', () => {
     expect(world.held(1, {})).toMatchObject({ state: 'held' });
   });
 
-  test('who may not read the path, or make something below it; others share what they see', () => {
+  test('callers without READ or CREATE are rejected, and authorized callers share a queue', () => {
     const world = new World();
     world.do({ type: 'create', path: '/lock', data: NO_BYTES, kind: 'persistent', sequential: false });
     const made = world.do(

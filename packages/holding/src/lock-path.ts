@@ -4,7 +4,7 @@ import type { Failure, Who } from './ports';
 import type { TreeCalls } from './tree-calls';
 
 const NO_BYTES = new Uint8Array(0);
-const CALLER_LEFT: Failure = { ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'the caller has left' };
+const CALLER_LEFT: Failure = { ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'the caller has disconnected' };
 const TOO_DEEP: Failure = {
   ok: false,
   code: ErrorCode.BADARGUMENTS,

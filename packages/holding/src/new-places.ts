@@ -100,7 +100,7 @@ export class NewPlaces {
       if (wishes.some(({ isWanted }) => isWanted())) this.create(wish, session, { atMs, timeoutMs }, done);
       else {
         this.close(session);
-        done({ ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'the caller has left' });
+        done({ ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'the caller has disconnected' });
       }
     };
     engine.openSession(request.timeoutMs, (result) => clock.defer(() => opened(result)), who.caller, keys.secret, who.credentials);

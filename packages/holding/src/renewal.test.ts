@@ -44,7 +44,7 @@ test('P12 a waiter does not get the lock by changing its kind to instance', () =
   expect(world.held(1, { id: idOf('b'), token, kind: 'instance', waitMs: 10 }).state).toBe('queued');
 });
 
-test('a renewal that follows at once stores changed data', () => {
+test('an immediate renewal stores changed data', () => {
   const world = new World();
   const held = world.held(1, { data: encodeUtf8('one') });
   world.held(1, { token: tokenOf(held) });
@@ -52,7 +52,7 @@ test('a renewal that follows at once stores changed data', () => {
   expect(decodeUtf8(world.do({ type: 'getData', path: znodeOf(held), watch: false })?.result?.data ?? NO_BYTES)).toBe('two');
 });
 
-test('a lock node whose path would exceed the limit is refused, not reported as LOST', () => {
+test('a lock node whose path would exceed the limit is rejected, not reported as LOST', () => {
   const world = new World({ maxPathBytes: 1_024 });
   expect(world.refused({ path: `/${'k'.repeat(1_000)}` }).code).toBe(ErrorCode.BADARGUMENTS);
 });
@@ -60,7 +60,7 @@ test('a lock node whose path would exceed the limit is refused, not reported as 
 describe('missing parents', () => {
   const logged = (world: World): number => world.cluster.leader?.engine?.status().appliedIndex ?? NaN;
 
-  test('100 are created, and more are refused without a log entry', () => {
+  test('up to 100 are created, and more are rejected without a log entry', () => {
     const world = new World();
     const before = logged(world);
     for (const depth of [102, 3_000]) expect(world.refused({ path: '/a'.repeat(depth) }).code).toBe(ErrorCode.BADARGUMENTS);
@@ -68,7 +68,7 @@ describe('missing parents', () => {
     expect(world.held(1, { path: '/a'.repeat(101) }).state).toBe('held');
   });
 
-  test('are no longer created after the caller has left', () => {
+  test('are no longer created after the caller disconnects', () => {
     const world = new World();
     const before = logged(world);
     const call = world.hold(1, { path: '/a'.repeat(100) });

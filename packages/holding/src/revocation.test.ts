@@ -74,7 +74,7 @@ test.each<[string, Who, (closed: Closed) => void, number]>([
     ({ world }) => world.cluster.clock.run(3_000 - world.cluster.clock.nowMs),
     ErrorCode.AUTHFAILED,
   ],
-])('a holder is refused, renews nothing and loses the lock after %s', (_, who, revoke, code) => {
+])('a holder is rejected, renews nothing and loses the lock after %s', (_, who, revoke, code) => {
   const closed = closedWorld();
   const { world } = closed;
   const token = tokenOf(world.held(1, {}, who));

@@ -55,4 +55,4 @@ export class TreeCalls {
 
 const reached = { ok: true, value: null } as const;
 
-const unreadable = { zxid: 0, code: ErrorCode.OUTCOMEUNKNOWN, message: 'the answer could not be read', retryAfterMs: 0, result: null };
+const unreadable = { zxid: 0, code: ErrorCode.OUTCOMEUNKNOWN, message: 'the response could not be decoded', retryAfterMs: 0, result: null };

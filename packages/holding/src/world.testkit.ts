@@ -44,7 +44,7 @@ export class World {
     };
     const call = { answer: null as Result<HoldResponse> | null, cancel: () => held.cancel() };
     const held = this.holding(replica).hold(whole, who, (answer) => {
-      if (call.answer !== null) throw new Error('answered twice');
+      if (call.answer !== null) throw new Error('received two responses');
       call.answer = answer;
     });
     return call;
@@ -59,13 +59,13 @@ export class World {
 
   refused(request: Partial<HoldRequest>, who = ANYBODY): { readonly code: number; readonly message: string } {
     const answer = this.answerOf(this.hold(1, request, who));
-    if (answer.ok) throw new Error(`answered ${answer.value.state}`);
+    if (answer.ok) throw new Error(`expected an error, got ${answer.value.state}`);
     return answer;
   }
 
   answerOf(call: { readonly answer: Result<HoldResponse> | null }): Result<HoldResponse> {
     this.cluster.clock.until(() => call.answer !== null);
-    if (call.answer === null) throw new Error('no answer');
+    if (call.answer === null) throw new Error('no response');
     return call.answer;
   }
 
