@@ -2,7 +2,7 @@
 #
 # docker build --file deploy/Dockerfile --tag grove:0.1.0 .
 
-# The image holds the package that `npm pack` makes. Nothing is compiled for it: the binding comes ready for amd64 and arm64.
+# The image installs the output of `npm pack`. No native code is compiled: the RocksDB binding is prebuilt for amd64 and arm64.
 FROM node:24-bookworm-slim AS build
 WORKDIR /grove
 COPY . .
@@ -13,17 +13,17 @@ RUN --mount=type=cache,target=/root/.npm npm ci --ignore-scripts \
 
 FROM node:24-bookworm-slim
 RUN apt-get update && apt-get install --yes --no-install-recommends tini && rm -rf /var/lib/apt/lists/*
-# Two arenas: RocksDB's and the pool's threads seldom allocate at a time, and each arena keeps memory of its own.
+# Limit malloc to two arenas: each retains its own memory, and the RocksDB and libuv threads rarely allocate concurrently.
 ENV NODE_ENV=production MALLOC_ARENA_MAX=2
 COPY --from=build /image /usr/local
-# Proves that the binding works in this image, and leaves a note of it, so that a start need not try again.
+# Check that the RocksDB binding works in this image, and cache the result so that startup can skip the check.
 RUN node /usr/local/lib/node_modules/grovekeeper/dist/grove/replica/check-native.cjs \
   && install --directory --owner=1000 --group=1000 /var/lib/grove
 WORKDIR /var/lib/grove
-# By number, so that Kubernetes can see that it is not root. Nothing outside the volume is written.
+# A numeric user lets Kubernetes verify runAsNonRoot. The replica writes only to the volume.
 USER 1000:1000
 VOLUME /var/lib/grove
-# 2181 is listened on where --zookeeper is given.
+# Port 2181 is used only with --zookeeper.
 EXPOSE 7410 7420 7430 2181
-# tini passes SIGTERM on from the first moment, before the replica has its own handler.
+# tini makes SIGTERM work even before the replica has installed its own handler.
 ENTRYPOINT ["tini", "--", "grove-replica"]

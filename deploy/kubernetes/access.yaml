@@ -1,4 +1,4 @@
-# What a replica may ask the Kubernetes API: how many replicas its own StatefulSet is to have, and nothing else.
+# Lets a replica read its own StatefulSet, to get the desired number of replicas. It has no other API access.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -30,6 +30,6 @@ roleRef:
   kind: Role
   name: grove
 subjects:
-  # Of the binding's own namespace.
+  # Defaults to the RoleBinding's namespace.
   - kind: ServiceAccount
     name: grove

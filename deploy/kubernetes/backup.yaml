@@ -1,9 +1,9 @@
-# A backup of the whole cluster every night, on a volume of its own. It stands in kustomization.yaml as a comment.
+# Nightly backup of the cluster to a separate volume. To enable it, uncomment its entry in kustomization.yaml.
 #
-# Only the superuser may save one: switch GROVE_SUPERUSER_DIGEST on in stateful-set.yaml, and give the Secret what proves it:
+# Backups require the superuser. Enable GROVE_SUPERUSER_DIGEST in stateful-set.yaml, and add the credential to its Secret:
 # kubectl create secret generic grove-superuser --from-literal=digest=USER:HASH --from-literal=credential=digest:USER:PASSWORD
 #
-# Once by hand: kubectl create job --from=cronjob/grove-backup grove-backup-now
+# To run a backup now: kubectl create job --from=cronjob/grove-backup grove-backup-now
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -13,7 +13,7 @@ metadata:
 spec:
   schedule: "17 3 * * *"
   concurrencyPolicy: Forbid
-  # One that was missed, say by a node that was down, is made up for within so long.
+  # A missed run, for example because a node was down, can still start within this time.
   startingDeadlineSeconds: 7200
   successfulJobsHistoryLimit: 1
   failedJobsHistoryLimit: 3
@@ -42,10 +42,10 @@ spec:
               image: grove
               imagePullPolicy: IfNotPresent
               command: [tini, --, grove]
-              # Seven nights. The volume holds one more while that is being written.
+              # Keeps seven backups. The volume needs space for an eighth while it is being written.
               args: [snapshot, save, --dir, /backup, --keep, "7"]
               env:
-                # The pods by their names, so that a follower can be chosen.
+                # List the pods individually, so that the backup can be taken from a follower.
                 - name: GROVE_ENDPOINTS
                   value: grove-0.grove-peers:7410,grove-1.grove-peers:7410,grove-2.grove-peers:7410
                 - name: GROVE_AUTH
@@ -53,7 +53,7 @@ spec:
                     secretKeyRef:
                       name: grove-superuser
                       key: credential
-                # Where clients use TLS. GROVE_TLS_CERT and GROVE_TLS_KEY name a certificate of the job's own, if the replicas ask for one.
+                # Uncomment if the client port uses TLS. For a client certificate, also set GROVE_TLS_CERT and GROVE_TLS_KEY.
                 # - name: GROVE_TLS_CA
                 #   value: /etc/grove/client-tls/ca.crt
               resources:
@@ -77,7 +77,7 @@ spec:
             - name: backup
               persistentVolumeClaim:
                 claimName: grove-backup
-            # The authority alone, not the replicas' key.
+            # Mount only the CA certificate, not the replicas' private key.
             # - name: client-tls
             #   secret:
             #     secretName: grove-client-tls
@@ -85,7 +85,7 @@ spec:
             #       - key: ca.crt
             #         path: ca.crt
 ---
-# Better in another failure domain than the replicas' volumes: name a storageClassName of that kind, or copy the files away.
+# Keep backups in a different failure domain from the replicas' volumes: set a suitable storageClassName, or copy the files elsewhere.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

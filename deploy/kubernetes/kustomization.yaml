@@ -1,6 +1,6 @@
 # kubectl apply --namespace NAMESPACE -k deploy/kubernetes
 #
-# No namespace is named anywhere: members are addressed by names that are resolved within their own.
+# The manifests work in any namespace, because members address each other by namespace-relative names.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
@@ -8,9 +8,9 @@ resources:
   - access.yaml
   - stateful-set.yaml
   - pod-disruption-budget.yaml
-  # A backup every night; the file says what it needs:
+  # Nightly backups. See the file for prerequisites:
   # - backup.yaml
-# Parts to be switched on, each with a file that says what it needs:
+# Optional components. See their files for prerequisites:
 # components:
 #   - overlays/network-policy
 #   - overlays/monitoring
@@ -19,7 +19,7 @@ labels:
   - pairs:
       app.kubernetes.io/part-of: grove
 images:
-  # Where the image of deploy/Dockerfile was pushed to.
+  # Set this to the location of the image built from deploy/Dockerfile.
   - name: grove
     newName: grove
     newTag: 0.1.0

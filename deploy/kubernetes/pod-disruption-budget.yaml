@@ -1,5 +1,5 @@
-# A drain takes one replica at a time: two of three are the quorum. A pod that is not ready may always be evicted:
-# keeping it would block the drain and help nobody.
+# Evict one replica at a time, because a quorum needs two of three. A pod that is not ready can always be evicted:
+# it serves no clients and would otherwise block the node drain.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -1,13 +1,13 @@
-# Makes the volume of grove-0 the beginning of a new cluster, when a majority of the old one is lost for ever. By hand, with all replicas stopped:
+# Recovers from the permanent loss of a majority by creating a new cluster from the volume of grove-0. Stop all replicas, then run the Job:
 # kubectl scale statefulset grove --replicas=0
 # kubectl create --filename deploy/kubernetes/recover.yaml
 # kubectl logs --follow job/grove-recover
 #
-# The others begin with empty volumes, and are taken in:
+# The other replicas then join with empty volumes:
 # kubectl delete persistentvolumeclaim data-grove-1 data-grove-2
 # kubectl scale statefulset grove --replicas=3
 #
-# It goes on from what the volume has, or from a backup, by `--from` below. The folder as it was stays on the volume, beside the new one.
+# To recover from a backup instead of the volume's data, uncomment `--from` below. The original data directory is kept next to the new one.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -15,14 +15,14 @@ metadata:
   labels:
     app.kubernetes.io/name: grove-recover
 spec:
-  # It is run once, by somebody who reads what it says.
+  # Never retry automatically: an operator must read the output.
   backoffLimit: 0
   template:
     metadata:
       labels:
         app.kubernetes.io/name: grove-recover
     spec:
-      # The replica's number follows from it, as in the pod.
+      # The replica number is derived from the host name, as in the StatefulSet.
       hostname: grove-0
       restartPolicy: Never
       automountServiceAccountToken: false
@@ -37,14 +37,14 @@ spec:
           type: RuntimeDefault
       containers:
         - name: recover
-          # Where the image was pushed to, as in kustomization.yaml.
+          # Use the same image as in kustomization.yaml.
           image: grove:0.1.0
           imagePullPolicy: IfNotPresent
           args:
             - recover
             # - --from
             # - /backup/NAME.backup
-          # The settings of the StatefulSet's container, as they are there.
+          # These must match the settings of the StatefulSet's container.
           env:
             - name: GROVE_KUBERNETES_SERVICE
               value: grove-peers

@@ -1,5 +1,5 @@
-# Gives every pod its name (grove-0.grove-peers). Replicas must find one another before they can be ready, so names are
-# published at once.
+# Headless Service that gives each pod a DNS name (grove-0.grove-peers). Replicas must find each other before they can
+# become ready, so addresses are published immediately.
 apiVersion: v1
 kind: Service
 metadata:
@@ -25,7 +25,7 @@ spec:
     #   port: 2181
     #   targetPort: zookeeper
 ---
-# What clients dial: any replica that is ready. A client that wants to choose its replicas dials the pods' own names.
+# Client Service: routes to any ready replica. To choose a specific replica, connect to its pod name instead.
 apiVersion: v1
 kind: Service
 metadata:
@@ -39,7 +39,7 @@ spec:
     - name: grpc
       port: 7410
       targetPort: grpc
-      # With certificates for clients in the StatefulSet: https.
+      # Change this to https if the client port uses TLS.
       appProtocol: kubernetes.io/h2c
     # - name: zookeeper
     #   port: 2181

@@ -7,11 +7,11 @@ metadata:
 spec:
   replicas: 3
   serviceName: grove-peers
-  # The replicas of a new cluster must see one another before any of them is ready; one after another would never start.
+  # A new cluster bootstraps only after all replicas can reach each other, so an ordered startup would never finish.
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
-  # A pod must have served for a while before an update takes down the next.
+  # During a rolling update, a pod must be ready for this long before the next one is stopped.
   minReadySeconds: 10
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
@@ -27,7 +27,8 @@ spec:
       serviceAccountName: grove
       automountServiceAccountToken: true
       enableServiceLinks: false
-      # Longer than GROVE_SHUTDOWN_TIMEOUT_MS: the replica drains its clients, hands over leadership, leaves the members if it was scaled away, and closes its stores.
+      # Must exceed GROVE_SHUTDOWN_TIMEOUT_MS. In a graceful shutdown, the replica drains its clients, transfers leadership,
+      # leaves the cluster if it was scaled down, and closes its stores.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -39,7 +40,7 @@ spec:
           type: RuntimeDefault
       affinity:
         podAntiAffinity:
-          # Two replicas on one machine would lose the quorum with it.
+          # If two replicas shared a node, losing that node would lose the quorum.
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
@@ -57,15 +58,16 @@ spec:
           image: grove
           imagePullPolicy: IfNotPresent
           env:
-            # The pods are the members: grove-0 is replica 1, grove-1 is replica 2, and so on. They follow `kubectl scale`, by what access.yaml lets them read.
+            # Derives the members from the pods: grove-0 is replica 1, grove-1 is replica 2, and so on.
+            # Membership follows `kubectl scale`, using the permission granted in access.yaml.
             - name: GROVE_KUBERNETES_SERVICE
               value: grove-peers
             - name: GROVE_CLUSTER
               value: grove
-            # A folder of its own below the mount point, where file systems keep things of theirs (lost+found).
+            # Use a subdirectory, because the mount point may contain other entries such as lost+found.
             - name: GROVE_DATA_DIR
               value: /var/lib/grove/data
-            # Every address, of IPv6 and of IPv4.
+            # Listen on all IPv6 and IPv4 addresses.
             - name: GROVE_LISTEN_HOST
               value: "::"
             - name: GROVE_CLIENT_PORT
@@ -76,30 +78,30 @@ spec:
               value: "7430"
             - name: GROVE_LOG_LEVEL
               value: info
-            # Between "not ready" and the end of the service: until then every node has taken the pod out of the Service.
+            # Keep serving for this long after reporting "not ready", so that every node can remove the pod from the Service.
             - name: GROVE_SHUTDOWN_PAUSE_MS
               value: "5000"
             - name: GROVE_SHUTDOWN_TIMEOUT_MS
               value: "20000"
-            # For clients of Apache ZooKeeper, unchanged; off unless this, the port below and those of both Services are given:
+            # To serve ZooKeeper clients, uncomment this setting, the container port below and the port in both Services:
             # - name: GROVE_ZOOKEEPER
             #   value: "true"
-            # TLS, off unless these are given; deploy/README.md says what the certificates must hold.
-            # For clients; with the CA their certificates become identities of the scheme x509:
+            # TLS is disabled by default. See docs/operations/tls.md for the certificate requirements.
+            # Client TLS. If the CA is set, client certificates authenticate as identities of the x509 scheme:
             # - name: GROVE_CLIENT_TLS_CERT
             #   value: /etc/grove/client-tls/tls.crt
             # - name: GROVE_CLIENT_TLS_KEY
             #   value: /etc/grove/client-tls/tls.key
             # - name: GROVE_CLIENT_TLS_CA
             #   value: /etc/grove/client-tls/ca.crt
-            # Between replicas, always mutual; all replicas have it or none:
+            # Peer TLS, always mutual. Enable it on all replicas or on none:
             # - name: GROVE_PEER_TLS_CERT
             #   value: /etc/grove/peer-tls/tls.crt
             # - name: GROVE_PEER_TLS_KEY
             #   value: /etc/grove/peer-tls/tls.key
             # - name: GROVE_PEER_TLS_CA
             #   value: /etc/grove/peer-tls/ca.crt
-            # The superuser: USER:HASH, the HASH being base64 of SHA-1 of USER:PASSWORD.
+            # Superuser as USER:HASH, where HASH is the base64-encoded SHA-1 of USER:PASSWORD.
             # - name: GROVE_SUPERUSER_DIGEST
             #   valueFrom:
             #     secretKeyRef:
@@ -114,14 +116,14 @@ spec:
               containerPort: 7430
             # - name: zookeeper
             #   containerPort: 2181
-          # A start that replays a long log takes its time; nothing is killed within five minutes.
+          # Allow up to five minutes for startup, because replaying a long log can be slow.
           startupProbe:
             httpGet:
               path: /livez
               port: http
             periodSeconds: 2
             failureThreshold: 150
-          # Only a stuck event loop fails this. Losing the quorum does not: a restart would not bring it back.
+          # Fails only if the event loop is stuck. It ignores quorum loss, which a restart would not fix.
           livenessProbe:
             httpGet:
               path: /livez
@@ -129,7 +131,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # Knows a leader and has caught up.
+          # A replica is ready if it knows the leader and has caught up.
           readinessProbe:
             httpGet:
               path: /readyz
@@ -141,7 +143,7 @@ spec:
             requests:
               cpu: "1"
               memory: 1Gi
-            # No limit on the processor: throttling stops the event loop for tens of milliseconds, which looks like a dead leader.
+            # No CPU limit: throttling pauses the event loop for tens of milliseconds, which looks like a failed leader.
             limits:
               memory: 2Gi
           securityContext:
@@ -152,7 +154,7 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /var/lib/grove
-            # Where the native binding is tried, should the image not know yet that it works.
+            # Scratch space for the RocksDB binding check, in case the image has no cached result.
             - name: tmp
               mountPath: /tmp
             # - name: client-tls
@@ -165,7 +167,7 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 64Mi
-        # Secrets of the type kubernetes.io/tls, with ca.crt beside tls.crt and tls.key, as cert-manager makes them.
+        # Secrets of type kubernetes.io/tls that contain ca.crt, tls.crt and tls.key, as created by cert-manager.
         # - name: client-tls
         #   secret:
         #     secretName: grove-client-tls

@@ -1,6 +1,6 @@
 /**
- * What `npm start` runs: installs and builds what is missing, then hands over to packages/local, which is the supervisor. Plain Node without
- * dependencies, because it is what installs them.
+ * Entry point of `npm start`: installs and builds whatever is missing, then runs the supervisor in packages/local. It uses only Node.js
+ * built-ins, because it runs before the dependencies are installed.
  */
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -12,7 +12,7 @@ const noSetup = '--no-setup';
 const args = process.argv.slice(2);
 
 async function main() {
-  // Whoever asks what there is should not have to wait for it.
+  // Skip the setup for --help if a build already exists.
   const isSetUp = args.includes(noSetup) || (args.includes('--help') && existsSync(supervisor));
   if (!isSetUp) await ensureAll();
   if (!existsSync(supervisor)) throw new SetupError(`${supervisor} is not built.`);
@@ -21,8 +21,8 @@ async function main() {
     args.filter((each) => each !== noSetup),
     {
       command: 'npm start --',
-      moreOptions: '  --no-setup         Do not install, check or build anything first.\n',
-      // npm runs scripts in the repository; a relative folder is meant from where the person stands.
+      moreOptions: '  --no-setup         Skip the install, check and build steps.\n',
+      // npm runs scripts in the repository root, so resolve relative paths against the user's working directory.
       directory: process.env['INIT_CWD'] ?? process.cwd(),
     },
     {
@@ -31,7 +31,7 @@ async function main() {
       isInteractive: process.stdout.isTTY === true,
     },
   );
-  // Replicas that were killed and hang are not waited for, only that stdout has been written.
+  // Exit once stdout is flushed, without waiting for killed replicas that may hang.
   process.stdout.write('', () => process.exit(exitCode));
 }
 

@@ -1,4 +1,4 @@
-# Scrapes the pods of deploy/kubernetes. In a Prometheus that exists already, take over the job and the rules.
+# Scrapes the pods of deploy/kubernetes. For an existing Prometheus, copy the job and the rules into its configuration.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -7,13 +7,13 @@ rule_files:
 scrape_configs:
   - job_name: grove
     dns_sd_configs:
-      # The headless Service's SRV record names every pod, ready or not, and needs no rights in the cluster's API.
-      # `default` is the namespace.
+      # The headless Service's SRV record lists every pod, ready or not, and requires no Kubernetes API permissions.
+      # Replace `default` with your namespace.
       - names: [_http._tcp.grove-peers.default.svc.cluster.local]
         type: SRV
         refresh_interval: 15s
     relabel_configs:
-      # The pod's name instead of its address: a replica stays the same series when its pod moves.
+      # Label by pod name instead of address, so that a replica keeps its series when its pod is rescheduled.
       - source_labels: [__address__]
         regex: ([^.]+)[.].*
         target_label: instance

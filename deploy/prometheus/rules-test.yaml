@@ -20,12 +20,12 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: grove, instance: grove-2 }
             exp_annotations:
-              summary: Replica grove-2 does not answer.
-              description: The others serve on while a majority of them runs. Look at the pod's last log lines; exit code 1 tells why it ended.
+              summary: Replica grove-2 is down.
+              description: The cluster stays available while a majority of replicas is up. Check the pod's last log lines; a replica that exits with code 1 logs the cause.
       - eval_time: 2m
         alertname: GroveNoLeader
-  # Three members until minute 10, then two, then five of which one has no pod.
-  - name: a pod that is gone from every list
+  # Three members until minute 10, then two, then five, one of which has no pod.
+  - name: a member without a scrape target
     interval: 15s
     input_series:
       - series: up{job="grove", instance="grove-0"}
@@ -48,14 +48,14 @@ tests:
         exp_alerts: &one-missing
           - exp_labels: { severity: warning, job: grove }
             exp_annotations:
-              summary: Fewer replicas answer than the cluster has members.
-              description: One more failure may take the quorum. `grove check` names the one that is missing.
+              summary: Fewer replicas are up than the cluster has members.
+              description: One more failure may cause a loss of quorum. Run `grove check` to identify the missing replica.
       - eval_time: 19m
         alertname: GroveReplicaMissing
       - eval_time: 29m
         alertname: GroveReplicaMissing
         exp_alerts: *one-missing
-  - name: nobody answers
+  - name: all replicas are down
     interval: 15s
     input_series:
       - series: up{job="grove", instance="grove-0"}
@@ -66,9 +66,9 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning }
             exp_annotations:
-              summary: Fewer replicas answer than the cluster has members.
-              description: One more failure may take the quorum. `grove check` names the one that is missing.
-  - name: nobody knows a leader
+              summary: Fewer replicas are up than the cluster has members.
+              description: One more failure may cause a loss of quorum. Run `grove check` to identify the missing replica.
+  - name: no replica has a leader
     interval: 15s
     input_series:
       - series: grove_has_leader{job="grove", instance="grove-0"}
@@ -81,8 +81,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: grove }
             exp_annotations:
-              summary: No replica knows a leader.
-              description: No write is taken and no session renewed. A majority of the replicas is down, or they cannot reach one another on port 7420.
+              summary: The cluster has no leader.
+              description: Writes and session renewals are failing. Check whether a majority of replicas is running and can reach each other on port 7420.
   - name: a replica whose state differs
     interval: 1m
     input_series:
@@ -98,8 +98,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: grove, instance: grove-0 }
             exp_annotations:
-              summary: The replicated state of grove-0 is not that of a peer at the same zxid.
-              description: Broken memory or a fault in Grove. One that a majority contradicts ends and is rebuilt by a start; one against one goes on. Keep its log lines.
+              summary: The state of grove-0 differs from that of a peer at the same zxid.
+              description: This indicates faulty memory or a bug in Grove. A replica that disagrees with a majority exits and is rebuilt when it restarts. Without a majority on either side, both replicas keep running. Save their logs.
   - name: a disk that fills up
     interval: 1m
     input_series:
@@ -118,7 +118,7 @@ tests:
           - exp_labels: { severity: warning, job: grove, instance: grove-0 }
             exp_annotations:
               summary: The data volume of grove-0 has 1kiB left.
-              description: It needs the next snapshot and --disk-reserve-bytes. Enlarge the volume, or delete what is not needed.
+              description: The volume needs space for the next snapshot plus --disk-reserve-bytes. Expand the volume or delete unneeded data.
       - eval_time: 3m
         alertname: GroveDiskLow
         exp_alerts: []
@@ -128,7 +128,7 @@ tests:
           - exp_labels: { severity: warning, job: grove, instance: grove-0 }
             exp_annotations:
               summary: The disk of grove-0 is nearly full.
-              description: The cluster goes on while a majority has space. With half of the reserve left the replica takes no more of the log and serves nobody, until there is space.
+              description: The cluster keeps working while a majority of replicas has free space. At half of the disk reserve, this replica stops accepting log entries and serving clients until space is freed.
   - name: memory that fills up
     interval: 1m
     input_series:
@@ -152,8 +152,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: grove, instance: grove-0 }
             exp_annotations:
-              summary: The data takes 900B of memory on grove-0, more than 80 % of its limit.
-              description: At the limit writes that grow the data are refused in the whole cluster. Delete what is not needed, or give all replicas more memory.
+              summary: Data uses 900B of memory on grove-0, more than 80% of the limit.
+              description: At the limit, the entire cluster refuses writes that grow the data. Delete unneeded data or give all replicas more memory.
       - eval_time: 3m
         alertname: GroveWritesRefused
         exp_alerts: []
@@ -163,7 +163,7 @@ tests:
           - exp_labels: { severity: critical, job: grove }
             exp_annotations:
               summary: The cluster refuses writes that grow its data.
-              description: The data has reached its limit of memory, or no majority has space on its disks; /readyz of any replica says which, and where. Deletions are taken, and bring writes back by themselves.
+              description: A replica has reached its memory limit, or too few replicas have free disk space. Check /readyz on any replica for the cause and the affected replicas. Deletes still work, and writes resume automatically once space is freed.
   - name: a slow disk
     interval: 1m
     input_series:
@@ -179,8 +179,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: grove, instance: grove-0 }
             exp_annotations:
-              summary: One fsync in a hundred takes over 100 ms on grove-0.
-              description: Every write waits for an fsync on a majority.
+              summary: The p99 fsync latency on grove-0 is above 100 ms.
+              description: Every write waits for an fsync on a majority of replicas, so slow disks increase write latency.
   - name: the disk hangs
     interval: 15s
     input_series:
@@ -196,9 +196,9 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: grove, instance: grove-0 }
             exp_annotations:
-              summary: The disk of grove-0 has confirmed nothing for 25s.
-              description: The replica acknowledges no write and leads no more; one that fails outright ends. Look at the volume and at the node's kernel log.
-  - name: a replica that does not serve
+              summary: The disk of grove-0 has not completed a write for 25s.
+              description: The replica cannot acknowledge writes or remain leader, and exits if the disk returns an error. Check the volume and the node's kernel log.
+  - name: a replica that is not ready
     interval: 30s
     input_series:
       - series: grove_ready{job="grove", instance="grove-0"}
@@ -211,13 +211,13 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: grove, instance: grove-0 }
             exp_annotations:
-              summary: Replica grove-0 runs but does not serve.
-              description: It has no leader, is catching up, or is rebuilding its state. /readyz says which.
-  # Scraped every 14 s and judged every 15 s: `increase` has something to add for what lies outside its samples.
+              summary: Replica grove-0 is running but not ready.
+              description: The replica has no leader, is catching up, or is rebuilding its state. Check /readyz for the reason.
+  # Scraped every 14 s and evaluated every 15 s, so that `increase` extrapolates beyond its samples.
   - name: two rolling restarts
     interval: 14s
     input_series:
-      # Each of the three moves the leader, and the replica that is restarted begins at 0.
+      # Each of the three restarts changes the leader and resets that replica's counter to 0.
       - series: grove_leader_changes_total{job="grove", instance="grove-0"}
         values: 0x30 1x3 2x3 3x10 4x3 5x3 6x100
       - series: grove_leader_changes_total{job="grove", instance="grove-1"}
@@ -227,7 +227,7 @@ tests:
         alertname: GroveLeaderUnstable
       - eval_time: 18m
         alertname: GroveLeaderUnstable
-  - name: a leader that does not last
+  - name: frequent leader changes
     interval: 14s
     input_series:
       - series: grove_leader_changes_total{job="grove", instance="grove-0"}
@@ -239,7 +239,7 @@ tests:
           - exp_labels: { severity: warning, job: grove }
             exp_annotations:
               summary: The leader changed more than six times in 15 minutes.
-              description: Usual causes are a slow disk (grove_fsync_seconds), a starved processor (grove_event_loop_lag_p99_seconds) or a lossy network.
+              description: Common causes are a slow disk (grove_fsync_seconds), CPU starvation (grove_event_loop_lag_p99_seconds) and packet loss.
   - name: ten sessions expire, and later eleven
     interval: 14s
     input_series:
@@ -254,8 +254,8 @@ tests:
           - exp_labels: { severity: info, job: grove }
             exp_annotations:
               summary: More than ten sessions expired within 5 minutes.
-              description: Their ephemeral znodes, and the locks they stood for, are gone. Clients died, or could not reach any replica.
-  - name: a replica that applies too slowly, and one whose event loop is late
+              description: Their ephemeral znodes were deleted and their locks released. The clients crashed or could not reach any replica.
+  - name: one replica with apply lag and one with event loop lag
     interval: 30s
     input_series:
       - series: grove_commit_index{job="grove", instance="grove-0"}
@@ -277,7 +277,7 @@ tests:
           - exp_labels: { severity: warning, job: grove, instance: grove-0 }
             exp_annotations:
               summary: grove-0 has not applied 11000 committed entries.
-              description: Its reads are that far behind.
+              description: Local reads on this replica are stale by that many entries.
       - eval_time: 4m
         alertname: GroveEventLoopLate
       - eval_time: 6m
@@ -285,10 +285,10 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: grove, instance: grove-1 }
             exp_annotations:
-              summary: The event loop of grove-1 turns late, p99 250ms.
-              description: Heartbeats are late too, which in the end costs the leader its place. The processor is starved or the heap too small.
-  # Time begins at 0: the first one has 21 days and 10 minutes, the second one 1 day and 10 minutes until it is renewed.
-  - name: certificates that end, and one that is renewed
+              summary: The p99 event loop lag of grove-1 is 250ms.
+              description: Event loop lag delays heartbeats and can trigger a leader election. Check for CPU starvation or a heap that is too small.
+  # At time 0, the first certificate expires in 21 days and 10 minutes. The second expires in 1 day and 10 minutes, until it is renewed.
+  - name: expiring certificates, one of which is renewed
     interval: 1m
     input_series:
       - series: grove_certificate_expiry_timestamp_seconds{job="grove", instance="grove-0", certificate="client"}
@@ -303,8 +303,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: grove, instance: grove-0, certificate: peer }
             exp_annotations:
-              summary: The peer certificate of grove-0 has expired, or does so within a day.
-              description: Connections that stand go on, new ones fail. Restart no replica before its files are renewed, or it finds no leader. A renewal needs no restart.
+              summary: The peer certificate of grove-0 has expired or expires within a day.
+              description: After expiry, existing connections keep working but new ones fail. Renew the certificate files, which needs no restart. Do not restart a replica first, or it will be unable to reach the leader.
       - eval_time: 18m
         alertname: GroveCertificateExpires
       - eval_time: 30m
@@ -313,4 +313,4 @@ tests:
           - exp_labels: { severity: warning, job: grove, instance: grove-0, certificate: client }
             exp_annotations:
               summary: The client certificate of grove-0 expires in 20d 23h 40m 0s.
-              description: Renew its files, the replica uses them within seconds. If they are renewed already, its log says why it does not take them.
+              description: Renew the certificate files; the replica reloads them within seconds. If they are already renewed, check the replica's log for a reload error.

@@ -1,4 +1,4 @@
-# Two authorities of this cluster's own. Whoever has a certificate of the peers' one can act as a replica, so nobody else gets any.
+# Two private CAs for this cluster. Any holder of a certificate from the peer CA can act as a replica, so issue those only to replicas.
 apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:
@@ -14,7 +14,7 @@ spec:
   isCA: true
   commonName: grove clients
   secretName: grove-client-authority
-  # Ten years. Before it ends, let clients trust the next one beside it.
+  # Ten years. Before this CA expires, configure clients to trust its successor as well.
   duration: 87600h
   privateKey:
     algorithm: ECDSA

@@ -1,11 +1,12 @@
-# Clients trust `ca.crt` of the Secret grove-client-tls. One with a certificate of the Issuer grove-clients has the identity x509.
+# Clients must trust `ca.crt` in the Secret grove-client-tls. A client certificate from the Issuer grove-clients provides an x509 identity.
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
   name: grove-client-tls
 spec:
   secretName: grove-client-tls
-  # The names that clients dial. From other namespaces also grove.NAMESPACE. Each pod by its name: `*.grove-peers` has too few parts for a wildcard.
+  # Names that clients connect to. Add grove.NAMESPACE for clients in other namespaces.
+  # Pods are listed individually because `*.grove-peers` has too few labels to be a valid wildcard.
   dnsNames:
     - grove
     - grove-0.grove-peers
@@ -42,7 +43,7 @@ spec:
     - grove-6.grove-peers
     - grove-7.grove-peers
     - grove-8.grove-peers
-  # Each replica dials the others and is dialled by them.
+  # Each replica is both a TLS client and a TLS server to its peers.
   usages: [digital signature, key encipherment, server auth, client auth]
   privateKey:
     algorithm: ECDSA

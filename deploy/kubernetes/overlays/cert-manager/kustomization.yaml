@@ -1,5 +1,5 @@
-# TLS for clients and between replicas, with certificates that cert-manager makes and renews; the replicas take renewed ones without a restart.
-# In a cluster that exists, stop all replicas first: those with TLS between them do not speak with those without.
+# Client and peer TLS with certificates issued and renewed by cert-manager. Replicas reload renewed certificates without a restart.
+# On an existing cluster, stop all replicas first: replicas with and without peer TLS cannot communicate.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -1,4 +1,4 @@
-# What stands in the StatefulSet as comments.
+# Enables the TLS settings that are commented out in the base StatefulSet.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

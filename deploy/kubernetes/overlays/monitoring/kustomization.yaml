@@ -1,4 +1,4 @@
-# For the Prometheus operator: what is scraped, and the alerts.
+# Scrape configuration and alerts for the Prometheus Operator.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -1,4 +1,4 @@
-# A Prometheus of the operator takes it by its serviceMonitorSelector: add the labels that yours asks for (`release: …` with the Helm chart).
+# Add the labels that your Prometheus resource's serviceMonitorSelector requires (`release: …` with the Helm chart).
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
@@ -6,16 +6,16 @@ metadata:
   labels:
     app.kubernetes.io/name: grove
 spec:
-  # The job is called grove, as the alerts expect.
+  # Sets job="grove", which the alerts expect.
   jobLabel: app.kubernetes.io/name
   selector:
     matchLabels:
       app.kubernetes.io/name: grove
   endpoints:
-    # The headless Service alone has this port, and lists pods that are not ready too.
+    # Only the headless Service has this port. It also lists pods that are not ready.
     - port: http
       interval: 15s
       relabelings:
-        # The pod's name instead of its address: a replica stays the same series when its pod moves.
+        # Label by pod name instead of address, so that a replica keeps its series when its pod is rescheduled.
         - sourceLabels: [__meta_kubernetes_pod_name]
           targetLabel: instance

@@ -1,4 +1,4 @@
-/** Writes the rules of deploy/prometheus/rules.yaml into prometheus-rule.yaml, whose own lines end with `spec:`. */
+/** Copies deploy/prometheus/rules.yaml into prometheus-rule.yaml, replacing everything after `spec:`. */
 import { readFileSync, writeFileSync } from 'node:fs';
 
 const rules = readFileSync(new URL('../../../prometheus/rules.yaml', import.meta.url), 'utf8');

@@ -1,4 +1,4 @@
-# Lets clients, the other replicas and scrapes through, and nothing else.
+# Allows ingress only from clients, other replicas and Prometheus.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

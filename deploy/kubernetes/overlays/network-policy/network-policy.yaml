@@ -1,5 +1,5 @@
-# Works where the cluster's network plugin enforces policies. The kubelet's probes always pass.
-# What the replicas dial is left open: names, one another, and the Kubernetes API, whose address differs from cluster to cluster.
+# Requires a network plugin that enforces policies. Kubelet probes are always allowed.
+# Egress is unrestricted: replicas need DNS, each other and the Kubernetes API, whose address varies by cluster.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -12,17 +12,17 @@ spec:
       app.kubernetes.io/name: grove
   policyTypes: [Ingress]
   ingress:
-    # Clients: every pod of this namespace.
+    # Clients: all pods in this namespace.
     - from:
         - podSelector: {}
-        # And those of another one:
+        # To allow clients from another namespace:
         # - namespaceSelector:
         #     matchLabels:
         #       kubernetes.io/metadata.name: NAMESPACE
       ports:
         - port: grpc
         # - port: zookeeper
-    # The other replicas, and the job that recovers a cluster: it must be able to see that one is still there.
+    # Other replicas, and the recovery Job, which must be able to detect a replica that is still running.
     - from:
         - podSelector:
             matchExpressions:
