@@ -102,14 +102,14 @@ test('rejects a file with any one byte changed', async () => {
     copy[at] = byte ^ (1 << (at % 8));
     return copy;
   });
-  for (const fault of await faultsOf(damaged)) expect(fault).toMatch(/^is damaged: .*(first line|at byte \d+)/);
+  for (const fault of await faultsOf(damaged)) expect(fault).toMatch(/^is corrupted: .*(first line|at byte \d+)/);
 }, 60_000);
 
 test('rejects a file truncated at any offset', async () => {
   await saveTree();
   const bytes = readFileSync(file);
   const cut = Array.from(bytes, (_, length) => bytes.subarray(0, length)).slice(1);
-  (await faultsOf(cut)).forEach((fault, index) => expect(fault).toContain(`is cut off: it ends at byte ${index + 1},`));
+  (await faultsOf(cut)).forEach((fault, index) => expect(fault).toContain(`is truncated: it ends at byte ${index + 1},`));
 }, 60_000);
 
 test('rejects a file with trailing bytes', async () => {
@@ -125,12 +125,12 @@ test('the error for a newer format names the version that wrote it', async () =>
   const text = bytes.subarray(67, bytes.indexOf('\n', 67) + 1);
   const crc = crc32(text, crc32(line)).toString(16).padStart(8, '0');
   writeFileSync(file, Buffer.concat([line, Buffer.from(`${crc}\n`), bytes.subarray(67)]));
-  await expect(openBackup(file)).rejects.toThrow('is of format 2, written by Grove 0.1.0, and this version reads format 1');
+  await expect(openBackup(file)).rejects.toThrow('has format 2, written by Grove 0.1.0, but this version reads only format 1');
 });
 
 test.each([
   ['nothing', '', 'is empty'],
-  ['something else', 'Grocery list: '.padEnd(300, 'x'), 'is no backup of a Grove cluster'],
+  ['something else', 'Grocery list: '.padEnd(300, 'x'), 'is not a Grove backup'],
 ])('rejects a file that contains %s', async (_what, text, fault) => {
   writeFileSync(file, text);
   await expect(openBackup(file)).rejects.toThrow(`${file} ${fault}`);
@@ -140,7 +140,7 @@ test('overwrites an existing file only on request, and leaves it unchanged on fa
   await saveTree();
   const before = readFileSync(file);
   const header = headerOf({ zxid: 1, digest: '' });
-  await expect(writeBackup(file, header, [])).rejects.toThrow(`${file} exists already`);
+  await expect(writeBackup(file, header, [])).rejects.toThrow(`${file} already exists`);
   const failing = (function* (): Generator<Uint8Array> {
     yield Buffer.alloc(1_000_000);
     throw new Error('the replica is lost');

@@ -42,7 +42,7 @@ test("keeps the newest backups, unrelated files, other clusters' backups and bac
   for (const name of foreign) writeFileSync(join(folder, name), 'mine');
   const { deleted, damaged } = await keepNewest(folder, 2, grove);
   expect(deleted).toEqual([second, oldest]);
-  expect(damaged).toEqual([expect.stringContaining('mine-20261222T043000Z-1.backup is no backup')]);
+  expect(damaged).toEqual([expect.stringContaining('mine-20261222T043000Z-1.backup is not a Grove backup')]);
   expect(readdirSync(folder).sort()).toEqual([third, newest, ...others, ...foreign].sort());
 });
 

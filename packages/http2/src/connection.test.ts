@@ -48,7 +48,7 @@ class Told implements CallEvents {
 async function until(what: () => boolean): Promise<void> {
   const deadline = performance.now() + 10_000;
   while (!what()) {
-    if (performance.now() > deadline) throw new Error('waited in vain');
+    if (performance.now() > deadline) throw new Error('timed out waiting for the condition');
     await new Promise((resolve) => setTimeout(resolve, 2));
   }
 }
@@ -225,7 +225,7 @@ describe('Connection', () => {
     connection.call('/x.Y/Z', '', 'http', told);
     await until(() => told.words.includes('headers'));
     connection.destroy();
-    expect([told.words, closed]).toEqual([['headers', 'lost'], ['it was given up']]);
+    expect([told.words, closed]).toEqual([['headers', 'lost'], ['connection closed locally']]);
     await until(() => echo.closed.length === 1);
     expect(echo.calls[0]?.words).toEqual(['lost']);
   });
@@ -238,7 +238,7 @@ describe('Connection', () => {
     const echo = new Echo();
     const kept = dial(await echo.listen(), { keepaliveMs: 20, keepaliveTimeoutMs: 5_000 });
     await until(() => lost.closed.length === 1);
-    expect(lost.closed).toEqual(['a ping was not answered']);
+    expect(lost.closed).toEqual(['keepalive ping timed out']);
     expect(kept.closed).toEqual([]);
   });
 });
@@ -357,52 +357,52 @@ describe('handcrafted frames', () => {
 
   const long = Buffer.alloc(20_000);
   test.each<[string, Buffer, string]>([
-    ['no preface', Buffer.from('GET / HTTP/1.1\r\nHost: somebody\r\n\r\n'), 'this is not HTTP/2'],
-    ['a frame of 16 MiB that is no data', Buffer.concat([PREFACE, Buffer.of(0xff, 0xff, 0xff, 6, 0, 0, 0, 0, 0)]), 'a frame of 16777215'],
-    ['data of no stream', Buffer.concat([PREFACE, smallFrame(frameType.data, 0, 5, message)]), 'data of no stream'],
-    ['a stream with an even number', Buffer.concat([PREFACE, call(2)]), 'a stream 2'],
-    ['a push', Buffer.concat([PREFACE, smallFrame(frameType.pushPromise, 4, 1, Buffer.alloc(4))]), 'a push'],
+    ['no preface', Buffer.from('GET / HTTP/1.1\r\nHost: somebody\r\n\r\n'), 'invalid HTTP/2 connection preface'],
+    ['a 16 MiB control frame', Buffer.concat([PREFACE, Buffer.of(0xff, 0xff, 0xff, 6, 0, 0, 0, 0, 0)]), 'frame is too large: 16777215'],
+    ['DATA on an idle stream', Buffer.concat([PREFACE, smallFrame(frameType.data, 0, 5, message)]), 'DATA frame on a stream that was never opened'],
+    ['an even stream ID', Buffer.concat([PREFACE, call(2)]), 'may not open stream 2'],
+    ['PUSH_PROMISE', Buffer.concat([PREFACE, smallFrame(frameType.pushPromise, 4, 1, Buffer.alloc(4))]), 'unexpected PUSH_PROMISE'],
     [
-      'a block that is interrupted',
+      'an interrupted header block',
       Buffer.concat([PREFACE, call(1, 0), smallFrame(frameType.ping, 0, 0, Buffer.alloc(8))]),
-      'is interrupted',
+      'header block interrupted',
     ],
-    ['the rest of no block', Buffer.concat([PREFACE, smallFrame(frameType.continuation, 4, 1, request)]), 'the rest of no block'],
+    ['CONTINUATION without HEADERS', Buffer.concat([PREFACE, smallFrame(frameType.continuation, 4, 1, request)]), 'unexpected CONTINUATION'],
     [
-      'a block without an end',
+      'an endless header block',
       Buffer.concat([PREFACE, call(1, 0), ...Array<Buffer>(53).fill(smallFrame(frameType.continuation, 0, 1, long))]),
       'too many header fields',
     ],
     [
-      'a block in very many pieces',
+      'too many CONTINUATION frames',
       Buffer.concat([PREFACE, call(1, 0), ...Array<Buffer>(65).fill(smallFrame(frameType.continuation, 0, 1, Buffer.alloc(1)))]),
       'too many header fields',
     ],
     [
-      'continuations without bytes',
+      'an empty CONTINUATION frame',
       Buffer.concat([PREFACE, call(1, 0), smallFrame(frameType.continuation, 0, 1, Buffer.alloc(0))]),
       'too many header fields',
     ],
-    ['a window that grows by nothing', Buffer.concat([PREFACE, numberFrame(frameType.windowUpdate, 0, 0)]), 'grows by nothing'],
-    ['a window that grows too large', Buffer.concat([PREFACE, numberFrame(frameType.windowUpdate, 0, 2 ** 31 - 1)]), 'grew too large'],
-    ['settings that are cut off', Buffer.concat([PREFACE, smallFrame(frameType.settings, 0, 0, Buffer.alloc(5))]), 'cut off'],
+    ['a zero WINDOW_UPDATE', Buffer.concat([PREFACE, numberFrame(frameType.windowUpdate, 0, 0)]), 'increment of 0'],
+    ['a connection window overflow', Buffer.concat([PREFACE, numberFrame(frameType.windowUpdate, 0, 2 ** 31 - 1)]), 'window overflow'],
+    ['a truncated SETTINGS frame', Buffer.concat([PREFACE, smallFrame(frameType.settings, 0, 0, Buffer.alloc(5))]), 'invalid SETTINGS frame length'],
     [
-      'a frame bound of 1',
+      'a maximum frame size of 1',
       Buffer.concat([PREFACE, smallFrame(frameType.settings, 0, 0, Buffer.of(0, 5, 0, 0, 0, 1))]),
-      'frames of 1 bytes',
+      'invalid SETTINGS_MAX_FRAME_SIZE: 1',
     ],
-    ['a ping of seven bytes', Buffer.concat([PREFACE, smallFrame(frameType.ping, 0, 0, Buffer.alloc(7))]), 'a ping of another length'],
+    ['a ping of seven bytes', Buffer.concat([PREFACE, smallFrame(frameType.ping, 0, 0, Buffer.alloc(7))]), 'invalid PING frame length'],
     [
       'more padding than payload',
       Buffer.concat([PREFACE, call(1), smallFrame(frameType.data, flag.padded, 1, Buffer.of(3, 0, 0))]),
-      'more padding',
+      'padding exceeds',
     ],
-    ['a frame that is longer than it may be', Buffer.concat([PREFACE, Buffer.of(1, 0, 1, 0, 0, 0, 0, 0, 0)]), 'a frame of 65537'],
-    ['settings of a stream', Buffer.concat([PREFACE, smallFrame(frameType.settings, 0, 1, Buffer.alloc(0))]), 'settings of a stream'],
-    ['a ping of a stream', Buffer.concat([PREFACE, smallFrame(frameType.ping, 0, 1, Buffer.alloc(8))]), 'a ping of a stream'],
-    ['a window of no stream yet', Buffer.concat([PREFACE, numberFrame(frameType.windowUpdate, 7, 1)]), 'a window of no stream'],
-    ['an end of no stream yet', Buffer.concat([PREFACE, numberFrame(frameType.rstStream, 7, 8)]), 'an end of no stream'],
-    ['a number that was left out, used later', Buffer.concat([PREFACE, call(5), call(3)]), 'header fields of stream 3, which is over'],
+    ['an oversized frame', Buffer.concat([PREFACE, Buffer.of(1, 0, 1, 0, 0, 0, 0, 0, 0)]), 'frame is too large: 65537'],
+    ['SETTINGS on a stream', Buffer.concat([PREFACE, smallFrame(frameType.settings, 0, 1, Buffer.alloc(0))]), 'SETTINGS frame with a non-zero stream ID'],
+    ['PING on a stream', Buffer.concat([PREFACE, smallFrame(frameType.ping, 0, 1, Buffer.alloc(8))]), 'PING frame with a non-zero stream ID'],
+    ['WINDOW_UPDATE on an idle stream', Buffer.concat([PREFACE, numberFrame(frameType.windowUpdate, 7, 1)]), 'WINDOW_UPDATE frame on a stream that was never opened'],
+    ['RST_STREAM on an idle stream', Buffer.concat([PREFACE, numberFrame(frameType.rstStream, 7, 8)]), 'RST_STREAM frame on a stream that was never opened'],
+    ['reusing a skipped stream ID', Buffer.concat([PREFACE, call(5), call(3)]), 'HEADERS frame on closed stream 3'],
   ])('%s closes the connection with a reason', async (_what, bytes, reason) => {
     const echo = new Echo({ frameBytesMax: 65_536 });
     const client = await raw(await echo.listen());
@@ -419,25 +419,25 @@ describe('handcrafted frames', () => {
   const headers = (block: Buffer, flags: number = flag.endHeaders): Buffer => smallFrame(frameType.headers, flags, 3, block);
   const data = (bytes: Buffer, flags = 0): Buffer => smallFrame(frameType.data, flags, 3, bytes);
   test.each<[string, Buffer, number]>([
-    ['bytes that are no message', Buffer.concat([call(3), data(Buffer.from('\u0007 what is this'))]), errorCode.protocolError],
-    ['a message that is cut off', Buffer.concat([call(3), data(message.subarray(0, 6), flag.endStream)]), errorCode.protocolError],
-    ['half of a prefix', Buffer.concat([call(3), data(message.subarray(0, 3), flag.endStream)]), errorCode.protocolError],
-    ['a compressed message that nobody takes', Buffer.concat([call(3), data(Buffer.of(1, 0, 0, 0, 1, 7))]), errorCode.protocolError],
+    ['a malformed message', Buffer.concat([call(3), data(Buffer.from('\u0007 what is this'))]), errorCode.protocolError],
+    ['a truncated message', Buffer.concat([call(3), data(message.subarray(0, 6), flag.endStream)]), errorCode.protocolError],
+    ['a truncated length prefix', Buffer.concat([call(3), data(message.subarray(0, 3), flag.endStream)]), errorCode.protocolError],
+    ['a compressed message without a handler', Buffer.concat([call(3), data(Buffer.of(1, 0, 0, 0, 1, 7))]), errorCode.protocolError],
     ['a message that is too long', Buffer.concat([call(3), data(Buffer.of(0, 255, 0, 0, 0))]), errorCode.enhanceYourCalm],
-    ['a window that grows by nothing', Buffer.concat([call(3), numberFrame(frameType.windowUpdate, 3, 0)]), errorCode.protocolError],
+    ['a zero WINDOW_UPDATE', Buffer.concat([call(3), numberFrame(frameType.windowUpdate, 3, 0)]), errorCode.protocolError],
     [
-      'a window that is too large',
+      'a stream window overflow',
       Buffer.concat([call(3), numberFrame(frameType.windowUpdate, 3, 2 ** 31 - 1)]),
       errorCode.flowControlError,
     ],
     ['a priority of four bytes', Buffer.concat([call(3), smallFrame(frameType.priority, 0, 3, Buffer.alloc(4))]), errorCode.frameSizeError],
-    ['fields amid its messages', Buffer.concat([call(3), headers(fields())]), errorCode.protocolError],
-    ['a path among its trailers', Buffer.concat([call(3), headers(fields(), flag.endHeaders | flag.endStream)]), errorCode.protocolError],
-    ['a name in capitals', headers(fields(['X-Some', '1'])), errorCode.protocolError],
+    ['HEADERS between messages', Buffer.concat([call(3), headers(fields())]), errorCode.protocolError],
+    [':path in the trailers', Buffer.concat([call(3), headers(fields(), flag.endHeaders | flag.endStream)]), errorCode.protocolError],
+    ['an uppercase header name', headers(fields(['X-Some', '1'])), errorCode.protocolError],
     ['no path', headers(encodeHeaders([{ name: ':method', value: 'POST' }])), errorCode.protocolError],
     ['two paths', headers(fields([':path', '/y'])), errorCode.protocolError],
-    ['a path behind other fields', headers(fields(['a', 'b'], [':authority', 'c'])), errorCode.protocolError],
-    ['a field that HTTP/2 does not have', headers(fields([':way', '/'])), errorCode.protocolError],
+    ['a pseudo-header after a regular header', headers(fields(['a', 'b'], [':authority', 'c'])), errorCode.protocolError],
+    ['an unknown pseudo-header', headers(fields([':way', '/'])), errorCode.protocolError],
     ['a field of HTTP/1.1', headers(fields(['connection', 'close'])), errorCode.protocolError],
   ])('%s resets only its own stream', async (_what, bytes, code) => {
     const echo = new Echo();
@@ -489,7 +489,7 @@ describe('handcrafted frames', () => {
       client.socket.write(Buffer.concat([PREFACE, call(1), Buffer.of(0x01, 0x86, 0xa1, 0, flags, 0, 0, 0, 1)]));
       await until(() => client.isClosed());
     }
-    expect(echo.closed).toEqual(['more than the window', 'more than the window']);
+    expect(echo.closed).toEqual(['flow-control window exceeded', 'flow-control window exceeded']);
   });
 
   test('sends data unblocked by SETTINGS after the SETTINGS ACK', async () => {
@@ -526,7 +526,7 @@ describe('handcrafted frames', () => {
 
   const ping = smallFrame(frameType.ping, 0, 0, Buffer.alloc(8));
   test.each([
-    ['calls again and again', (stream: number) => call(stream, flag.endHeaders | flag.endStream)],
+    ['floods calls', (stream: number) => call(stream, flag.endHeaders | flag.endStream)],
     ['sends pings', () => ping],
     ['sends settings', () => emptySettings],
   ])('stops reading from a client that %s until it reads the responses', async (_what, frame) => {
@@ -572,7 +572,7 @@ describe('handcrafted frames', () => {
     third.socket.write(Buffer.concat([PREFACE, call(1), call(3), smallFrame(frameType.data, 0, 1, begun.subarray(0, 1_000))]));
     third.socket.write(smallFrame(frameType.data, 0, 3, begun));
     await until(() => third.isClosed());
-    expect(echo.closed).toEqual(['too much of messages that have not come whole']);
+    expect(echo.closed).toEqual(['too much memory held by partially received messages']);
     first.socket.write(numberFrame(frameType.rstStream, 1, 8));
     await until(() => unfinished.bytes === 0);
     // A completed message also releases its share.
@@ -624,7 +624,7 @@ describe('handcrafted frames', () => {
     expect(client.isClosed()).toBe(false);
     client.socket.write(resets(5_000, 20_000));
     await until(() => client.isClosed());
-    expect(echo.closed).toEqual(['too many calls were broken off']);
+    expect(echo.closed).toEqual(['too many stream resets']);
   });
 
   test('a draining connection sends its entire last response even if more input arrives', async () => {

@@ -208,7 +208,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
 
   onDataHead(stream: number, bytes: number): void {
     this.refuseWithinBlock();
-    this.refuseIdle(stream, 'data');
+    this.refuseIdle(stream, 'DATA');
     if (this.unreturnedBytes + bytes > this.options.receiveWindowBytes)
       throw new ProtocolError(errorCode.flowControlError, 'flow-control window exceeded');
     this.unreturnedBytes = this.received(0, this.unreturnedBytes + bytes);
@@ -514,7 +514,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
 
   private onWindowUpdate(stream: number, bytes: number): void {
     if (stream !== 0) {
-      this.refuseIdle(stream, 'a window');
+      this.refuseIdle(stream, 'WINDOW_UPDATE');
       const call = this.calls.get(stream);
       if (call === undefined) return;
       if (bytes === 0) this.breakOff(call, errorCode.protocolError);
@@ -536,7 +536,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   }
 
   private onSettings(flags: number, stream: number, payload: Buffer): void {
-    refuseStream(stream, 'settings');
+    refuseStream(stream, 'SETTINGS');
     const isAck = (flags & flag.ack) !== 0;
     if (payload.length % 6 !== 0 || (isAck && payload.length > 0))
       throw new ProtocolError(errorCode.frameSizeError, 'invalid SETTINGS frame length');
@@ -561,7 +561,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   }
 
   private onPing(flags: number, stream: number, payload: Buffer): void {
-    refuseStream(stream, 'a ping');
+    refuseStream(stream, 'PING');
     if (payload.length !== PING_BYTES) throw new ProtocolError(errorCode.frameSizeError, 'invalid PING frame length');
     if ((flags & flag.ack) !== 0) {
       this.keepalive.onPong();
@@ -572,7 +572,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   }
 
   private onGoaway(stream: number, payload: Buffer): void {
-    refuseStream(stream, 'a farewell');
+    refuseStream(stream, 'GOAWAY');
     if (payload.length < 8) throw new ProtocolError(errorCode.frameSizeError, 'truncated GOAWAY frame');
     if (this.role === 'server') return;
     const last = payload.readUInt32BE(0) & WINDOW_BYTES_MAX;

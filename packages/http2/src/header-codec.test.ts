@@ -35,7 +35,7 @@ describe('HPACK', () => {
       'location: https://www.example.com',
     ]);
     // The entry for status 302 has been evicted.
-    expect(() => decoded(decoder, 'c2')).toThrow('no header field');
+    expect(() => decoded(decoder, 'c2')).toThrow('invalid HPACK index');
   });
 
   test('round-trips values of any length without using the dynamic table', () => {
@@ -47,7 +47,7 @@ describe('HPACK', () => {
     ];
     const decoder = new HeaderDecoder();
     expect([...decoder.decode(encodeHeaders(fields))]).toEqual(fields.map(({ name, value }) => [name, value]));
-    expect(() => decoder.decode(Buffer.of(0x80 | 62))).toThrow('no header field 62');
+    expect(() => decoder.decode(Buffer.of(0x80 | 62))).toThrow('invalid HPACK index 62');
   });
 
   test('joins repeated fields', () => {
@@ -60,15 +60,15 @@ describe('HPACK', () => {
   });
 
   test.each([
-    ['a field that is in no table', 'bf', 'no header field'],
-    ['index 0', '80', 'no header field'],
-    ['a name that is cut off', '0005 6161', 'cut off'],
-    ['a block that ends with a prefix', '7f', 'cut off'],
+    ['a field that is in no table', 'bf', 'invalid HPACK index'],
+    ['index 0', '80', 'invalid HPACK index'],
+    ['a truncated name', '0005 6161', 'truncated header block'],
+    ['a truncated integer', '7f', 'truncated header block'],
     ['a number of 40 bits', '7fffffffffff7f', 'too large'],
-    ['a change of the table behind a field', '8220', 'behind a field'],
-    ['a table of 5,000 bytes', '3fe926', 'a table of'],
-    ['padding of Huffman’s code that is no padding', '0001 61 81 00', 'ends within a character'],
-    ['the end of string as a character', '0001 61 84 ffffffff', 'no code'],
+    ['a table size update after a field', '8220', 'update after a header field'],
+    ['a table of 5,000 bytes', '3fe926', 'table size is too large'],
+    ['invalid Huffman padding', '0001 61 81 00', 'invalid Huffman padding'],
+    ['an EOS symbol inside a string', '0001 61 84 ffffffff', 'invalid Huffman code'],
   ])('rejects %s', (_what, hex, message) => {
     expect(() => decoded(new HeaderDecoder(), hex)).toThrow(message);
   });

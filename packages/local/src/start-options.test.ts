@@ -14,10 +14,10 @@ test('defaults to three replicas with data under the current directory', () => {
 });
 
 test.each([
-  [['--replicas', '0'], "--replicas '0' is not a whole number from 1 to 9."],
-  [['--base-port', '80'], "--base-port '80' is not a whole number from 1024 to 65000."],
-  [['--console-port', 'x'], "--console-port 'x' is not a whole number from 0 to 65535."],
-  [['--log-level', 'loud'], "--log-level 'loud' is none of debug, info, warn, error."],
+  [['--replicas', '0'], "--replicas '0' is not an integer from 1 to 9."],
+  [['--base-port', '80'], "--base-port '80' is not an integer from 1024 to 65000."],
+  [['--console-port', 'x'], "--console-port 'x' is not an integer from 0 to 65535."],
+  [['--log-level', 'loud'], "--log-level 'loud' is not one of debug, info, warn, error."],
   [['--frish'], "Unknown option '--frish'"],
 ])('rejects %j with a one-line error', (args, message) => {
   expect(() => readStartOptions(args, '/here')).toThrow(message);

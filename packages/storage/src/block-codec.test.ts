@@ -37,7 +37,7 @@ test('rejects an entry count that the body cannot hold, when encoding and when d
   const view = new DataView(bytes.buffer);
   view.setUint32(24, 0xffffffff, true);
   view.setUint32(36, crc32c(bytes, BLOCK_HEADER_BYTES, bytes.length, crc32c(bytes, 0, 36)), true);
-  expect(openBlock(bytes, LOG_ORIGIN)).toEqual({ ok: false, reason: '4294967295 entries in a body of 100 bytes' });
+  expect(openBlock(bytes, LOG_ORIGIN)).toEqual({ ok: false, reason: '4294967295 entries do not fit in a block body of 100 bytes' });
 });
 
 test('a config block carries its configuration', () => {
@@ -61,9 +61,9 @@ test('detects every bit flip and every truncation', () => {
 });
 
 test.each([
-  ['a gap', { index: 3, term: 1, chain: 0 }, 'after index 3'],
-  ['another history', { index: 1, term: 1, chain: 77 }, 'chain broken'],
-  ['a term that goes back', { index: 1, term: 9, chain: -1 }, 'after term 9'],
+  ['a gap', { index: 3, term: 1, chain: 0 }, 'does not follow index 3'],
+  ['a different history', { index: 1, term: 1, chain: 77 }, 'chain broken'],
+  ['a higher term', { index: 1, term: 9, chain: -1 }, 'lower than the previous term 9'],
 ])('rejects a block that follows %s', (_, prev, reason) => {
   const first = blockCodec.seal(LOG_ORIGIN, 1, 'noop', 1, new Uint8Array(0));
   const second = blockCodec.seal(endOf(first), 1, 'entries', 1, body);
@@ -73,7 +73,7 @@ test.each([
 
 test('encodes observers and joint configurations in a format that older versions reject', () => {
   const [first, second] = config.members;
-  if (first === undefined || second === undefined) throw new Error('two members');
+  if (first === undefined || second === undefined) throw new Error('expected two members');
   expect(encodeConfig(config)[0]).toBe(1);
   for (const extended of [
     {

@@ -4,13 +4,13 @@ import { decodeConfig, encodeConfig } from './config-codec';
 import { crc32c } from './crc32c';
 
 /**
- * A block as it lies on disk and travels between replicas: a header of 40 bytes, little-endian, then the body.
+ * A block is a batch of log entries, encoded identically on disk and between replicas: a 40-byte little-endian header, then the body.
  *
  *  0 magic "GRVB"       4 format version (1 byte)   5 type (1)      6 zero (2)
  *  8 term (8)          16 first index (8)          24 count (4)    28 body length (4)
  * 32 previous chain (4) 36 chain (4): CRC32C over bytes [0, 36) and the body
  *
- * The chain value before is under the checksum, so equal chain values mean equal logs up to there.
+ * The checksum covers the previous block's chain value, so equal chain values imply equal logs up to that block.
  */
 export const BLOCK_HEADER_BYTES = 40;
 export const BLOCK_FORMAT_VERSION = 1;

@@ -4,11 +4,11 @@ import { JOURNAL_PAGE_BYTES, type KeyValueOp } from './ports';
 import { openRecord, sealRecord } from './record-codec';
 
 /**
- * The journal's pages, little-endian. The first page is the header: magic "GRVJ" (4), format version (4), generation (8), CRC32C
- * of these (4). Behind it lie records, each at the start of a page:
+ * Journal format, little-endian. The first page is the header: magic "GRVJ" (4), format version (4), generation (8), CRC32C
+ * of these (4). Records follow, each starting on a page boundary:
  *
  *  0 magic "GRVR" (4)   4 CRC32C (4) over bytes [8, 40) and the body   8 generation (8)
- * 16 sequence number (8)   24 body length (4)   28 number of operations (4)   32 life (4)   36 zero (4)   40 body
+ * 16 sequence number (8)   24 body length (4)   28 number of operations (4)   32 boot ID (4)   36 zero (4)   40 body
  *
  * An operation in the body: key length (2 bytes), value length (4; 2^32 − 1: a deletion), key, value.
  */

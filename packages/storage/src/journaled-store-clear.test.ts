@@ -32,7 +32,7 @@ test('records recovered from a corrupted journal do not reappear after a clear',
   // Corrupt the second record. The first stays readable, and the later ones reveal the gap.
   journal.content[2 * JOURNAL_PAGE_BYTES + 20] = 0xff;
   const again = open();
-  expect(again.lost).toBe('a record of the journal is damaged');
+  expect(again.lost).toBe('a journal record is corrupted');
   again.store.clear(key(0), key(100), (error) => expect(error).toBeNull());
   queue.runAll();
   write(again.store, 50);

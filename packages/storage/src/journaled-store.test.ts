@@ -67,7 +67,7 @@ function open(disk: Disk): Opened {
     result = { ...disk, kv: opened.store, lost: opened.lost, due, failures };
   });
   disk.queue.runAll();
-  if (result === null) throw new Error('open never answered');
+  if (result === null) throw new Error('open never called back');
   return result;
 }
 
@@ -76,7 +76,7 @@ function write({ kv, queue }: Opened, ops: readonly KeyValueOp[], sync = true): 
   kv.batch(ops, sync, (error) => (answer = error));
   expect(answer).toBeUndefined();
   queue.runAll();
-  if (answer === undefined) throw new Error('never answered');
+  if (answer === undefined) throw new Error('never called back');
   if (answer !== null) throw answer;
 }
 
@@ -262,7 +262,7 @@ test('journaled records never reappear in a cleared store, regardless of when po
 
 test.each([
   ['', false],
-  [' that was on its way before', true],
+  [', including a flush in flight,', true],
 ])('after a graceful shutdown the store durably contains everything%s without the journal', (_, isMoved) => {
   const opened = inUse();
   write(opened, [put(1)]);
@@ -313,10 +313,10 @@ test('S23 corrupting any journal byte keeps the data or reports the loss, except
 });
 
 test.each<[string, (disk: Disk) => void, RegExp]>([
-  ['a lost journal', ({ journal }) => journal.lose(), /the journal is gone or damaged/],
-  ['the journal of another volume', ({ journal }) => journal.content.set(volume().journal.content), /not the one that belongs/],
-  ['a lost mark', ({ store }) => void store.dropRange(LogKey.journal, Uint8Array.of(...LogKey.journal, 0)), /record of how far .* is gone/],
-  ['a damaged mark', ({ store }) => void store.flipByte(LogKey.journal, 3), /record of how far .* is damaged/],
+  ['a lost journal', ({ journal }) => journal.lose(), /the journal is missing or corrupted/],
+  ['the journal of another data directory', ({ journal }) => journal.content.set(volume().journal.content), /does not belong to this log/],
+  ['a lost mark', ({ store }) => void store.dropRange(LogKey.journal, Uint8Array.of(...LogKey.journal, 0)), /journal checkpoint is missing/],
+  ['a damaged mark', ({ store }) => void store.flipByte(LogKey.journal, 3), /journal checkpoint is corrupted/],
 ])('S23 %s is reported at every startup until the store has been synced', (_, damage, told) => {
   const disk = volume();
   damage(disk);
@@ -345,7 +345,7 @@ test('S23 records superseded by a version without a journal are reported and not
   opened.store.batch([boots(8), put(2, 99)], true, () => undefined);
   opened.queue.runAll();
   const again = open(opened);
-  expect(again.lost).toMatch(/written to without its journal/);
+  expect(again.lost).toMatch(/modified without its journal/);
   expect(shown(again)).toMatchObject({ 1: 1, 2: 99 });
 });
 
@@ -376,7 +376,7 @@ test('S23 a gap between the store and the journal is reported, and the journal i
   opened.store.loseTail(1);
   crash(opened, 'none');
   const again = open(opened);
-  expect(again.lost).toMatch(/older than what the journal begins with/);
+  expect(again.lost).toMatch(/missing between the end of the log and the start of the journal/);
   expect(shown(again)).toEqual({});
 });
 
@@ -386,7 +386,7 @@ test('a record replayed from a corrupted journal is not replayed again over newe
   const second = 2 * JOURNAL_PAGE_BYTES + 39;
   content[second] = (content[second] ?? 0) ^ 1;
   const opened = open(disk);
-  expect(opened.lost).toMatch(/a record of the journal is damaged/);
+  expect(opened.lost).toMatch(/a journal record is corrupted/);
   // The newer value reaches the store, but the header that empties the journal is lost.
   opened.kv.batch([put(2, 77)], true, () => undefined);
   opened.queue.runOne();
@@ -437,6 +437,6 @@ test('S23 a stale page is reported if a newer record follows it', () => {
   disk.journal.content.set(old.subarray(second, second + JOURNAL_PAGE_BYTES), second);
   crash(disk, 'none');
   const again = open(disk);
-  expect(again.lost).toMatch(/a record of the journal is damaged/);
+  expect(again.lost).toMatch(/a journal record is corrupted/);
   expect(shown(again)).toMatchObject({ 5: 5, 6: 6 });
 });

@@ -169,10 +169,10 @@ const OTHER_KEEPS = WITNESS_KEEPS.flatMap((witness) => WITNESS_KEEPS.map((journa
 
 /** The journaled cases use the short script, because batched deletion does not involve the journal. */
 test.each([
-  ['one after the other', false, false],
-  ['all at once', true, false],
-  ['one after the other, with a journal', false, true],
-  ['all at once, with a journal', true, true],
+  ['run sequentially', false, false],
+  ['pipelined', true, false],
+  ['run sequentially, with a journal', false, true],
+  ['pipelined, with a journal', true, true],
 ])(
   'S01 S02 S12 S16 S17 power loss after any callback, with operations %s, keeps acknowledged writes intact and reports no corruption',
   (_, pipelined, journaled) => {
@@ -268,8 +268,8 @@ function sameBlocks(a: readonly Block[], b: readonly Block[]): boolean {
 
 test.each([
   ['the log', false, (machine: Machine, nth: number) => machine.kv.failWrite(nth, new Error('ENOSPC'))],
-  ['the witness', false, (machine: Machine, nth: number) => machine.witness.failWrite(nth, new Error('ENOSPC'))],
-  ['the log behind a journal', true, (machine: Machine, nth: number) => machine.kv.failWrite(nth, new Error('ENOSPC'))],
+  ['the tail marker', false, (machine: Machine, nth: number) => machine.witness.failWrite(nth, new Error('ENOSPC'))],
+  ['the journaled log', true, (machine: Machine, nth: number) => machine.kv.failWrite(nth, new Error('ENOSPC'))],
   ['the journal', true, (machine: Machine, nth: number) => machine.journal?.failWrite(nth, new Error('ENOSPC'))],
 ])(
   'S08 a failed write to %s at any step is reported to the caller, stops acknowledgements and leaves the data intact',
@@ -332,10 +332,10 @@ test('skipping fsync loses acknowledged writes, and the tail marker detects the 
 });
 
 test.each([
-  ['a new volume', false, false],
-  ['a volume whose term was lost', true, false],
-  ['a new volume with a journal', false, true],
-  ['a volume with a journal whose term was lost', true, true],
+  ['a new data directory', false, false],
+  ['a data directory whose term was lost', true, false],
+  ['a new data directory with a journal', false, true],
+  ['a journaled data directory whose term was lost', true, true],
 ])('formatting %s either completes or can be repeated after a power loss at any callback', (_, replacing, journaled) => {
   for (let turn = 0; ; turn++) {
     for (const keep of KEEPS) {

@@ -45,7 +45,7 @@ test('blocks and hard state survive a restart, and blocks can be read in batches
   const opened = open(machine);
   expect(opened.blocks).toEqual(blocks);
   const [, second, third] = blocks;
-  if (second === undefined || third === undefined) throw new Error('there are 12');
+  if (second === undefined || third === undefined) throw new Error('expected 12 blocks');
   const answers: (readonly number[])[] = [];
   const load = (from: number, bytes: number): void =>
     opened.store.loadBlocks(from, bytes, (error, loaded) => answers.push(error === null ? loaded.map((block) => block.firstIndex) : [-1]));
@@ -95,14 +95,14 @@ function fail(): never {
 test('S10 rejects a non-contiguous block, a truncation inside a block and a decreasing term without writing', () => {
   const machine = formedMachine();
   const [first, second, third] = blocksAfter(LOG_ORIGIN, 1, 3);
-  if (first === undefined || second === undefined || third === undefined) throw new Error('there are 3');
+  if (first === undefined || second === undefined || third === undefined) throw new Error('expected 3 blocks');
   const { store } = machine;
   const none = (): void => undefined;
   expect(() => store.persist(null, null, [second], none)).toThrow('does not follow');
   finish(machine, (done) => store.persist(null, null, [first, second, third], done));
   expect(() => store.persist(null, null, [third], none)).toThrow('does not follow');
   expect(() => store.persist(null, second.lastIndex, [], none)).toThrow('inside a block');
-  expect(() => store.persist({ term: 0, votedFor: null }, null, [], none)).toThrow('after term 1');
+  expect(() => store.persist({ term: 0, votedFor: null }, null, [], none)).toThrow('cannot follow term 1');
   expect(() => store.persist({ term: 1, votedFor: 2 }, null, [], none)).toThrow('vote 1');
   expect(() => store.persist(null, null, blocksAfter(endOf(third), 2, 1), none)).toThrow('recorded term');
 });
@@ -187,7 +187,7 @@ test('writes the tail marker at most once per fsync', () => {
 
 test.each([
   ['an append', 1],
-  ['the one after it', 2],
+  ['the second append', 2],
 ])('S08 S09 S54 a disk failure at %s is reported once to every caller and stops all writes', (_, nth) => {
   const machine = formedMachine();
   const blocks = blocksAfter(LOG_ORIGIN, 1, 6);
@@ -328,12 +328,12 @@ describe('data loss detection', () => {
   test('S13 a lost tail marker counts as corruption, and a lost log is never reported as empty', () => {
     const { machine } = filled();
     machine.witness.lose();
-    expect(open(machine)).toMatchObject({ damaged: true, damage: expect.stringContaining('witness') as string });
+    expect(open(machine)).toMatchObject({ damaged: true, damage: expect.stringContaining('tail marker') as string });
 
     const other = filled().machine;
     other.kv.dropRange(new Uint8Array(0), Uint8Array.of(0xff));
     const opened = tryOpen(other);
-    expect(opened).toMatchObject({ kind: 'termLost', reason: expect.stringContaining('log is gone') as string });
+    expect(opened).toMatchObject({ kind: 'termLost', reason: expect.stringContaining('log is missing') as string });
 
     // This holds without the tail marker too, as long as any records or blocks remain.
     const unwritten = formedMachine();
@@ -371,7 +371,7 @@ describe('data loss detection', () => {
     if (empty.kind !== 'empty') throw new Error(empty.kind);
     finish(foreign, (done) => empty.store.format('other', CLUSTER, done));
     machine.witness.replace(foreign.witness.content());
-    expect(tryOpen(machine)).toMatchObject({ kind: 'termLost', reason: expect.stringContaining('volume other') as string });
+    expect(tryOpen(machine)).toMatchObject({ kind: 'termLost', reason: expect.stringContaining('incarnation other') as string });
   });
 
   test('S23 flipping any bit of any row is reported or leaves the state unchanged', () => {
@@ -425,6 +425,6 @@ describe('data loss detection', () => {
     const heard: string[] = [];
     machine.store.loadBlocks(1, 1e9, (error) => heard.push(error?.message ?? 'ok'));
     machine.queue.runAll();
-    expect(heard[0]).toContain('cannot be read back');
+    expect(heard[0]).toContain('cannot read the log block');
   });
 });

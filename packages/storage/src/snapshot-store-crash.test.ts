@@ -20,7 +20,7 @@ function open(machine: Machine): SnapshotStore {
     opened = store;
   });
   machine.queue.runAll();
-  if (opened === null) throw new Error('open never answered');
+  if (opened === null) throw new Error('open never called back');
   return opened;
 }
 

@@ -21,7 +21,7 @@ function open(machine: Machine): SnapshotStore {
     opened = store;
   });
   machine.queue.runAll();
-  if (opened === null) throw new Error('open never answered');
+  if (opened === null) throw new Error('open never called back');
   return opened;
 }
 
@@ -105,7 +105,7 @@ test('S05 power loss at any step of taking a snapshot leaves a complete snapshot
       const again = open(machine);
       expect(answered ? [[20, 10]] : [[10], [20, 10]]).toContainEqual(indexes(again));
       for (const index of indexes(again))
-        finish(machine, (done) => again.verify(index, (error, valid) => done(valid ? error : new Error(`snapshot ${index} is not whole`))));
+        finish(machine, (done) => again.verify(index, (error, valid) => done(valid ? error : new Error(`snapshot ${index} failed verification`))));
       expect(machine.kv.size).toBe(indexes(again).length * 4);
     }
     if (answered) return;
@@ -118,7 +118,7 @@ test('retains the newest snapshots, and an aborted snapshot leaves nothing behin
   for (const index of [10, 20, 30, 40]) take(machine, store, index);
   expect(indexes(store)).toEqual([40, 30]);
   const writer = store.begin(metaAt(50), 'd');
-  if (writer === null) throw new Error('there is none');
+  if (writer === null) throw new Error('expected a snapshot writer');
   writer.add(payload(50, 0));
   finish(machine, (done) => writer.write(done));
   finish(machine, (done) => writer.abort(done));
@@ -243,7 +243,7 @@ test('S05 a transfer can resume after a power loss at any step and leaves no gar
     machine.kv.crash();
     store = open(machine);
     for (const index of indexes(store))
-      finish(machine, (done) => store.verify(index, (error, valid) => done(valid ? error : new Error('not whole'))));
+      finish(machine, (done) => store.verify(index, (error, valid) => done(valid ? error : new Error('verification failed'))));
     for (let n = store.partial?.meta.index === 200 ? store.partial.nextChunk : 0; n < 3; n++)
       expect(receive(machine, store, 200, n, newer[n] ?? never())).toBe(true);
     expect(finishReceive(machine, store, 200)).toBe(200);
@@ -258,7 +258,7 @@ test('S08 reports a disk failure during pruning', () => {
   let store: SnapshotStore | null = null;
   SnapshotStore.open(machine.kv, { kept: 1, onError: (error) => heard.push(error.message) }, (_, opened) => (store = opened));
   machine.queue.runAll();
-  if (store === null) throw new Error('open never answered');
+  if (store === null) throw new Error('open never called back');
   take(machine, store, 10);
   machine.kv.failWrite(5, new Error('ENOSPC'));
   take(machine, store, 20);

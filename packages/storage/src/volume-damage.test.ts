@@ -54,7 +54,7 @@ const isBlock = (key: Uint8Array): boolean => key[0] === BLOCKS_START[0];
  */
 function judge(machine: Machine, at: string): 'whole' | 'damaged' | 'refused' {
   const opened = tryOpen(machine);
-  if (opened.kind === 'empty') throw new Error(`${at}: a volume in use is called empty`);
+  if (opened.kind === 'empty') throw new Error(`${at}: a used data directory was reported as empty`);
   if (opened.kind !== 'formed') {
     expect({ at, reason: opened.reason }).toEqual({ at, reason: expect.stringMatching(/./) as string });
     return 'refused';

@@ -10,7 +10,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.admin.ZooKeeperAdmin;
 import org.apache.zookeeper.data.Stat;
 
-/** Says to a ZooKeeper server whatever the Java client can say; see capture.mjs. */
+/** Sends every request type of the Java client to a ZooKeeper server; see capture.mjs. */
 public class JavaClient {
     interface Call {
         void run() throws Exception;

@@ -1,4 +1,4 @@
-"""Says to a ZooKeeper server whatever kazoo can say; see capture.mjs."""
+"""Sends every request type of kazoo to a ZooKeeper server; see capture.mjs."""
 
 import logging
 import sys
@@ -63,7 +63,7 @@ attempt(client.get_children, "/", watch=seen)
 attempt(client.exists, "/nowhere", watch=seen)
 try:
     client.create("/cut-the-connection", b"")
-except Exception:  # noqa: BLE001: whatever comes of it
+except Exception:  # noqa: BLE001: any outcome is acceptable
     pass
 time.sleep(1)
 attempt(client.retry, client.exists, "/nowhere")

@@ -40,11 +40,11 @@ describe('jute', () => {
   });
 
   test.each([
-    ['a length below null', [0xff, 0xff, 0xff, 0xfe]],
+    ['a length below −1', [0xff, 0xff, 0xff, 0xfe]],
     ['a length beyond the end', [0, 0, 0, 2, 65]],
     ['a length of 2^31 − 1', [0x7f, 0xff, 0xff, 0xff, 65]],
-    ['a text that is no UTF-8', [0, 0, 0, 1, 0xff]],
-    ['nothing', []],
+    ['invalid UTF-8', [0, 0, 0, 1, 0xff]],
+    ['empty input', []],
   ])('%s fails, and so does every later read', (_name, bytes) => {
     const reader = new JuteReader(Uint8Array.from(bytes));
     expect(reader.string()).toBe('');

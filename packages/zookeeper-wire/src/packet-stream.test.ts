@@ -62,8 +62,8 @@ describe('PacketStream', () => {
 
   test.each([
     ['negative', -1],
-    ['one above the bound', 101],
-    ['the word of a command', 0x73727672],
+    ['one above the limit', 101],
+    ['a four-letter-word command', 0x73727672],
   ])('a length that is %s fails the stream, whether or not it is split', (_name, length) => {
     const head = packet(0, 0);
     new DataView(head.buffer).setInt32(0, length);
