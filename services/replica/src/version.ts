@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** The version of the software, from package.json: one folder up, both from `src` and from `dist`. */
+/** The software version from package.json, which is one level above both `src` and `dist`. */
 export const version: string = readVersion();
 
 function readVersion(): string {

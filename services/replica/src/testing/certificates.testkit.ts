@@ -5,7 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Tls } from '../configuration/tls';
 
-/** Certificates made for a test, DER by hand (RFC 5280): nothing has to be installed, and none expires in a repository. */
+/**
+ * Encodes a DER element. Tests generate their certificates (RFC 5280) at run time, so they need no external tools or fixtures that expire.
+ */
 
 function der(tag: number, ...content: readonly Buffer[]): Buffer {
   const body = Buffer.concat(content);
@@ -17,10 +19,10 @@ function der(tag: number, ...content: readonly Buffer[]): Buffer {
 const sequence = (...content: readonly Buffer[]): Buffer => der(0x30, ...content);
 const oid = (hex: string): Buffer => der(0x06, Buffer.from(hex, 'hex'));
 const bits = (bytes: Buffer): Buffer => der(0x03, Buffer.of(0), bytes);
-/** GeneralizedTime, to the second. */
+/** Encodes a GeneralizedTime with one-second precision. */
 const time = (at: Date): Buffer => der(0x18, Buffer.from(`${at.toISOString().replace(/[-:T]/g, '').slice(0, 14)}Z`));
 
-/** When a certificate may be used; left out: for ten years. */
+/** A certificate's validity period. By default, it starts last year and ends in ten years. */
 export interface Validity {
   readonly from?: Date;
   readonly until?: Date;
@@ -31,7 +33,7 @@ const newYear = (offset: number): Date => new Date(Date.UTC(new Date().getUTCFul
 const ecdsaWithSha256 = sequence(oid('2a8648ce3d040302'));
 const attributes: Readonly<Record<string, string>> = { CN: '550403', C: '550406', O: '55040a', OU: '55040b' };
 
-/** `C=DE,O=Example,CN=alice`, in the certificate's order, which is the reverse of RFC 2253's. */
+/** Encodes a subject such as `C=DE,O=Example,CN=alice`, given in certificate order, which is the reverse of RFC 2253 order. */
 function name(subject: string): Buffer {
   return sequence(
     ...subject.split(',').map((part) => {
@@ -55,13 +57,13 @@ function certificate(
   subject: string,
   key: KeyObject,
   issuer: { readonly name: string; readonly key: KeyObject },
-  /** Names and addresses that it is for; null: it is a root. */
+  /** Subject alternative names, or null for a root certificate. */
   hosts: readonly string[] | null,
   { from = newYear(-1), until = newYear(10) }: Validity,
 ): Buffer {
   const spki = key.export({ type: 'spki', format: 'der' });
   const serial = createHash('sha256').update(spki).digest().subarray(0, 8);
-  // Not negative.
+  // Serial numbers must be positive.
   serial[0] = ((serial[0] ?? 0) & 0x3f) | 0x40;
   const extensions =
     hosts === null
@@ -89,7 +91,7 @@ function alternativeName(host: string): Buffer {
   return der(0x87, Buffer.from(groups.map((group) => group.padStart(4, '0')).join(''), 'hex'));
 }
 
-/** A root that signs certificates, for 127.0.0.1 and localhost where nothing else is said. */
+/** A test CA. By default, its certificates are valid for 127.0.0.1 and localhost. */
 export class TestAuthority {
   private readonly keys = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   readonly cert: Buffer;
@@ -101,12 +103,12 @@ export class TestAuthority {
     this.cert = this.again(validity);
   }
 
-  /** The root's own certificate made again, with the same name and key. */
+  /** Reissues the root certificate with the same name and key. */
   again(validity: Validity): Buffer {
     return certificate(this.subject, this.keys.publicKey, { name: this.subject, key: this.keys.privateKey }, null, validity);
   }
 
-  /** A certificate of this root, its key, and a root to verify the other side by (this one where none is named). */
+  /** Issues a certificate and key. `ca` is the bundle for verifying the remote side, and defaults to this CA. */
   issue(
     subject: string,
     ca: Buffer = this.cert,
@@ -122,7 +124,7 @@ export class TestAuthority {
   }
 }
 
-/** Writes texts to files in a folder of their own; `remove` deletes it. */
+/** Writes files to a temporary directory, which `remove` deletes. */
 export function filesOf<Name extends string>(contents: { readonly [Key in Name]: Buffer | string }): {
   readonly file: (name: Name) => string;
   remove(): void;

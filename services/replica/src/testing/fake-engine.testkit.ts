@@ -28,7 +28,7 @@ export interface PeerMessage {
   readonly bytes: Uint8Array;
 }
 
-/** A stream that the front end opened. */
+/** Records the frames of a stream that a front end opened. */
 export class FakeStream implements SessionStream {
   readonly frames: Buffer[] = [];
   isDisconnected = false;
@@ -51,7 +51,7 @@ export class FakeStream implements SessionStream {
   }
 }
 
-/** Stands in for the engine: keeps what the shell hands it, and answers as the test says. */
+/** A fake engine that records calls and returns results configured by the test. */
 export class FakeEngine implements EngineApi {
   readonly incarnation = 'fake';
   readonly volumeAge = null;
@@ -63,7 +63,7 @@ export class FakeEngine implements EngineApi {
   readonly connected: { readonly peer: number; readonly channel: PeerChannel; readonly standing: PeerStanding | undefined }[] = [];
   readonly resets: { readonly peer: number; readonly atMs: number }[] = [];
   readonly calls: UnaryCall[] = [];
-  /** Of openSession. */
+  /** The caller of each `openSession` call. */
   readonly openers: (Caller | undefined)[] = [];
   stopped = false;
   answer: (call: UnaryCall) => AnswerBytes = () => new Uint8Array(0);
@@ -113,7 +113,7 @@ export class FakeEngine implements EngineApi {
     return this.state.ready;
   }
 
-  /** What finds no room. */
+  /** Operation fields for which `hasRoomFor` returns false. */
   readonly crowdedOut = new Set<number>();
 
   hasRoomFor(operationField: number): boolean {
@@ -246,7 +246,7 @@ export class FakeEngine implements EngineApi {
     this.changed();
   }
 
-  /** Resolves once `condition` holds, looked at whenever the shell told the engine something. */
+  /** Resolves once `condition` is true. It is checked whenever the fake records an event. */
   until(condition: () => boolean): Promise<void> {
     return new Promise((resolve) => {
       const check = (): void => {

@@ -1,6 +1,6 @@
 import { generateKeyPairSync, randomUUID, sign } from 'node:crypto';
 
-/** Signs tokens without the library that checks them. */
+/** Signs test tokens independently of the library that verifies them. */
 export class TestSigner {
   private readonly pair = generateKeyPairSync('ec', { namedCurve: 'P-256' });
 

@@ -6,7 +6,7 @@ export interface LoggedLine {
   readonly fields: Readonly<Record<string, unknown>>;
 }
 
-/** Keeps what was logged. */
+/** Records log lines instead of printing them. */
 export class SilentLogger implements Logger {
   readonly lines: LoggedLine[] = [];
 

@@ -3,7 +3,7 @@ import { reportFault } from '../process/fault-scope';
 import { decodeFailure, encodeOpening } from './relay-codec';
 import { RecordKind, RelayReader, RelayWriter } from './relay-records';
 
-/** What only keeps the replica's counts right waits for the next request: so long, and for so many bytes that have left. */
+/** Bookkeeping records are batched with the next request. They wait at most this long, or until they acknowledge this many bytes. */
 const LAZY_MS = 2;
 const LAZY_BYTES = 256 * 1024;
 
@@ -12,7 +12,7 @@ interface OpenCall {
   unwritten: number;
 }
 
-/** The worker's end of the relay: methods that hand every call to the replica, in the order in which things came. */
+/** The worker's side of the relay. It forwards all calls to the replica in arrival order. */
 export class CallRelay {
   private readonly calls = new Map<number, OpenCall>();
   private readonly reader = new RelayReader((kind, number, payload) => this.carryOut(kind, number, payload));
@@ -44,7 +44,7 @@ export class CallRelay {
     };
   }
 
-  /** Bytes from the replica. */
+  /** Processes bytes received from the replica. */
   take(chunk: Buffer): void {
     this.reader.push(chunk);
     while (this.reader.next());
@@ -72,7 +72,7 @@ export class CallRelay {
   private writeCounted(number: number, open: OpenCall, message: Buffer): void {
     const { length } = message;
     open.unwritten += 1;
-    // What waits for a slow reader must not keep the whole chunk alive that it came in.
+    // Copy messages that queue up for a slow reader, so that they do not retain the entire input chunk.
     open.call.write(open.unwritten > 1 ? new Uint8Array(message) : message, () => {
       open.unwritten -= 1;
       this.sendLazily(RecordKind.written, number, length);

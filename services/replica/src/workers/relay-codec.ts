@@ -3,7 +3,10 @@ import type { CallFailure } from '../grpc/grpc-call';
 
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
 
-/** `path` is that of a known method, and JSON has no line ends: nothing that a client sends can begin a line. */
+/**
+ * Encodes an `open` record as lines. A client cannot inject a line break, because `path` is a known method and the other fields are JSON or
+ * base64.
+ */
 export function encodeOpening(path: string, { authorization, ...caller }: Caller): Buffer {
   const proof = authorization === undefined ? '' : `\n${authorization.scheme}\n${base64(authorization.credential)}`;
   return Buffer.from(`${path}\n${JSON.stringify(caller)}${proof}`);

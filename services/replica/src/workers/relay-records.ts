@@ -1,17 +1,17 @@
-/** What passes between a replica and a worker: records of a kind (1 byte), the call's number (4), a length (4) and so many bytes. */
+/** Record types of the relay between a replica and a worker. A record is a kind (1 byte), a call number (4), a length (4) and a payload. */
 export const RecordKind = {
-  /** From the worker: path, caller and authorization, a line each. */
+  /** From the worker: the path, caller and authorization, on separate lines. */
   open: 1,
-  /** Both ways. */
+  /** Both directions: a message. */
   message: 2,
-  /** From the replica: a message that is to be answered by `written`. */
+  /** From the replica: a message that the worker must acknowledge with `written`. */
   countedMessage: 3,
   written: 4,
-  /** Both ways: this half of the call has ended. */
+  /** Both directions: the sender's half of the call has ended. */
   end: 5,
-  /** From the replica: code, details and status, as JSON. */
+  /** From the replica: the code, details and status of a failure, as JSON. */
   fail: 6,
-  /** Both ways: the call is over. */
+  /** Both directions: the call is closed. */
   gone: 7,
 } as const;
 
@@ -19,13 +19,13 @@ const HEAD_BYTES = 9;
 const BUFFER_BYTES = 256 * 1024;
 const NO_BYTES: Buffer = Buffer.alloc(0);
 
-/** Gathers the records of a turn for one write. */
+/** Batches the records of one event loop iteration into a single write. */
 export class RelayWriter {
   private buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES);
   private start = 0;
   private end = 0;
 
-  /** `write` answers whether it is done with these bytes and all before. */
+  /** `write` returns true if it no longer needs these or any earlier bytes, so that the buffer can be reused. */
   constructor(private readonly write: (bytes: Uint8Array) => boolean) {}
 
   add(kind: number, call: number, payload: Uint8Array = NO_BYTES): void {
@@ -59,10 +59,10 @@ export class RelayWriter {
   }
 }
 
-/** Cuts a stream into records. Only a record that lies in several chunks is copied. */
+/** Splits a byte stream into records. It copies only records that span several chunks. */
 export class RelayReader {
   private readonly chunks: Buffer[] = [];
-  /** In the first chunk. */
+  /** Read offset in the first chunk. */
   private at = 0;
   private unreadBytes = 0;
 
@@ -73,7 +73,7 @@ export class RelayReader {
     this.unreadBytes += chunk.length;
   }
 
-  /** Hands on one record. False: none is whole. */
+  /** Delivers one record. Returns false if no complete record is available. */
   next(): boolean {
     if (this.unreadBytes < HEAD_BYTES) return false;
     const bytes = HEAD_BYTES + this.joined(HEAD_BYTES).readInt32LE(this.at + 5);
@@ -90,7 +90,7 @@ export class RelayReader {
     return true;
   }
 
-  /** The first chunk, with at least so many unread bytes. */
+  /** Returns the first chunk, after merging chunks so that it has at least `bytes` unread bytes. */
   private joined(bytes: number): Buffer {
     const first = this.chunks[0] ?? NO_BYTES;
     if (first.length - this.at >= bytes) return first;

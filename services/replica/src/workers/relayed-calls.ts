@@ -7,7 +7,7 @@ import { RecordKind, RelayReader, RelayWriter } from './relay-records';
 
 const RECORDS_WITHOUT_CLOCK = 16;
 
-/** The replica's end of the relay: to a method, the calls of one worker look like calls of its own connections. */
+/** The replica's side of the relay. It presents one worker's calls to methods as if they were local. */
 export class RelayedCalls {
   private readonly calls = new Map<number, RelayedCall>();
   private readonly reader = new RelayReader((kind, number, payload) => this.take(kind, number, payload));
@@ -25,7 +25,7 @@ export class RelayedCalls {
       to.write(bytes);
       return to.writableLength === 0;
     });
-    // The worker's exit says it.
+    // Ignore pipe errors, because the worker's exit is handled separately.
     for (const pipe of [from, to]) pipe.on('error', () => undefined);
     from.on('data', (chunk: Buffer) => {
       this.reader.push(chunk);
@@ -49,7 +49,7 @@ export class RelayedCalls {
     process.nextTick(this.flush);
   }
 
-  /** The worker has ended, and its connections with it. */
+  /** Closes all calls after the worker has exited. */
   lose(): void {
     this.isLost = true;
     this.from.destroy();
@@ -84,7 +84,7 @@ export class RelayedCalls {
 class RelayedCall implements Call {
   private state: 'open' | 'ended' | 'over' = 'open';
   private handler: CallHandler | undefined;
-  /** Oldest first, from `head` on. */
+  /** Pending write callbacks, oldest first, starting at `head`. */
   private unwritten: (() => void)[] = [];
   private head = 0;
 

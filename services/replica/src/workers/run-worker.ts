@@ -6,9 +6,12 @@ import { onContainedFault } from '../process/fault-scope';
 import { CallRelay } from './call-relay';
 import { BEAT_MS, FROM_REPLICA, SILENT_BEATS_MAX, TO_REPLICA, type Order, type Report } from './worker-orders';
 
-/** Runs this process as a worker: it speaks TLS and HTTP with the clients that its replica hands it, and knows nothing of the data. */
+/**
+ * Runs this process as a worker, which handles TLS and HTTP for the connections that the replica passes to it. A worker has no access to
+ * the data.
+ */
 export function runWorker(): void {
-  // A terminal or a service manager signals the whole group. The replica needs its workers for its orderly end.
+  // Ignore signals sent to the whole process group, because the replica needs its workers during graceful shutdown.
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined);
   process.on('disconnect', () => process.exit(0));
   process.once('message', serve);
@@ -44,12 +47,12 @@ function report(news: Report): void {
   process.send?.(news, () => undefined);
 }
 
-/** While the replica does not read, neither does the worker: clients are held back by TCP, and nothing piles up here. */
+/** Blocks until the replica has accepted the bytes. The worker reads nothing meanwhile, so backpressure reaches clients through TCP. */
 function writeBlocking(bytes: Uint8Array): true {
   try {
     for (let at = 0; at < bytes.length;) at += writeSync(TO_REPLICA, bytes, at);
   } catch {
-    // The replica is gone.
+    // The replica has exited.
     process.exit(1);
   }
   return true;

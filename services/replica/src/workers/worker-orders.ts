@@ -1,18 +1,18 @@
 import type { Tls } from '../configuration/tls';
 import type { ClientPortSettings } from '../grpc/client-port';
 
-/** The first argument of a replica's program that makes a worker of it. */
+/** The first command-line argument that starts the replica's program as a worker. */
 export const WORKER_ARGUMENT = 'client-worker';
 
-/** A worker's descriptors for the records of calls. */
+/** File descriptors of the relay pipes in a worker. */
 export const FROM_REPLICA = 4;
 export const TO_REPLICA = 5;
 
-/** Each side ends the worker when it has heard nothing for so many of its own beats: clients then go elsewhere. */
+/** Heartbeat interval. After `SILENT_BEATS_MAX` missed heartbeats, either side terminates the worker so that its clients reconnect. */
 export const BEAT_MS = 1_000;
 export const SILENT_BEATS_MAX = 10;
 
-/** What a replica tells a worker over Node's channel. A `connection` comes with its socket. */
+/** A command from the replica to a worker, sent over the IPC channel. A `connection` command carries the socket. */
 export type Order =
   | { readonly type: 'start'; readonly settings: ClientPortSettings; readonly paths: readonly string[] }
   | { readonly type: 'certificates'; readonly tls: Tls }

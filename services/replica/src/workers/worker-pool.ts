@@ -10,21 +10,23 @@ import { openFiles } from '../process/open-files';
 import type { Order } from './worker-orders';
 import { WorkerProcess } from './worker-process';
 
-/** What a worker may take beyond the time that it was given. */
+/** Extra time allowed for a worker to finish draining or closing. */
 const LATE_MS = 500;
 
-/** The clients' port with `--client-workers`: each connection goes to the worker that has fewest (DESIGN.md, "Workers"). */
+/**
+ * Serves the client port with `--client-workers`. Each connection goes to the worker with the fewest connections (DESIGN.md, "Workers").
+ */
 export class WorkerPool implements ClientPort {
   private readonly listener = createServer({ pauseOnConnect: true }, (socket) => this.take(socket));
   private readonly methods = new Map<string, Method>();
   private readonly turns = new ReadingTurns();
   private readonly workers = new Set<WorkerProcess>();
-  /** As the workers have them. */
+  /** The certificates last sent to the workers. */
   private tls: Tls | null = null;
   private isHeld = false;
   private isLeaving = false;
 
-  /** `onFailure`: a worker that ended could not be replaced. */
+  /** `onFailure` is called if a worker exits and cannot be replaced. */
   constructor(
     private readonly settings: ClientPortSettings,
     private readonly logger: Logger,

@@ -7,13 +7,13 @@ import { reportFault } from '../process/fault-scope';
 import { RelayedCalls } from './relayed-calls';
 import { BEAT_MS, FROM_REPLICA, SILENT_BEATS_MAX, TO_REPLICA, WORKER_ARGUMENT, type Order, type Report } from './worker-orders';
 
-/** One worker, as its replica sees it. */
+/** The replica's handle to one worker process. */
 export class WorkerProcess {
   connections = 0;
-  /** With the signal, exit code or error. */
+  /** Resolves with the signal, exit code or error when the worker exits. */
   readonly ended: Promise<string>;
   private readonly child: ChildProcess;
-  /** Node hands over one socket at a time; these wait. */
+  /** Sockets waiting to be sent to the worker. Node.js transfers one at a time. */
   private readonly unsent = new Set<Socket>();
 
   constructor(methods: ReadonlyMap<string, Method>, turns: ReadingTurns, logger: Logger) {
@@ -46,7 +46,7 @@ export class WorkerProcess {
     this.child.send(order, () => undefined);
   }
 
-  /** False: it ended before it said so. */
+  /** Resolves to true when the worker sends an event of this type, or to false if it exits first. */
   reports(type: Report['type']): Promise<boolean> {
     const heard = new Promise<boolean>((resolve) => this.child.on('message', (report: Report) => report.type === type && resolve(true)));
     return Promise.race([heard, this.ended.then(() => false)]);

@@ -1,13 +1,13 @@
 import type { Socket } from 'node:net';
 
-/** How many connections there are of each address, as ZooKeeper's `maxClientCnxns` counts them. */
+/** Counts connections per client address, like ZooKeeper's `maxClientCnxns`. */
 export class AddressCounts {
   private readonly counts = new Map<string, number>();
 
-  /** Counts this connection until it is closed; false where its address has `max` already. 0 is no bound. */
+  /** Counts a connection until it closes. Returns false if its address already has `max` connections. 0 means no limit. */
   take(socket: Socket, max: number): boolean {
     const address = socket.remoteAddress;
-    // One that is gone already has none.
+    // A socket that is already closed has no address.
     if (max === 0 || address === undefined) return true;
     const count = this.counts.get(address) ?? 0;
     if (count >= max) return false;

@@ -1,6 +1,6 @@
 import type { EngineStatus } from '@grove/engine';
 
-/** The members, as the engine's status has them. */
+/** The cluster members, as in the engine's status. */
 export type Members = readonly Omit<EngineStatus['config']['members'][number], 'incarnation'>[];
 
 const ADDRESS = /^(.+):([0-9]+)$/;
@@ -9,8 +9,8 @@ const PORT_MAX = 65_535;
 const TEXT = new TextDecoder();
 
 /**
- * The members that the znode itself names, in Grove's form; null before the first change. They are those of its version: by the time that
- * an answer is written the engine may have come further.
+ * Parses the members from the stored data of /zookeeper/config, or returns null before the first membership change. Unlike the engine's
+ * current status, the result always matches the znode's version.
  */
 export function membersIn(data: Uint8Array): Members | null {
   if (data.length === 0) return null;
@@ -23,15 +23,13 @@ export function membersIn(data: Uint8Array): Members | null {
 }
 
 /**
- * The data of /zookeeper/config as ZooKeeper's clients know it: a line for each member, `server.N=host:port:port:role;host:port`, and at the end
- * the version in hexadecimal, the zxid of the change that made it. The second port is that for elections. Grove has none, and ZooKeeper's parser
- * refuses the same port twice: it is the next one.
- *
- * The last address is that for ZooKeeper's clients. Curator replaces its connect string by these addresses, so they are told only where the
- * members change by reconfig: else, as with a ZooKeeper that lists its servers in its settings, clients keep to the addresses that they were given.
- *
- * What Grove keeps in that znode has a member's gRPC address for clients instead, and nothing before the first change. ZooKeeper's port
- * lies on every member as far from the gRPC port as on this one (`distance`; null: no addresses for clients).
+ * Formats /zookeeper/config for ZooKeeper clients: one line per member, `server.N=host:port:port:role;host:port`, followed by the version
+ * (the zxid of the last change) in hexadecimal.
+ * The second port is ZooKeeper's election port. Grove has none, and ZooKeeper's parser rejects a repeated port, so the adjacent port is
+ * shown.
+ * The last address is for ZooKeeper clients. Curator replaces its connect string with these addresses, so they are included only if
+ * reconfig is enabled. Grove stores only gRPC addresses, so each member's ZooKeeper port is assumed to be its gRPC port plus `distance`. If
+ * `distance` is null, client addresses are omitted.
  */
 export function zooKeeperConfig(members: Members, version: number, distance: number | null): string {
   const lines = members.map(({ id, peerAddress, clientAddress, voter }) => {

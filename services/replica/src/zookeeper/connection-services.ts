@@ -2,29 +2,29 @@ import type { EngineApi } from '@grove/engine';
 import type { TotalBacklog } from '../connections/write-backlog';
 import type { ZooKeeperConnection } from './connection';
 
-/** What all connections of one replica share. */
+/** Dependencies shared by all ZooKeeper connections of a replica. */
 export interface ConnectionServices {
   readonly engine: EngineApi;
   readonly packetBytesMax: number;
   readonly outstandingMax: number;
-  /** How long a connection may take to say which session it wants. */
+  /** Time allowed for a new connection to send its connect request. */
   readonly startMs: number;
   readonly unwritten: TotalBacklog;
-  /** Packets that have not come whole, of all connections, and how much they may be together. */
+  /** Total size of partially received packets across all connections. `heldBytesMax` is its limit. */
   readonly held: TotalBacklog;
   readonly heldBytesMax: number;
   nowMs(): number;
-  /** What clients are told of /zookeeper/config, last changed at this zxid, with this data. */
+  /** Converts the stored data of /zookeeper/config at the given version to the text that clients see. */
   configText(version: number, data: Uint8Array): Uint8Array;
-  /** Longest response, in bytes. */
+  /** Maximum response size, in bytes. */
   readonly answerBytesMax: number;
   /** True if the operator declared `answerBytesMax` as the clients' buffer size. Otherwise it is what the replica can queue for one client. */
   readonly knowsClientBuffer: boolean;
-  /** Hard quotas refuse their writes. */
+  /** Whether writes that exceed a hard quota are rejected. */
   readonly enforcesQuota: boolean;
-  /** How far ZooKeeper's port lies from the gRPC port, on every member, where clients may change these; null: they may not. */
+  /** Returns the offset from each member's gRPC port to its ZooKeeper port. Null if reconfig is disabled. */
   readonly reconfigDistance: (() => number) | null;
-  /** What a command of four letters answers; null where there is no such command. */
+  /** Returns the response to a four-letter-word command, or null if the command is unknown. */
   wordAnswer(word: string): string | Promise<string> | null;
   closed(connection: ZooKeeperConnection): void;
 }

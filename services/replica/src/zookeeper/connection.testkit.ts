@@ -6,7 +6,7 @@ import { readConfiguration, type Configuration } from '../configuration/configur
 import { FakeEngine, type FakeStream } from '../testing/fake-engine.testkit';
 import { ZooKeeperServer } from './server';
 
-/** Clients of ZooKeeper's over sockets, and the engine behind their connections played by the test. */
+/** Fixtures for tests that connect ZooKeeper clients over sockets to a server with a fake engine. */
 
 export const SECRET = new Uint8Array(16).fill(7);
 export const STARTED = {
@@ -40,7 +40,7 @@ export let engine: FakeEngine;
 export let server: ZooKeeperServer;
 export let port: number;
 export const sockets: Socket[] = [];
-/** What the present server told of connections that it refused. */
+/** The reasons for which the current server rejected connections. */
 export const refused: string[] = [];
 
 export function configured(...flags: string[]): Configuration {
@@ -72,7 +72,7 @@ export async function dial(): Promise<Client> {
   return client;
 }
 
-/** What a stream of the engine was given, in words. */
+/** Describes the requests that an engine stream has received. */
 export function given(stream: FakeStream): string[] {
   const words: string[] = [];
   for (const frame of stream.frames) {
@@ -104,7 +104,7 @@ export async function streamOf(index: number): Promise<FakeStream> {
   return stream;
 }
 
-/** A client with a session. */
+/** Connects a client and starts its session. */
 export async function joined(more: Partial<typeof STARTED> = {}): Promise<{ client: Client; stream: FakeStream }> {
   const client = await dial();
   const connected = client.connect();
@@ -119,7 +119,7 @@ export function answer(stream: FakeStream, id: number, zxid: number, code = 0, r
   say(stream, (builder) => builder.answer(id, encodeAnswer({ zxid, code, ...(result !== undefined && { result }) })));
 }
 
-/** A server for each test of the file. */
+/** Starts a new server for each test in the file. */
 export function serveEachTest(): void {
   beforeEach(() => serve());
   afterEach(async () => {

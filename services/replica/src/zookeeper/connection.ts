@@ -28,36 +28,35 @@ import { RoomWait } from './room-wait';
 import { NO_PASSWORD, closeFrame, sessionStart, writeSessionGone } from './session-start';
 import type { ConnectionStatistics } from './statistics';
 
-/** What a connection whose end is decided may take to carry its last packets to the client. */
+/** Time allowed to deliver the remaining packets after a connection is ended. */
 const END_GRACE_MS = 5_000;
-/** A session starts within so much, or the client is sent away: longer than a replica without a leader takes to serve reads alone. */
+/** Minimum time allowed for a session to start. It exceeds the time that a leaderless replica takes to enter read-only mode. */
 const SESSION_START_MS = 5_000;
-/** While it starts, so often is looked whether there still is a leader. */
+/** Interval for checking that there is still a leader while a session starts. */
 const LEADER_LOOK_MS = 200;
-/** Requests that wait for their answers: with more the socket is not read, as in ZooKeeper (globalOutstandingLimit). */
+/** Limit on outstanding requests, above which the socket is not read (ZooKeeper's globalOutstandingLimit). */
 export const OUTSTANDING_MAX = 1_000;
-/** The same in bytes; one request is always let in. */
+/** Limit on the size of outstanding requests. One request is always admitted, whatever its size. */
 const OUTSTANDING_BYTES_MAX = 4 * 1024 * 1024;
-/** Nor is it read while so much of what was answered has not left: what is answered here meets no bound of the engine's. */
+/** Limit on unsent responses, above which the socket is not read. The engine's limits do not cover responses generated here. */
 const UNREAD_BYTES_MAX = 1024 * 1024;
-/** So much of a packet anybody may have sent, however much others have. */
+/** A partial packet up to this size is always allowed, even if the shared limit is exceeded. */
 const HELD_BYTES_BORNE = 64 * 1024;
-/** So much is written at once, whatever else is still to come in this turn. */
+/** Buffered output of this size is flushed immediately instead of at the end of the input chunk. */
 const FLUSH_BYTES = 64 * 1024;
-/** What a request takes more in Grove's form than in ZooKeeper's, and a reply in ZooKeeper's than in Grove's; a guess for the first buffer. */
+/** Estimated growth of a request or reply in translation, used for initial buffer sizes. */
 const REQUEST_GROWTH_BYTES = 32;
 const REPLY_BYTES = 4 + REPLY_HEADER_BYTES + STAT_BYTES;
-/** What a getData answers beside the data. */
+/** Size of a getData response, excluding the data. */
 const BESIDE_DATA_BYTES = REPLY_HEADER_BYTES + 4 + STAT_BYTES;
-/** While the members are changed nothing is read, and the session lives all the same. */
+/** Interval of the pings that keep the session alive during a reconfig, while the socket is not read. */
 const PING_MS = 1_000;
 
 /**
- * One client of ZooKeeper's: its packets become frames of an engine's session stream, and the engine's frames its packets. The session is
- * the same that a gRPC client would have, with its queue and its order.
- *
- * The client's writes have no numbers: a client of ZooKeeper does not send again what it lost with a connection, so there is nothing to
- * recognise. (While the connection stands the replica itself sees to it that each is done once, whatever becomes of the leader.)
+ * One ZooKeeper client connection. It translates packets to and from the frames of an engine session stream, so the session has the same
+ * queue and ordering as a gRPC client's.
+ * Writes carry no sequence numbers, because ZooKeeper clients never resend requests after a lost connection. While the connection lasts,
+ * the replica itself ensures that each write is applied once, even across leader changes.
  */
 export class ZooKeeperConnection implements ClientSink, FrameListener {
   readonly statistics: ConnectionStatistics;
@@ -74,27 +73,27 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
   private phase: 'new' | 'starting' | 'live' | 'ended' = 'new';
   private timer: NodeJS.Timeout | null;
   private changeTimer: NodeJS.Timeout | null = null;
-  /** The session's password: what the client gave, and sees again in the answer. */
+  /** The session's password, which the connect response echoes. */
   private password: Uint8Array = NO_PASSWORD;
   private lastZxidSeen = 0;
-  /** A client of before 3.4 knows nothing of read-only servers. */
+  /** False for clients older than 3.4, whose protocol has no read-only flag. */
   private knowsReadOnly = false;
   private lastZxid = 0;
-  /** When the frame at hand came. */
+  /** Arrival time of the current frame. */
   private nowMs = 0;
   private isReadOnly = false;
-  /** The client was told that a credential is refused. */
+  /** True once the client has been sent AUTHFAILED. */
   private wasRefused = false;
   private heldBytes = 0;
   private isPaused = false;
-  /** Packets of the last piece of input are still to be read. */
+  /** True if received packets are still waiting to be processed. */
   private isBehind = false;
-  /** Reading goes on in a turn of its own. */
+  /** True if processing is scheduled to resume in a later event loop iteration. */
   private willReadOn = false;
-  /** The packet that was read last waits for room, and is to be read again. */
+  /** True if the current packet was delayed by backpressure and must be processed again. */
   private isHeld = false;
   private readonly room: RoomWait;
-  /** Set while a piece of input is read: what is answered here goes out with its end. */
+  /** True while an input chunk is being processed. Responses are flushed at the end. */
   private isReading = false;
 
   constructor(
@@ -127,17 +126,17 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     return this.pending.length;
   }
 
-  // From the client.
+  // Input from the client.
 
   private onData(piece: Uint8Array): void {
-    // Behind what was no packet nothing is looked at: a word's answer may be on its way, and is asked for once.
+    // Ignore input after an invalid packet length, so that a pending four-letter-word command runs only once.
     if (this.phase === 'ended' || this.packets.failed) return;
     this.statistics.all.bytesReceived += piece.length;
     this.packets.push(piece);
     this.read();
   }
 
-  /** Reads packets as long as there is room for their answers. */
+  /** Processes packets until the input is exhausted or a flow control limit is reached. */
   private read(): void {
     this.isReading = true;
     this.isBehind = false;
@@ -155,7 +154,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     this.followFlow();
   }
 
-  /** A packet that has not come whole takes memory of all: the one that would take too much ends. */
+  /** Counts a partial packet against the shared memory limit, and closes the connection if it exceeds that limit. */
   private hold(bytes: number): void {
     const { held, heldBytesMax } = this.host;
     held.bytes += bytes - this.heldBytes;
@@ -163,7 +162,10 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     if (bytes > HELD_BYTES_BORNE && held.bytes > heldBytesMax) this.leave();
   }
 
-  /** Behind such a length nothing can be told apart. At the very beginning it may be a command in letters. */
+  /**
+   * Handles an invalid packet length, after which the stream cannot be parsed. At the start of a connection, it may be a four-letter-word
+   * command.
+   */
   private onStrangeLength(): void {
     const { refusedLength } = this.packets;
     const word = String.fromCharCode(...[24, 16, 8, 0].map((bits) => (refusedLength >>> bits) & 0xff));
@@ -211,17 +213,17 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     this.isBehind = full;
     this.statistics.received(count, nowMs);
     if (pings > 0) {
-      // One ping of the engine for all of them: its id is their number.
+      // Combine all pings into one engine ping, whose ID is their count.
       const bytes = pingFrame(pings);
       if (writer === null) this.stream?.receive(bytes);
       else writer.append(bytes);
     }
     if (writer !== null && writer.byteLength > 0) this.stream?.receive(writer.view());
-    // What came before it is done, as in ZooKeeper, and told as far as it was answered.
+    // As in ZooKeeper, requests before a malformed one are still executed, and their available responses are sent.
     if (isStrange) this.leave();
   }
 
-  /** Whether the request at hand is to be read again later. */
+  /** Returns true if the current request must wait because of backpressure. */
   private waitsForRoom(nowMs: number): boolean {
     const waits = !this.isReadOnly && this.admission.lacksRoom;
     if (waits) this.room.wait(nowMs, Math.max(this.timeoutMs, this.host.startMs));
@@ -246,14 +248,14 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
       if (this.isOver) return;
       const number = host.engine.status().replica;
       if (result.ok && !result.value.members.some(({ replica }) => replica === number)) {
-        // It was taken out itself: that never comes into its own state.
+        // This replica was removed, so it will never apply the change. Build the reply from the result.
         const { version } = result.value;
         this.lastZxid = Math.max(this.lastZxid, version);
         writeChange(this.writer, pending.headXid(), result.value, host.reconfigDistance?.() ?? 0);
         pending.pop();
         this.answerHere();
       } else if (result.ok) {
-        // Read in the session's own line, so that what watches tell of it stands before it (P6).
+        // Read the new configuration through the session's queue, so that watch events for it precede the reply (P6).
         pending.handToEngine(CONFIG_NOTE);
         this.stream?.receive(readConfigFrame(pending.headId()));
       } else {
@@ -289,13 +291,13 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     this.lastZxidSeen = request.lastZxidSeen;
     const start = sessionStart(request);
     if (start === null) {
-      // Of another server: whatever it was, it is no session here.
+      // The session belongs to another system, so report it as expired.
       writeSessionGone(this.writer, this.knowsReadOnly);
       this.end();
       return;
     }
     if (request.sessionId !== 0n) this.password = new Uint8Array(request.password);
-    // Without a leader this replica is to be left for another at once, as a ZooKeeper server, but by clients that would take one that serves reads alone.
+    // Like ZooKeeper, disconnect immediately if there is no leader, unless the client accepts read-only mode.
     const needsLeader = request.readOnly !== true;
     if (needsLeader && !host.engine.isReady) {
       this.cut();
@@ -317,7 +319,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     this.stream.receive(start);
   }
 
-  // From the engine.
+  // Output from the engine.
 
   send(frame: Uint8Array): void {
     if (this.phase === 'ended') return;
@@ -325,7 +327,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     this.nowMs = this.host.nowMs();
     this.replies.translate(frame);
     if (this.isReading) {
-      // What is answered at once goes out with the end of the piece of input, unless it is much.
+      // Immediate responses are flushed at the end of the input chunk, unless they are large.
       if (this.writer.position >= FLUSH_BYTES) this.flush();
     } else {
       this.flush();
@@ -333,7 +335,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     }
   }
 
-  /** With what was not written yet: the engine answers many reads before it is told that a write has left. */
+  /** Includes buffered output, because the engine may answer many reads before the next flush. */
   backlogBytes(): number {
     return this.backlog.bytes + this.writer.position;
   }
@@ -352,21 +354,21 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     this.packets.giveUp();
     this.hold(0);
     this.socket.end();
-    // What it still sends is read and not looked at: a socket with unread input resets its connection, and takes what was answered with it.
+    // Discard further input. Closing a socket with unread input resets the connection, which would lose responses in flight.
     if (this.isPaused) this.socket.resume();
-    // One that does not read would never see the end. What it has not read by then is dropped: it did not ask for it in all that time.
+    // A client that does not read would keep the socket open forever, so destroy it after a grace period.
     this.timer = setTimeout(() => this.socket.destroy(), END_GRACE_MS);
     this.timer.unref();
   }
 
   onStarted(session: StartedSession): void {
     if (this.lastZxidSeen > session.zxid) {
-      // A client of another cluster, or of one whose data was lost: as in ZooKeeper it is to look elsewhere. Nobody will miss the session.
+      // The client has seen a newer zxid, from another cluster or from lost data. Disconnect it, as ZooKeeper does, and close the session.
       const { stream } = this;
       this.stream = null;
       this.cut();
       if (stream === null) return;
-      // In a turn of its own, as the engine is just speaking.
+      // Defer this, because the engine is on the call stack.
       setImmediate(() => {
         if (session.secret.length > 0) stream.receive(closeFrame());
         stream.disconnected();
@@ -389,7 +391,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
       readOnly: this.knowsReadOnly ? session.readOnly : null,
     });
     this.statistics.sent(1);
-    // Requests that came behind the first packet, and that the engine was not asked.
+    // Send the local replies to requests that were pipelined after the connect request.
     this.answerHere();
   }
 
@@ -405,7 +407,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     this.statistics.answered(xid, type, answer.zxid, this.nowMs - pending.headAtMs());
     pending.pop();
     if ((type === OpCode.auth || type === OpCode.sasl) && answer.code !== 0 && answer.code !== ErrorCode.AUTHFAILED) {
-      // A client looks for AUTHFAILED alone, and would believe that it was proven. It comes back, and tries again.
+      // Clients treat any result except AUTHFAILED as successful authentication. Disconnect instead, so that the client retries.
       this.leaveAtLast();
       return;
     }
@@ -436,14 +438,14 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
 
   onEnded(code: number): void {
     if (this.phase === 'starting' && isSessionGone(code)) writeSessionGone(this.writer, this.knowsReadOnly);
-    // A login has lapsed. Clients take this reply at any time, and report AUTH_FAILED instead of connecting again and again.
+    // The credentials have expired. Clients accept this reply at any time, and report AUTH_FAILED instead of reconnecting forever.
     else if (code === ErrorCode.AUTHFAILED && !this.wasRefused) writeBareReply(this.writer, Xid.auth, 0, code);
   }
 
-  /** Answers what the engine was not asked and whose turn has come. */
+  /** Sends the locally generated replies at the head of the queue. */
   private answerHere(): void {
     const { pending, writer } = this;
-    // Before there is a session nothing is answered.
+    // No reply may precede the connect response.
     if (this.phase !== 'live') return;
     while (pending.length > 0 && pending.headAnswerer() >= Answerer.here) {
       if (pending.headAnswerer() === Answerer.members) {
@@ -474,19 +476,19 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     writer.endPacket(at);
   }
 
-  /** Ends behind what was answered. The engine may be just speaking: it hears of it in a turn of its own. */
+  /** Closes the connection after the pending output. The engine is notified later, because it may be on the call stack. */
   private leaveAtLast(): void {
     const { stream } = this;
     this.end();
     if (stream !== null) setImmediate(() => stream.disconnected());
   }
 
-  /** The replica goes down. */
+  /** Closes the connection because the replica is shutting down. */
   close(): void {
     this.leave();
   }
 
-  /** Nothing more is done for the client: what was answered leaves, in its order, and the connection ends behind it. */
+  /** Detaches from the engine and closes the connection after the pending output. */
   private leave(): void {
     this.leaveEngine();
     this.end();
@@ -498,7 +500,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     this.backlog.write(this.writer.take());
   }
 
-  /** Reads on where there is room again, and stops reading where there is none. */
+  /** Pauses or resumes reading according to the flow control limits. */
   private followFlow(): void {
     if (this.phase === 'ended') return;
     const { pending, host } = this;
@@ -509,7 +511,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
       !this.room.isWaiting &&
       this.admission.change === null;
     if (this.isBehind && hasRoom && !this.willReadOn) {
-      // Never at once: whoever tells of room may be the engine, in the middle of the frame before.
+      // Always defer this, because the engine may be on the call stack in the middle of a frame.
       this.willReadOn = true;
       setImmediate(this.readOn);
     }
@@ -527,12 +529,12 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     if (this.phase === 'starting' || this.phase === 'live') this.read();
   });
 
-  /** So much was not read by the client that nothing more is done for it. */
+  /** True if the client has too many unread responses for more requests to be processed. */
   private get isUnread(): boolean {
     return this.backlogBytes() >= UNREAD_BYTES_MAX;
   }
 
-  /** Ends at once, where nothing was answered yet. */
+  /** Destroys the connection immediately. Used only before any response has been sent. */
   private cut(): void {
     this.leaveEngine();
     this.phase = 'ended';

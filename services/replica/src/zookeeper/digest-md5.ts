@@ -6,9 +6,9 @@ const RESPONSE_BYTES_MAX = 4_096;
 const FIRST_USE = '00000001';
 const DIRECTIVE = /\s*([\w-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s",]+))\s*(?:,|$)/gy;
 
-/** The server's side of one DIGEST-MD5 exchange (RFC 2831): authentication alone, as in ZooKeeper. */
+/** The server side of one DIGEST-MD5 exchange (RFC 2831). As in ZooKeeper, it provides authentication only. */
 export class DigestMd5 {
-  /** The server's proof that it knows the password too; null until a response was accepted. */
+  /** The `rspauth` value that authenticates the server to the client. Null until a response has been accepted. */
   confirmation: Uint8Array | null = null;
   private isAnswered = false;
 
@@ -22,7 +22,10 @@ export class DigestMd5 {
     return Buffer.from(`realm="${this.realm}",nonce="${this.nonce}",qop="auth",charset=utf-8,algorithm=md5-sess`);
   }
 
-  /** The user that the response proves, or null. `secretOf`: MD5 of `user:realm:password`, hexadecimal. A challenge has one answer. */
+  /**
+   * Authenticates a response and returns the user name, or null on failure. `secretOf` returns the hexadecimal MD5 of
+   * `user:realm:password`. Only one response per challenge is accepted.
+   */
   check(response: Uint8Array, secretOf: (user: string) => string | undefined): string | null {
     const said = this.isAnswered || response.length > RESPONSE_BYTES_MAX ? null : directivesOf(Buffer.from(response).toString('latin1'));
     this.isAnswered = true;
@@ -31,7 +34,7 @@ export class DigestMd5 {
     if (said === null || user === undefined || cnonce === undefined) return null;
     const secret = secretOf(user);
     const actsFor = said.get('authzid');
-    // Nonce, count, quality and address are the server's own: a response with others does not match.
+    // Use the server's own nonce, count, qop and URI, so that a response with other values does not match.
     const key = md5(Buffer.from(secret ?? '', 'hex'), `:${this.nonce}:${cnonce}${actsFor === undefined ? '' : `:${actsFor}`}`);
     const proofFor = (method: string): string => md5(`${key}:${this.nonce}:${FIRST_USE}:${cnonce}:auth:${md5(`${method}:${this.uri}`)}`);
     const expected = Buffer.from(proofFor('AUTHENTICATE'));
@@ -43,7 +46,7 @@ export class DigestMd5 {
   }
 }
 
-/** Null where the text is no list of directives, or has one twice. */
+/** Parses a list of directives. Returns null if it is malformed or contains a duplicate. */
 function directivesOf(text: string): Map<string, string> | null {
   const directives = new Map<string, string>();
   let length = 0;

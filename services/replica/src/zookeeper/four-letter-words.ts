@@ -11,16 +11,16 @@ import type { ZooKeeperConnection } from './connection';
 import { fileDescriptors, folderBytes } from './host-figures';
 import type { ServerStatistics } from './statistics';
 
-/** What a command may be asked of, beside engine and settings. */
+/** Server state that the commands need in addition to the engine and the configuration. */
 export interface WordSources {
   readonly port: number;
-  /** How far this port lies from the gRPC port for clients, where the members' addresses for clients are told; null: they are not. */
+  /** Offset from the gRPC port to the ZooKeeper port, or null if members' client addresses are not published. */
   readonly distance: number | null;
   readonly connections: ReadonlySet<ZooKeeperConnection>;
   readonly nowMs: number;
 }
 
-/** ZooKeeper's commands of four letters, those that `--four-letter-words` allows, in the form in which ZooKeeper answers them. */
+/** Implements the four-letter-word commands enabled by `--four-letter-words`, in ZooKeeper's output format. */
 export class FourLetterWords {
   private readonly sinceMs = performance.now();
 
@@ -31,17 +31,17 @@ export class FourLetterWords {
     private readonly sources: () => WordSources,
   ) {}
 
-  /** Null: there is no such command. What the disk is asked for comes later. */
+  /** Returns a command's response, or null if the command is unknown. Commands that read the disk return a promise. */
   answer(word: string): string | Promise<string> | null {
     if (!fourLetterWords.includes(word)) return null;
     if (!this.configuration.zooKeeper.words.has(word)) return `${word} is not executed because it is not in the whitelist.\n`;
-    // Like a ZooKeeper server that has no leader.
+    // The same response as from a ZooKeeper server without a leader.
     if (!this.engine.status().ready && !ANSWERED_ALWAYS.has(word)) return 'This ZooKeeper instance is not currently serving requests\n';
     return this.text(word);
   }
 
   private text(word: string): string | Promise<string> {
-    // They name paths, and whoever asks has proved nothing.
+    // These commands reveal paths, and the caller is not authenticated.
     if (this.engine.policyZxid !== 0 && ['dump', 'wchc', 'wchp'].includes(word)) {
       return `${word} is not executed because the cluster has an access policy; use grove sessions.\n`;
     }
@@ -157,7 +157,7 @@ export class FourLetterWords {
     return lines([`datadir_size: ${data}`, `logdir_size: ${log}`]);
   }
 
-  /** What snapshots and log take on the disk. */
+  /** Returns the disk usage of the snapshots and of the log, in bytes. */
   private sizes(): Promise<[number, number]> {
     const { dataDir } = this.configuration;
     return Promise.all([folderBytes(join(dataDir, 'snapshots')), folderBytes(join(dataDir, 'log'))]);
@@ -206,10 +206,10 @@ export class FourLetterWords {
   }
 }
 
-/** Of the ZooKeeper whose protocol is spoken, for clients and exporters that go by it; and of Grove. */
+/** The emulated ZooKeeper version, which clients and exporters parse, followed by Grove's version. */
 const SPOKEN_VERSION = `3.9.5-grove-${version}, built on Grove`;
 
-/** Without a leader, too: they are asked to learn just that. */
+/** Commands that work even if the replica is not ready. */
 const ANSWERED_ALWAYS: ReadonlySet<string> = new Set(['ruok', 'isro', 'envi', 'conf']);
 
 function modeOf({ role, ready, config }: EngineStatus): string {
@@ -240,7 +240,7 @@ function outstanding(connections: ReadonlySet<ZooKeeperConnection>): number {
   return sum;
 }
 
-/** Of pairs, the first once, and behind it each of its second ones on a line of its own. */
+/** Groups pairs by key, and prints each key followed by its values on indented lines. */
 function grouped(pairs: readonly (readonly [string, string])[]): string {
   const groups = new Map<string, string[]>();
   for (const [key, value] of pairs) {
@@ -277,7 +277,7 @@ function full(connection: ZooKeeperConnection, nowMs: number): string {
   return brief(connection).replace(/\)$/, `,${more.join(',')})`);
 }
 
-/** What of the environment is nobody's secret. */
+/** Returns a non-sensitive subset of the environment. */
 function environment(): string {
   return lines([
     'Environment:',

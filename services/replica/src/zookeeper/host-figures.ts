@@ -2,18 +2,18 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** Files that this process has open, and how many it may have; null where the system does not tell it as Linux does. */
+/** Returns the number of open file descriptors and their limit, or null if /proc does not provide them. */
 export function fileDescriptors(): { readonly open: number; readonly max: number } | null {
   try {
     const max = /^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1'))?.[1];
-    // One of them is the look itself.
+    // Exclude the descriptor used to read the directory.
     return max === undefined ? null : { open: readdirSync('/proc/self/fd').length - 1, max: Number(max) };
   } catch {
     return null;
   }
 }
 
-/** What the files of a folder take, those of the folders in it too. What goes away meanwhile counts as nothing. */
+/** Returns the total size of the files in a directory tree. Files deleted during the scan count as 0. */
 export async function folderBytes(folder: string): Promise<number> {
   const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
   const sizes = entries.map(async (entry) => {

@@ -1,21 +1,21 @@
-/** Whose turn it is to answer a request. */
+/** The component that produces a request's reply. */
 export const Answerer = {
-  /** The engine, which answers in the order of the requests. */
+  /** The engine, which replies in request order. */
   engine: 0,
-  /** This front end: the engine was not asked. */
+  /** This front end, without involving the engine. */
   here: 1,
-  /** The same, and the connection ends behind it. */
+  /** This front end, which then closes the connection. */
   hereAtLast: 2,
-  /** This front end, when the members are changed: begun in its turn. */
+  /** This front end, after a membership change that starts when the request reaches the head of the queue. */
   members: 3,
 } as const;
 
-/** A power of two. */
+/** Must be a power of two. */
 const FIRST_SLOTS = 16;
 
 /**
- * The requests of one connection that were not answered yet, in their order: parallel rings, so that a request costs no object. What is
- * answered here waits in the same line as what the engine answers, because the order of answers is a promise.
+ * The queue of one connection's unanswered requests. It uses parallel ring buffers to avoid an allocation per request. Local replies and
+ * engine replies share the queue, because responses must be in request order.
  */
 export class PendingReplies {
   private xids = new Int32Array(FIRST_SLOTS);
@@ -27,19 +27,19 @@ export class PendingReplies {
   private notes: (Uint8Array | null)[] = new Array<Uint8Array | null>(FIRST_SLOTS).fill(null);
   private head = 0;
   private tail = 0;
-  /** Bytes of the requests that wait. */
+  /** Total size of the pending requests, in bytes. */
   bytes = 0;
 
   get length(): number {
     return this.tail - this.head;
   }
 
-  /** The number of the next request: what the engine is told as its id. */
+  /** The ID under which the next request is sent to the engine. */
   get nextId(): number {
     return this.tail + 1;
   }
 
-  /** `note`: what the answer needs of the request beside its type; `error` where it is answered here. */
+  /** `note` holds any request data needed to build the reply. `error` is the result code of a local reply. */
   push(xid: number, type: number, answerer: number, error: number, size: number, atMs: number, note: Uint8Array | null): void {
     if (this.length === this.xids.length) this.grow();
     const slot = this.tail & (this.xids.length - 1);
@@ -54,7 +54,7 @@ export class PendingReplies {
     this.bytes += size;
   }
 
-  /** The oldest one's; only where length > 0. */
+  /** The `head*` methods describe the oldest request. The queue must not be empty. */
   headId(): number {
     return this.head + 1;
   }
@@ -77,7 +77,7 @@ export class PendingReplies {
     return this.notes[this.slot()] ?? null;
   }
 
-  /** The engine is asked for the oldest one's answer after all. */
+  /** Makes the engine responsible for the oldest request's reply. */
   handToEngine(note: Uint8Array): void {
     this.answerers[this.slot()] = Answerer.engine;
     this.notes[this.slot()] = note;

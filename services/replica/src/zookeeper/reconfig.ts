@@ -2,34 +2,35 @@ import { encodeUtf8, type MemberAddress, type Membership, type MembershipChange 
 import { newStat, writeReply, type JuteWriter } from '@grove/zookeeper-wire';
 import { zooKeeperConfig, type Members } from './config-text';
 
-/** A reconfig as ZooKeeper's clients send it; meanings in ZooKeeper's ReconfigRequest. */
+/** A reconfig request, with the fields of ZooKeeper's ReconfigRequest. */
 export interface Reconfig {
   readonly joining: string | null;
   readonly leaving: string | null;
-  /** All members, instead of the two. */
+  /** The complete new member list, as an alternative to `joining` and `leaving`. */
   readonly members: string | null;
-  /** The version of the configuration that is changed; -1 for any. */
+  /** The expected configuration version, or -1 for any. */
   readonly configId: bigint;
 }
 
-/** `server.N=host:port:port[:role];[host:]port`: for peers, for elections, for clients. */
+/** Matches `server.N=host:peerPort:electionPort[:role];[host:]clientPort`. */
 const SERVER = /^server\.([0-9]{1,9})\s*=\s*(HOST):([0-9]+):[0-9]+(?::([a-z]+))?;(?:(HOST):)?([0-9]+)$/;
 const server = new RegExp(SERVER.source.replaceAll('HOST', '\\[[0-9a-fA-F:.]+\\]|[^\\s:;|=\\[\\]]+'));
 /**
- * Stands for what a ZooKeeper server knows and Grove does not: a list of all members that makes observers, or members with several addresses. Nobody has this number, so it
- * is refused (BADARGUMENTS), behind the look at the caller's rights as there.
+ * A placeholder for changes that ZooKeeper supports but Grove does not: a complete member list that creates observers, or a member with
+ * several addresses. It removes a nonexistent replica, so it fails with BADARGUMENTS after the permission check, which preserves
+ * ZooKeeper's order of checks.
  */
 export const NOT_HERE: MembershipChange = { version: null, joining: [], leaving: [999_999_999], members: null };
 const ANY_HOST: ReadonlySet<string> = new Set(['0.0.0.0', '[::]', '[0:0:0:0:0:0:0:0]']);
 
 /**
- * The change of the membership that a reconfig asks for; in a text why it is none for a ZooKeeper server either. ZooKeeper's port lies on every member as far from the
- * gRPC port as here (`distance`), as it does in what is told of /zookeeper/config. Grove has one port for peers: that for elections is passed
- * over. A list of all members may say of one that has no vote yet what is told of it, that it observes (`present`: the members that there are).
+ * Converts a reconfig to a membership change. Returns an error message if ZooKeeper would also reject it as malformed.
+ * Each member's gRPC port is its ZooKeeper port minus `distance`, as in /zookeeper/config. Election ports are ignored. A complete member
+ * list may mark a current non-voter (see `present`) as an observer, because that is how /zookeeper/config shows it.
  */
 export function membershipChangeOf(reconfig: Reconfig, distance: number, present: Members): MembershipChange | string {
   const { configId } = reconfig;
-  // One that no number holds is no version that there ever was: -2 is none either.
+  // Map out-of-range versions to -2, which never matches.
   const version = configId === -1n ? null : configId < 0n || configId > BigInt(Number.MAX_SAFE_INTEGER) ? -2 : Number(configId);
   const members =
     reconfig.members === null
@@ -60,7 +61,7 @@ export function membershipChangeOf(reconfig: Reconfig, distance: number, present
   return { version, joining, leaving, members: null, ...(observing.length === 0 ? {} : { observing }) };
 }
 
-/** The reply to a reconfig by what it made of the members, where the znode here does not show it. */
+/** Writes the reply to a reconfig from the resulting membership, for a replica whose own znode will not reflect the change. */
 export function writeChange(writer: JuteWriter, xid: number, { members, version }: Membership, distance: number): void {
   const present = members.map(({ replica, ...member }) => ({ id: replica, ...member }));
   const data = encodeUtf8(zooKeeperConfig(present, version, distance));
@@ -79,7 +80,10 @@ function isObserver(part: string): boolean {
   return server.exec(part)?.[4] === 'observer';
 }
 
-/** In a text why they are none; null where Grove alone has none such. `observers`: who may be one; null: anybody. */
+/**
+ * Parses server specifications. Returns an error message if they are malformed, or null if Grove does not support them. `observers` lists
+ * the IDs that may be observers; null allows all.
+ */
 function membersOf(
   specifications: readonly string[],
   distance: number,

@@ -3,7 +3,7 @@ import { OpCode, SYNC_CONNECTED, Xid, writeBareReply, writeReplyHeader, zooKeepe
 import type { JuteWriter } from '@grove/zookeeper-wire';
 import { ResultTranslation } from './result-translation';
 
-/** Keys (field × 8 + wire type) of grove.v1's messages that are read here. */
+/** Protobuf wire types and keys (field number × 8 + wire type) of the grove.v1 messages decoded here. */
 const MESSAGE = 2;
 const FIRST_MESSAGE = (1 << 3) | MESSAGE;
 const SECOND_MESSAGE = (2 << 3) | MESSAGE;
@@ -12,7 +12,7 @@ const PACKET_LENGTH_BYTES = 4;
 const ItemField = { started: 1, answer: 2, event: 3, pong: 4, ended: 6 } as const;
 const FIRST_RESULT = OperationField.create;
 
-/** An answer as far as its result; reused. */
+/** A response's header and the position of its result. The object is reused. */
 export interface AnswerHead {
   id: number;
   zxid: number;
@@ -29,18 +29,18 @@ export interface StartedSession {
   readonly readOnly: boolean;
 }
 
-/** What a frame from the engine holds, told in its order. */
+/** Receives the items of an engine frame in order. */
 export interface FrameListener {
   onStarted(started: StartedSession): void;
-  /** `writeResult` writes what follows the header of the answer, or `writeFailure` all of it. */
+  /** The listener writes the reply by calling `ReplyTranslation.reply`. */
   onAnswer(answer: AnswerHead): void;
   onPong(id: number, zxid: number): void;
   onEnded(code: number): void;
 }
 
 /**
- * Turns a grove.v1.SessionResponse, byte for byte, into ZooKeeper's packets. What depends on the request that is answered is asked of the
- * listener, who knows it: an answer names its request by a number alone.
+ * Translates an encoded grove.v1.SessionResponse directly into ZooKeeper packets. A response identifies its request only by ID, so the
+ * listener supplies the request's details.
  */
 export class ReplyTranslation {
   private readonly reader = new ByteReader();
@@ -50,16 +50,16 @@ export class ReplyTranslation {
   constructor(
     private readonly writer: JuteWriter,
     private readonly listener: FrameListener,
-    /** The data of /zookeeper/config in the form that ZooKeeper's clients know. */
+    /** Converts the data of /zookeeper/config to ZooKeeper's format. */
     configOf: (version: number, data: Uint8Array) => Uint8Array,
-    /** Bytes of the longest packet that the client takes. */
+    /** Maximum packet size that the client accepts, in bytes. */
     private readonly answerBytesMax = Number.MAX_SAFE_INTEGER,
     private readonly enforcesQuota = false,
   ) {
     this.results = new ResultTranslation(writer, configOf, enforcesQuota);
   }
 
-  /** Throws where the frame is none: it is the engine's, in this process. */
+  /** Throws if the frame is malformed. That indicates a bug, because frames come from the local engine. */
   translate(frame: Uint8Array): void {
     const items = new ByteReader(frame);
     while (items.next()) {
@@ -110,7 +110,7 @@ export class ReplyTranslation {
         break;
       }
       default:
-        // A bookmark: ZooKeeper's clients know of none.
+        // Skip bookmarks, which ZooKeeper's protocol does not have.
         reader.position = reader.end;
     }
     reader.leave(outer);
@@ -159,7 +159,7 @@ export class ReplyTranslation {
     const { writer } = this;
     const at = writer.beginPacket();
     writeReplyHeader(writer, Xid.notification, zxid, 0);
-    // The numbers are the same.
+    // Grove and ZooKeeper use the same event type numbers.
     writer.int32(type);
     writer.int32(SYNC_CONNECTED);
     writer.range(reader.buffer, pathStart, pathEnd);
@@ -167,8 +167,9 @@ export class ReplyTranslation {
   }
 
   /**
-   * The reply to a request of this type, whole. `note`: what the request left for it. To be called from `onAnswer` alone: the result lies
-   * in the frame at hand. If the reply is too long and `reportsTooLong` is false, it writes nothing and returns false.
+   * Writes the complete reply to a request. `note` is the data saved with the request. Call it only from `onAnswer`, because the result is
+   * in the current frame.
+   * If the reply is too long and `reportsTooLong` is false, it writes nothing and returns false.
    */
   reply(xid: number, type: number, answer: AnswerHead, note: Uint8Array | null, reportsTooLong = true): boolean {
     const { writer } = this;
@@ -179,13 +180,13 @@ export class ReplyTranslation {
       return true;
     }
     const at = writer.beginPacket();
-    // A multi that failed says so part by part: its header is fine.
+    // A failed multi reports errors per operation, so its header has no error.
     writeReplyHeader(writer, xid, answer.zxid, 0);
     const reader = this.reader.reset(this.reader.buffer, answer.resultStart, answer.resultEnd);
     this.results.write(reader, type, answer.code !== 0, note);
     writer.endPacket(at);
     if (writer.position - at - PACKET_LENGTH_BYTES <= this.answerBytesMax && !this.results.isIncomplete) return true;
-    // A client that gets a packet longer than its buffer ends the connection, and asks again. A multi may have been done all the same.
+    // A client that receives an oversized packet disconnects and retries, so discard the reply. A multi may still have been applied.
     writer.position = at;
     if (!isMulti && !reportsTooLong) return false;
     // After CONNECTIONLOSS, clients that batch their reads retry in smaller pieces.
@@ -213,7 +214,7 @@ function started(reader: ByteReader): StartedSession {
   return { sessionId, secret, timeoutMs, zxid, readOnly };
 }
 
-/** A session's last word to a client that asks for a session that is no more. */
+/** Returns true if the code means that the requested session no longer exists. */
 export function isSessionGone(code: number): boolean {
   return code === ErrorCode.SESSIONEXPIRED;
 }
