@@ -85,11 +85,11 @@ export class WorkerPool implements ClientPort {
     worker.order({ type: 'start', settings: { client: { ...client, tls: this.tls }, engine: limits }, paths: [...this.methods.keys()] });
     if (!this.isHeld) worker.order({ type: 'open' });
     if (!(await worker.reports('started')) && !this.isLeaving)
-      throw new Error(`a client worker did not start (${await worker.ended}); --client-workers 0 does without`);
+      throw new Error(`a client worker failed to start (${await worker.ended}); set --client-workers 0 to run without workers`);
     void worker.ended.then((reason) => {
       this.workers.delete(worker);
       if (this.isLeaving) return;
-      this.logger.log('error', 'a client worker has ended: its clients must connect again', { reason });
+      this.logger.log('error', 'a client worker exited; its clients must reconnect', { reason });
       this.startWorker().catch(this.onFailure);
     });
   }

@@ -29,7 +29,7 @@ export class WorkerProcess {
       silentBeats = 0;
       if (report.type === 'connectionClosed') this.connections -= 1;
       if (report.type === 'fault') reportFault(report.error);
-      if (report.type === 'jsonThreadLost') logger.log('warn', 'the thread that converts JSON was lost', { reason: report.reason });
+      if (report.type === 'jsonThreadLost') logger.log('warn', 'the JSON conversion thread exited unexpectedly', { reason: report.reason });
     });
     this.ended = new Promise<string>((resolve) => {
       child.once('exit', (code, signal) => resolve(signal ?? `exit code ${String(code)}`));

@@ -399,7 +399,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener {
     if (this.isOver) return;
     const { pending } = this;
     if (pending.length === 0 || pending.headId() !== answer.id)
-      throw new Error(`an answer to request ${answer.id}, which is not the next one`);
+      throw new Error(`received a response to request ${answer.id} out of order`);
     this.lastZxid = answer.zxid;
     const xid = pending.headXid();
     const type = pending.headType();

@@ -55,7 +55,7 @@ export function membershipChangeOf(reconfig: Reconfig, distance: number, present
   if (typeof observing === 'string') return observing;
   const leaving: number[] = [];
   for (const part of parts(reconfig.leaving ?? '')) {
-    if (!/^[0-9]{1,9}$/.test(part)) return `'${part.slice(0, 300)}' is no number of a server`;
+    if (!/^[0-9]{1,9}$/.test(part)) return `'${part.slice(0, 300)}' is not a server ID`;
     leaving.push(Number(part));
   }
   return { version, joining, leaving, members: null, ...(observing.length === 0 ? {} : { observing }) };
@@ -94,7 +94,7 @@ function membersOf(
     if (text.includes('|')) return null;
     const [, number = '', host = '', peerPort = '', role = 'participant', clientHost = host, clientPort = ''] = server.exec(text) ?? [];
     if (number === '') return `'${text.slice(0, 300)}' is not server.N=host:port:port[:role];[host:]port, with one address of each kind`;
-    if (role !== 'participant' && role !== 'observer') return `server.${number}: '${role}' is no role`;
+    if (role !== 'participant' && role !== 'observer') return `server.${number}: '${role}' is not a valid role`;
     if (role === 'observer' && observers?.has(Number(number)) === false) return null;
     members.push({
       replica: Number(number),

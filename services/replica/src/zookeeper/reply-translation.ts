@@ -71,7 +71,7 @@ export class ReplyTranslation {
       this.item(frame, items.position, end);
       items.position = end;
     }
-    if (items.failed) throw new Error('the engine sent a frame that is no SessionResponse');
+    if (items.failed) throw new Error('the engine sent a malformed SessionResponse');
   }
 
   private item(frame: Uint8Array, start: number, end: number): void {
