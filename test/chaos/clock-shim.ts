@@ -6,11 +6,11 @@ import { repositoryRoot } from '../cluster/repository';
 const SOURCE = join(repositoryRoot, 'test', 'chaos', 'clock-shim.c');
 const LIBRARY = join(repositoryRoot, '.grove', 'test', 'clock-shim.so');
 
-/** Compiles the library that moves a replica's wall clock; null where this machine cannot. */
+/** Compiles the library that shifts a replica's wall clock. Returns its path, or null if it cannot be built on this machine. */
 export function buildClockShim(): string | null {
   if (process.platform !== 'linux') return null;
   mkdirSync(dirname(LIBRARY), { recursive: true });
-  // Under another name first, as the other library.
+  // Build under a temporary name, so that a concurrent run never loads a partly written file.
   const made = `${LIBRARY}.${process.pid}`;
   if (spawnSync('cc', ['-shared', '-fPIC', '-O2', '-Wall', '-Werror', '-o', made, SOURCE]).status !== 0) return null;
   renameSync(made, LIBRARY);
@@ -22,8 +22,8 @@ export function clockFile(dataFolder: string): string {
 }
 
 /**
- * From now on the replica's time of day is so much ahead, or behind. Written in place: the replica has the file mapped, and dies of SIGBUS
- * where it asks for the time while the file is empty.
+ * Sets the offset of a replica's wall clock. The file is overwritten in place: the replica has it memory-mapped and would get SIGBUS if it
+ * read the time while the file was truncated.
  */
 export function moveClock(dataFolder: string, offsetMs: number): void {
   const bytes = Buffer.alloc(8);

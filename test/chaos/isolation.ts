@@ -1,15 +1,18 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { constants } from 'node:os';
 
-/** Set in the process that runs in namespaces of its own. */
+/** Environment variable that marks the process running inside the private namespaces. */
 const ISOLATED = 'GROVE_CHAOS_ISOLATED';
-/** A network and a mount namespace: bridges, links and mounts go with the last process in them, however it ends. */
+/**
+ * `unshare` flags to try, in order. With private network and mount namespaces, bridges, links and mounts disappear when the last process
+ * exits, even if it is killed.
+ */
 const WAYS = [
   ['--net', '--mount'],
   ['--user', '--map-root-user', '--net', '--mount'],
 ] as const;
 
-/** Why there are no namespaces here; null in a process that has them. */
+/** Returns the reason why namespaces are unavailable, or null if this process runs inside them. */
 export function isolationMissing(): string | null {
   return process.env[ISOLATED] === '1'
     ? null
@@ -17,8 +20,8 @@ export function isolationMissing(): string | null {
 }
 
 /**
- * Runs this very script in namespaces of its own where the machine allows it, and answers its exit code; null where it
- * runs in them already, or cannot.
+ * Re-executes this script in private namespaces and returns its exit code. Returns null if the script already runs in them or they are
+ * unavailable.
  */
 export async function runIsolated(): Promise<number | null> {
   if (process.env[ISOLATED] !== undefined) return null;
@@ -29,7 +32,7 @@ export async function runIsolated(): Promise<number | null> {
     stdio: 'inherit',
     env: { ...process.env, [ISOLATED]: '1' },
   });
-  // Ctrl-C reaches the child from the terminal; one that was sent to this process alone is passed on.
+  // The terminal delivers Ctrl-C to the child directly. Forward signals that were sent only to this process.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => child.kill(signal));
   return new Promise((resolve, reject) => {
     child.once('error', reject);

@@ -6,9 +6,9 @@ import { UnaryCaller } from './unary-caller';
 import type { Workload } from './workload';
 
 const SESSION_TIMEOUT_MS = 6_000;
-/** Steps of one client that run beside each other. */
+/** Number of concurrent steps per client. */
 const LANES = 2;
-/** How often a step is followed by the end of its session, tidy or not. */
+/** Probability per step that the client closes its session, or abandons it without closing. */
 const CLOSES = 0.004;
 const DIES = 0.002;
 const DRAIN_MS = 90_000;
@@ -22,11 +22,11 @@ export interface LoadOptions {
   readonly thinkMs: number;
 }
 
-/** Users of the cluster, each with a session at a time, until they are told to stop. */
+/** Runs the workload clients, each with one session at a time, until stopped. */
 export class Load {
   private stopping = false;
   private readonly users: Promise<void>[] = [];
-  /** Sessions that did not get all their answers in the end. */
+  /** Clients that were still waiting for responses at the end. */
   readonly stuck: number[] = [];
   private readonly current = new Set<User>();
 
@@ -36,7 +36,7 @@ export class Load {
     }
   }
 
-  /** Asks nothing more, and waits until every session has its answers. */
+  /** Stops sending requests and waits until every session has received its responses. */
   async stop(): Promise<void> {
     this.stopping = true;
     const late = setTimeout(() => {
@@ -50,7 +50,7 @@ export class Load {
     clearTimeout(late);
   }
 
-  /** Leaves at once, without a word: for a run that has failed. */
+  /** Drops all sessions immediately without closing them. Used when a run has failed. */
   abandon(): void {
     this.stopping = true;
     for (const client of this.current) client.abandon();
@@ -62,7 +62,7 @@ export class Load {
       this.current.add(client);
       await client.opened();
       let over = false;
-      // Not waited for: what it asks for comes first in any case (P2).
+      // No need to await: session order guarantees that these requests run first (P2).
       void workload.begin?.(client);
       const lane = async (): Promise<void> => {
         while (!this.stopping && !over && !client.hasEnded) {
@@ -72,7 +72,7 @@ export class Load {
         }
       };
       const lanes = Array.from({ length: LANES }, lane);
-      // A death does not wait for answers.
+      // A simulated client crash does not wait for responses.
       if (random.chance(DIES / (CLOSES + DIES))) {
         await Promise.race(lanes);
         if (over) client.abandon();
@@ -89,13 +89,13 @@ export class Load {
       return new UnaryCaller(endpoints, by === 'unary' ? null : SESSION_TIMEOUT_MS, recorder, random.fork());
     }
     if (by !== 'readOnly') return new RecordedClient(endpoints, SESSION_TIMEOUT_MS, recorder);
-    // Of one replica alone: where there is another, that one has a leader.
+    // Connect to a single replica. Given a choice, the client would move to one that has a leader.
     return new RecordedClient([random.pick(endpoints)], SESSION_TIMEOUT_MS, recorder, { allowReadOnly: true });
   }
 
   private async leave(client: User, isOver: boolean): Promise<void> {
     if (client.hasEnded) return;
-    // It shows all that its watches must have told before.
+    // Every pending watch event must arrive before the response to this sync.
     await client.call({ type: 'sync', path: '/' });
     if (isOver || !client.hasEnded) await client.close();
   }

@@ -14,7 +14,7 @@ const CALL_TIMEOUT_MS = 1_800;
 const PROGRESS_MS = 60_000;
 
 export interface LockLoadResult {
-  /** Turns at the lock, evictions and revocations. */
+  /** Total number of lock acquisitions, evictions and revocations. */
   readonly operations: number;
   readonly summary: string;
   readonly violations: readonly string[];

@@ -95,7 +95,7 @@ function parse(args: readonly string[]): Options | { readonly help: true } | { r
 
 const ONE_SIGNAL_MS = 1_000;
 
-/** Sums over rounds. */
+/** Totals across all rounds. */
 class Summary {
   private readonly faults = new Map<string, { times: number; ms: number }>();
   private readonly missing = new Map<string, string>();
@@ -137,7 +137,7 @@ async function run(options: Options): Promise<number> {
   let firstSignalMs = 0;
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.on(signal, () => {
-      // One Ctrl-C comes several times: from the terminal, and passed on by the processes in front.
+      // A single Ctrl-C arrives several times: from the terminal, and forwarded by each parent process.
       if (stopping.signal.aborted && performance.now() - firstSignalMs > ONE_SIGNAL_MS) process.exit(130);
       if (stopping.signal.aborted) return;
       firstSignalMs = performance.now();

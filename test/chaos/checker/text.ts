@@ -1,6 +1,6 @@
 import type { Operation as WireOperation } from '@grove/wire';
 
-/** Operations and answers as the protocol has them, with text where it has bytes (one code unit a byte), so that they can be lines of JSON. */
+/** A protocol type with its byte fields replaced by strings (one code unit per byte), so that it can be written as JSON. */
 export type Text<T> = T extends Uint8Array
   ? string
   : T extends readonly (infer Element)[]
@@ -9,7 +9,7 @@ export type Text<T> = T extends Uint8Array
       ? { readonly [Key in keyof T]: Text<T[Key]> }
       : T;
 
-/** Fields of operations that are bytes; `credential` is one within another of the same name. */
+/** Names of the operation fields that hold bytes. The bytes of `credential` are nested in an object field of the same name. */
 const BYTE_FIELDS: ReadonlySet<string> = new Set(['data', 'pageToken', 'credential']);
 
 export function textOf(bytes: Uint8Array): string {

@@ -5,11 +5,11 @@ import { fateOf } from './outcome';
 type ObservedChange = History['changes'][number];
 
 /**
- * Writes whose answer never came, each session's in the order sent. Data is unique in every history, so that an effect
- * names its write. Of one stream they take effect in order: what was passed over cannot come later. Unary calls have no order.
+ * Writes that never got a response, per session in the order sent. All data in a history is unique, so an observed change identifies its
+ * write. A session's writes are applied in order, so a skipped write cannot be applied later. Unary calls are unordered.
  */
 export class UnknownWrites {
-  /** By client, but each unary call by itself. */
+  /** One queue per session, and one per unary call. */
   private readonly inOrder: { readonly client: number; readonly calls: Call[] }[] = [];
 
   constructor(history: History) {
@@ -27,7 +27,7 @@ export class UnknownWrites {
     }
   }
 
-  /** The write that had this effect, or null. */
+  /** Removes and returns the write that caused the observed changes, or returns null. */
   take(observed: readonly ObservedChange[], isAlive: (client: number) => boolean): Call | null {
     const seen = observed[0]?.position ?? 0;
     for (const { client, calls } of this.inOrder) {
@@ -54,7 +54,7 @@ function hasEffect({ operation }: Call, observed: readonly ObservedChange[]): bo
       const [first] = effective;
       return first !== undefined && effective.length <= observed.length && partHasEffect(first, observed[0]);
     }
-    // A quota is its znode: what an equal one of another client did is the same.
+    // A quota is stored as a znode, so identical quotas set by different clients are indistinguishable.
     case 'setQuota':
       return observed.some(
         ({ event, path, data }) =>

@@ -1,7 +1,7 @@
 import { ErrorCode } from '@grove/wire';
 import type { Answer, Call, ClientHistory, OperationOf } from './history';
 
-/** What a call watches, in the words of `removeWatches`, and the path; null for a call that set no watch. */
+/** Returns the path and watcher type (as in `removeWatches`) of the watch that a call set, or null if it set none. */
 export function watcherOf({
   operation,
   answer,
@@ -13,7 +13,7 @@ export function watcherOf({
     case 'getData':
     case 'exists':
     case 'getChildren': {
-      // Only exists watches what is not there.
+      // Only `exists` can set a watch on a missing znode.
       const isSet = answer.code === 0 || (operation.type === 'exists' && answer.code === ErrorCode.NONODE);
       return operation.watch && isSet ? { type: operation.type === 'getChildren' ? 'children' : 'data', path: operation.path } : null;
     }
@@ -22,13 +22,13 @@ export function watcherOf({
   }
 }
 
-/** Whether a `removeWatches` or `checkWatches` is about what this call watches. */
+/** Whether a `removeWatches` or `checkWatches` matches the watch that `call` set. */
 export function isAbout({ path, watcherType = 'any' }: OperationOf<'removeWatches' | 'checkWatches'>, call: Call): boolean {
   const watcher = watcherOf(call);
   return watcher !== null && watcher.path === path && (watcherType === 'any' || watcherType === watcher.type);
 }
 
-/** The answer that says that the watch of this call was removed; null where none does. */
+/** Returns the response that confirmed the removal of this call's watch, or null if there is none. */
 export function removalOf({ calls }: ClientHistory, call: Call): Answer | null {
   const removal = calls.find(
     ({ operation, answer }) =>

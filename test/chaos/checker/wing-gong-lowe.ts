@@ -1,21 +1,21 @@
 /**
- * The linearizability check of Wing and Gong, with Lowe's memory of what was tried ("Testing for linearizability", 2017): it
- * searches an order of the operations that agrees with real time and with a sequential model. It knows nothing of zxids, so
- * it is a second opinion on those.
+ * Wing and Gong's linearizability check with Lowe's memoization ("Testing for linearizability", 2017). It searches for an order of the
+ * operations that is consistent with both real time and a sequential model. It ignores zxids, so it is independent of the rules that rely
+ * on them.
  */
 
 export interface Interval<Input, Output> {
   readonly input: Input;
-  /** Null where the outcome is unknown: it happened at any time after the call, or not at all. */
+  /** Null if the outcome is unknown: the operation took effect at any time after the call, or never. */
   readonly output: Output | null;
   readonly call: number;
-  /** Infinity where the outcome is unknown. */
+  /** Position of the response, or Infinity if the outcome is unknown. */
   readonly answer: number;
 }
 
 export interface Sequential<State, Input, Output> {
   readonly initial: State;
-  /** The state after it; null where it could not have had this output. */
+  /** Returns the state after the operation, or null if the operation cannot produce this output. */
   step(state: State, input: Input, output: Output | null): State | null;
   key(state: State): string;
 }
@@ -25,7 +25,7 @@ interface Tried<State> {
   readonly operation: number;
 }
 
-/** Whether there is such an order. Time grows with the number that overlap, not with the length. */
+/** Whether the operations are linearizable. The cost depends mainly on how many operations overlap, not on their total number. */
 export function isLinearizable<State, Input, Output>(
   model: Sequential<State, Input, Output>,
   history: readonly Interval<Input, Output>[],
@@ -57,7 +57,7 @@ export function isLinearizable<State, Input, Output>(
   }
 }
 
-/** The first operation from `from` on that may come next and leads to what was not tried yet. */
+/** Finds the first operation, starting at index `from`, that can be linearized next and leads to an unvisited configuration. */
 function nextChoice<State, Input, Output>(
   model: Sequential<State, Input, Output>,
   operations: readonly Interval<Input, Output>[],
@@ -66,7 +66,7 @@ function nextChoice<State, Input, Output>(
   state: State,
   from: number,
 ): { readonly operation: number; readonly state: State } | null {
-  // What was called after another has been answered cannot come before it.
+  // An operation that was called after another completed cannot be ordered before it.
   let firstAnswer = Infinity;
   for (const [at, { answer, call }] of operations.entries()) {
     if (call > firstAnswer) break;
@@ -86,7 +86,7 @@ function nextChoice<State, Input, Output>(
   return null;
 }
 
-/** The operations that are done, as a short text: all below a number, and those above it. */
+/** Encodes the set of linearized operations as a short key: the length of its contiguous prefix, then the remaining indexes. */
 function configuration(done: ReadonlySet<number>, and: number): string {
   let all = 0;
   while (done.has(all) || all === and) all++;

@@ -2,13 +2,13 @@ import { describe, type History } from '../history';
 import { fateOf } from '../outcome';
 import type { Report } from '../report';
 
-/** What lies there is written by the cluster, from limits that may be equal. */
+/** The server writes the znodes under this path from quota limits, so their data is not unique. */
 const QUOTAS = '/zookeeper/quota/';
 
-/** Rule "exactly once": data that one write alone carries appears once; and where the write was acknowledged, it does appear. */
+/** Rule "exactly once": the unique data of a write appears at most once, and exactly once if the write was acknowledged. */
 export function checkExactlyOnce(history: History, report: Report): void {
   const seen = new Map<string, number>();
-  /** Told without their data, which was not held any more. */
+  /** Zxids of the changes that were reported without data, because the data was no longer retained. */
   const without = new Set<number>();
   for (const { data, event, path, zxid } of history.changes) {
     if (path.startsWith(QUOTAS)) continue;

@@ -4,8 +4,8 @@ import type { Report } from '../report';
 import { isAbout, watcherOf } from '../watchers';
 
 /**
- * Rule "held watches": `checkWatches` and `removeWatches` find exactly the watches that the session has where their answer stands among its
- * answers and events; and no watch tells anything after it was removed.
+ * Rule "held watches": `checkWatches` and `removeWatches` find exactly the watches that are active at the position of their response in the
+ * session's stream. A removed watch delivers no further events.
  */
 export function checkHeldWatches(history: History, report: Report): void {
   for (const client of history.clients.values()) {

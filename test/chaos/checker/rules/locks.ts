@@ -1,7 +1,7 @@
 import { type ClientHistory, type History } from '../history';
 import type { Report } from '../report';
 
-/** Locks are ephemerals right below here. */
+/** Each lock is an ephemeral znode directly under this path. */
 export const LOCKS = '/lock/';
 
 interface Hold {
@@ -14,8 +14,8 @@ interface Hold {
 const STOPS: ReadonlySet<string> = new Set(['SUSPENDED', 'CONNECTED_READ_ONLY', 'EXPIRED', 'CLOSED', 'AUTH_FAILED']);
 
 /**
- * Rule "locks": no two clients hold one lock at the same time, by what they themselves know: from the answer of the create
- * until the delete is sent, or the client library says that the session is doubtful.
+ * Rule "locks": no two clients believe that they hold the same lock at the same time. A client holds a lock from the response to its create
+ * until it sends the delete or the client library reports that the session may have expired.
  */
 export function checkLocks(history: History, report: Report): void {
   const holds = [...history.clients.values()].flatMap(holdsOf).sort((a, b) => a.from - b.from);

@@ -4,14 +4,16 @@ import { namesOf } from '../page';
 import type { Replayed } from '../replay';
 import type { Report } from '../report';
 
-/** A child in one of its lives. */
+/** The zxid range from one creation of a child to its deletion. */
 interface Life {
   readonly name: string;
   readonly from: number;
   to: number;
 }
 
-/** Rule "pages": of a list read page by page, what is there from the first page to the last comes once, and nothing twice. */
+/**
+ * Rule "pages": in a paginated listing, no child appears twice, and every child that exists from the first page to the last appears once.
+ */
 export function checkPages(history: History, replayed: Replayed, report: Report): void {
   for (const pages of listsOf(history)) {
     const [first, last] = [pages[0], pages[pages.length - 1]];
@@ -22,17 +24,17 @@ export function checkPages(history: History, replayed: Replayed, report: Report)
         ({ answer }, at) => answer !== null && namesOf(answer.outcome).includes(name) && isWithin(zxids[at] ?? 0, from, to),
       );
       if (given.length > 1) report('pages', `'${name}' came on two pages: ${given.map(describe).join(', ')}`);
-      // Unary calls may go to a replica that is behind the one before.
+      // A unary call may reach a replica that is behind the one that served the previous page.
       const stays = zxids.every((zxid) => isWithin(zxid, from, to));
       if (stays && given.length === 0) report('pages', `'${name}' was there and on none of ${pages.length} pages from ${describe(first)}`);
     }
   }
 }
 
-/** Of each list that was begun, its pages in order. */
+/** Returns the pages of each listing, in order. */
 function listsOf(history: History): readonly (readonly Call[])[] {
   const lists: Call[][] = [];
-  /** Lists that await their next page; several can, by one token. */
+  /** Listings that are waiting for their next page. Several can share one page token. */
   const waiting = new Map<string, Call[][]>();
   for (const call of history.calls) {
     const { operation, answer } = call;
@@ -70,7 +72,7 @@ function livesBelow(path: string, { changes }: Replayed): readonly Life[] {
   return lives;
 }
 
-/** Deleted at `to`: not seen there any more. */
+/** The range excludes `to`, the zxid of the deletion. */
 function isWithin(zxid: number, from: number, to: number): boolean {
   return zxid >= from && zxid < to;
 }

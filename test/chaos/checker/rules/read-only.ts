@@ -6,8 +6,8 @@ import type { Report } from '../report';
 const READ_ONLY = 'CONNECTED_READ_ONLY';
 
 /**
- * Rule "read-only": a session at a replica without a leader is answered no write and no read that needs a leader; and nobody else is
- * refused for it. That what it reads is the state of its zxid, and never goes back, the other rules see.
+ * Rule "read-only": a replica without a leader serves neither writes nor reads that need a leader, and only read-only sessions get
+ * NOTREADONLY. Other rules check that reads match their zxid and never go back in time.
  */
 export function checkReadOnly(history: History, report: Report): void {
   for (const client of history.clients.values()) {

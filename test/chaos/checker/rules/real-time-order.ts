@@ -3,10 +3,10 @@ import { fateOf, isAnsweredRead } from '../outcome';
 import type { Report } from '../report';
 
 /**
- * Rules "real-time order" and "fresh reads": a write answered before another was sent has the lower zxid; a linearizable read
- * and a sync show at least every write, and every state, that had been answered anywhere before they were sent.
+ * Rules "real-time order" and "fresh reads": a write that completed before another was sent has the lower zxid. A linearizable read or a
+ * sync reflects at least every write and state that any client had received before it was sent.
  *
- * A local read that shows a write shows it to the world, too: what is sent after it may not be ordered, or read, before it.
+ * This includes local reads: once a read has returned a write, no later write or linearizable read may be ordered before that write.
  */
 export function checkRealTimeOrder(history: History, report: Report): void {
   const steps: { readonly at: number; readonly call: Call; readonly isAnswer: boolean }[] = [];

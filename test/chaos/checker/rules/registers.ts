@@ -4,7 +4,7 @@ import { fateOf } from '../outcome';
 import type { Report } from '../report';
 import { isLinearizable, type Interval, type Sequential } from '../wing-gong-lowe';
 
-/** Registers are right below here. They are made before the load and never deleted. */
+/** Each register is a znode directly under this path. Registers are created before the load starts and are never deleted. */
 export const REGISTERS = '/register/';
 
 type Input = { readonly type: 'write'; readonly data: string; readonly version: number | null } | { readonly type: 'read' };
@@ -14,7 +14,7 @@ interface Register {
   readonly version: number;
 }
 
-/** A register with a version, as the calls see it. */
+/** Sequential specification of a versioned register. */
 const register: Sequential<Register, Input, Output> = {
   initial: { data: '', version: 0 },
   step(state, input, output) {
@@ -31,10 +31,10 @@ const register: Sequential<Register, Input, Output> = {
   key: ({ data, version }) => `${version} ${data}`,
 };
 
-/** The search is for small histories: so many calls of each register, and what was under way at their end has no answer yet. */
+/** Maximum number of calls checked per register, to bound the search. Calls still in flight at the cutoff count as having no response. */
 const CALLS_MAX = 400;
 
-/** Rule "registers": writes and linearizable reads of each register are linearizable, by a check that does not look at zxids. */
+/** Rule "registers": the writes and linearizable reads of each register are linearizable. This check does not rely on zxids. */
 export function checkRegisters(history: History, report: Report): void {
   const byPath = new Map<string, Interval<Input, Output>[]>();
   for (const call of history.calls) {

@@ -2,7 +2,7 @@ import { describe, type History } from '../history';
 import { difference, fateOf } from '../outcome';
 import type { Report } from '../report';
 
-/** Rule "request ids": a unary write that is made again with its id is answered as it was, and not done again. */
+/** Rule "request ids": a unary write that is retried with the same request ID returns the original result and is not applied again. */
 export function checkRequestIds(history: History, report: Report): void {
   for (const { call, first: before } of history.repeats) {
     const [again, first] = [call.answer, before.answer];

@@ -3,7 +3,7 @@ import type { Report } from '../report';
 
 const DIGITS = 10;
 
-/** Rule "sequentials": numbers under one parent are unique and grow in zxid order. */
+/** Rule "sequentials": sequence numbers under one parent are unique and increase in zxid order. */
 export function checkSequentials(history: History, report: Report): void {
   const made = history.calls
     .flatMap(({ operation, answer }) =>
@@ -14,7 +14,7 @@ export function checkSequentials(history: History, report: Report): void {
     .sort((a, b) => a.zxid - b.zxid);
   const last = new Map<string, { readonly number: number; readonly path: string }>();
   for (const { path, zxid } of made) {
-    // A parent that was made anew counts anew; the workloads make no sequentials under such.
+    // Recreating a parent resets its counter, but the workloads never recreate the parent of sequential znodes.
     const parent = path.slice(0, path.lastIndexOf('/'));
     const number = Number(path.slice(-DIGITS));
     const before = last.get(parent);

@@ -3,10 +3,11 @@ import { fateOf } from '../outcome';
 import type { Report } from '../report';
 
 /**
- * Rule "session order": answers in the order sent; zxids never go back, over moves too; own writes rise and show in later reads.
+ * Rule "session order": responses arrive in request order, and their zxids never decrease, even after a reconnect. A session's writes have
+ * increasing zxids and are visible to its later reads.
  *
- * A write that was sent again after a move had taken effect before, and its answer comes behind reads that were sent again in
- * front of it: it is compared with what had been answered before it was sent first.
+ * Exception: a write that is resent after a reconnect may already have been applied, and its response follows those of the reads resent
+ * before it. Such a write is compared only with responses received before it was first sent.
  */
 export function checkSessionOrder(history: History, report: Report): void {
   for (const { calls, states } of history.clients.values()) {
@@ -14,11 +15,11 @@ export function checkSessionOrder(history: History, report: Report): void {
     let lastWriteZxid = 0;
     let unanswered: Call | null = null;
     for (const call of calls) {
-      // Each is sent by itself.
+      // Unary calls are unordered.
       if (call.unary === true) continue;
       const { answer } = call;
       if (answer === null) {
-        // Closes are recorded without their answers.
+        // The response to a close is never recorded.
         if (call.operation.type !== 'close') unanswered ??= call;
         continue;
       }

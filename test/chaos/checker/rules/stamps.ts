@@ -1,7 +1,7 @@
 import { type History, type Outcome } from '../history';
 import type { Report } from '../report';
 
-/** Rule "stamps": one zxid has one time, and times do not go back in zxid order, whatever the clocks of the replicas say. */
+/** Rule "stamps": each zxid has one timestamp, and timestamps never decrease in zxid order, regardless of the replicas' clocks. */
 export function checkStamps(history: History, report: Report): void {
   const times = new Map<number, number>();
   const note = (zxid: number, timeMs: number): void => {

@@ -3,12 +3,12 @@ import { describe, type History } from '../history';
 import type { Report } from '../report';
 
 /**
- * Rule "unknown outcomes": while a session lives every call of its stream gets its answer; only its end leaves some without (P8). A unary
- * call without a request id may stay unknown.
+ * Rule "unknown outcomes": every call on a session's stream gets a response unless the session ends (P8). The outcome of a unary call
+ * without a request ID may remain unknown.
  */
 export function checkUnknownOutcomes(history: History, report: Report): void {
   for (const { calls, states } of history.clients.values()) {
-    // A client that was stopped on purpose is CLOSED without a close.
+    // A client that was stopped deliberately is CLOSED without having sent a close.
     const hasEnded = states.some(({ state }) => state === 'EXPIRED' || state === 'CLOSED' || state === 'AUTH_FAILED');
     if (hasEnded) continue;
     const open = calls.find(

@@ -15,9 +15,9 @@ interface Due {
 }
 
 /**
- * Rule "watches" (P6, P7): a one-shot watch set at z tells of the first change after z, once; one that stays tells of every
- * change after z that it asked for, in order, none twice, with the data that it asked for; none without a cause; each event comes before
- * any answer of its session that shows its change; and all this until the watch is removed.
+ * Rule "watches" (P6, P7): a one-shot watch set at zxid z reports the first change after z, once. A persistent watch reports every matching
+ * change after z, once, in order and with the requested data, until it is removed. Every event has a cause, and arrives before any response
+ * in its session that shows the change.
  */
 export function checkWatches(history: History, replayed: Replayed, report: Report): void {
   for (const client of history.clients.values()) {
@@ -37,7 +37,10 @@ export function checkWatches(history: History, replayed: Replayed, report: Repor
   }
 }
 
-/** The first answer after `after` that shows `zxid`, or null. With its close a session hears no more of what the close brings about. */
+/**
+ * Returns the first call after position `after` whose response shows `zxid`, or null. A session receives no events for the changes that its
+ * own close causes.
+ */
 function showing(client: ClientHistory, after: number, zxid: number): Call | null {
   return (
     client.calls.find(
@@ -56,7 +59,7 @@ function checkStaying(client: ClientHistory, call: Call, watch: OperationOf<'add
     if (next === undefined || next.event !== event.event || next.path !== event.path || next.zxid !== event.zxid) {
       return `it told ${show(event)} (line ${event.position + 1}); the next change was ${next === undefined ? 'none' : show(next)}`;
     }
-    // Null: not held any more.
+    // Null means that the data was no longer retained.
     for (const field of ['data', 'previousData'] as const) {
       if (event[field] !== null && event[field] !== next[field]) {
         return `${show(event)} (line ${event.position + 1}) came with the ${field} '${event[field]}', not '${next[field]}'`;
@@ -73,7 +76,7 @@ function checkStaying(client: ClientHistory, call: Call, watch: OperationOf<'add
   return missed === undefined || shown === null ? null : `never told ${show(missed)}, which ${describe(shown)} shows`;
 }
 
-/** What a watch that stays tells of, one event after the other. */
+/** Returns the events that a persistent watch must report, in order. */
 function eventsOf(watch: OperationOf<'addWatch'>, changes: readonly ModelChange[]): Due[] {
   const isRecursive = watch.mode === 'persistentRecursive';
   const before = new Map<string, string>();
@@ -103,7 +106,7 @@ function checkOneShot(client: ClientHistory, call: Call, changes: readonly Model
   if (answer === null || !('watch' in operation)) return null;
   const told = client.events.filter((event) => event.watch === call.id);
   const [event] = told;
-  // Only exists watches what is not there.
+  // Only `exists` can set a watch on a missing znode.
   if (answer.code !== 0 && !(operation.type === 'exists' && answer.code === ErrorCode.NONODE)) {
     return event === undefined ? null : `it was not set, and told ${show(event)}`;
   }
@@ -116,7 +119,7 @@ function checkOneShot(client: ClientHistory, call: Call, changes: readonly Model
   if (event === undefined) return shown === null ? null : `never told ${show(due)}, which ${describe(shown)} shows`;
   if (shown?.answer !== null && shown !== null && shown.answer.position < event.position)
     return `${show(event)} came after ${describe(shown)}`;
-  // At another replica the watch is judged by what has become of the znode meanwhile.
+  // After a reconnect, the new replica derives the event from the znode's current state.
   const hasMoved = client.states.some(({ position }) => position > answer.position && position < event.position);
   const isDue = hasMoved
     ? event.path === due.path && event.zxid >= due.zxid
