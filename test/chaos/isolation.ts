@@ -16,7 +16,7 @@ const WAYS = [
 export function isolationMissing(): string | null {
   return process.env[ISOLATED] === '1'
     ? null
-    : 'no network and mount namespaces of our own here (root, or user namespaces, with `unshare`, `nsenter` and `ip`)';
+    : 'private network and mount namespaces are unavailable (requires root or user namespaces, plus `unshare`, `nsenter` and `ip`)';
 }
 
 /**

@@ -59,7 +59,7 @@ export async function runLockLoad(
   const { holdTurns, recipeTurns, evictions, revocations } = workload.counts;
   return {
     operations: holdTurns + recipeTurns + evictions + revocations,
-    summary: `${holdTurns} turns by Hold, ${recipeTurns} by the recipes, ${evictions} evictions, ${revocations} revocations`,
+    summary: `${holdTurns} acquisitions through Hold, ${recipeTurns} through the recipes, ${evictions} evictions, ${revocations} revocations`,
     violations: workload.monitor.violations.map((violation) => `mutual exclusion: ${violation}`),
   };
 }

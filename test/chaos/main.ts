@@ -9,24 +9,24 @@ import { WORKLOADS } from './workloads';
 
 const HELP = `npm run chaos -- [options]
 
-Real replicas on a real disk under a load of concurrent clients, and a nemesis. All that clients see is recorded and
-checked (checker/DESIGN.md). A round is one cluster; rounds follow each other, each with the next seed.
+Runs real replicas under concurrent client load while injecting faults. Records everything that the clients observe
+and checks the history (see checker/DESIGN.md). Each round uses a new cluster and the next seed.
 
-  --minutes M     how long the nemesis works in all (default 5)
-  --round S       seconds of one round (default 60)
-  --replicas N,…  sizes of clusters, in turn (default 3,5)
-  --seed S        of the first round (default: the time); it decides what is done and in which order, not when it happens
-  --nemesis A,…   of (default all):
+  --minutes M     total duration of fault injection, in minutes (default 5)
+  --round S       duration of one round, in seconds (default 60)
+  --replicas N,…  cluster sizes, used in rotation (default 3,5)
+  --seed S        seed of the first round (default: current time); determines the actions and their order, but not their timing
+  --nemesis A,…   faults to inject (default: all):
 ${NEMESES.map(({ name, does }) => `                    ${name.padEnd(10)} ${does}`).join('\n')}
-  --workload A,…  of (default all): ${WORKLOADS.map(({ name }) => name).join(', ')}
-  --locks N       every Nth round runs the lock workload instead (default 3; 0: none; default with --workload: 0)
-  --clients N     sessions of each workload (default 2)
-  --think MS      mean pause between two steps of a client (default 40)
-  --check FILE    check a recorded history, and run nothing
-  --help          this text
+  --workload A,…  workloads to run (default: all): ${WORKLOADS.map(({ name }) => name).join(', ')}
+  --locks N       run the lock workload in every Nth round; 0 disables it (default 3, or 0 with --workload)
+  --clients N     sessions per workload (default 2)
+  --think MS      mean pause between a client's steps, in milliseconds (default 40)
+  --check FILE    check a recorded history instead of running a cluster
+  --help          show this help
 
-The last line is \`N minutes, H operations, V violations\`. A round that fails leaves its history, the replicas' logs and
-the command to repeat it. The exit code is 0 where nothing was violated, 1 otherwise, 2 for a wrong option.`;
+The last line of output is \`N minutes, H operations, V violations\`. A failed round keeps its history and the replicas'
+logs, and prints the command to repeat it. Exit codes: 0 no violations, 1 violations or failure, 2 usage error.`;
 
 interface Options {
   readonly minutes: number;
@@ -44,7 +44,7 @@ function named<T extends { readonly name: string }>(flag: string, all: readonly 
   if (text === undefined) return all;
   const names = text.split(',').filter((name) => name !== '');
   const unknown = names.find((name) => !all.some((each) => each.name === name));
-  if (unknown !== undefined) throw new Error(`--${flag}: '${unknown}' is none of ${all.map(({ name }) => name).join(', ')}`);
+  if (unknown !== undefined) throw new Error(`--${flag}: unknown value '${unknown}'; use one of ${all.map(({ name }) => name).join(', ')}`);
   return all.filter(({ name }) => names.includes(name));
 }
 
@@ -77,9 +77,9 @@ function parse(args: readonly string[]): Options | { readonly help: true } | { r
   const replicas = (values.replicas ?? '3,5').split(',').map(Number);
   if (replicas.some((count) => !Number.isInteger(count) || count < 1 || count > 9)) throw new Error('--replicas: 1 to 9');
   const seed = values.seed === undefined ? Date.now() % 1_000_000 : Number(values.seed);
-  if (!Number.isSafeInteger(seed) || seed < 0) throw new Error(`--seed must be an integer from 0, not '${values.seed}'`);
+  if (!Number.isSafeInteger(seed) || seed < 0) throw new Error(`--seed must be a non-negative integer, not '${values.seed}'`);
   const lockRoundEvery = Number(values.locks ?? (values.workload === undefined ? 3 : 0));
-  if (!Number.isInteger(lockRoundEvery) || lockRoundEvery < 0) throw new Error(`--locks must be an integer from 0, not '${values.locks}'`);
+  if (!Number.isInteger(lockRoundEvery) || lockRoundEvery < 0) throw new Error(`--locks must be a non-negative integer, not '${values.locks}'`);
   return {
     lockRoundEvery,
     minutes: positive('minutes', values.minutes, 5),
@@ -123,10 +123,10 @@ class Summary {
   print(minutes: number): void {
     for (const [name, { times, ms }] of this.faults)
       console.log(`${name.padEnd(10)} ${String(times).padStart(4)} times, ${(ms / 60_000).toFixed(1)} minutes`);
-    for (const [name, why] of this.missing) console.log(`left out: ${name}: ${why}`);
+    for (const [name, why] of this.missing) console.log(`skipped: ${name}: ${why}`);
     const { rounds, operations, events, sessions, readOnly, unknown } = this.sums;
     console.log(
-      `${rounds} histories, ${events} watch events, ${sessions} clients (${readOnly} served without a leader for a while), ${unknown} writes without an answer`,
+      `${rounds} histories, ${events} watch events, ${sessions} clients (${readOnly} temporarily read-only), ${unknown} writes with unknown outcome`,
     );
     console.log(`${minutes.toFixed(1)} minutes, ${operations} operations, ${this.violations} violations`);
   }
@@ -141,7 +141,7 @@ async function run(options: Options): Promise<number> {
       if (stopping.signal.aborted && performance.now() - firstSignalMs > ONE_SIGNAL_MS) process.exit(130);
       if (stopping.signal.aborted) return;
       firstSignalMs = performance.now();
-      console.log('stopping: what was recorded so far is checked (once more to leave it)');
+      console.log('stopping and checking the history recorded so far (press Ctrl-C again to exit immediately)');
       stopping.abort();
     });
   }
@@ -168,7 +168,7 @@ async function run(options: Options): Promise<number> {
     );
     if (result.violations.length > 0) {
       for (const violation of result.violations) console.log(`  ${violation}`);
-      console.log(`  history and logs: ${result.folder}\n  again: ${repeatCommand(roundOptions)}`);
+      console.log(`  history and logs: ${result.folder}\n  to repeat: ${repeatCommand(roundOptions)}`);
     }
   }
   summary.print(doneSeconds / 60);

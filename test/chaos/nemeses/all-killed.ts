@@ -2,12 +2,12 @@ import { startAgain, type Nemesis } from '../nemesis';
 
 export const allKilled: Nemesis = {
   name: 'all',
-  does: 'kill -9 of all replicas at once',
+  does: 'kill all replicas at once with SIGKILL',
   missing: () => null,
   async strike(world) {
     await world.cluster.killAll();
     return {
-      what: 'killed all',
+      what: 'killed all replicas',
       heal: () => {
         startAgain(world);
         return Promise.resolve();

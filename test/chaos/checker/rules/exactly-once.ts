@@ -15,15 +15,15 @@ export function checkExactlyOnce(history: History, report: Report): void {
     if (data === null) without.add(zxid);
     if (data === null || data === '' || (event !== 'created' && event !== 'dataChanged')) continue;
     const before = seen.get(data);
-    if (before !== undefined) report('exactly once', `the data '${data}' was written at zxid ${before} and again at ${zxid}`);
+    if (before !== undefined) report('exactly once', `the data '${data}' was written at zxid ${before} and again at zxid ${zxid}`);
     seen.set(data, zxid);
   }
   for (const call of history.calls) {
     const { operation } = call;
     if ((operation.type !== 'create' && operation.type !== 'setData') || operation.data === '') continue;
     if (call.answer?.code !== 0) {
-      if (fateOf(call) === 'refused' && seen.has(operation.data)) report('exactly once', `refused, and yet it happened: ${describe(call)}`);
+      if (fateOf(call) === 'refused' && seen.has(operation.data)) report('exactly once', `a rejected write was applied: ${describe(call)}`);
     } else if (!seen.has(operation.data) && !without.has(call.answer.zxid))
-      report('exactly once', `acknowledged, and nobody saw it: ${describe(call)}`);
+      report('exactly once', `an acknowledged write was never observed: ${describe(call)}`);
   }
 }

@@ -15,13 +15,13 @@ export function checkHeldWatches(history: History, report: Report): void {
       const { operation, answer } = call;
       if (what === 'lost') held.delete(call);
       else if (what === 'event') {
-        if (!held.has(call)) report('held watches', `client ${client.client}: an event of the watch of call ${call.id}, which was gone`);
+        if (!held.has(call)) report('held watches', `client ${client.client}: received an event for the watch of call ${call.id}, which was no longer active`);
         if (operation.type !== 'addWatch') held.delete(call);
       } else if (operation.type === 'checkWatches' || operation.type === 'removeWatches') {
         const found = [...held].filter((each) => isAbout(operation, each));
         const isFound = answer?.code === 0;
         if ((isFound || answer?.code === ErrorCode.NOWATCHER) && isFound !== found.length > 0) {
-          report('held watches', `${describe(call)}: the session has ${found.length} such watches`);
+          report('held watches', `${describe(call)}: the session has ${found.length} matching watches`);
         }
         if (isFound && operation.type === 'removeWatches') for (const each of found) held.delete(each);
       } else if (watcherOf(call) !== null) held.add(call);

@@ -25,7 +25,7 @@ export function checkLocks(history: History, report: Report): void {
     if (before !== undefined && hold.from < before.to) {
       report(
         'locks',
-        `client ${hold.client} got ${hold.path} at line ${hold.from + 1}, client ${before.client} held it until line ${before.to + 1}`,
+        `client ${hold.client} acquired ${hold.path} at line ${hold.from + 1}, but client ${before.client} held it until line ${before.to + 1}`,
       );
     }
     if (before === undefined || hold.to > before.to) latest.set(hold.path, hold);

@@ -23,10 +23,10 @@ export function checkPages(history: History, replayed: Replayed, report: Report)
       const given = pages.filter(
         ({ answer }, at) => answer !== null && namesOf(answer.outcome).includes(name) && isWithin(zxids[at] ?? 0, from, to),
       );
-      if (given.length > 1) report('pages', `'${name}' came on two pages: ${given.map(describe).join(', ')}`);
+      if (given.length > 1) report('pages', `'${name}' appeared on two pages: ${given.map(describe).join(', ')}`);
       // A unary call may reach a replica that is behind the one that served the previous page.
       const stays = zxids.every((zxid) => isWithin(zxid, from, to));
-      if (stays && given.length === 0) report('pages', `'${name}' was there and on none of ${pages.length} pages from ${describe(first)}`);
+      if (stays && given.length === 0) report('pages', `'${name}' existed but is missing from all ${pages.length} pages starting at ${describe(first)}`);
     }
   }
 }

@@ -27,13 +27,13 @@ export function checkRealTimeOrder(history: History, report: Report): void {
     const below = floorOf.get(call);
     if (isWrite(call.operation)) {
       if (below !== undefined && zxid <= below.zxid) {
-        report('real-time order', `${describe(call)} was sent after the answer of ${describe(below.by)}`);
+        report('real-time order', `${describe(call)} was sent after the response to ${describe(below.by)}`);
       }
     } else if (call.linearizable || call.operation.type === 'sync') {
       if (below !== undefined && zxid < below.zxid)
-        report('fresh reads', `${describe(call)} was sent after the answer of ${describe(below.by)}`);
+        report('fresh reads', `${describe(call)} was sent after the response to ${describe(below.by)}`);
     }
-    if (call.minZxid > 0 && zxid < call.minZxid) report('fresh reads', `${describe(call)} asked for zxid ${call.minZxid}`);
+    if (call.minZxid > 0 && zxid < call.minZxid) report('fresh reads', `${describe(call)} required at least zxid ${call.minZxid}`);
     if ((isWrite(call.operation) || isAnsweredRead(call)) && zxid > (floor?.zxid ?? 0)) floor = { zxid, by: call };
   }
 }

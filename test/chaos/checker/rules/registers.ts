@@ -49,7 +49,7 @@ export function checkRegisters(history: History, report: Report): void {
   for (const [path, intervals] of byPath) {
     const cut = intervals[CALLS_MAX]?.call ?? Infinity;
     const first = intervals.slice(0, CALLS_MAX).map((each) => (each.answer < cut ? each : { ...each, output: null, answer: Infinity }));
-    if (!isLinearizable(register, first)) report('registers', `${path}: no order of its ${first.length} calls explains their answers`);
+    if (!isLinearizable(register, first)) report('registers', `${path}: its ${first.length} calls are not linearizable`);
   }
 }
 

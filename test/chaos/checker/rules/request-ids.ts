@@ -8,7 +8,7 @@ export function checkRequestIds(history: History, report: Report): void {
     const [again, first] = [call.answer, before.answer];
     if (again === null || first === null || fateOf(call) !== 'applied' || fateOf(before) !== 'applied') continue;
     const isSame = again.zxid === first.zxid && again.code === first.code;
-    const problem = isSame ? (difference(first.outcome, again.outcome) ?? difference(again.outcome, first.outcome)) : 'another answer';
-    if (problem !== null) report('request ids', `${describe(call)} repeats ${describe(before)}: ${problem}`);
+    const problem = isSame ? (difference(first.outcome, again.outcome) ?? difference(again.outcome, first.outcome)) : 'the response differs';
+    if (problem !== null) report('request ids', `${describe(call)} is a retry of ${describe(before)}: ${problem}`);
   }
 }

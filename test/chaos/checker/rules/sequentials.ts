@@ -18,7 +18,7 @@ export function checkSequentials(history: History, report: Report): void {
     const parent = path.slice(0, path.lastIndexOf('/'));
     const number = Number(path.slice(-DIGITS));
     const before = last.get(parent);
-    if (before !== undefined && number <= before.number) report('sequentials', `${path} at zxid ${zxid} came after ${before.path}`);
+    if (before !== undefined && number <= before.number) report('sequentials', `${path} at zxid ${zxid} was created after ${before.path}`);
     last.set(parent, { number, path });
   }
 }

@@ -23,19 +23,19 @@ export function checkSessionOrder(history: History, report: Report): void {
         if (call.operation.type !== 'close') unanswered ??= call;
         continue;
       }
-      if (unanswered !== null) report('session order', `${describe(call)} was answered, ${describe(unanswered)} before it was not`);
+      if (unanswered !== null) report('session order', `${describe(call)} got a response, but the earlier ${describe(unanswered)} did not`);
       const before = answered[answered.length - 1];
       if (before !== undefined && before.answer !== null && answer.position < before.answer.position) {
-        report('session order', `${describe(call)} was answered before ${describe(before)}`);
+        report('session order', `${describe(call)} completed before the earlier ${describe(before)}`);
       }
       const { zxid } = answer;
       if (fateOf(call) !== 'applied' || zxid === 0) continue;
       const isAgain = isWrite(call.operation) && states.some(({ position }) => position > call.position && position < answer.position);
       const shown = isAgain ? answered.filter((other) => (other.answer?.position ?? 0) < call.position) : answered;
       const newer = shown.find((other) => (other.answer?.zxid ?? 0) > zxid);
-      if (newer !== undefined) report('session order', `${describe(call)} came after ${describe(newer)}`);
+      if (newer !== undefined) report('session order', `zxid decreased: ${describe(call)} followed ${describe(newer)}`);
       if (isWrite(call.operation)) {
-        if (zxid <= lastWriteZxid) report('session order', `${describe(call)} is not above the write before it, ${lastWriteZxid}`);
+        if (zxid <= lastWriteZxid) report('session order', `${describe(call)}: zxid is not greater than that of the previous write, ${lastWriteZxid}`);
         lastWriteZxid = zxid;
       }
       answered.push(call);

@@ -7,7 +7,7 @@ export function checkStamps(history: History, report: Report): void {
   const note = (zxid: number, timeMs: number): void => {
     if (zxid === 0) return;
     const before = times.get(zxid);
-    if (before !== undefined && before !== timeMs) report('stamps', `zxid ${zxid} has the times ${before} and ${timeMs}`);
+    if (before !== undefined && before !== timeMs) report('stamps', `zxid ${zxid} has two timestamps, ${before} and ${timeMs}`);
     times.set(zxid, timeMs);
   };
   const noteAll = (outcome: Outcome): void => {
@@ -22,7 +22,7 @@ export function checkStamps(history: History, report: Report): void {
   for (const { answer } of history.calls) if (answer?.code === 0) noteAll(answer.outcome);
   let last = { zxid: 0, timeMs: 0 };
   for (const [zxid, timeMs] of [...times].sort(([a], [b]) => a - b)) {
-    if (timeMs < last.timeMs) report('stamps', `zxid ${zxid} has the time ${timeMs}, ${last.zxid} before it ${last.timeMs}`);
+    if (timeMs < last.timeMs) report('stamps', `zxid ${zxid} has timestamp ${timeMs}, but the earlier zxid ${last.zxid} has ${last.timeMs}`);
     last = { zxid, timeMs };
   }
 }

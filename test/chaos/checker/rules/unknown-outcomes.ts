@@ -15,6 +15,6 @@ export function checkUnknownOutcomes(history: History, report: Report): void {
       ({ answer, unary, requestId }) =>
         (unary !== true || requestId !== undefined) && (answer === null || answer.code === ErrorCode.OUTCOMEUNKNOWN),
     );
-    if (open !== undefined) report('unknown outcomes', `${describe(open)}, and its session lives`);
+    if (open !== undefined) report('unknown outcomes', `${describe(open)}: outcome unknown although the session is alive`);
   }
 }

@@ -57,23 +57,23 @@ function checkStaying(client: ClientHistory, call: Call, watch: OperationOf<'add
   for (const [at, event] of told.entries()) {
     const next = due[at];
     if (next === undefined || next.event !== event.event || next.path !== event.path || next.zxid !== event.zxid) {
-      return `it told ${show(event)} (line ${event.position + 1}); the next change was ${next === undefined ? 'none' : show(next)}`;
+      return `reported ${show(event)} (line ${event.position + 1}), but the next change was ${next === undefined ? 'none' : show(next)}`;
     }
     // Null means that the data was no longer retained.
     for (const field of ['data', 'previousData'] as const) {
       if (event[field] !== null && event[field] !== next[field]) {
-        return `${show(event)} (line ${event.position + 1}) came with the ${field} '${event[field]}', not '${next[field]}'`;
+        return `${show(event)} (line ${event.position + 1}) has ${field} '${event[field]}', expected '${next[field]}'`;
       }
     }
     const early = showing(client, position, event.zxid);
     if (early?.answer !== null && early !== null && early.answer.position < event.position) {
-      return `${show(event)} came after ${describe(early)}`;
+      return `${show(event)} arrived after the response to ${describe(early)}`;
     }
   }
   if (client.lost.some((lost) => lost.watch === call.id)) return null;
   const missed = due[told.length];
   const shown = missed === undefined ? null : showing(client, position, missed.zxid);
-  return missed === undefined || shown === null ? null : `never told ${show(missed)}, which ${describe(shown)} shows`;
+  return missed === undefined || shown === null ? null : `never reported ${show(missed)}, which is visible to ${describe(shown)}`;
 }
 
 /** Returns the events that a persistent watch must report, in order. */
@@ -108,23 +108,23 @@ function checkOneShot(client: ClientHistory, call: Call, changes: readonly Model
   const [event] = told;
   // Only `exists` can set a watch on a missing znode.
   if (answer.code !== 0 && !(operation.type === 'exists' && answer.code === ErrorCode.NONODE)) {
-    return event === undefined ? null : `it was not set, and told ${show(event)}`;
+    return event === undefined ? null : `was never set, but reported ${show(event)}`;
   }
   const due = firstEvent(operation.type, operation.path, answer.zxid, changes);
-  if (told.length > 1) return `it told ${told.length} events`;
+  if (told.length > 1) return `is a one-shot watch, but reported ${told.length} events`;
   const removed = removalOf(client, call);
   if (due === null || (removed !== null && due.zxid > removed.zxid))
-    return event === undefined ? null : `it told ${show(event)} without a cause`;
+    return event === undefined ? null : `reported ${show(event)} without a matching change`;
   const shown = showing(client, answer.position, due.zxid);
-  if (event === undefined) return shown === null ? null : `never told ${show(due)}, which ${describe(shown)} shows`;
+  if (event === undefined) return shown === null ? null : `never reported ${show(due)}, which is visible to ${describe(shown)}`;
   if (shown?.answer !== null && shown !== null && shown.answer.position < event.position)
-    return `${show(event)} came after ${describe(shown)}`;
+    return `${show(event)} arrived after the response to ${describe(shown)}`;
   // After a reconnect, the new replica derives the event from the znode's current state.
   const hasMoved = client.states.some(({ position }) => position > answer.position && position < event.position);
   const isDue = hasMoved
     ? event.path === due.path && event.zxid >= due.zxid
     : event.path === due.path && event.zxid === due.zxid && event.event === due.event;
-  return isDue ? null : `it told ${show(event)}, due was ${show(due)}`;
+  return isDue ? null : `reported ${show(event)}, expected ${show(due)}`;
 }
 
 function firstEvent(type: string, path: string, afterZxid: number, changes: readonly ModelChange[]): Due | null {
