@@ -14,7 +14,7 @@ function endOf(block: Block): LogPosition {
   return { index: block.lastIndex, term: block.term, chain: block.chain };
 }
 
-/** One block for each [term, entries]. */
+/** Builds one block for each [term, entry count] pair. */
 function chainOf(shape: readonly (readonly [number, number])[], text = ''): Block[] {
   const blocks: Block[] = [];
   let prev = start;
@@ -30,7 +30,7 @@ function append(term: number, prev: LogPosition, blocks: readonly Block[], commi
   return { type: 'append', term, prev, commitIndex, blocks };
 }
 
-/** Replica 1 with this log, in a cluster under manual control. */
+/** Returns a manually driven cluster in which replica 1 has this log. */
 function holding(blocks: readonly Block[], instantDisk = true): TestCluster {
   const cluster = new TestCluster({ instantDisk });
   const disk = emptyDisk(configOfIds([1, 2, 3]), 'volume-1');
@@ -89,10 +89,10 @@ describe('append, at the follower', () => {
         [1, 1],
       ]),
     );
-    // A heartbeat says that 2 is committed; whether this log holds the same 2 is not known.
+    // A heartbeat reports index 2 as committed, but the follower cannot know whether its entry 2 matches.
     const effects = cluster.receive(1, 2, { type: 'heartbeat', term: 3, commitIndex: 2, round: 1 });
     expect(effectsOf(effects, 'commit')).toEqual([]);
-    // It asks for an append that would show it.
+    // The follower requests an append to find out.
     expect(sentOf(effects, 'appendReply')).toMatchObject([{ accepted: false, refusedIndex: 2, index: 2 }]);
   });
 
@@ -176,7 +176,7 @@ describe('append, at the follower', () => {
     cluster.propose('kept');
     cluster.settle();
     cluster.instantDisk = false;
-    // Replica 2 hears of a newer term and of its blocks; only the term reaches the disk.
+    // Replica 2 receives a newer term and its blocks, but only the term becomes durable.
     cluster.receive(2, 3, { type: 'vote', term: 8, preVote: false, lastIndex: 9, lastTerm: 7, transfer: true });
     cluster.sync(2, 1);
     const prev = cluster.at(2).raft.lastPosition;
@@ -254,7 +254,7 @@ describe('append, at the follower', () => {
     cluster.crash(3);
     for (let count = 0; count < 5; count++) cluster.propose(`number ${count}`);
     cluster.settle();
-    // A block is gone from the middle of the leader's disk, and its log is read back from there.
+    // Remove a block from the middle of the leader's disk, from which the log is then reloaded.
     cluster.at(1).disk.blocks.splice(2, 1);
     cluster.start(3);
     expect(() => cluster.advance(1000)).toThrow(/append to replica 3: block 4..4 does not follow index 2/);
@@ -294,7 +294,7 @@ describe('append, at the leader', () => {
       if (replica.id === 1 && effect.type === 'send' && effect.to === 2 && effect.message.type === 'append')
         sent.push(effect.message.blocks.length);
     };
-    // 16 bytes of header and 4 of text each; nothing is delivered meanwhile.
+    // Each block has a 16-byte header and a 4-byte body. No messages are delivered yet.
     for (let count = 0; count < 10; count++) cluster.propose(`b${count}..`);
     expect(sent).toEqual([1, 1, 1, 1, 1]);
     cluster.settle();
@@ -380,7 +380,7 @@ describe('append, at the leader', () => {
     };
     cluster.start(3, disk, true);
     cluster.advance(360);
-    // As far as it holds them now, from that very word on.
+    // The rejection immediately lowers the match index to what the follower still has.
     expect(matches).toEqual([3]);
     expect(cluster.at(3).raft.lastIndex).toBe(6);
     expect(cluster.at(1).raft.matchIndexOf(3)).toBe(6);
@@ -410,7 +410,8 @@ describe('append, at the leader', () => {
     const effects = cluster.receive(1, 2, append(2, endOf(noop), [fresh]));
     expect(effectsOf(effects, 'truncated')).toEqual([{ type: 'truncated', fromIndex: 2 }]);
     expect(cluster.propose('of no leader', 1)).toEqual([]);
-    // The old leader's writes come to the disk first, index by index above the new log's end: none of them is acknowledged or proves it.
+    // The old leader's writes complete first, at indexes beyond the end of the new log. They must not trigger an acknowledgement or advance
+    // the durable index.
     for (let count = 0; count < 3; count++) {
       cluster.sync(1, 1);
       expect([old.disk.blocks.length, old.raft.durableIndex, cluster.queue.length]).toEqual([2 + count, 1, 0]);

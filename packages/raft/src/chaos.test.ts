@@ -7,7 +7,7 @@ function settings(seed: number): ChaosSettings {
   return { seed, voters: seed % 3 === 0 ? 5 : 3, durationMs: 2500 };
 }
 
-/** The first violation that a planted fault causes, or null. */
+/** Returns the first violation caused by an injected bug, or null. */
 function hunt(planted: Partial<ChaosSettings>): string | null {
   for (let seed = 1; seed <= 300; seed++) {
     try {
@@ -26,7 +26,7 @@ describe('random faults, decided by a seed', () => {
       const result: ChaosResult = new Chaos(settings(seed)).run();
       for (const [name, count] of Object.entries<number>({ ...result })) total[name] = (total[name] ?? 0) + count;
     }
-    // A run that saw none of these proved nothing about them.
+    // Every kind of event must have occurred, or the run did not test it.
     expect(Object.entries(total).filter(([, count]) => count === 0)).toEqual([]);
   });
 

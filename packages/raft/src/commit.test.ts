@@ -70,9 +70,9 @@ describe('commit', () => {
       cluster.settle();
       cluster.sync(1);
       cluster.settle();
-      // Both followers have it, in memory alone: nothing of it may be acknowledged.
+      // Both followers have the entry only in memory, so it must not be acknowledged.
       expect(cluster.at(1).appliedBodies).toEqual([]);
-      // One follower's sync is enough with the leader's.
+      // One follower's sync and the leader's form a majority.
       cluster.sync(2);
       cluster.settle();
       expect(cluster.at(1).appliedBodies).toEqual(['acknowledged']);
@@ -85,7 +85,7 @@ describe('commit', () => {
   });
 
   it('S20 of a block of an older term does not come by counting (§3.6.2, figure 3.7; logcabin 44)', () => {
-    // Replica 1 led term 2 and left its block on 1 and 2; 5 led term 3 and kept its block for itself.
+    // Replica 1 led term 2 and replicated its block to replica 2. Replica 5 led term 3 and did not replicate its block.
     const start = { index: 0, term: 0, chain: 0 };
     const first = testSealer.seal(start, 1, 'noop', 1, new Uint8Array(0));
     const at1 = { index: 1, term: 1, chain: first.chain };
@@ -99,7 +99,7 @@ describe('commit', () => {
       disk.hardState = { term: 3, votedFor: null };
       cluster.start(id, disk);
     }
-    // Replica 1 leads term 4 and spreads the block of term 2, but its own no-op reaches nobody.
+    // Replica 1 leads term 4 and replicates the block from term 2, but not its own no-op.
     cluster.lose = (message) =>
       message.to === 5 ||
       message.from === 5 ||
@@ -119,7 +119,7 @@ describe('commit', () => {
     }
     expect([2, 3, 4].map((id) => raft.matchIndexOf(id))).toEqual([2, 2, 2]);
     expect(raft.commitIndex).toBe(0);
-    // With one block of the current term on a majority all before it is committed too.
+    // Once a block of the current term is on a majority, all earlier blocks are committed too.
     const noop = raft.lastPosition;
     for (const id of [2, 3]) {
       cluster.receive(1, id, {
@@ -172,7 +172,7 @@ describe('a damaged log', () => {
 
   it('S23 takes no part in elections until it has all that a leader has committed in its own term (CORDS)', () => {
     const { cluster, disk } = damaged();
-    // The leader is gone as well: with the damaged replica's vote the other could be elected without what was acknowledged.
+    // The leader fails too. The damaged replica's vote could elect a replica that lacks an acknowledged write.
     cluster.crash(1, false);
     cluster.start(3, disk, true);
     cluster.advance(5000);
@@ -195,7 +195,7 @@ describe('a damaged log', () => {
     const noop = testSealer.seal(position, 7, 'noop', 1, new Uint8Array(0));
     cluster.hungDisks.add(3);
     cluster.receive(3, 2, { type: 'append', term: 7, prev: position, commitIndex: noop.lastIndex, blocks: [noop] });
-    // Nor by blocks that its disk does not have yet.
+    // Blocks that are not durable yet do not count either.
     expect(cluster.at(3).raft.damaged).toBe(true);
     cluster.sync(3);
     expect(cluster.at(3).raft.damaged).toBe(false);
@@ -205,7 +205,7 @@ describe('a damaged log', () => {
     const cluster = new TestCluster();
     cluster.start(3, undefined, true);
     cluster.elect(1);
-    // The no-op came before it was committed; of its commit heartbeats tell, which prove nothing.
+    // The no-op arrived before it was committed. Only heartbeats reported its commit, which is not sufficient.
     expect(cluster.at(3).raft).toMatchObject({ commitIndex: 1, damaged: true });
     cluster.advance(200);
     expect(cluster.at(3).raft.damaged).toBe(false);

@@ -1,7 +1,7 @@
 import { TestCluster } from './testing/cluster';
 import { effectsOf, sentOf } from './testing/expect';
 
-/** Time passes while messages, and writes to disk, take `delayMs`. */
+/** Advances time, delaying each message and disk write by `delayMs`. */
 function advanceSlowly(cluster: TestCluster, ms: number, delayMs: number): void {
   for (let passed = 1; passed <= ms; passed++) {
     cluster.nowMs += 1;
@@ -13,7 +13,7 @@ function advanceSlowly(cluster: TestCluster, ms: number, delayMs: number): void 
   }
 }
 
-/** Replica 1 led and is dead; the others know it and have not asked yet. */
+/** Returns a cluster whose leader, replica 1, has crashed. The others have noticed but have not campaigned yet. */
 function withoutLeader(): TestCluster {
   const cluster = new TestCluster();
   cluster.elect(1);
@@ -22,7 +22,7 @@ function withoutLeader(): TestCluster {
   return cluster;
 }
 
-/** The replica's time to ask has come; what it sends stays on its way. */
+/** Fires the replica's election timer without delivering its messages. */
 function ask(cluster: TestCluster, id: number) {
   cluster.nowMs = Math.max(cluster.nowMs, cluster.at(id).raft.nextDeadlineMs);
   return cluster.give(id, { type: 'tick' });
@@ -36,7 +36,7 @@ describe('a reset connection to the leader', () => {
       cluster.advance(500);
       cluster.crash(1);
       cluster.instantDisk = false;
-      // The delay before the question and at most one repetition; seven messages and writes in a row.
+      // Allow for the pre-vote delay, at most one retry, and seven sequential messages and writes.
       advanceSlowly(cluster, 40 + 9 * delayMs, delayMs);
       expect([seed, ...cluster.leaders.map((leader) => leader.raft.ready)]).toEqual([seed, true]);
     }
@@ -183,7 +183,7 @@ describe('a reset connection to the leader', () => {
     cluster.crash(1);
     cluster.advance(80);
     expect(cluster.leaders.map((leader) => leader.raft.ready)).toEqual([true]);
-    // Nor its heartbeats and blocks to them, which keep it in office.
+    // The new leader's heartbeats and blocks are not delayed either, so it stays the leader.
     const { id, raft } = cluster.leader;
     const { term } = raft;
     cluster.propose('x', id);
@@ -221,7 +221,7 @@ describe('a disk that hangs', () => {
     expect(old.raft.role).not.toBe('leader');
     expect(old.notes.join()).toMatch(/disk stalled for 40\d ms; replica \d takes over/);
     expect(cluster.leaders.map((leader) => leader.raft.ready)).toEqual([true]);
-    // What a majority had on disk is kept.
+    // Entries that were durable on a majority survive.
     expect(cluster.leader.appliedBodies).toEqual(['x']);
   });
 

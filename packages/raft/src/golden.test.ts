@@ -8,7 +8,7 @@ import type { Block } from './types';
 
 const folder = join(__dirname, 'golden');
 
-/** Each script plays a cluster; its file holds all that happened. `GROVE_GOLDEN=write` writes the files anew. */
+/** Each script drives a cluster, and its golden file holds the full trace. `GROVE_GOLDEN=write` regenerates the files. */
 const scripts: Record<string, () => string> = {
   'election and first commit': () => {
     const cluster = new TestCluster();

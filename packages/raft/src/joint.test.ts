@@ -30,7 +30,7 @@ describe('a change of several voters (§4.3)', () => {
     expect(completed(stepTowards(BEFORE, WANTED))).toEqual(WANTED);
     const single = configOfIds([1, 2, 3, 4], [5]);
     expect(stepTowards(BEFORE, single)).toBe(single);
-    // Another volume under the number of a voter: two changes, and no step for both.
+    // Replacing a voter's incarnation takes two changes and cannot be done in one step.
     const replaced = { members: [member(1), member(2, true, 'another'), member(4)] };
     expect(stepTowards(BEFORE, replaced)).toBe(replaced);
     expect(notes(change(start(), replaced))).toContain('one change at a time');
@@ -136,7 +136,7 @@ describe('a change of several voters (§4.3)', () => {
 
   it('is completed by a leader that has the joint configuration from a snapshot', () => {
     const cluster = start();
-    // Its second half is not taken by anybody.
+    // Drop every append that carries the final configuration.
     cluster.lose = ({ message }) => message.type === 'append' && message.blocks.some(({ config }) => config?.joint === undefined);
     change(cluster, configOfIds([2, 4, 5]));
     cluster.settle();
@@ -210,7 +210,9 @@ describe('who loses its vote by an entry that only it and the lost leader have (
 });
 
 describe('S21 the published bug of changes of one voter (Ongaro, raft-dev, July 2015)', () => {
-  /** Two leaders each change one voter of the same configuration. `isEarly`: the second one does so before anything of its term is committed. */
+  /**
+   * Two leaders each change one voter of the same configuration. With `isEarly`, the second does so before committing an entry in its term.
+   */
   function twoChanges(isEarly: boolean): TestCluster {
     const cluster = new TestCluster({ voters: [1, 2, 3, 4], learners: [5] });
     cluster.elect(1);
@@ -221,7 +223,7 @@ describe('S21 the published bug of changes of one voter (Ongaro, raft-dev, July 
     apart([1, 5]);
     change(cluster, configOfIds([1, 2, 3, 4, 5]));
     cluster.settle();
-    // Replica 4 votes, and gets no entry.
+    // Replica 4 votes but receives no entries.
     cluster.lose = ({ from, to, message }) => [1, 5].includes(from) !== [1, 5].includes(to) || (to === 4 && message.type === 'append');
     cluster.elect(2);
     const { core } = cluster.at(2).raft as unknown as { readonly core: object };

@@ -21,11 +21,11 @@ describe('check-quorum', () => {
   });
 
   it.each([
-    // Of three: 2 and 3 do not hear each other; 3 does not hear 1 either, but 1 hears 3.
+    // Three replicas: 2 and 3 are partitioned, and messages from 1 to 3 are lost.
     [3, ['2>3', '3>2', '1>3']],
-    // 3 alone does not hear the leader; it hears 2, and both hear it.
+    // Only messages from the leader to 3 are lost.
     [3, ['1>3']],
-    // Of five: 4 and 5 reach the others over 3 alone.
+    // Five replicas: 4 and 5 are cut off from 1 and 2, but can reach 3.
     [5, ['1>4', '4>1', '1>5', '5>1', '2>4', '4>2', '2>5', '5>2']],
   ])(
     'S25 keeps a leader that a majority hears, over a bridge and over links that work one way (Cloudflare 2020): %i, %j',
@@ -39,7 +39,7 @@ describe('check-quorum', () => {
       cluster.propose('x', 1);
       cluster.settle();
       expect(cluster.at(2).appliedBodies).toEqual(['x']);
-      // Nor does who comes back unseat it.
+      // Healing the partition does not depose the leader either.
       cluster.lose = () => false;
       cluster.advance(2000);
       expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term])).toEqual([[1, 1]]);
@@ -50,7 +50,7 @@ describe('check-quorum', () => {
   it('S25 gives the office to the one that a majority reaches, and leaves it there', () => {
     const cluster = new TestCluster({ voters: [1, 2, 3, 4, 5] });
     cluster.elect(1);
-    // All reach 3 alone; the leader is one of them.
+    // Every replica, including the leader, can reach only replica 3.
     cluster.lose = (message) => message.from !== 3 && message.to !== 3;
     cluster.advance(5000);
     expect(cluster.leaders.map((leader) => leader.id)).toEqual([3]);
@@ -69,7 +69,7 @@ describe('check-quorum', () => {
       cluster.lose = () => false;
       cluster.advance(200);
       cluster.replicas.set(paused, replica);
-      // It wakes: the clock's word comes before the messages.
+      // On waking, the timer fires before the queued messages are processed.
       cluster.give(paused, { type: 'tick' });
       cluster.advance(1000);
       expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term])).toEqual([[1, 1]]);
@@ -93,7 +93,7 @@ describe('check-quorum', () => {
   it('is judged by a leader that was away only after a fresh round', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
-    // All sleep together: nobody has replaced the leader.
+    // All replicas pause together, so the leader has not been replaced.
     cluster.nowMs += 5000;
     cluster.give(1, { type: 'tick' });
     cluster.settle();

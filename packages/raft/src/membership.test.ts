@@ -31,7 +31,7 @@ describe('membership', () => {
     cluster.settle();
     expect(cluster.at(4).appliedBodies).toEqual(['x']);
     expect(cluster.at(4).raft).toMatchObject({ role: 'learner', canVote: false });
-    // Two voters away: the learner's word makes no majority.
+    // With two voters down, the learner's acknowledgement does not make a quorum.
     cluster.lose = (message) => [2, 3].includes(message.from) || [2, 3].includes(message.to);
     cluster.propose('y', 1);
     cluster.settle();
@@ -49,7 +49,7 @@ describe('membership', () => {
     cluster.crash(1);
     cluster.lose = (message) => message.to === 3 || message.from === 3;
     cluster.advance(2000);
-    // Two of four are no majority; the third brings it.
+    // Two of four voters are not a majority, but three are.
     expect(cluster.leaders).toEqual([]);
     cluster.lose = () => false;
     cluster.advance(2000);
@@ -121,7 +121,7 @@ describe('membership', () => {
     cluster.crash(3);
     cluster.advance(1_000);
     expect(refused([2])).toContain('no majority could go on');
-    // Who is not heard anyhow may be looked for elsewhere.
+    // The address of a voter that is already unreachable may be changed.
     expect(refused([3])).toBe('');
     const two = new TestCluster({ voters: [1, 2] });
     two.elect(1);
@@ -137,7 +137,7 @@ describe('membership', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.advance(100);
-    // The leader itself too: the others speak to it at the earlier address for a moment.
+    // The same applies to the leader, because peers briefly keep using its old address.
     expect(notes(cluster.give(1, { type: 'proposeConfig', config: moved(cluster, [1]) }))).toBe('');
     cluster.advance(100);
     const without = (id: number): ClusterConfig => change(cluster.at(1).raft.config, (members) => members.filter((one) => one.id !== id));
@@ -181,7 +181,7 @@ describe('membership', () => {
     cluster.lose = (message) => message.to === 3;
     cluster.give(1, { type: 'proposeConfig', config: configOfIds([2, 3]) });
     cluster.settle();
-    // Of the two voters only one has it; the leader's own disk is none of theirs.
+    // Only one of the two voters has the entry, and the leader's copy does not count.
     expect(cluster.at(1).raft.commitIndex).toBe(1);
   });
 
@@ -206,12 +206,12 @@ describe('membership', () => {
     expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2, 3], [4]) }))).toBe('');
     cluster.advance(200);
     expect(cluster.at(4).raft).toMatchObject({ role: 'learner', canVote: false });
-    // Promoted it makes three of four, which go on without the one that is down.
+    // After the promotion, three of four voters are up, which is a quorum.
     expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2, 3, 4]) }))).toBe('');
     cluster.propose('x', 1);
     cluster.advance(200);
     expect(cluster.at(4).appliedBodies).toEqual(['x']);
-    // And the one that is down can be removed.
+    // The failed voter can then be removed.
     expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2, 4]) }))).toBe('');
     cluster.advance(200);
     expect(voterIds(cluster, 4)).toEqual([1, 2, 4]);
@@ -224,7 +224,7 @@ describe('membership', () => {
     cluster.crash(3);
     cluster.advance(2000);
     expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 3]) }))).toContain('only 1 are heard');
-    // A leader may remove itself, not where that leaves one of two.
+    // A leader may remove itself, unless only one of the two remaining voters is up.
     expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([2, 3]) }))).toContain('only 1 are heard');
     expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2]) }))).toBe('');
     cluster.propose('x', 1);
@@ -281,7 +281,7 @@ describe('membership', () => {
     cluster.propose('x', 1);
     cluster.settle();
     cluster.crash(3);
-    // It knows the members as they were, its number among the voters: that voter is another volume.
+    // Its configuration lists its ID as a voter, but with the old incarnation.
     cluster.start(3, emptyDisk(configOfIds([1, 2, 3]), 'second-volume'));
     expect(cluster.at(3).raft).toMatchObject({ role: 'learner', canVote: false });
     const asked = { type: 'vote', term: 2, preVote: true, lastIndex: 9, lastTerm: 1, transfer: false } as const;
@@ -290,7 +290,7 @@ describe('membership', () => {
     const replaced = change(cluster.at(1).raft.config, (members) =>
       members.map((one) => (one.id === 3 ? member(3, false, 'second-volume') : one)),
     );
-    // Not as a voter at once: that would be one removed and one added.
+    // It cannot become a voter immediately, since that would remove one voter and add another.
     const atOnce = change(replaced, (members) => members.map((one) => ({ ...one, voter: true })));
     expect(notes(cluster.give(1, { type: 'proposeConfig', config: atOnce }))).toContain('one change at a time');
     cluster.lose = ({ to, message }) => to === 3 && message.type === 'append';

@@ -138,7 +138,7 @@ describe('read index', () => {
     const cluster = new TestCluster();
     const old = cluster.elect(1);
     cluster.advance(200);
-    // The process stops: nothing reaches it, and its clock runs on.
+    // Pause the leader. It receives nothing while its clock keeps running.
     cluster.lose = (message) => message.to === 1 || message.from === 1;
     const stopped = cluster.replicas.get(1);
     cluster.replicas.delete(1);
@@ -149,7 +149,7 @@ describe('read index', () => {
     cluster.settle();
     if (stopped === undefined) throw new Error('gone');
     cluster.replicas.set(1, stopped);
-    // Back again: it still takes itself for the leader, and a read comes before any message.
+    // On resuming, it still considers itself the leader and gets a read before any message.
     cluster.lose = () => false;
     cluster.give(1, { type: 'readIndex', token: 1 });
     expect(old.raft.role).toBe('leader');
@@ -168,7 +168,7 @@ describe('read index', () => {
     const old = cluster.elect(1);
     cluster.advance(200);
     cluster.give(1, { type: 'readIndex', token: 1 });
-    // The others answer that round; then the process stops before it reads the answers.
+    // The followers reply to that round, but the leader pauses before processing the replies.
     for (let count = cluster.queue.length; count > 0; count--) cluster.deliverOne();
     const late = cluster.queue.splice(0);
     expect(late).toHaveLength(2);
@@ -179,7 +179,7 @@ describe('read index', () => {
     cluster.replicas.set(1, old);
     cluster.give(1, { type: 'readIndex', token: 2 });
     for (const { from, message } of late) cluster.receive(1, from, message);
-    // What was asked before the stop is as fresh as it was then; what is asked now is not answered from that.
+    // The late replies confirm the read from before the pause, but not the new one.
     expect([...old.reads]).toEqual([[1, 1]]);
     cluster.settle();
     expect(old.reads.get(2)).toBeNull();

@@ -4,7 +4,7 @@ import { effectsOf, sends, sentOf } from './testing/expect';
 import { testSealer } from './testing/sealer';
 import type { Block, Effect, Input, LogPosition, Message } from './types';
 
-/** Replica 3 is away while 20 blocks are written and compacted into a snapshot of four chunks. */
+/** Replica 3 is down while 20 blocks are written and compacted into a snapshot of four chunks. */
 function behind(options = {}): TestCluster {
   const cluster = new TestCluster({ options });
   cluster.elect(1);
@@ -22,12 +22,12 @@ function endOf(block: Block): LogPosition {
   return { index: block.lastIndex, term: block.term, chain: block.chain };
 }
 
-/** A chunk, of three, of the snapshot at this position. */
+/** Returns one of the three chunks of a snapshot at the given position. */
 function chunkOf(chunk: number, at = endOf(first)): Message {
   return { type: 'snapshotChunk', term: 2, meta: { ...at, config: configOfIds([1, 2, 3]) }, chunk, chunks: 3, data: new Uint8Array(1) };
 }
 
-/** An empty replica 3 that takes what replica 1 sends, without a disk: the test answers for it. */
+/** An empty replica 3 that receives from replica 1. The test supplies the disk's responses. */
 function receiver(): {
   readonly raft: Raft;
   readonly step: (input: Input) => readonly Effect[];
@@ -36,7 +36,7 @@ function receiver(): {
   const { raft } = new TestCluster().at(3);
   let nowMs = 1000;
   const step = (input: Input): readonly Effect[] => raft.step((nowMs += 1), input);
-  // A newer term is told and written first.
+  // Deliver and persist the newer term first.
   const { token } = effectsOf(
     step({ type: 'message', from: 1, message: { type: 'heartbeat', term: 2, commitIndex: 0, round: 0 } }),
     'persist',
@@ -97,7 +97,7 @@ describe('snapshots', () => {
     cluster.crash(3);
     cluster.lose = () => false;
     cluster.start(3);
-    // By the follower's own word, not because the leader lost its patience.
+    // The follower's reply restarts the transfer, before the leader's retransmission timeout.
     cluster.advance(300);
     expect(cluster.at(3).appliedIndex).toBe(21);
   });
@@ -115,14 +115,14 @@ describe('snapshots', () => {
     const { raft, step, hear } = receiver();
     for (const chunk of [0, 1, 2]) hear(chunkOf(chunk));
     for (const chunk of [0, 1]) step({ type: 'chunkStored', from: 1, lastIndex: 1, chunk, ok: true });
-    // Another way than the snapshot: the blocks up to it, committed.
+    // The blocks covered by the snapshot arrive and are committed through an append.
     const [persist] = effectsOf(hear({ type: 'append', term: 2, prev: origin, commitIndex: 1, blocks: [first] }), 'persist');
     step({ type: 'persisted', token: persist?.token ?? 0 });
     expect(raft).toMatchObject({ commitIndex: 1, durableIndex: 1 });
     const effects = step({ type: 'chunkStored', from: 1, lastIndex: 1, chunk: 2, ok: true });
     expect(effectsOf(effects, 'installSnapshot')).toEqual([]);
     expect(sentOf(effects, 'snapshotChunkReply')).toMatchObject([{ nextChunk: 3, refused: false }]);
-    // The log is as it was, and the transfer is over: a chunk of it is not stored any more.
+    // The log is unchanged and the transfer has ended, so further chunks are not stored.
     expect(raft).toMatchObject({ commitIndex: 1, lastIndex: 1, logStart: { index: 0 } });
     expect(effectsOf(hear(chunkOf(0)), 'storeChunk')).toEqual([]);
   });
@@ -134,7 +134,7 @@ describe('snapshots', () => {
     cluster.advance(200);
     for (let count = 0; count < 5; count++) cluster.propose(`more ${count}`, 1);
     cluster.settle();
-    // As many chunks as the old one has: not by their number are they told apart.
+    // Use the same chunk count, so that it cannot distinguish the two snapshots.
     cluster.at(1).takeSnapshot(cluster.nowMs, 4, 0);
     const stored: number[] = [];
     cluster.watch = (_, effect) => {
@@ -187,7 +187,7 @@ describe('snapshots', () => {
     const meta = { ...cluster.at(1).raft.lastPosition, config };
     expect(meta.index).toBe(lastPosition.index + 1);
     const effects = cluster.receive(3, 1, { type: 'snapshotChunk', term, meta, chunk: 0, chunks: 1, data: new Uint8Array(1) });
-    // "I have it" is a promise too: not before it is on disk.
+    // This reply also claims durability, so it must wait for the disk.
     expect(sentOf(effects, 'snapshotChunkReply')).toMatchObject([{ nextChunk: 1, refused: false }]);
     expect(sends(effects)[0]?.after).toBeGreaterThan(0);
   });
@@ -201,7 +201,7 @@ describe('snapshots', () => {
     for (const chunk of [0, 1]) step({ type: 'chunkStored', from: 1, lastIndex: 7, chunk, ok: true });
     expect(effectsOf(step({ type: 'chunkStored', from: 1, lastIndex: 7, chunk: 2, ok: true }), 'installSnapshot')).toHaveLength(1);
     expect(hear({ type: 'heartbeat', term: 2, commitIndex: 1, round: 0 })).toEqual([]);
-    // The leader falls silent in the middle of it.
+    // The leader stops responding during the installation.
     for (let round = 0; round < 5; round++) expect(raft.step(raft.nextDeadlineMs, { type: 'tick' })).toEqual([]);
     expect(raft).toMatchObject({ role: 'follower', term: 2, commitIndex: 0 });
     step({ type: 'snapshotInstalled', meta: { ...at, config: raft.config }, ok: true });

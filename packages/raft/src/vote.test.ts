@@ -10,7 +10,7 @@ function vote(term: number, lastIndex: number, lastTerm: number, more: Partial<V
   return { type: 'vote', term, preVote: false, lastIndex, lastTerm, transfer: false, ...more };
 }
 
-/** A disk whose log holds one block of one entry for each term given. */
+/** Returns a disk whose log has one single-entry block for each given term. */
 function diskWith(id: number, terms: readonly number[], voters = [1, 2, 3]) {
   const disk = emptyDisk(configOfIds(voters), `volume-${id}`);
   let prev = disk.logStart;
@@ -56,7 +56,7 @@ describe('elections', () => {
     cluster.crash(1);
     cluster.start(1);
     expect(sentOf(cluster.receive(1, 3, vote(5, 0, 0)), 'voteReply')).toMatchObject([{ granted: false }]);
-    // With the vote forgotten the same term would get a second one: this test can fail.
+    // Control: if the vote is erased, a second one is granted in the same term.
     const disk = cluster.disks.get(1);
     if (disk === undefined) throw new Error('no disk');
     cluster.crash(1);
@@ -65,7 +65,7 @@ describe('elections', () => {
   });
 
   it.each([
-    // own log (terms), candidate's last index and term, granted
+    // voter's log terms, candidate's last index, candidate's last term, granted
     [[1, 1, 2], 3, 2, true],
     [[1, 1, 2], 4, 2, true],
     [[1, 1, 2], 2, 2, false],
@@ -147,13 +147,13 @@ describe('elections', () => {
     expect(sentOf(cluster.receive(2, 3, vote(term + 1, 99, term)), 'voteReply')).toMatchObject([{ granted: false, term }]);
     expect(sentOf(cluster.receive(1, 3, vote(term + 1, 99, term)), 'voteReply')).toMatchObject([{ granted: false, term }]);
     expect(cluster.at(2).raft.term).toBe(term);
-    // The leader's own wish stands above its lease (§3.10).
+    // A leadership transfer overrides the lease (§3.10).
     expect(sentOf(cluster.receive(2, 3, vote(term + 1, 99, term, { transfer: true })), 'voteReply')).toMatchObject([{ granted: true }]);
   });
 
   it('end with one leader after a split vote', () => {
     const cluster = new TestCluster({ voters: [1, 2, 3, 4] });
-    // Both stand in the same term, each with one more vote.
+    // Both campaign in the same term, and each gets one other vote.
     for (const id of [1, 2]) cluster.receive(id, id + 2, { type: 'timeoutNow', term: 0 });
     cluster.settle();
     cluster.advance(3000);
@@ -195,7 +195,7 @@ describe('elections', () => {
     const replacement = cluster.start(3, emptyDisk(configOfIds([1, 2, 3]), 'another-volume'));
     expect(replacement.raft).toMatchObject({ role: 'learner', canVote: false });
     expect(sentOf(cluster.receive(3, 1, vote(5, 0, 0)), 'voteReply')).toMatchObject([{ granted: false }]);
-    // Nor does its word confirm a round: the voter that it seems to be may have voted in a newer term.
+    // Its heartbeat reply confirms no round either, because the old incarnation may have voted in a newer term.
     expect(sentOf(cluster.receive(3, 1, { type: 'heartbeat', term: 5, commitIndex: 0, round: 7 }), 'heartbeatReply')).toMatchObject([
       { round: 0 },
     ]);
@@ -223,11 +223,11 @@ describe('elections', () => {
     [3, 2, 1],
   ])('S15 converge after restarts in every order, with equal data of different terms (ZK-1818): %i, %i, %i', (...order) => {
     const logs: Record<number, number[]> = { 1: [1, 1], 2: [1, 1, 2], 3: [1, 1, 3] };
-    // They come one after the other, or together and ask one after the other.
+    // The replicas start either one at a time, or together and then campaign one at a time.
     for (const pauseMs of [300, 0]) {
       const cluster = new TestCluster({ seed: order[0] });
       for (const id of [1, 2, 3]) cluster.crash(id);
-      // Equal in length is not equal: nobody votes for a log whose last term is below its own.
+      // Equal length is not enough: no replica votes for a log with a lower last term than its own.
       cluster.watch = ({ id, raft }, effect) => {
         if (effect.type !== 'send' || effect.message.type !== 'voteReply' || !effect.message.granted) return;
         expect(logs[effect.to]?.at(-1) ?? raft.lastPosition.term).toBeGreaterThanOrEqual(logs[id]?.at(-1) ?? 0);
@@ -291,7 +291,7 @@ describe('elections', () => {
     cluster.propose('kept', 2);
     cluster.settle();
     cluster.lose = () => false;
-    // Once more from the disks, which must have forgotten it too.
+    // Restart again, to check that the tail is gone from the disks too.
     for (let round = 0; round < 2; round++) {
       for (const id of [1, 2, 3]) if (round > 0 || id === 1) cluster.crash(id, false);
       for (const id of [1, 2, 3]) if (round > 0 || id === 1) cluster.start(id);

@@ -10,22 +10,22 @@ import type { ReapableZnode, SnapshotCursor } from './types';
 const SEEDS = 30;
 const STEPS = 250;
 const NAMES = ['a', 'b', 'cc', 'é', '/', '..', 's-'];
-/** Of three seeds one stays at the first feature level, one begins at the newest, and one is raised to it on the way. */
+/** Seeds rotate between staying at the first feature level, starting at the newest, and raising it during the run. */
 const LEVELS = ['first', 'newest', 'raised'] as const;
 const levelOf = (seed: number): (typeof LEVELS)[number] => LEVELS[seed % LEVELS.length] ?? 'first';
 
 const EVERYBODY: Acl = { rights: 31, identity: { scheme: 'world', id: 'anyone' } };
 
-/** What the seeds met, so that a generator gone blind fails. */
+/** Coverage across all seeds, so that the test fails if the generator stops producing some cases. */
 const codesSeen = new Set<number>();
 let reaped = 0;
 let withoutData = 0;
 const repeatsSeen = { answered: 0, forgotten: 0 };
 
-/** No malformed bytes here: what to do with those is in operations.test.ts. */
+/** A well-formed write. operations.test.ts covers malformed input. */
 type WholeWrite = Omit<ReferenceWrite, 'requestId'> & { readonly operation: Operation };
 
-/** A running comparison of the tree with the reference, entry by entry. */
+/** Compares the tree with the reference model after each entry. */
 class Comparison {
   readonly random: SeededRandom;
   readonly driver = new TreeDriver();
@@ -62,7 +62,7 @@ class Comparison {
       this.generations.set(id, (this.generations.get(id) ?? 0) + random.below(2));
     } else if (dice < 14) {
       if (random.below(2) === 0) {
-        // As an old leader's, too: some of these are no longer what they were.
+        // Like an old leader's list, this one may be stale.
         driver.reap(this.seenReapable);
         reference.reap(driver.zxid, driver.timeMs, this.seenReapable);
         reaped += this.seenReapable.length;
@@ -72,7 +72,7 @@ class Comparison {
       expect(this.seenReapable.map(({ path }) => path).sort()).toEqual(reference.reapable(driver.timeMs).sort());
     } else if (dice < 15) {
       const ids = [random.of(this.sessions), random.of(this.sessions)];
-      // Some were attached since it was decided.
+      // Simulate sessions that attached after the expiry decision.
       const generations = ids.map((id) => (reference.sessions.get(id)?.generation ?? 1) - (random.below(3) === 0 ? 1 : 0));
       driver.expireAsOf(ids, generations);
       reference.expire(driver.zxid, driver.timeMs, ids, generations);
@@ -161,7 +161,7 @@ class Comparison {
       const kind = random.of(['ephemeral', 'persistent', 'persistent', 'container', 'ttl'] as const);
       const parents = random.below(4) === 0;
       const path = this.path(false) + (parents ? random.of(['', '/a', '/cc/b/é']) : '');
-      // Seldom one that does not go with the kind.
+      // Occasionally use a TTL that does not match the kind.
       const ttlMs = (kind === 'ttl') !== (random.below(40) === 0) ? random.of([1, 30, 500, 2 ** 40 - 1]) : random.of([0, 0, 2 ** 40]);
       const acl = random.below(20) === 0 ? { acl: [{ ...EVERYBODY, rights: 0 }, EVERYBODY] } : {};
       return { type: 'create', path, ...this.data(), kind, sequential: random.below(4) === 0, ttlMs, parents, ...acl };
@@ -173,7 +173,7 @@ class Comparison {
     return { type: random.of(['exists', 'getData', 'getChildren'] as const), path: this.path(true) };
   }
 
-  /** Sometimes none at all, seldom that and some. */
+  /** Returns random data. Sometimes requests null data, and rarely both null data and bytes. */
   private data(): { readonly data: Uint8Array; readonly noData?: true } {
     const { random } = this;
     const length = random.of([0, 1, 3, 4, 15, 16, 17, 100, 600, 999, 1000, 1001]);
@@ -182,7 +182,7 @@ class Comparison {
     return { data: random.below(10) === 0 ? data : new Uint8Array(0), noData: true };
   }
 
-  /** Mostly one that exists, or a child of one. */
+  /** Returns a random path, usually an existing one or a child of one. */
   private path(existing: boolean): string {
     const { random } = this;
     if (random.below(40) === 0) return random.of(['', 'a', '/a//b', '/a/', '/a/.', '/\u0001', '/😀', '/zookeeper/config']);
@@ -231,7 +231,7 @@ describe('the tree against a plain reference', () => {
       expect(tree.history.firstZxid).toBe(frozen.firstZxid);
       expect(describeSessions(tree)).toEqual(frozen.sessions);
 
-      // The loaded tree and the one that never stopped give the same answers to everything after.
+      // The loaded tree and the original give the same responses to all later entries.
       const replica = new TreeDriver(tree);
       for (const replay of frozen.replay) replay(replica);
       expect(tree.digest()).toBe(driver.tree.digest());
@@ -252,7 +252,7 @@ function childrenByPages(reader: TreeDriver, path: string, pageSize: number): st
   return names;
 }
 
-/** Names and data, as the reference has it. */
+/** Returns the children's names and data in the reference model's format. */
 function childrenWithData(reader: TreeDriver, path: string): [string, string][] {
   const { result } = reader.read({ type: 'getChildren', path, watch: false, withData: true });
   if (result?.type !== 'getChildren') throw new Error(`no list of ${path}`);
@@ -265,7 +265,7 @@ function describeSessions(tree: Tree): unknown[] {
   return found;
 }
 
-/** Steps on while chunks are taken, recording every entry for the loaded tree. */
+/** Keeps applying entries while reading chunks, and records each entry for replay on the loaded tree. */
 function goOnDuringSnapshot(
   tree: Tree,
   cursor: SnapshotCursor,

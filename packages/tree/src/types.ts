@@ -1,90 +1,94 @@
 import type { AccessUser, EntryView, Origin } from '@grove/wire';
 
 /**
- * The contract of the replicated state machine. It is pure and synchronous: the same entries in the same order
- * give the same state, the same answers and the same digest on every replica.
+ * The interface of the replicated state machine. It is pure and synchronous: the same entries in the same order produce the same state,
+ * responses and digest on every replica.
  */
 
 export type { EntryView, Origin };
 
 /**
- * What became of an entry at the origin's level.
- * applied: it was the origin's next. duplicate: applied before. gap: numbers before it are missing, the origin
- * must send again from the last applied plus one. stale: of an earlier life of the origin's process.
+ * The result of checking an entry against its origin's sequence.
+ * - `applied`: the entry was the next one expected.
+ * - `duplicate`: the entry was already applied.
+ * - `gap`: earlier entries are missing. The origin must resend everything after the last applied entry.
+ * - `stale`: the entry is from an earlier epoch (process lifetime) of the origin.
  */
 export type Disposition = 'applied' | 'duplicate' | 'gap' | 'stale';
 
-/** Filled by `apply`. Reused. */
+/** The result of `apply`. Instances are reused. */
 export interface Outcome {
   disposition: Disposition;
-  /** ErrorCode of the answer; 0 fine. */
+  /** ErrorCode of the response, or 0 for success. */
   code: number;
   /**
-   * The answer, encoded as the fields of grove.v1.Answer without id (zxid, code, message, result). Empty where there
-   * is nothing to say (not applied, or a repeat whose answer the client had acknowledged). A view that is valid until
-   * the next call of apply or read.
+   * The response, encoded as grove.v1.Answer without its `id`. Empty if the entry was not applied, or if it is a duplicate whose response
+   * the client has already acknowledged. The view is valid until the next `apply` or `read`.
    */
   answer: Uint8Array;
-  /** A repeat by the session's sequence number or by its request id: the stored answer is given again, nothing changed. */
+  /** True if the entry is a duplicate by sequence number or request ID. It is not executed again, and the stored response is returned. */
   repeated: boolean;
 }
 
-/** Who reads. The rights are those of the session's identities and of these together. */
+/** The caller of a read. It is authorized with both the session's identities and these. */
 export interface ReadCaller {
   /** 0 for a caller without a session. */
   readonly sessionId: number;
-  /** `scheme:id`: of the connection and of the call, beside the session's own. */
+  /** The `scheme:id` identities of the connection and the call. */
   readonly identities: readonly string[];
-  /** Bytes of the longest list of names or paths that it takes, and of a multiRead response. Absent: LIST_BYTES_MAX. */
+  /** Maximum size of a list of names or paths, and of a multiRead response. Defaults to LIST_BYTES_MAX. */
   readonly listBytesMax?: number;
 }
 
-/** A caller as the access policy sees it. */
+/** A caller, resolved against the access policy. */
 export interface Principal {
-  /** `scheme:id`: all that it is judged by, groups and roles included. */
+  /** All `scheme:id` identities used for authorization, including groups and roles. */
   readonly identities: readonly string[];
-  /** Those among them that name the caller itself. */
+  /** The identities that name the caller itself. */
   readonly names: readonly string[];
-  /** Empty where it is not known. */
+  /** The caller's IP address, or empty if unknown. */
   readonly address: string;
   readonly isSuperuser: boolean;
-  /** False: it is anonymous and the policy wants no such callers, or it is revoked. It has no right then. */
+  /** False if the caller is revoked, or is anonymous under a policy that rejects anonymous callers. It then has no permissions. */
   readonly isAdmitted: boolean;
-  /** It has logged in as a user that was removed since. */
+  /** True if the caller logged in as a user that has since been removed. */
   readonly isRevoked: boolean;
-  /** The user who opened the session with a unary call was removed. Checked before logging only; it never affects how an entry is applied. */
+  /**
+   * True if the user who opened the session with a unary call has been removed. Checked only before an entry is logged, never when it is
+   * applied.
+   */
   readonly isOpenerRemoved: boolean;
-  /** When its token expires, in milliseconds since 1970; Infinity without one. */
+  /** Token expiry in milliseconds since the Unix epoch, or Infinity if there is no token. */
   readonly expiresAtMs: number;
 }
 
-/** How much the rules show of a path: nothing, that it exists, all but some of its children, all. */
+/** How much of a znode the policy reveals: nothing, only its name, everything except some children, or everything. */
 export const Sight = { none: 0, name: 1, someChildren: 2, whole: 3 } as const;
 
 export interface PolicyView {
-  /** Of its last change. */
+  /** zxid of the last policy change. */
   readonly zxid: number;
   readonly users: ReadonlyMap<string, AccessUser>;
 }
 
-/** Callers under the access policy as it is now. */
+/** Evaluates callers against the current access policy. */
 export interface CallersApi {
   readonly policy: PolicyView | null;
   principalOf(caller: ReadCaller): Principal;
-  /** One of `Sight`. */
+  /** Returns a `Visibility` value. */
   sightOf(path: string, caller: ReadCaller): number;
 }
 
-/** A write, or something that was refused. Reused. */
+/** A write or a denied request, for the audit log. Instances are reused. */
 export interface AuditedOperation {
   principal: Principal;
   sessionId: number;
   zxid: number;
-  /** The stamp of the entry; 0 for what happens now, without an entry. */
+  /** The entry's timestamp, or 0 for an operation without a log entry. */
   timeMs: number;
   operation: string;
   code: number;
-  /** The path is buffer[pathStart, pathEnd), as the caller sent it: any bytes. */
+  /** The path is buffer[pathStart, pathEnd) as the caller sent it, so it may contain arbitrary bytes. */
   buffer: Uint8Array;
   pathStart: number;
   pathEnd: number;
@@ -94,86 +98,86 @@ export interface Auditor {
   record(operation: Readonly<AuditedOperation>): void;
 }
 
-/** A container or TTL znode whose time is up, as it was when it was looked at. */
+/** An expired container or TTL znode, with its zxids at the time it was listed. */
 export interface ReapableZnode {
   readonly path: string;
   readonly czxid: number;
   readonly mzxid: number;
 }
 
-/** A limit that is exceeded. */
+/** A quota limit that is exceeded. */
 export interface QuotaOverrun {
   readonly path: string;
-  /** A hard one is exceeded where it was set below what there was, or by writes that it only warns. */
+  /** A hard limit can be exceeded if it was set below the current usage, or by writes in warn-only mode. */
   readonly isHard: boolean;
   readonly of: 'count' | 'bytes';
   readonly used: number;
   readonly limit: number;
 }
 
-/** A session as others may see it. */
+/** A read-only view of a session. */
 export interface SessionView {
   readonly id: number;
   readonly timeoutMs: number;
   readonly generation: number;
-  /** `scheme:id` each: who it has proved to be. */
+  /** The session's authenticated `scheme:id` identities. */
   readonly identities: readonly string[];
   readonly lastSequence: number;
-  /** What its end deletes. */
+  /** Number of ephemeral znodes that the session owns. */
   readonly ephemeralCount: number;
-  /** Answers kept because the client has not acknowledged them; whoever admits writes holds them within bounds. */
+  /** Responses stored until the client acknowledges them. Admission control keeps them within limits. */
   readonly storedAnswerCount: number;
   readonly storedAnswerBytes: number;
 }
 
-/** Ephemeral znodes of one session. */
+/** The ephemeral znodes of one session. */
 export interface OwnedEphemerals {
   readonly count: number;
-  /** The first of them, in the order in which they were made. */
+  /** The first of their paths, in creation order. */
   readonly paths: readonly string[];
 }
 
-/** What an apply did to sessions, for the replica that hosts connections. */
+/** A session change caused by `apply`, reported to the layer that manages connections. */
 export type SessionChange =
   | { readonly type: 'opened'; readonly sessionId: number; readonly timeoutMs: number }
   | { readonly type: 'attached'; readonly sessionId: number; readonly generation: number }
   | { readonly type: 'ended'; readonly sessionId: number; readonly expired: boolean };
 
-/** Kinds of change records. A change of children is not a record of its own: it follows from create and delete. */
+/** Kinds of change records. A change to a znode's children has no record, because it follows from a creation or deletion. */
 export type ChangeKind = 'created' | 'deleted' | 'dataChanged' | 'aclChanged';
 
-/** One change of the tree. (zxid, ordinal) orders all changes. */
+/** One change to the tree. Changes are totally ordered by (zxid, ordinal). */
 export interface ChangeRecord {
   readonly zxid: number;
   readonly ordinal: number;
   readonly kind: ChangeKind;
   readonly path: string;
   /**
-   * The access control lists of the znode and of its parent as they were at the change, for `TreeApi.mayRead`: an event of the znode's own is
-   * judged by `acl`, one of the parent's children by `parentAcl`. Good for as long as the history holds the record.
+   * ACL IDs of the znode and its parent at the time of the change, for `TreeApi.mayRead`. The znode's own event is authorized by `acl`, and
+   * the parent's child event by `parentAcl`. The IDs are valid while the history retains the record.
    */
   readonly acl: number;
   readonly parentAcl: number;
 }
 
-/** What a change made of a znode. Encoded Stat and data are null where it was deleted, the data before where it was created. */
+/** The values of a change. The encoded Stat and the data are null for a deletion, and the previous data is null for a creation. */
 export interface ChangeValues {
   readonly stat: Uint8Array | null;
   readonly data: Uint8Array | null;
-  /** It has no data at all: `data` is then empty. */
+  /** True for null data, in which case `data` is empty. */
   readonly noData: boolean;
   readonly previousData: Uint8Array | null;
   readonly noPreviousData: boolean;
 }
 
-/** A znode as it is now, copied. */
+/** A copy of a znode's current value. */
 export interface ZnodeValue {
-  /** Of the last change of its data. */
+  /** zxid of the last data change. */
   readonly mzxid: number;
-  /** Encoded. */
+  /** The encoded Stat. */
   readonly stat: Uint8Array;
   readonly data: Uint8Array;
-  /** It has no data at all: `data` is then empty. */
+  /** True for null data, in which case `data` is empty. */
   readonly noData: boolean;
 }
 
@@ -182,214 +186,219 @@ export type EventTypeNumber = (typeof EventType)[keyof typeof EventType];
 
 export type WatchKind = 'data' | 'exists' | 'child' | 'persistent' | 'persistentRecursive';
 
-/** What the state takes of this process's memory, counted and not measured: resident memory does not shrink with it. */
+/** Memory used by the state. It is computed from counters, because the resident set size does not shrink when the state does. */
 export interface TreeMemory {
-  /** Of what is there. */
+  /** Size of the live data. */
   readonly liveBytes: number;
-  /** With the room that deletions have left among it, which only values of the same length fill again. */
+  /** `liveBytes` plus the fragmented space left by deletions, which only values of a similar length can reuse. */
   readonly heldBytes: number;
-  /** So many more values above 128 KiB can be kept, whatever memory there is. */
+  /** Number of additional values above 128 KiB that can be stored, regardless of available memory. */
   readonly largeValuesLeft: number;
-  /** The caches, which `liveBytes` and `heldBytes` include: the change history, and the values of changes. */
+  /** Sizes of the change history and the value cache. Both are included in `liveBytes` and `heldBytes`. */
   readonly historyBytes: number;
   readonly valueBytes: number;
 }
 
-/** Sizes that the caches shrink to, in bytes. */
+/** Target sizes for the caches, in bytes. */
 export interface CacheLimits {
   /** Infinity leaves the history unchanged. */
   readonly historyBytes: number;
-  /** ACLs that only the history still references. */
+  /** Limit on the ACLs that only the history still references. */
   readonly historyAclBytes: number;
   readonly valueBytes: number;
 }
 
 export interface TreeOptions {
-  /** This and the next must be equal on all replicas: no operator sets them. What one may set is checked where writes are admitted. */
+  /**
+   * `maxDataBytes` and `maxMultiParts` must be equal on all replicas, so they are not operator settings. Configurable limits are checked at
+   * admission.
+   */
   readonly maxDataBytes: number;
   readonly maxMultiParts: number;
-  /** Of all sessions together; absent: the constant of tree-limits. */
+  /** Limit on the stored responses of all sessions. Defaults to ALL_STORED_ANSWER_BYTES_MAX. */
   readonly maxStoredAnswerBytes?: number;
   readonly historyMaxBytes: number;
-  /** For the values of changes; may differ from replica to replica. Absent or 0: none are kept. */
+  /** Size of the cache of changed values, which may differ between replicas. If absent or 0, no values are kept. */
   readonly valueHistoryMaxBytes?: number;
 }
 
 /** Implemented by `Tree`. */
 export interface TreeApi {
   /**
-   * Applies one entry. Never throws for bad bytes: they give MARSHALLINGERROR. `zxid` is the entry's index and
-   * must be greater than every one before.
+   * Applies one entry. Malformed input yields MARSHALLINGERROR and never throws. `zxid` is the entry's log index and must be greater than
+   * all earlier ones.
    */
   apply(zxid: number, timeMs: number, origin: Origin, entry: EntryView, outcome: Outcome): void;
   /** Sets the clock offset for the entries that follow. Ignored below feature level 4. */
   setClockOffset(offsetMs: number): void;
-  /** A no-op block of consensus: uses its index, nothing else. */
+  /** Applies a Raft no-op, which only advances the zxid. */
   applyNoop(zxid: number): void;
-  /** The feature level is this from here on, if it was lower. */
+  /** Raises the feature level to `level` if it is lower. */
   applyLevel(zxid: number, level: number): void;
-  /** A configuration: becomes the data of /zookeeper/config. */
+  /** Applies a cluster configuration by storing it as the data of /zookeeper/config. */
   applyConfig(zxid: number, timeMs: number, text: Uint8Array): void;
-  /** Not of the log: the state becomes the beginning of another cluster's, without sessions and history. */
+  /** Turns the state into the initial state of a new cluster, without sessions or history. This is not a log entry. */
   beginNewCluster(zxid: number): void;
 
   /**
-   * Answers a read (exists, getData, getChildren, multiRead …) from the current state: encoded fields of grove.v1.Answer without id.
-   * `operation` is the oneof field of a Request, tag included. The view is valid until the next call. Without a caller the rights
-   * are those of `world:anyone`.
+   * Serves a read (exists, getData, getChildren, multiRead, …) from the current state. The input is the `operation` oneof of a Request,
+   * including its tag. The output is a grove.v1.Answer without its `id`, valid until the next call. Without a caller, the read is
+   * authorized as `world:anyone`.
    */
   read(buffer: Uint8Array, operationStart: number, operationEnd: number, out: ReadOutcome, caller?: ReadCaller): void;
 
-  /** Whether the caller has READ by an access control list that a change record names. The open one, 0, costs a comparison. */
+  /** Returns true if an ACL from a change record grants READ to the caller. The open ACL, 0, costs one comparison. */
   mayRead(acl: number, caller: ReadCaller): boolean;
 
   readonly callers: CallersApi;
-  /** Local to a replica: who is told of refused reads, and of the writes that are applied while `isOn`. */
+  /** Local to a replica. The auditor receives denied reads, and the writes applied while auditing is enabled. */
   readonly audit: { auditor: Auditor | null; isOn: boolean };
 
-  /** The limits of quotas that are exceeded now, for a metric and a warning: a walk over all quotas. */
+  /** Returns the quota limits that are currently exceeded, for metrics and warnings. Iterates over all quotas. */
   quotaOverruns(): readonly QuotaOverrun[];
 
-  /** The zxids of a znode's Stat, for watches that are set again; null where it does not exist. */
+  /** Returns a znode's zxids and ACL ID for restoring watches, or null if it does not exist. */
   lookup(path: string): { readonly czxid: number; readonly mzxid: number; readonly pzxid: number; readonly acl: number } | null;
-  /** Null where the znode does not exist. */
+  /** Returns a znode's current value, or null if it does not exist. */
   valueNow(path: string): ZnodeValue | null;
-  /** A step for each MiB of paths and data: to be asked now and then. */
+  /** Estimates memory usage. The cost grows with each MiB of paths and data, so avoid calling it on the hot path. */
   memory(): TreeMemory;
   /** Drops the oldest cache contents. Call it periodically: the history keeps the changes made since the previous call. */
   shrinkCaches(limits: CacheLimits): void;
-  /** Gives back, step by step, what deletions have left free among other data: a bounded piece of work, to be called some times a second. */
+  /** Does a bounded amount of memory defragmentation. Call it several times per second. */
   compact(): void;
-  /** Bytes of a znode's data; 0 where it does not exist. */
+  /** Returns the data size of a znode in bytes, or 0 if it does not exist. */
   dataLength(path: string): number;
-  /** A path that ZooKeeper's rules allow. */
+  /** Returns true if the path is valid by ZooKeeper's rules. */
   isValidPath(path: string): boolean;
 
   readonly appliedZxid: number;
   readonly znodeCount: number;
   readonly sessionCount: number;
-  /** The timestamp of the last entry that took effect, in milliseconds since 1970: its log time plus `clockOffsetMs`. */
+  /** Timestamp of the last applied entry, in milliseconds since the Unix epoch: its log time plus `clockOffsetMs`. */
   readonly lastTimeMs: number;
   /** Added to the log time that `apply` receives to give timestamps. 0 until a clock correction. */
   readonly clockOffsetMs: number;
-  /** What every member supports; 0 until it was raised. */
+  /** The feature level, which every member supports. 0 until it is first raised. */
   readonly featureLevel: number;
-  /** 16 hexadecimal digits over all replicated state as of `appliedZxid`. */
+  /** Returns the digest of the replicated state at `appliedZxid`, as 16 hexadecimal digits. */
   digest(): string;
-  /** Digests kept at each zxid divisible by 1,024 (the last 64), oldest first; those of zxids that were used. */
+  /** Returns the last 64 digests recorded at applied zxids divisible by 1,024, oldest first. */
   checkpoints(): readonly { readonly zxid: number; readonly digest: string }[];
 
   session(id: number): SessionView | undefined;
-  /** The stored secret hash equals this one. */
+  /** Returns true if the session exists and has this secret hash. */
   sessionSecretMatches(id: number, secretHash: Uint8Array): boolean;
   forEachSession(visit: (session: SessionView) => void): void;
   /**
-   * What a session owns at and below a path (empty: anywhere), with `max` paths at most. With a path it costs a step for each that the session has,
-   * without one a step for each path told.
+   * Returns the session's ephemeral znodes at or under a path (empty for all), with at most `max` paths. With a path, it visits all of the
+   * session's ephemeral znodes. Without one, it visits only those returned.
    */
   ephemeralsOf(sessionId: number, below: string, max: number): OwnedEphemerals;
-  /** Takes the session changes since the last call (usually none: a shared empty array). */
+  /** Returns and clears the session changes since the last call. If there are none, returns a shared empty array. */
   takeSessionChanges(): readonly SessionChange[];
 
-  /** The origin's last applied number in this epoch; 0 for none. */
+  /** Returns the number of the origin's last applied entry in this epoch, or 0. */
   lastOriginNumber(replica: number, epoch: number): number;
-  /** The epoch of the origin's last applied entry; 0 for none. */
+  /** Returns the epoch of the origin's last applied entry, or 0. */
   lastOriginEpoch(replica: number): number;
 
   /**
-   * Container and TTL znodes that may go at `nowMs` (of the clock that stamps entries, never ahead of it: applying compares with the
-   * stamp), at most `max`. Bounded work: one call looks at some of them, the next goes on from there, and `reapPassPending` is false when
-   * the last call has come to the end. Without children a TTL znode is due when unmodified for its time to live, a container when it
-   * had a child or after its grace.
+   * Returns up to `max` container and TTL znodes that have expired at `nowMs`. `nowMs` must not be ahead of the clock that timestamps
+   * entries, because expiry is checked again when the entry is applied.
+   *
+   * Each call scans a bounded number of znodes and the next call resumes from there. `reapPassPending` is false once the scan is complete.
+   * Only childless znodes expire: a TTL znode once it has been unmodified for its TTL, and a container once it has had a child or after a
+   * grace period.
    */
   reapable(nowMs: number, max: number): readonly ReapableZnode[];
   readonly reapPassPending: boolean;
 
   readonly history: HistoryApi;
-  /** Values of changes are kept from now on, `valueHistoryMaxBytes` of them, or `maxBytes` where that is less. */
+  /** Starts caching the values of changes, up to the smaller of `valueHistoryMaxBytes` and `maxBytes`. */
   keepValues(maxBytes?: number): void;
-  /** They are not any more, and those that were are gone. */
+  /** Stops caching the values of changes and discards the cache. */
   dropValues(): void;
-  /** The values of the change at this position of the history; null where they are not kept, or not any more. Valid until the next apply. */
+  /** Returns the values of the change at a history position, or null if they are not cached. Valid until the next `apply`. */
   valuesAt(position: number): ChangeValues | null;
 
-  /** Starts a point-in-time snapshot of the state as it is now; one at a time. */
+  /** Starts a point-in-time snapshot of the current state. Only one may be in progress at a time. */
   beginSnapshot(): SnapshotCursor;
 }
 
 export interface ReadOutcome {
   code: number;
   answer: Uint8Array;
-  /** Rows that were looked at, about: what the read cost beyond the bytes of its answer. */
+  /** Approximate number of rows examined, which measures the read's cost beyond its response size. */
   rows: number;
-  /** The watch that the request asks for, or null; to be set whether NONODE or not where kind is exists. */
+  /** The watch to set, or null. An `exists` watch is set even if the result is NONODE. */
   watch: { kind: 'data' | 'exists' | 'child'; path: string } | null;
 }
 
-/** Change records, oldest first, bounded by bytes. */
+/** A size-limited list of change records, oldest first. */
 export interface HistoryApi {
-  /** All changes with zxid ≥ this are held. */
+  /** All changes from this zxid on are retained. */
   readonly firstZxid: number;
-  /** What the records held count for, towards the bound. */
+  /** Size of the retained records, as counted against the limit. */
   readonly heldBytes: number;
-  /** Number of changes ever recorded; position of the next. Positions [oldestPosition, nextPosition) are held. */
+  /** The retained positions are [oldestPosition, nextPosition). `nextPosition` is also the number of changes ever recorded. */
   readonly oldestPosition: number;
   readonly nextPosition: number;
-  /** The record at a position (builds strings: only when somebody listens). */
+  /** Returns the record at a position. This allocates strings, so call it only if there are watchers. */
   at(position: number): ChangeRecord;
-  /** First position with (zxid, ordinal) greater than the given ones. */
+  /** Returns the first position whose (zxid, ordinal) is greater than the given pair. */
   positionAfter(zxid: number, ordinal: number): number;
 }
 
-/** A snapshot being written. The state may change meanwhile: what the cursor has not passed is copied aside first. */
+/** A snapshot in progress. The state may keep changing, because unwritten items are copied before they change. */
 export interface SnapshotCursor {
   readonly zxid: number;
   readonly digest: string;
-  /** The next chunk (a buffer of its own, about `maxBytes`), or null when done. Bounded work per call. */
+  /** Returns the next chunk as a new buffer of about `maxBytes`, or null at the end. The work per call is bounded. */
   next(maxBytes: number): Uint8Array | null;
-  /** Bytes copied aside at the moment. */
+  /** Current size of the copy-on-write buffers. */
   readonly copiedAsideBytes: number;
-  /** Ends it early. */
+  /** Aborts the snapshot. */
   release(): void;
 }
 
-/** Options of a watch that stays. Bits: 1 << EventType of those that are reported, 0 for all. */
+/** Options of a persistent watch. `types` is a mask of `1 << EventType` bits to report, or 0 for all. */
 export interface WatchOptions {
   readonly types: number;
   readonly withData: boolean;
   readonly withPreviousData: boolean;
 }
 
-/** What an event's watcher asked for, as bits. */
+/** Bit flags for the values that a watcher requested with its events. */
 export const Wanted = { data: 1, previousData: 2 } as const;
 
-/** Watches of the clients connected to this replica; not replicated. W is whatever the caller identifies a watcher by. */
+/** The watches of the clients connected to this replica. They are not replicated. `W` identifies a watcher. */
 export interface WatchTableApi<W> {
   readonly size: number;
-  /** Heap memory of all watches. */
+  /** Heap memory used by all watches. */
   readonly bytes: number;
   /** Returns how much `bytes` would grow with a watch on this path. */
   bytesToAdd(path: string, watcher: W): number;
-  /** A watch that stays and is set again gets the options of both: what was asked for once is told. */
+  /** Adds a watch. Adding a persistent watch again merges the old and new options. */
   add(kind: WatchKind, path: string, watcher: W, options?: WatchOptions): void;
-  /** Removes these kinds on the path, all where none are named; false where there was none. */
+  /** Removes the given kinds of watch on the path, or all kinds by default. Returns false if there was none. */
   remove(path: string, watcher: W, kinds?: readonly WatchKind[]): boolean;
   removeWatcher(watcher: W): void;
   has(kind: WatchKind, path: string, watcher: W): boolean;
-  /** The number of a watcher's watches. */
+  /** Returns the number of watches that a watcher has. */
   countOf(watcher: W): number;
-  /** Who watches which paths, each pair once; until `visit` answers false. `ofZnode`: not the children alone. */
+  /** Visits each (path, watcher) pair until `visit` returns false. `ofZnode` is false if only the children are watched. */
   forEach(visit: (path: string, watcher: W, ofZnode: boolean) => boolean): void;
   /** The number of watches as a ZooKeeper server counts them. */
   readonly sizeInZooKeeper: number;
-  /** Those who have a watch. */
+  /** Number of watchers with at least one watch. */
   readonly watchers: number;
   /**
-   * Emits one change's events in the order and with the rules of the watch table (a watcher that has both data and
-   * child watches gets one NodeDeleted; one-shot watches are gone afterwards). `wanted`: bits of `Wanted`, of all the watches that fired.
+   * Emits the events for one change and removes the one-shot watches that fired. A watcher with both data and child watches gets a single
+   * NodeDeleted. `wanted` combines the `RequestedValues` bits of all watches that fired.
    *
-   * False: `isSpent`, which is asked after each watcher, said that it is enough for now; `goOn` tells the others. Until then no change
-   * is shown to the table.
+   * `shouldYield` is called after each watcher. If it returns true, delivery pauses and this method returns false. The caller must then
+   * finish with `resumeDelivery` before passing another change.
    */
   onChange(
     change: ChangeRecord,
@@ -397,6 +406,6 @@ export interface WatchTableApi<W> {
     isSpent?: () => boolean,
   ): boolean;
   goOn(emit: (watcher: W, type: EventTypeNumber, path: string, wanted: number) => void, isSpent?: () => boolean): boolean;
-  /** The rest is told to nobody. */
+  /** Discards the undelivered events of the current change. */
   forgetTold(): void;
 }

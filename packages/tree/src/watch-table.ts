@@ -4,16 +4,16 @@ type Emit<W> = (watcher: W, type: EventTypeNumber, path: string, wanted: number)
 
 const never = (): boolean => false;
 
-/** A watcher's kinds of watches on one path, as bits. */
+/** Bit flags for the kinds of watch that one watcher has on one path. */
 const Bit = { data: 1, exists: 2, child: 4, persistent: 8, persistentRecursive: 16 } as const;
-/** What tells of the znode itself, and what tells of its children. */
+/** The kinds that report on the znode itself, and those that report on its children. */
 const OF_ZNODE = Bit.data | Bit.exists | Bit.persistent | Bit.persistentRecursive;
 const OF_CHILDREN = Bit.child | Bit.persistent;
 const ONE_SHOT = Bit.data | Bit.exists | Bit.child;
 const KIND_MASK = 31;
 /**
- * The options of the two kinds that stay, in the same word: a mask of four types of events (none set: all of them), and what is
- * wanted of each (bits of `Wanted`).
+ * The options of the two persistent kinds share the word with the kind bits. Each has a 4-bit event type mask (0 means all types) and the
+ * `RequestedValues` bits.
  */
 const OPTION_MASK = 63;
 const WANTED_SHIFT = 4;
@@ -22,7 +22,10 @@ const PERSISTENT_OPTIONS = OPTION_MASK << Shift.persistent;
 const RECURSIVE_OPTIONS = OPTION_MASK << Shift.persistentRecursive;
 const ALL_TYPES = 15;
 
-/** Heap bytes of a watched path without its text, and of one watcher on it. Checked against the heap in the engine's watch-budget.test.ts. */
+/**
+ * Heap bytes per watched path (excluding its characters) and per watcher on a path. The engine's watch-budget.test.ts checks these against
+ * the actual heap.
+ */
 const PATH_BYTES = 260;
 const WATCHER_ON_PATH_BYTES = 90;
 const NON_ASCII = /[\u0080-\uffff]/;
@@ -45,10 +48,10 @@ interface Watcher {
 }
 
 /**
- * The watches of the clients connected to this replica, with ZooKeeper's rules. Not replicated.
+ * The watches of the clients connected to this replica, with ZooKeeper's semantics. Not replicated.
  *
- * By path, and below that by watcher one word of bits: so a watcher that has several watches which one change fires is
- * told once. By watcher the set of its paths, so that a client that leaves costs only its own watches.
+ * Each (path, watcher) pair has one word of bits, so a watcher gets one event even if a change triggers several of its watches. A reverse
+ * index from watcher to paths makes the cost of a disconnect proportional to that client's own watches.
  */
 export class WatchTable<W> implements WatchTableApi<W> {
   bytes = 0;
@@ -56,20 +59,23 @@ export class WatchTable<W> implements WatchTableApi<W> {
   private readonly byWatcher = new Map<W, Watcher>();
   private watches = 0;
   private watchesInZooKeeper = 0;
-  /** Ancestors are looked at only while there is one. */
+  /** Ancestors are checked only while this is nonzero. */
   private recursiveWatches = 0;
-  /** Whom the event at hand is for, and what of it he wants: all his watches that it fires together. */
+  /** Recipients of the current event, each with the combined `RequestedValues` bits of its triggered watches. */
   private readonly told = new Map<W, number>();
-  /** The same of the event that the change is for those who watch the parent's children. */
+  /** Recipients of the corresponding child event on the parent. */
   private readonly toldOfChildren = new Map<W, number>();
-  /** How far the telling of the change at hand has come; null: all of it is told. */
+  /** Delivery position for the current change, or null if delivery is complete. */
   private telling: MapIterator<[W, number]> | null = null;
   private tellingOfChildren: MapIterator<[W, number]> | null = null;
   private type: EventTypeNumber = EventType.created;
   private path = '';
   private parent = '';
 
-  /** `valuesWanted`: a watch that wants values of changes has been set; `came`: any watch. `sees`: false leaves a watcher's watches as if nothing had changed. */
+  /**
+   * `onValuesRequested` is called when a watch that requests values is added, and `onWatchAdded` when any watch is added. If `isVisible`
+   * returns false, the change neither triggers nor removes that watcher's watches.
+   */
   constructor(
     private readonly valuesWanted: () => void = () => undefined,
     private readonly came: () => void = () => undefined,
@@ -80,7 +86,10 @@ export class WatchTable<W> implements WatchTableApi<W> {
     return this.watches;
   }
 
-  /** ZooKeeper has two lists of watches, of znodes and of children: a watcher is once in each, and one that stays in both. */
+  /**
+   * ZooKeeper keeps separate lists of data watches and child watches. A watcher counts once per path in each list, and a persistent watch
+   * is in both.
+   */
   get sizeInZooKeeper(): number {
     return this.watchesInZooKeeper;
   }
@@ -204,7 +213,9 @@ export class WatchTable<W> implements WatchTableApi<W> {
     return this.goOn(emit, isSpent);
   }
 
-  /** A watcher that leaves meanwhile is not told any more. What one change is for a watcher comes without a break in between. */
+  /**
+   * Resumes delivery, skipping watchers that were removed in the meantime. A watcher's events for one change are never split by a pause.
+   */
   goOn(emit: Emit<W>, isSpent: () => boolean = never): boolean {
     if (this.telling !== null) {
       for (const [watcher, wanted] of this.telling) {
@@ -234,7 +245,7 @@ export class WatchTable<W> implements WatchTableApi<W> {
     return true;
   }
 
-  /** The change at hand is told to nobody any more. */
+  /** Discards the undelivered events of the current change. */
   forgetTold(): void {
     this.told.clear();
     this.toldOfChildren.clear();
@@ -242,7 +253,7 @@ export class WatchTable<W> implements WatchTableApi<W> {
     this.tellingOfChildren = null;
   }
 
-  /** The change's own event: to the watchers of the path, and to the recursive ones above. */
+  /** Collects the recipients of the znode's own event: the watchers of the path and the recursive watchers of its ancestors. */
   private fire(path: string, oneShot: number, type: EventTypeNumber): void {
     this.type = type;
     this.path = path;
@@ -265,7 +276,7 @@ export class WatchTable<W> implements WatchTableApi<W> {
     this.fireAt(this.parent, Bit.child, Bit.persistent, EventType.childrenChanged, this.toldOfChildren);
   }
 
-  /** Notes the watchers at `at` that have any of these bits, and takes the one-shot ones away. */
+  /** Collects the watchers on `at` that have any of the given kinds, and removes their triggered one-shot watches. */
   private fireAt(at: string, oneShot: number, lasting: number, type: EventTypeNumber, told: Map<W, number>): void {
     const watchers = this.byPath.get(at);
     if (watchers === undefined) {
@@ -320,7 +331,7 @@ export class WatchTable<W> implements WatchTableApi<W> {
   }
 }
 
-/** The word with a watch's options added to those that it has; no mask of types, or none at all, asks for every type. */
+/** Merges a watch's options into `bits`. An empty or missing type mask selects all event types. */
 function withOptions(bits: number, kind: 'persistent' | 'persistentRecursive', options: WatchOptions | undefined): number {
   const shift = Shift[kind];
   const before = (bits >> shift) & OPTION_MASK;
@@ -337,7 +348,7 @@ function reports(options: number, type: EventTypeNumber): boolean {
   return types === 0 || ((types >> (type - 1)) & 1) !== 0;
 }
 
-/** Of ZooKeeper's two. */
+/** Returns how many of ZooKeeper's two watch lists would contain these watches. */
 function listsOf(bits: number): number {
   return ((bits & OF_ZNODE) === 0 ? 0 : 1) + ((bits & OF_CHILDREN) === 0 ? 0 : 1);
 }

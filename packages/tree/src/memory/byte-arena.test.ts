@@ -6,7 +6,7 @@ test('bytes of every length, wherever they lie in their source, are stored by wo
   const arena = new ByteArena();
   const stored: { readonly reference: number; readonly start: number; readonly length: number }[] = [];
   for (let length = 0; length <= 600; length += 1) {
-    // In the midst, and so that nothing follows it in its source.
+    // Copy from inside the source and from its very end.
     for (const start of [length % 5, bytes.length - length]) {
       stored.push({ reference: arena.store(bytes, start, start + length), start, length });
     }

@@ -7,7 +7,7 @@ const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = (value: Uint8Array | null | undefined): string | null =>
   value === null || value === undefined ? null : new TextDecoder().decode(value);
 
-/** The bytes as words, the last one filled up. */
+/** Returns the bytes as zero-padded words. */
 function words(value: Uint8Array): Int32Array {
   const filled = new Uint8Array((value.length + 3) & ~3);
   filled.set(value);

@@ -9,7 +9,7 @@ import { Tree } from '../tree';
 import type { ReadCaller } from '../types';
 import { ACL_BYTES_ASKED_MAX } from './access-check';
 
-/** What ZooKeeper's DigestAuthenticationProvider makes of `bob:secret` and `eve:secret`. */
+/** The output of ZooKeeper's DigestAuthenticationProvider for `bob:secret` and `eve:secret`. */
 const BOB = 'digest:bob:fyVmFCwVbTJYrznoSu1koqYEYF0=';
 const EVE = 'digest:eve:vcGMCUlWFMiXiG/KAGnEJMiG2ww=';
 const CERTIFICATE = 'x509:CN=carol,O=Grove';
@@ -71,7 +71,7 @@ describe('rights', () => {
     ['exists in a multiRead', READ, (driver, who) => multiRead(driver, who, 'exists')],
   ];
 
-  /** The code of the part on /p; the one beside it is answered all the same. */
+  /** Returns the code of the part for /p, and checks that the other part still succeeds. */
   function multiRead(driver: TreeDriver, who: string[], type: 'getData' | 'getChildren' | 'exists'): number {
     const parts = [{ type: 'exists', path: '/' } as const, { type, path: '/p' }];
     const { result } = driver.read({ type: 'multiRead', parts }, as(...who));
@@ -83,7 +83,7 @@ describe('rights', () => {
   function multi(driver: TreeDriver, who: string[], part: unknown): number {
     const parts = [create('/side'), part] as Extract<Operation, { type: 'multi' }>['parts'];
     const { code } = driver.write({ type: 'multi', parts }, by(...who));
-    // S47: a part without its right leaves nothing of the parts before it.
+    // S47: a denied part rolls back the parts before it.
     expect(driver.tree.lookup('/side') !== null).toBe(code === 0);
     return code;
   }
@@ -105,13 +105,13 @@ describe('rights', () => {
       expect(aclOf(driver, '/p')).toEqual([`0 ${BOB}`, '1 world:anyone']);
       expect(loadSnapshot(driver.tree.beginSnapshot()).digest()).toBe(driver.tree.digest());
     }
-    // Rights that a caller left out are no rights on purpose: `no_rights` is not set then.
+    // Omitted permissions differ from explicitly empty ones, which set `no_rights`.
     const forgotten = encodeOperation(create('/forgotten', grant(0, 'world:anyone')));
     const flag = forgotten.lastIndexOf(1);
     expect(flag).toBeGreaterThan(0);
     forgotten[flag] = 0;
     expect(driver.entry(EntryKind.command, forgotten).code).toBe(ErrorCode.INVALIDACL);
-    // Above all rights, and for nobody: at every level.
+    // Permission bits out of range are invalid at every level.
     expect(driver.write(create('/more', grant(32, 'world:anyone'))).code).toBe(ErrorCode.INVALIDACL);
     audit(driver);
   });
@@ -134,7 +134,7 @@ describe('rights', () => {
           return driver;
         };
         const driver = fresh();
-        // /p/c is not there where CREATE was missing: a superuser made it.
+        // /p/c exists even without CREATE, because a superuser created it.
         expect(attempt(driver, ['x509:CN=other', EVE, ...who])).toBe((right & needed) !== 0 ? 0 : ErrorCode.NOAUTH);
         if (granted !== 'world:anyone') {
           expect(attempt(fresh(), ['ip:11.0.0.1', 'ip:2001:db9::1', EVE, 'x509:CN=other'])).toBe(ErrorCode.NOAUTH);
@@ -205,7 +205,7 @@ describe('lists', () => {
   ])('INVALIDACL: %s', (_, acl) => {
     const driver = new TreeDriver();
     driver.create('/p');
-    // An address is no identity that somebody has proved.
+    // An IP address is not an authenticated identity.
     const caller = by('ip:10.0.0.1');
     expect(driver.create('/x', { acl }, caller).code).toBe(ErrorCode.INVALIDACL);
     expect(driver.write(set('/p', ...acl), caller).code).toBe(ErrorCode.INVALIDACL);
@@ -299,12 +299,12 @@ describe('lists', () => {
 });
 
 describe('many different lists in one turn', () => {
-  /** A list of this number alone, as long as a list may be; whoever has `carol`’s certificate may do everything, by its last entry. */
+  /** Returns a distinct ACL of maximum size, whose last entry grants all permissions to carol's certificate. */
   const longList = (n: number): Entry[] => [
     ...Array.from({ length: 31 }, (_, k) => grant(31, `x509:CN=${n}-${k}-${'x'.repeat(990)}`)),
     grant(31, CERTIFICATE),
   ];
-  /** More than may be looked at in one turn. */
+  /** More ACLs than one operation may evaluate. */
   const LISTS = Math.ceil(ACL_BYTES_ASKED_MAX / (31 * 1000)) + 2;
   const driver = new TreeDriver(new Tree({ ...TEST_LIMITS, maxMultiParts: 10_000 }));
   driver.create('/deep');
@@ -384,11 +384,11 @@ describe('S48 lists and identities that are used no more', () => {
     driver.create('/p/c');
     for (let n = 0; n < 3000; n += 1) {
       driver.write(set('/x', grant(31, `x509:CN=${n}`)), by('super:'));
-      // A change below a list knows that one too.
+      // A child's change record also references the parent's ACL.
       driver.write(set('/p', grant(31, `x509:CN=parent ${n}`)), by('super:'));
       driver.write(data('/p/c'));
     }
-    // Those that the history's few records know.
+    // Only the ACLs referenced by the short history remain.
     expect(acls.size).toBeLessThan(100);
     audit(driver);
     for (const path of ['/x', '/p/c', '/p']) driver.write(remove(path), by('super:'));
@@ -507,7 +507,7 @@ describe('identities of a session', () => {
     driver.attach(sessionId, 1, [], BOB);
     expect(isRoot()).toBe(true);
     expect(who(driver, { sessionId, identities: [] })).toEqual(['digest:bob', 'super:']);
-    // One that its certificate proves is the connection's own.
+    // Superuser status from a certificate belongs to the connection.
     driver.attach(sessionId, 1, ['super:'], '');
     expect(isRoot()).toBe(true);
   });

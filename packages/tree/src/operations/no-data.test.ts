@@ -20,7 +20,7 @@ function driverAt(level: number, limits = TEST_LIMITS): TreeDriver {
   return driver;
 }
 
-/** What a read says of the znode's data. */
+/** Reads a znode and returns its data length, or 'none' for null data. */
 function dataOf(driver: TreeDriver, path: string): 'none' | number {
   const { result } = driver.read({ type: 'getData', path, watch: false });
   if (result?.type !== 'getData') throw new Error(`no data of ${path}`);
@@ -89,7 +89,7 @@ describe('a znode without data', () => {
     for (const path of ['/', '/zookeeper', '/zookeeper/config', '/zookeeper/quota', '/zookeeper/quota/a']) {
       expect(dataOf(driver, path)).toBe(0);
     }
-    // A limits znode that is none limits nothing, and the use is written over whatever stood there.
+    // A limits znode with null data sets no limits, and usage overwrites whatever the stats znode held.
     driver.write(set('/zookeeper/quota/a/zookeeper_limits', true));
     driver.write(set('/zookeeper/quota/a/zookeeper_stats', true));
     expect(dataOf(driver, '/zookeeper/quota/a/zookeeper_stats')).toBe('count=2,bytes=0'.length);
@@ -143,7 +143,7 @@ describe('a znode without data', () => {
 });
 
 describe('by feature level', () => {
-  /** What a client may ask for that the first released version does not know. */
+  /** Requests for features that the first release does not support. */
   const OPERATIONS: readonly Operation[] = [
     create('/none', true),
     create('/empty', false),
@@ -169,7 +169,7 @@ describe('by feature level', () => {
     expect(codes).toEqual([0, 0, 0, 0, 0, ErrorCode.INVALIDACL, 0]);
     expect(dataOf(driver, '/none')).toBe(0);
     expect(dataOf(driver, '/both')).toBe(5);
-    // Taken from that version itself.
+    // These values were recorded from the first release.
     expect([digest, createHash('sha256').update(Buffer.concat(chunks)).digest('hex')]).toEqual([
       '015ab63f33fd3c91',
       '7fbb4f4652e30fa3e6db681cf0de10e03cdaf14209718a5a7e08eff4cbd4d2a8',

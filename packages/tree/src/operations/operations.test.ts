@@ -9,8 +9,8 @@ const NO_DATA = new Uint8Array(0);
 const TOO_LARGE = new Uint8Array(TEST_LIMITS.maxDataBytes + 1);
 
 /**
- * A tree with one of everything that can be in the way: /p with version 1 and the child /p/c, the empty /leaf,
- * the ephemeral /e of `session`.
+ * Returns a tree that can trigger every error: /p at version 1 with the child /p/c, the empty /leaf, and the ephemeral /e owned by
+ * `session`.
  */
 function furnished(): { driver: TreeDriver; session: number } {
   const driver = new TreeDriver();
@@ -220,12 +220,12 @@ describe('multi', () => {
     driver.tree.applyNoop((driver.zxid += 1));
     expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
     expect(driver.changes()).toEqual(changes);
-    // The stamp is state too; put it back by comparing with a tree that had a harmless entry instead.
+    // The timestamp is part of the state, so compare with a tree that applied a clock entry instead.
     const other = furnished();
     other.driver.entry(EntryKind.clock, NO_DATA);
     expect(driver.tree.digest()).toBe(other.driver.tree.digest());
     expect(digest).not.toBe(driver.tree.digest());
-    // Order of the ephemerals is back as well.
+    // The order of the ephemeral znodes is restored too.
     driver.create('/e2', { kind: 'ephemeral' }, { sessionId: session });
     driver.expire(session);
     expect(

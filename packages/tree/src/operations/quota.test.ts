@@ -23,14 +23,14 @@ function audit(driver: TreeDriver): void {
   expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
 }
 
-/** Path, znodes and bytes of each quota listed. */
+/** Returns the path, znode count and bytes of each listed quota. */
 function uses(driver: TreeDriver, path = '/'): [string, number, number][] {
   const { result } = driver.read({ type: 'listQuotas', path });
   if (result?.type !== 'listQuotas') throw new Error('no quotas');
   return result.quotas.map((use) => [use.path, use.count, use.bytes]);
 }
 
-/** /q with two children and 30 bytes, beside it /qq and /r. */
+/** Returns a tree with /qq, /r, and /q with two children and 30 bytes. */
 function planted(): TreeDriver {
   const driver = new TreeDriver();
   for (const operation of [create('/q', 5), create('/q/a', 10), create('/q/a/b', 15), create('/qq', 100), create('/r', 100)]) {

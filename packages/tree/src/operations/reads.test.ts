@@ -20,11 +20,11 @@ const page = (path: string, more: Partial<GetChildrenOperation> = {}): GetChildr
 function pageOf(driver: TreeDriver, operation: GetChildrenOperation) {
   const { result } = driver.read(operation);
   if (result?.type !== 'getChildren') throw new Error('no page');
-  // Views of a buffer that the next read uses again.
+  // Copy the token, because the next read reuses its buffer.
   return { ...result, nextPageToken: new Uint8Array(result.nextPageToken ?? []) };
 }
 
-/** All names from here on, with `between` called after each page. */
+/** Returns the names on all remaining pages, calling `between` after each page. */
 function namesFrom(driver: TreeDriver, first: GetChildrenOperation, between: (page: number) => TreeDriver = () => driver): string[] {
   const names: string[] = [];
   let reader = driver;
@@ -75,7 +75,7 @@ describe('pages of children', () => {
       return { type: 'create', path: `/p/${name}`, data: new Uint8Array(0), kind: 'persistent', sequential: false };
     });
     driver.write({ type: 'multi', parts: multi });
-    // Rows of the loaded tree are in the order of the snapshot.
+    // The loaded tree allocates rows in snapshot order.
     const cursor = driver.tree.beginSnapshot();
     driver.write({ type: 'setData', path: '/p/x', data: utf8Bytes('1'), version: null });
     const replica = new TreeDriver(loadSnapshot(cursor));
@@ -280,7 +280,7 @@ describe('multiRead', () => {
     const parts = Array.from({ length: TEST_LIMITS.maxMultiParts + 1 }, (): ReadPart => ({ type: 'exists', path: '/' }));
     expect(driver.read({ type: 'multiRead', parts: parts.slice(1) }).code).toBe(0);
     expect(driver.read({ type: 'multiRead', parts }).code).toBe(ErrorCode.BADARGUMENTS);
-    // A part of a field that MultiReadPart does not have.
+    // A part with a field number that MultiReadPart does not define.
     const bytes = Uint8Array.from([0xd2, 0x02, 0x04, 0x0a, 0x02, 0x22, 0x00]);
     const out = { code: 99, answer: bytes, rows: 0, watch: null };
     driver.tree.read(bytes, 0, bytes.length, out);
@@ -295,7 +295,7 @@ test('a read tells how many rows it looked at', () => {
   expect(rowsOf({ type: 'getData', path: '/p', watch: false })).toBe(0);
   expect(rowsOf({ type: 'getChildren', path: '/p', watch: false })).toBe(8);
   expect(rowsOf(page('/p', { pageSize: 5 }))).toBe(5);
-  // A token that nobody gave, as old as the parent: all children that came since are looked at. An older one costs nothing.
+  // A bogus token as old as the parent scans all newer children. An older token scans none.
   const { zxid } = driver.create('/q');
   driver.create('/q/a');
   driver.create('/q/b');
@@ -305,7 +305,7 @@ test('a read tells how many rows it looked at', () => {
   expect(rowsOf({ type: 'multiRead', parts })).toBeGreaterThanOrEqual(3 * 8);
 });
 
-/** A multi of one read part with options that a part must not have. */
+/** Encodes a multi with one read part, allowing options that are invalid in a part. */
 function multiOf(read: Extract<Operation, { type: 'getData' | 'getChildren' | 'exists' }>): Uint8Array {
   const message = encodeOperation(read).slice(2);
   const field = { getData: 6, getChildren: 7, exists: 8 }[read.type];

@@ -23,7 +23,7 @@ function due(driver: TreeDriver): string[] {
 }
 
 describe('kinds of znodes', () => {
-  // Kind and time come before the session, and the session before the path: each line breaks its own rule and all after it.
+  // Kind and TTL are checked before the session, and the session before the path. Each case violates its own rule and all later ones.
   it.each<[string, CreateOperation, string]>([
     ['a TTL znode without a time', create('bad', 'ttl'), 'a time to live is 1 to 1099511627775 ms'],
     ['a time of 0', create('bad', 'ttl', { ttlMs: 0 }), 'a time to live is 1 to 1099511627775 ms'],
@@ -108,7 +108,7 @@ describe('what may go', () => {
       const found = driver.tree.reapable(driver.timeMs, 3);
       expect(found.length).toBeLessThanOrEqual(3);
       seen.push(...found.map(({ path }) => path));
-      // The next one to be looked at may be among these.
+      // This may delete the znode at which the scan resumes.
       driver.write(remove(`/t${49 - seen.length * 2}`));
     } while (driver.tree.reapPassPending);
     expect(new Set(seen).size).toBe(seen.length);

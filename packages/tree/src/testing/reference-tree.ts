@@ -7,22 +7,22 @@ import { NOBODY, OPEN_ACL, READ_ONLY_ACL, RIGHT, expandAcl, grants, identityOf, 
 import type { ReferenceAcl, ReferenceCaller } from './reference-access';
 
 /**
- * The state machine once more, as plainly as it can be said: objects and maps, no thought of speed but that nothing is looked for in
- * all znodes. What the fast one is compared with, by itself and in the simulation of whole replicas.
+ * A reference model of the state machine, built from plain objects and maps. Its only optimization is that it never searches all znodes.
+ * Differential tests and the cluster simulation compare the real tree against it.
  */
 
 interface Znode {
   readonly kind: NodeKind;
   readonly ttlMs: number;
   data: string;
-  /** It has none at all; `data` is empty. */
+  /** True for null data, in which case `data` is empty. */
   noData: boolean;
   czxid: number;
   mzxid: number;
   pzxid: number;
   ctimeMs: number;
   mtimeMs: number;
-  /** The same two moments in log time, by which znodes age. */
+  /** Creation and modification time in log time, which determines a znode's age. */
   createdMs: number;
   modifiedMs: number;
   version: number;
@@ -30,9 +30,9 @@ interface Znode {
   aversion: number;
   acl: ReferenceAcl;
   readonly owner: number;
-  /** Order of creation over the whole life of the tree. */
+  /** Position in the creation order of all znodes. */
   readonly born: number;
-  /** Names. */
+  /** Child names. */
   children: Set<string>;
 }
 
@@ -40,7 +40,7 @@ interface ReferenceSession {
   generation: number;
   lastSequence: number;
   readonly answers: Map<number, ReferenceAnswer>;
-  /** Paths of its ephemerals. */
+  /** Paths of the session's ephemeral znodes. */
   readonly owned: Set<string>;
   connectionIdentities: readonly string[];
   addedIdentities: readonly string[];
@@ -57,29 +57,29 @@ export interface ReferenceChange {
   readonly ordinal: number;
   readonly kind: 'created' | 'deleted' | 'dataChanged' | 'aclChanged';
   readonly path: string;
-  /** The lists of the znode and of its parent at the change. */
+  /** The ACLs of the znode and its parent at the time of the change. */
   readonly acl: ReferenceAcl;
   readonly parentAcl: ReferenceAcl;
-  /** One code unit for each byte, or `NO_DATA`. Empty where it was deleted. */
+  /** The data with one code unit per byte, or `NO_DATA`. Empty for a deletion. */
   readonly data: string;
-  /** Empty where it was created. */
+  /** Empty for a creation. */
   readonly previousData: string;
 }
 
-/** In changes and listings: the znode has no data at all. No bytes are like it. */
+/** Represents null data in changes and listings. No byte string can equal it. */
 export const NO_DATA = '\u{2205}';
 
-/** A list of children with all that can be asked for with it. */
+/** A child list with all optional details. */
 export interface ReferenceListing {
   readonly code: number;
   readonly stat: Stat | null;
-  /** Newest first. `born`: the order of creation over the tree's whole life. */
+  /** Newest first. `born` is the position in the creation order of all znodes. */
   readonly children: readonly {
     readonly name: string;
     readonly born: number;
-    /** Null where READ on the child is missing. */
+    /** Null if the caller lacks READ on the child. */
     readonly stat: Stat | null;
-    /** As in changes. */
+    /** Encoded like the data of a change record. */
     readonly data: string;
   }[];
 }
@@ -89,13 +89,13 @@ export interface ReferenceWrite {
   readonly generation: number;
   readonly sequence: number;
   readonly acknowledgedSequence: number;
-  /** Null: bytes that are none. */
+  /** Null for a malformed operation. */
   readonly operation: Operation | null;
-  /** An entry that only says that a write was refused at the door; 0 for none. */
+  /** Error code of a write that was rejected at admission, or 0. */
   readonly refusalCode?: number;
-  /** Of an addAuth: what was proved. */
+  /** For addAuth, the authenticated identities. */
   readonly proved?: readonly string[];
-  /** As text; empty for none. */
+  /** The request ID as a string, or empty if there is none. */
   readonly requestId?: string;
   readonly caller?: readonly string[];
 }
@@ -120,12 +120,12 @@ export class ReferenceTree {
   readonly znodes = new Map<string, Znode>();
   readonly sessions = new Map<number, ReferenceSession>();
   featureLevel = 0;
-  /** What the znodes of limits say. */
+  /** Quotas, derived from the limits znodes. */
   readonly quotas = new Map<string, Quota>();
-  /** Whose use may have changed in this entry. */
+  /** Quotas whose usage may have changed in the current entry. */
   private readonly used = new Set<string>();
   readonly changes: ReferenceChange[] = [];
-  /** What was seen of the rarer things. */
+  /** Counts of rare events, for coverage checks. */
   readonly counts = { reaped: 0, subtreesDeleted: 0, refusedByRights: 0, refusedByQuota: 0, repeatedRequestIds: 0 };
   private readonly requestIds = new Map<string, RequestIdAnswer>();
   private births = 0;
@@ -135,7 +135,7 @@ export class ReferenceTree {
   private timeMs = 0;
   private ordinal = 0;
   private caller: ReferenceCaller = NOBODY;
-  /** During a multi: what each path was before; null where it was not there. */
+  /** During a multi, the original state of each changed path, or null if it did not exist. */
   private before: Map<string, Znode | null> | null = null;
 
   constructor(private readonly maxDataBytes: number) {
@@ -188,14 +188,14 @@ export class ReferenceTree {
     session.connectionIdentities = unique(identities);
   }
 
-  /** `generations`: of each session; one that was attached since lives on. */
+  /** Expires sessions. A session that has attached since its generation in `generations` survives. */
   expire(zxid: number, timeMs: number, ids: readonly number[], generations: readonly number[]): void {
     this.begin(zxid, timeMs);
     for (const [n, id] of ids.entries()) if (this.sessions.get(id)?.generation === generations[n]) this.end(id);
     this.tellUse();
   }
 
-  /** Null: a repeat whose answer is gone. */
+  /** Returns null for a duplicate whose response was already discarded. */
   write(zxid: number, timeMs: number, write: ReferenceWrite): ReferenceAnswer | null {
     this.begin(zxid, timeMs);
     const session = this.sessions.get(write.sessionId);
@@ -230,7 +230,7 @@ export class ReferenceTree {
     return answer;
   }
 
-  /** Answers a read as of now. `call`: what connection and call prove beside the session. */
+  /** Serves a read from the current state. `call` holds the identities of the connection and the call. */
   read(operation: Operation, sessionId: number, call: readonly string[] = []): ReferenceAnswer {
     const session = this.sessions.get(sessionId);
     this.caller = { session: session === undefined ? [] : identitiesOf(session), call };
@@ -274,7 +274,7 @@ export class ReferenceTree {
     }
   }
 
-  /** All children at once, of which pages are cuts. */
+  /** Returns the complete child list, of which each page is a slice. */
   listing(path: string, sessionId: number, call: readonly string[]): ReferenceListing {
     const session = this.sessions.get(sessionId);
     this.caller = { session: session === undefined ? [] : identitiesOf(session), call };
@@ -294,7 +294,7 @@ export class ReferenceTree {
     return { code, stat: this.stat(path), children };
   }
 
-  /** Whether the session's and the call's identities have READ by this list. */
+  /** Returns true if the ACL grants READ to the identities of the session or the call. */
   mayRead(acl: ReferenceAcl, sessionId: number, call: readonly string[]): boolean {
     const session = this.sessions.get(sessionId);
     return grants(acl, RIGHT.read, { session: session === undefined ? [] : identitiesOf(session), call });
@@ -321,7 +321,7 @@ export class ReferenceTree {
     };
   }
 
-  /** Names, newest first. */
+  /** Returns the child names, newest first. */
   children(path: string): string[] {
     const born = (name: string): number => this.znodes.get(prefixOf(path) + name)?.born ?? 0;
     return [...(this.znodes.get(path)?.children ?? [])].sort((a, b) => born(b) - born(a));
@@ -331,18 +331,18 @@ export class ReferenceTree {
     return this.children(path).flatMap((name) => [prefixOf(path) + name, ...this.descendants(prefixOf(path) + name)]);
   }
 
-  /** In the order of their creation. */
+  /** Returns the session's ephemeral paths in creation order. */
   ephemerals(sessionId: number): string[] {
     const born = (path: string): number => this.znodes.get(path)?.born ?? 0;
     return [...(this.sessions.get(sessionId)?.owned ?? [])].sort((a, b) => born(a) - born(b));
   }
 
-  /** Paths of the container and TTL znodes that may go now. */
+  /** Returns the paths of the expired container and TTL znodes. */
   reapable(timeMs: number): string[] {
     return [...this.znodes.keys()].filter((path) => this.isDue(path, timeMs));
   }
 
-  /** What the leader saw, some time ago. */
+  /** Deletes the znodes that the leader listed earlier, if they are unchanged and still expired. */
   reap(zxid: number, timeMs: number, seen: readonly { readonly path: string; readonly czxid: number; readonly mzxid: number }[]): void {
     this.begin(zxid, timeMs);
     for (const { path, czxid, mzxid } of seen) {
@@ -365,7 +365,7 @@ export class ReferenceTree {
     this.zxid = zxid;
     this.ordinal = 0;
     this.caller = NOBODY;
-    // Stamps never go back, whatever the clock of a new leader says.
+    // Timestamps never decrease, regardless of a new leader's clock.
     if (timeMs <= this.timeMs) return;
     this.timeMs = timeMs;
     for (const [id, { timeMs: keptSinceMs }] of this.requestIds) {
@@ -450,7 +450,7 @@ export class ReferenceTree {
     return { zxid: this.zxid, code: 0, result: { type: 'multi', results } };
   }
 
-  /** Called before a znode changes, comes or goes. */
+  /** Saves a znode for rollback before it is created, changed or deleted. */
   private keep(path: string): void {
     if (this.before === null || this.before.has(path)) return;
     const znode = this.znodes.get(path);
@@ -459,7 +459,7 @@ export class ReferenceTree {
 
   private allows(path: string, right: number): boolean {
     const znode = this.znodes.get(path);
-    // A configuration alone writes that one: not even a superuser does.
+    // Only a configuration entry may write this znode. Even a superuser may not.
     return znode !== undefined && (path !== CONFIG || right === RIGHT.read) && grants(znode.acl, right, this.caller);
   }
 
@@ -547,12 +547,12 @@ export class ReferenceTree {
     return { zxid: this.zxid, code: 0, result: { type: 'removeQuota' } };
   }
 
-  /** None above or below another. */
+  /** Quotas must not nest. */
   private mayBeQuota(path: string): boolean {
     return [...this.quotas.keys()].every((other) => other === path || !(isWithin(path, other) || isWithin(other, path)));
   }
 
-  /** Called when a znode has come, changed its data, or gone. */
+  /** Updates the quotas after a znode is created, changed or deleted. */
   private follow(path: string): void {
     const quotaPath = quotaPathOf(path);
     if (quotaPath === null) {
@@ -568,7 +568,7 @@ export class ReferenceTree {
     else this.quotas.set(quotaPath, limitsIn(znode.data));
   }
 
-  /** Writes into the znodes of stats what is used. */
+  /** Writes the current usage to the stats znodes. */
   private tellUse(): void {
     for (const path of this.used) {
       const statsPath = `${prefixOf(QUOTAS + (path === '/' ? '' : path))}${STATS}`;
@@ -607,7 +607,7 @@ export class ReferenceTree {
     return { count: paths.length, bytes: paths.reduce((sum, each) => sum + (this.znodes.get(each)?.data.length ?? 0), 0) };
   }
 
-  /** Whether these new paths, with so much more data below the last one, stay within the hard limits. */
+  /** Returns true if the new paths and the additional data stay within the hard limits. */
   private isWithinQuota(paths: readonly string[], moreBytes: number): boolean {
     const last = paths[paths.length - 1] ?? '';
     for (const [path, { countHard, bytesHard }] of this.quotas) {
@@ -655,7 +655,7 @@ export class ReferenceTree {
     }
   }
 
-  /** Below the level of the feature it is empty data. */
+  /** Below the required feature level, null data is stored as empty data. */
   private wantsNoData(part: { readonly noData?: boolean }): boolean {
     return part.noData === true && this.featureLevel >= Feature.absentData;
   }
@@ -678,7 +678,7 @@ export class ReferenceTree {
     this.follow(path);
   }
 
-  /** The parents that are not there, from the top down, and the lowest that is. */
+  /** Returns the missing parents, top-down, and the deepest existing ancestor. */
   private missingAbove(path: string): { readonly missing: readonly string[]; readonly ancestor: string } {
     const missing: string[] = [];
     let ancestor = parentOf(path);
@@ -763,7 +763,7 @@ export class ReferenceTree {
     return { type: 'getData', data: Uint8Array.from(data, (c) => c.charCodeAt(0)), stat, ...(noData && { noData }) };
   }
 
-  /** From the leaves up. Answers how many. */
+  /** Deletes a subtree from the leaves up and returns the number of znodes deleted. */
   private removeAll(path: string): number {
     let count = 1;
     for (const name of this.children(path)) count += this.removeAll(prefixOf(path) + name);
@@ -821,7 +821,7 @@ function bytesAsText(_key: string, value: unknown): unknown {
   return value instanceof Uint8Array ? String.fromCharCode(...value) : value;
 }
 
-/** The subtree whose limits or stats these are; null for other znodes. */
+/** Returns the quota path of a limits or stats znode, or null for any other znode. */
 function quotaPathOf(path: string): string | null {
   if (utf8Bytes(path).length > 4096) return null;
   const match = /^\/zookeeper\/quota(\/.*)?\/zookeeper_(limits|stats)$/.exec(path);
@@ -856,7 +856,7 @@ function nameOf(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1);
 }
 
-/** At or below. */
+/** Returns true if `path` is `top` or one of its descendants. */
 function isWithin(path: string, top: string): boolean {
   return path === top || path.startsWith(prefixOf(top));
 }
@@ -878,7 +878,7 @@ function isValid(path: string): boolean {
   return (
     path.startsWith('/') &&
     (path === '/' || components.every((component) => !['', '.', '..'].includes(component))) &&
-    // By UTF-16 unit, as ZooKeeper sees it: characters beyond U+FFFF are two forbidden surrogates.
+    // Check UTF-16 code units like ZooKeeper, which rejects the surrogates of characters above U+FFFF.
     [...Array(path.length).keys()].every((i) => {
       const unit = path.charCodeAt(i);
       return unit > 0x1f && !(unit >= 0x7f && unit <= 0x9f) && !(unit >= 0xd800 && unit <= 0xf8ff) && unit < 0xfff0;
