@@ -40,8 +40,8 @@ function holding(blocks: readonly Block[], instantDisk = true): TestCluster {
   return cluster;
 }
 
-describe('append, at the follower', () => {
-  it('is acknowledged only when it is on disk, each by its own write (§3.5, §3.8)', () => {
+describe('append on the follower', () => {
+  it('acknowledges each append only after its own write is durable (§3.5, §3.8)', () => {
     const [a, b] = chainOf([
       [1, 1],
       [1, 2],
@@ -58,7 +58,7 @@ describe('append, at the follower', () => {
     expect(cluster.queue).toMatchObject([{ message: { index: 1 } }, { message: { index: 3 } }]);
   });
 
-  it('acknowledges a repeated block only after the first write of it is on disk', () => {
+  it('acknowledges a duplicate block only after the original write is durable', () => {
     const [a] = chainOf([[1, 1]]) as [Block];
     const cluster = holding([], false);
     cluster.receive(1, 2, append(1, start, [a]));
@@ -69,7 +69,7 @@ describe('append, at the follower', () => {
     expect(sends(cluster.receive(1, 2, append(1, start, [a])))).toMatchObject([{ after: 0, message: { accepted: true, index: 1 } }]);
   });
 
-  it('commits min(leader commit, last matched) and only what the own disk has (§3.5)', () => {
+  it('commits up to min(leader commit, last matched), limited to durable blocks (§3.5)', () => {
     const [a, b] = chainOf([
       [1, 1],
       [1, 1],
@@ -82,7 +82,7 @@ describe('append, at the follower', () => {
     expect(cluster.at(1).raft.commitIndex).toBe(2);
   });
 
-  it('does not take a log for matched because its index is high enough (§3.5)', () => {
+  it('does not assume that the log matches because it is long enough (§3.5)', () => {
     const cluster = holding(
       chainOf([
         [1, 1],
@@ -96,7 +96,7 @@ describe('append, at the follower', () => {
     expect(sentOf(effects, 'appendReply')).toMatchObject([{ accepted: false, refusedIndex: 2, index: 2 }]);
   });
 
-  it('replaces a tail of an earlier leader in the same write that brings the new blocks (§3.5)', () => {
+  it("replaces an earlier leader's tail in the same write as the new blocks (§3.5)", () => {
     const common = chainOf([
       [1, 1],
       [1, 2],
@@ -121,7 +121,7 @@ describe('append, at the follower', () => {
     expect(cluster.at(1).raft.lastIndex).toBe(5);
   });
 
-  it('keeps what lies behind when a repeated append ends earlier (§3.5)', () => {
+  it('keeps later blocks when a duplicate append ends earlier (§3.5)', () => {
     const blocks = chainOf([
       [1, 1],
       [1, 1],
@@ -133,7 +133,7 @@ describe('append, at the follower', () => {
     expect(cluster.at(1).raft.lastIndex).toBe(3);
   });
 
-  it('never truncates what is committed: it throws with the numbers', () => {
+  it('throws instead of truncating committed entries', () => {
     const ours = chainOf([
       [1, 1],
       [1, 1],
@@ -150,7 +150,7 @@ describe('append, at the follower', () => {
     );
   });
 
-  it('S07 truncates at every block boundary and loses nothing before it (ZK-1154, 1156, 1489)', () => {
+  it('S07 truncates at any block boundary without losing earlier blocks (ZK-1154, 1156, 1489)', () => {
     const shape = [
       [1, 1],
       [1, 3],
@@ -170,7 +170,7 @@ describe('append, at the follower', () => {
     }
   });
 
-  it('S02 crash with the new term but without its blocks truncates nothing that is committed (ZK-4643)', () => {
+  it('S02 keeps committed entries after a crash that persisted the new term but not its blocks (ZK-4643)', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.propose('kept');
@@ -190,7 +190,7 @@ describe('append, at the follower', () => {
     expect(cluster.at(2).appliedBodies).toEqual(['kept']);
   });
 
-  it('S03 blocks and commits that come in while an older write syncs are applied once, in order (ZK-4685, 4394, 4409)', () => {
+  it('S03 applies blocks exactly once and in order if they arrive while an earlier write is syncing (ZK-4685, 4394, 4409)', () => {
     const blocks = chainOf([
       [1, 1],
       [1, 1],
@@ -214,7 +214,7 @@ describe('append, at the follower', () => {
     expect(cluster.at(1).appliedBodies).toHaveLength(4);
   });
 
-  it('S10 refuses blocks with a gap and stores none of them (ZK-4925)', () => {
+  it('S10 rejects blocks with a gap and stores none of them (ZK-4925)', () => {
     const [a, , c] = chainOf([
       [1, 1],
       [1, 1],
@@ -228,7 +228,7 @@ describe('append, at the follower', () => {
     expect(cluster.at(1).raft.lastIndex).toBe(0);
   });
 
-  it('S10 throws where a gap would enter the own log (ZK-4925)', () => {
+  it('S10 throws instead of appending a gap to the local log (ZK-4925)', () => {
     const gappy: BlockSealer = {
       ...testSealer,
       seal: (prev, ...rest) => ({ ...testSealer.seal(prev, ...rest), firstIndex: prev.index + 2, lastIndex: prev.index + 2 }),
@@ -248,7 +248,7 @@ describe('append, at the follower', () => {
     expect(() => new Raft(options, testSealer, { ...start, hardState, blocks: [a, c] }, 0)).toThrow(/does not follow index 1/);
   });
 
-  it('S10 throws where a gap would be sent (ZK-4925)', () => {
+  it('S10 throws instead of sending a gap (ZK-4925)', () => {
     const cluster = new TestCluster({ options: { logCacheBytes: 1 } });
     cluster.elect(1);
     cluster.crash(3);
@@ -260,7 +260,7 @@ describe('append, at the follower', () => {
     expect(() => cluster.advance(1000)).toThrow(/append to replica 3: block 4..4 does not follow index 2/);
   });
 
-  it('refuses and notes a chain that differs at an equal index and term: one of the logs is corrupt', () => {
+  it('rejects and logs a chain checksum mismatch at the same index and term', () => {
     const blocks = chainOf([
       [1, 1],
       [1, 1],
@@ -272,8 +272,8 @@ describe('append, at the follower', () => {
   });
 });
 
-describe('append, at the leader', () => {
-  it('sends blocks to followers beside its own write, without waiting for it (§10.2.1)', () => {
+describe('append on the leader', () => {
+  it('replicates blocks in parallel with its own write (§10.2.1)', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.instantDisk = false;
@@ -285,7 +285,7 @@ describe('append, at the leader', () => {
     ]);
   });
 
-  it('pipelines within a window of bytes and goes on as it is acknowledged (§10.2.2)', () => {
+  it('pipelines up to the byte window and continues after acknowledgements (§10.2.2)', () => {
     const cluster = new TestCluster({ options: { appendWindowBytes: 100, appendMessageBytesMax: 50 } });
     cluster.elect(1);
     cluster.lose = (message) => message.to === 3;
@@ -303,7 +303,7 @@ describe('append, at the leader', () => {
     expect(cluster.at(1).raft.commitIndex).toBe(11);
   });
 
-  it('sends a block that is larger than a message alone', () => {
+  it('sends a block that exceeds the message limit in its own message', () => {
     const cluster = new TestCluster({ options: { appendWindowBytes: 10, appendMessageBytesMax: 10 } });
     cluster.elect(1);
     cluster.propose('a long body in a small window');
@@ -312,7 +312,7 @@ describe('append, at the leader', () => {
     for (const replica of cluster.replicas.values()) expect(replica.appliedBodies).toHaveLength(2);
   });
 
-  it('finds where the logs part in one question per term, not per block (§3.5)', () => {
+  it('finds the divergence point with one probe per term, not per block (§3.5)', () => {
     const ours = chainOf([[1, 1], ...Array.from({ length: 20 }, () => [2, 1] as const)]);
     const theirs = chainOf([[1, 1], ...Array.from({ length: 30 }, () => [3, 1] as const)]);
     const cluster = new TestCluster({ voters: [1, 2] });
@@ -334,7 +334,7 @@ describe('append, at the leader', () => {
     expect(cluster.at(2).log).toEqual(cluster.at(1).log);
   });
 
-  it('reads blocks that left memory from the disk', () => {
+  it('reloads evicted blocks from disk', () => {
     const cluster = new TestCluster({ options: { logCacheBytes: 60, appendMessageBytesMax: 60 } });
     cluster.elect(1);
     cluster.crash(3);
@@ -352,7 +352,7 @@ describe('append, at the leader', () => {
     expect(cluster.at(3).appliedBodies).toHaveLength(20);
   });
 
-  it('repeats what was lost on the way', () => {
+  it('retransmits lost appends', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     for (let count = 0; count < 30; count++) {
@@ -365,7 +365,7 @@ describe('append, at the leader', () => {
     for (const replica of cluster.replicas.values()) expect(replica.appliedBodies).toHaveLength(30);
   });
 
-  it('S23 takes back the word of a follower that lost acknowledged blocks, so that they count for no majority', () => {
+  it('S23 lowers the match index of a follower that lost acknowledged blocks', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     for (let count = 0; count < 5; count++) cluster.propose(`number ${count}`);
@@ -386,7 +386,7 @@ describe('append, at the leader', () => {
     expect(cluster.at(1).raft.matchIndexOf(3)).toBe(6);
   });
 
-  it('S11 fences an old leader: its writes meet a newer term and nothing of them is taken (ZK-4712)', () => {
+  it("S11 fences an old leader by rejecting its writes with a newer term (ZK-4712)", () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.lose = (message) => message.from === 1 || message.to === 1;
@@ -399,7 +399,7 @@ describe('append, at the leader', () => {
     for (const replica of cluster.replicas.values()) expect(replica.appliedBodies).toEqual(['of the new leader']);
   });
 
-  it('S11 what the old role still had on its way to the disk proves nothing after the change (ZK-4712)', () => {
+  it('S11 does not count writes from the previous role as durable after a truncation (ZK-4712)', () => {
     const cluster = new TestCluster();
     const old = cluster.elect(1);
     cluster.hungDisks.add(1);

@@ -13,8 +13,8 @@ function fill(log: BlockLog, terms: readonly number[], durable = Infinity): Bloc
 
 const start = { index: 0, term: 0, chain: 0 };
 
-describe('the log of blocks', () => {
-  it('answers like a plain list, whatever is appended, truncated and compacted', () => {
+describe('BlockLog', () => {
+  it('behaves like a plain array under random appends, truncations and compactions', () => {
     const random = seededRandom(11);
     for (let round = 0; round < 12; round++) {
       const log = new BlockLog(start, 150);
@@ -50,7 +50,7 @@ describe('the log of blocks', () => {
     }
   });
 
-  it('keeps bytes within its bound, but never drops those that no disk has', () => {
+  it('respects the cache limit but never evicts blocks that are not durable', () => {
     const log = new BlockLog(start, 100);
     fill(
       log,
@@ -67,7 +67,7 @@ describe('the log of blocks', () => {
     expect(unsynced.read(1, 1_000_000)).toHaveLength(50);
   });
 
-  it('reads whole blocks up to a number of bytes, at least one', () => {
+  it('reads complete blocks up to a byte limit, but at least one', () => {
     const log = new BlockLog(start, 10_000);
     const blocks = fill(log, [1, 1, 1, 1]);
     const size = blocks[0]?.bytes.length ?? 0;
@@ -77,8 +77,8 @@ describe('the log of blocks', () => {
   });
 });
 
-describe('the queue of writes', () => {
-  it('takes back what a later truncation replaces, even when the older write is confirmed afterwards', () => {
+describe('PersistQueue', () => {
+  it('does not count truncated entries as durable when their write is confirmed later', () => {
     const queue = new PersistQueue(5);
     queue.issue(0, 8, false);
     queue.issue(0, 10, false);
@@ -91,7 +91,7 @@ describe('the queue of writes', () => {
     expect(queue.durableIndex).toBe(9);
   });
 
-  it('measures a stall from the last move of the disk', () => {
+  it('measures a stall from the last disk progress', () => {
     const queue = new PersistQueue(0);
     queue.issue(10, 1, false);
     queue.issue(20, 2, false);
@@ -100,7 +100,7 @@ describe('the queue of writes', () => {
     expect(queue.count).toBe(1);
   });
 
-  it('rejects a confirmation of what was never asked for', () => {
+  it('rejects a confirmation for a token that was never issued', () => {
     expect(() => new PersistQueue(0).confirm(0, 1)).toThrow(/token 1/);
   });
 });

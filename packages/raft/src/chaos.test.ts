@@ -19,8 +19,8 @@ function hunt(planted: Partial<ChaosSettings>): string | null {
   return null;
 }
 
-describe('random faults, decided by a seed', () => {
-  it('break no promise of Raft, and leave a cluster that works', () => {
+describe('seeded random faults', () => {
+  it('violate no Raft guarantee and leave a working cluster', () => {
     const total: Record<string, number> = {};
     for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
       const result: ChaosResult = new Chaos(settings(seed)).run();
@@ -30,7 +30,7 @@ describe('random faults, decided by a seed', () => {
     expect(Object.entries(total).filter(([, count]) => count === 0)).toEqual([]);
   });
 
-  it('are found by the checks when a sync is reported that never was (§3.8)', () => {
+  it('expose an injected bug that reports unsynced writes as durable (§3.8)', () => {
     expect(hunt({ skipSync: true })).toMatch(/lacks the committed|another block|touch committed|stale read|matched/);
   });
 });

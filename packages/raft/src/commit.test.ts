@@ -5,7 +5,7 @@ import { testSealer, textBytes } from './testing/sealer';
 import type { Block } from './types';
 
 describe('commit', () => {
-  it('comes when a majority has it on disk (§3.5)', () => {
+  it('happens once an entry is durable on a majority (§3.5)', () => {
     const cluster = new TestCluster({ voters: [1, 2, 3, 4, 5] });
     cluster.elect(1);
     cluster.instantDisk = false;
@@ -20,7 +20,7 @@ describe('commit', () => {
     expect(cluster.at(1).raft.commitIndex).toBe(2);
   });
 
-  it('needs no fsync of the leader itself, but the leader applies only what its disk has (§10.2.1)', () => {
+  it("does not need the leader's fsync, but the leader applies only durable entries (§10.2.1)", () => {
     const cluster = new TestCluster();
     const leader = cluster.elect(1);
     cluster.hungDisks.add(1);
@@ -35,7 +35,7 @@ describe('commit', () => {
     expect(leader.appliedIndex).toBe(2);
   });
 
-  it('reaches followers at once, not with the next block', () => {
+  it('is announced to followers immediately, not with the next block', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.propose('x');
@@ -44,7 +44,7 @@ describe('commit', () => {
     expect(cluster.at(3).appliedBodies).toEqual(['x']);
   });
 
-  it('S17 of a cluster of one comes after its own fsync, never before (etcd 14370)', () => {
+  it('S17 waits for the fsync in a single-replica cluster (etcd 14370)', () => {
     const cluster = new TestCluster({ voters: [1], instantDisk: false });
     cluster.give(1, { type: 'tick' });
     cluster.sync(1);
@@ -57,7 +57,7 @@ describe('commit', () => {
     expect(cluster.at(1).appliedBodies).toEqual(['x']);
   });
 
-  it('S01 every acknowledged write is there after all crash and the old leader stays away (ZK-3911, 4646, 3023, 4785)', () => {
+  it('S01 keeps every acknowledged write after all replicas crash and the old leader stays down (ZK-3911, 4646, 3023, 4785)', () => {
     for (const survivors of [
       [2, 3],
       [1, 3],
@@ -84,7 +84,7 @@ describe('commit', () => {
     }
   });
 
-  it('S20 of a block of an older term does not come by counting (§3.6.2, figure 3.7; logcabin 44)', () => {
+  it('S20 does not commit a block from an older term by counting replicas (§3.6.2, figure 3.7; logcabin 44)', () => {
     // Replica 1 led term 2 and replicated its block to replica 2. Replica 5 led term 3 and did not replicate its block.
     const start = { index: 0, term: 0, chain: 0 };
     const first = testSealer.seal(start, 1, 'noop', 1, new Uint8Array(0));
@@ -135,7 +135,7 @@ describe('commit', () => {
     expect(raft.commitIndex).toBe(3);
   });
 
-  it('is told in order, and never twice', () => {
+  it('is reported in order and without duplicates', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     const told: number[] = [];
@@ -149,7 +149,7 @@ describe('commit', () => {
     expect(told[told.length - 1]).toBe(cluster.at(1).raft.lastIndex);
   });
 
-  it('is refused to proposals where this replica does not lead', () => {
+  it('ignores proposals on a replica that is not the leader', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     expect(cluster.propose('x', 2)).toEqual([]);
@@ -157,7 +157,7 @@ describe('commit', () => {
   });
 });
 
-describe('a damaged log', () => {
+describe('a replica with a damaged log', () => {
   function damaged() {
     const cluster = new TestCluster();
     cluster.elect(1);
@@ -170,7 +170,7 @@ describe('a damaged log', () => {
     return { cluster, disk };
   }
 
-  it('S23 takes no part in elections until it has all that a leader has committed in its own term (CORDS)', () => {
+  it('S23 does not vote or campaign until it has everything that a leader committed in its own term (CORDS)', () => {
     const { cluster, disk } = damaged();
     // The leader fails too. The damaged replica's vote could elect a replica that lacks an acknowledged write.
     cluster.crash(1, false);
@@ -185,7 +185,7 @@ describe('a damaged log', () => {
     expect(cluster.at(3).appliedBodies).toHaveLength(5);
   });
 
-  it('S23 is not proven whole by a commit index of an earlier term', () => {
+  it('S23 is not considered repaired by a commit index from an earlier term', () => {
     const { disk } = damaged();
     const cluster = new TestCluster();
     cluster.start(3, disk, true);
@@ -201,7 +201,7 @@ describe('a damaged log', () => {
     expect(cluster.at(3).raft.damaged).toBe(false);
   });
 
-  it('S23 heals in a cluster without writes too, where the commit was told by no append', () => {
+  it('S23 is repaired in an idle cluster even if no append carried the commit index', () => {
     const cluster = new TestCluster();
     cluster.start(3, undefined, true);
     cluster.elect(1);
@@ -211,7 +211,7 @@ describe('a damaged log', () => {
     expect(cluster.at(3).raft.damaged).toBe(false);
   });
 
-  it('S23 heals in a cluster without writes too', () => {
+  it('S23 is repaired in an idle cluster', () => {
     const { cluster, disk } = damaged();
     cluster.start(3, disk, true);
     cluster.advance(500);

@@ -28,8 +28,8 @@ function ask(cluster: TestCluster, id: number) {
   return cluster.give(id, { type: 'tick' });
 }
 
-describe('a reset connection to the leader', () => {
-  it.each([1, 3, 6, 10])('brings a new leader soon where every message and write takes %i ms', (delayMs) => {
+describe('a connection reset from the leader', () => {
+  it.each([1, 3, 6, 10])('elects a new leader quickly if every message and write takes %i ms', (delayMs) => {
     for (let seed = 1; seed <= 40; seed++) {
       const cluster = new TestCluster({ seed });
       cluster.elect(1);
@@ -42,7 +42,7 @@ describe('a reset connection to the leader', () => {
     }
   });
 
-  it('splits no votes where both survivors ask before they hear of each other', () => {
+  it('causes no split vote if both survivors start a pre-vote simultaneously', () => {
     const cluster = withoutLeader();
     ask(cluster, 2);
     ask(cluster, 3);
@@ -50,7 +50,7 @@ describe('a reset connection to the leader', () => {
     expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term, leader.raft.ready])).toEqual([[3, 2, true]]);
   });
 
-  it('lets the longer log go first, also where its number is lower', () => {
+  it('gives priority to the longer log, even with a lower replica ID', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.advance(500);
@@ -65,7 +65,7 @@ describe('a reset connection to the leader', () => {
     expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term, leader.raft.ready])).toEqual([[2, 2, true]]);
   });
 
-  it('counts the dead as lost votes: an election that was split is repeated at once', () => {
+  it('counts unreachable voters as rejections and retries a split election immediately', () => {
     const cluster = withoutLeader();
     ask(cluster, 2);
     cluster.lose = () => true;
@@ -76,7 +76,7 @@ describe('a reset connection to the leader', () => {
     expect(cluster.at(2).raft.nextDeadlineMs).toBeLessThanOrEqual(cluster.nowMs + 20);
   });
 
-  it('waits for the vote of a peer that was reset and is heard again', () => {
+  it('waits for the vote of a peer that has reconnected', () => {
     const cluster = withoutLeader();
     ask(cluster, 2);
     cluster.receive(2, 3, { type: 'voteReply', term: 2, preVote: true, granted: true });
@@ -87,7 +87,7 @@ describe('a reset connection to the leader', () => {
     expect(cluster.at(2).raft.role).toBe('leader');
   });
 
-  it('lets whoever asked first win, but holds nobody up for one that cannot', () => {
+  it('yields to the first candidate, but is not blocked by one that cannot win', () => {
     const cluster = withoutLeader();
     const asked = { type: 'vote', term: 2, preVote: true, lastIndex: 1, lastTerm: 1, transfer: false } as const;
     expect(sentOf(cluster.receive(2, 3, asked), 'voteReply')).toMatchObject([{ granted: true }]);
@@ -98,7 +98,7 @@ describe('a reset connection to the leader', () => {
     expect(cluster.at(2).raft.nextDeadlineMs).toBeLessThan(cluster.nowMs + 20);
   });
 
-  it('asks not at once against one that is standing already', () => {
+  it('does not immediately campaign against an election in progress', () => {
     const cluster = withoutLeader();
     ask(cluster, 2);
     cluster.receive(2, 3, { type: 'voteReply', term: 2, preVote: true, granted: false });
@@ -106,13 +106,13 @@ describe('a reset connection to the leader', () => {
     expect(cluster.at(2).raft.nextDeadlineMs).toBeGreaterThanOrEqual(cluster.nowMs + 40);
   });
 
-  it('is no silence: a late question is asked without the grace after an own pause', () => {
+  it('starts a late pre-vote without the grace period for local pauses', () => {
     const cluster = withoutLeader();
     cluster.nowMs = cluster.at(2).raft.nextDeadlineMs + 200;
     expect(sentOf(cluster.give(2, { type: 'tick' }), 'vote')).toHaveLength(2);
   });
 
-  it('brings a new leader within tens of milliseconds where the leader is dead', () => {
+  it('elects a new leader within tens of milliseconds if the leader has crashed', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const cluster = new TestCluster({ seed });
       cluster.elect(1);
@@ -123,7 +123,7 @@ describe('a reset connection to the leader', () => {
     }
   });
 
-  it('redials once, and asks again in short random times until a leader is heard', () => {
+  it('redials once and retries pre-votes at short random intervals until a leader responds', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.advance(500);
@@ -144,7 +144,7 @@ describe('a reset connection to the leader', () => {
     expect(lost.raft.term).toBe(1);
   });
 
-  it('unseats no leader that others hear: they grant only when their own lease is gone', () => {
+  it('does not depose a leader whose lease the other replicas still hold', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.advance(500);
@@ -155,7 +155,7 @@ describe('a reset connection to the leader', () => {
     expect(cluster.at(2).raft.role).toBe('candidate');
   });
 
-  it('is forgiven with the next word of the same leader: the lease stands again', () => {
+  it("restores the lease with the leader's next message", () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.advance(500);
@@ -168,7 +168,7 @@ describe('a reset connection to the leader', () => {
     expect(cluster.at(2).raft.nextDeadlineMs).toBeGreaterThanOrEqual(cluster.nowMs + 300);
   });
 
-  it('means nothing where the peer is no leader', () => {
+  it('has no effect if the peer is not the leader', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     const before = cluster.at(2).raft.nextDeadlineMs;
@@ -176,7 +176,7 @@ describe('a reset connection to the leader', () => {
     expect(cluster.at(2).raft.nextDeadlineMs).toBe(before);
   });
 
-  it('S26 to one peer does not delay the others (ZK-2930, 3398, 3575, 4074)', () => {
+  it('S26 does not delay traffic to the other peers (ZK-2930, 3398, 3575, 4074)', () => {
     const cluster = new TestCluster({ voters: [1, 2, 3, 4, 5] });
     cluster.elect(1);
     cluster.lose = (message) => message.to === 5 || message.from === 5;
@@ -194,7 +194,7 @@ describe('a reset connection to the leader', () => {
     for (const other of [2, 3, 4]) expect(cluster.at(other).raft).toMatchObject({ leader: id, term });
   });
 
-  it('lets the leader ask a follower anew where its blocks were lost', () => {
+  it('makes the leader probe a follower again if in-flight blocks were lost', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.lose = (message) => message.to === 2;
@@ -207,8 +207,8 @@ describe('a reset connection to the leader', () => {
   });
 });
 
-describe('a disk that hangs', () => {
-  it('S24 makes the leader hand over within its bound (hashicorp/raft 503, 612, 666; tarantool 9399; lavinmq 2151)', () => {
+describe('a hung disk', () => {
+  it('S24 makes the leader transfer leadership within the stall limit (hashicorp/raft 503, 612, 666; tarantool 9399; lavinmq 2151)', () => {
     const cluster = new TestCluster();
     const old = cluster.elect(1);
     cluster.advance(500);
@@ -225,7 +225,7 @@ describe('a disk that hangs', () => {
     expect(cluster.leader.appliedBodies).toEqual(['x']);
   });
 
-  it('S24 makes it step down where nobody can take over', () => {
+  it('S24 makes the leader step down if no follower can take over', () => {
     const cluster = new TestCluster();
     const old = cluster.elect(1);
     cluster.advance(500);
@@ -237,7 +237,7 @@ describe('a disk that hangs', () => {
     expect(old.notes.join()).not.toContain('takes over');
   });
 
-  it('S24 of a follower is not waited for', () => {
+  it('S24 on a follower does not block commits', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.hungDisks.add(3);
@@ -248,7 +248,7 @@ describe('a disk that hangs', () => {
     expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term])).toEqual([[1, 1]]);
   });
 
-  it('that is slow but moves is no stall', () => {
+  it('is distinguished from a slow disk that makes progress', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.hungDisks.add(1);
@@ -260,7 +260,7 @@ describe('a disk that hangs', () => {
     expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term])).toEqual([[1, 1]]);
   });
 
-  it('keeps a sole voter in its place, and a replica with one from standing', () => {
+  it('does not depose a sole voter, but prevents a replica from campaigning', () => {
     const cluster = new TestCluster({ voters: [1] });
     cluster.elect(1);
     cluster.hungDisks.add(1);

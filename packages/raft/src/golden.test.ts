@@ -139,7 +139,7 @@ const scripts: Record<string, () => string> = {
   },
 };
 
-describe('the recorded traces', () => {
+describe('golden traces', () => {
   it.each(Object.keys(scripts))('%s', (name) => {
     const file = join(folder, `${name.replaceAll(' ', '-')}.txt`);
     const actual = scripts[name]?.() ?? '';

@@ -21,8 +21,8 @@ function voterIds({ members }: ClusterConfig): number[] {
   return members.filter(({ voter }) => voter).map(({ id }) => id);
 }
 
-describe('a change of several voters (§4.3)', () => {
-  it('goes by way of a joint configuration where more than one voter changes, and only there', () => {
+describe('joint consensus (§4.3)', () => {
+  it('is used only if more than one voter changes', () => {
     expect(stepTowards(BEFORE, WANTED)).toEqual({
       members: [member(1), member(2, false), member(3, false), member(4), member(5)],
       joint: { votersBefore: [1, 2, 3], leaving: [2, 3] },
@@ -36,7 +36,7 @@ describe('a change of several voters (§4.3)', () => {
     expect(notes(change(start(), replaced))).toContain('one change at a time');
   });
 
-  it('is completed by the leader, and those that leave are members until then', () => {
+  it('is completed by the leader, and departing voters remain members until then', () => {
     const cluster = start();
     const steps: (readonly [number, boolean, boolean])[] = [];
     cluster.watch = ({ id }, effect) => {
@@ -64,7 +64,7 @@ describe('a change of several voters (§4.3)', () => {
   it.each([
     ['before', [2, 3]],
     ['afterwards', [4, 5]],
-  ])('commits nothing, reads nothing and keeps no leader without a majority of the voters %s', (_, silent) => {
+  ])('cannot commit, read or keep a leader without a majority of the voters %s', (_, silent) => {
     const cluster = start();
     cluster.lose = ({ from, to }) => silent.includes(from) || silent.includes(to);
     change(cluster, WANTED);
@@ -84,7 +84,7 @@ describe('a change of several voters (§4.3)', () => {
     expect(cluster.leader.raft.config.joint).toBeUndefined();
   });
 
-  it('goes on, or back, without the leader, whenever that is lost', () => {
+  it('completes or rolls back if the leader fails at any point', () => {
     const ends = new Set<string>();
     for (let delivered = 0; delivered < 40; delivered++) {
       const cluster = start(delivered + 1);
@@ -105,7 +105,7 @@ describe('a change of several voters (§4.3)', () => {
   it.each([
     ['one of two that replaced others', [4, 5], 5, WANTED],
     ['the only one', [4], 4, configOfIds([1, 2, 3, 4])],
-  ])('finds another leader where a new voter has not heard of the change: %s', (_, learners, behind, wanted) => {
+  ])('elects a new leader if a new voter has not received the change: %s', (_, learners, behind, wanted) => {
     for (let seed = 1; seed <= 10; seed++) {
       const cluster = new TestCluster({ learners, seed });
       cluster.elect(1);
@@ -124,7 +124,7 @@ describe('a change of several voters (§4.3)', () => {
     }
   });
 
-  it('falls back where the joint entry is truncated', () => {
+  it('reverts if the joint entry is truncated', () => {
     const cluster = start();
     cluster.lose = ({ from, to }) => from === 1 || to === 1;
     change(cluster, WANTED);
@@ -134,7 +134,7 @@ describe('a change of several voters (§4.3)', () => {
     for (const id of [1, 2, 3, 4, 5]) expect(cluster.at(id).raft.config).toEqual(BEFORE);
   });
 
-  it('is completed by a leader that has the joint configuration from a snapshot', () => {
+  it('is completed by a leader that got the joint configuration from a snapshot', () => {
     const cluster = start();
     // Drop every append that carries the final configuration.
     cluster.lose = ({ message }) => message.type === 'append' && message.blocks.some(({ config }) => config?.joint === undefined);
@@ -155,7 +155,7 @@ describe('a change of several voters (§4.3)', () => {
     expect(cluster.at(4).raft.config).toEqual(configOfIds([2, 4, 5]));
   });
 
-  it('lets a leader lead that it removes, until it is complete, and then another takes over', () => {
+  it('keeps a removed leader in charge until the change completes', () => {
     const cluster = start();
     change(cluster, configOfIds([3, 4, 5]));
     cluster.settle();
@@ -167,7 +167,7 @@ describe('a change of several voters (§4.3)', () => {
     expect(cluster.at(5).appliedBodies).toEqual(['x']);
   });
 
-  it('takes the vote of a new voter that does not know it yet, of that volume alone', () => {
+  it('lets a new voter vote before it learns of its promotion, but only with the matching incarnation', () => {
     const cluster = start();
     const vote = { type: 'vote', term: 9, preVote: false, lastIndex: 9, lastTerm: 8, transfer: true } as const;
     const granted = (effects: readonly Effect[]): unknown =>
@@ -179,11 +179,11 @@ describe('a change of several voters (§4.3)', () => {
   });
 });
 
-describe('who loses its vote by an entry that only it and the lost leader have (§4.2.2)', () => {
+describe('a replica whose removal is known only to itself and the failed leader (§4.2.2)', () => {
   it.each([
     ['a follower', 1, [4]],
     ['the leader itself, which comes back', 4, [4]],
-  ])('stands for election, and leads until that is committed: %s', (_, first, learners) => {
+  ])('campaigns and leads until the removal is committed: %s', (_, first, learners) => {
     for (let seed = 1; seed <= 10; seed++) {
       const cluster = new TestCluster({ voters: [1, 2, 3, 4], seed });
       cluster.elect(first);
@@ -209,7 +209,7 @@ describe('who loses its vote by an entry that only it and the lost leader have (
   });
 });
 
-describe('S21 the published bug of changes of one voter (Ongaro, raft-dev, July 2015)', () => {
+describe('S21 the single-server membership change bug (Ongaro, raft-dev, July 2015)', () => {
   /**
    * Two leaders each change one voter of the same configuration. With `isEarly`, the second does so before committing an entry in its term.
    */
@@ -240,11 +240,11 @@ describe('S21 the published bug of changes of one voter (Ongaro, raft-dev, July 
     return cluster;
   }
 
-  it('loses what was committed where a new leader changes members at once', () => {
+  it('loses committed entries if a new leader changes membership immediately', () => {
     expect(() => twoChanges(true)).toThrow('applied another block');
   });
 
-  it('does not happen here: the change is refused until something of its term is committed', () => {
+  it('is prevented by rejecting changes until the leader has committed an entry in its term', () => {
     expect(twoChanges(false).at(1).appliedBodies).toEqual(['y']);
   });
 });

@@ -1,7 +1,7 @@
 import { TestCluster } from './testing/cluster';
 
 describe('check-quorum', () => {
-  it('makes a leader step down that no majority answers within an election timeout (§6.2)', () => {
+  it('makes a leader step down if no majority responds within an election timeout (§6.2)', () => {
     const cluster = new TestCluster();
     const leader = cluster.elect(1);
     cluster.lose = (message) => message.to === 1;
@@ -12,7 +12,7 @@ describe('check-quorum', () => {
     expect(leader.notes.join()).toContain('stepped down: heard 1 of 3 voters');
   });
 
-  it('lets a leader lead that a bare majority answers', () => {
+  it('keeps a leader to which a bare majority responds', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.lose = (message) => message.to === 3 || message.from === 3;
@@ -28,7 +28,7 @@ describe('check-quorum', () => {
     // Five replicas: 4 and 5 are cut off from 1 and 2, but can reach 3.
     [5, ['1>4', '4>1', '1>5', '5>1', '2>4', '4>2', '2>5', '5>2']],
   ])(
-    'S25 keeps a leader that a majority hears, over a bridge and over links that work one way (Cloudflare 2020): %i, %j',
+    'S25 keeps a leader that reaches a majority despite partial and one-way partitions (Cloudflare 2020): %i, %j',
     (size, links) => {
       const cluster = new TestCluster({ voters: [1, 2, 3, 4, 5].slice(0, size) });
       cluster.elect(1);
@@ -47,7 +47,7 @@ describe('check-quorum', () => {
     },
   );
 
-  it('S25 gives the office to the one that a majority reaches, and leaves it there', () => {
+  it('S25 moves leadership to the only replica that reaches a majority and keeps it there', () => {
     const cluster = new TestCluster({ voters: [1, 2, 3, 4, 5] });
     cluster.elect(1);
     // Every replica, including the leader, can reach only replica 3.
@@ -59,7 +59,7 @@ describe('check-quorum', () => {
     expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term])).toEqual([[3, term]]);
   });
 
-  it('S56 an own pause of 200 ms costs no election, on any replica', () => {
+  it('S56 causes no election after a 200 ms pause of any replica', () => {
     for (const paused of [1, 2, 3]) {
       const cluster = new TestCluster();
       cluster.elect(1);
@@ -76,7 +76,7 @@ describe('check-quorum', () => {
     }
   });
 
-  it('S56 a leader that was away for 2 s is replaced meanwhile, and steps down when it wakes', () => {
+  it('S56 replaces a leader that is paused for 2 s, which steps down when it wakes', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     const old = cluster.at(1);
@@ -90,7 +90,7 @@ describe('check-quorum', () => {
     expect(old.raft.leader).toBe(cluster.leader.id);
   });
 
-  it('is judged by a leader that was away only after a fresh round', () => {
+  it('runs only after a new heartbeat round if the leader was paused', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     // All replicas pause together, so the leader has not been replaced.

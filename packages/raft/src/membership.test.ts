@@ -22,7 +22,7 @@ function moved(cluster: TestCluster, ids: readonly number[]): ClusterConfig {
 }
 
 describe('membership', () => {
-  it('takes in a learner, which follows but counts in no majority (§4.2.1)', () => {
+  it('adds a learner, which replicates but does not count towards a quorum (§4.2.1)', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.start(4, emptyDisk({ members: [] }, 'volume-4'));
@@ -39,7 +39,7 @@ describe('membership', () => {
     expect(cluster.at(1).appliedBodies).toEqual(['x']);
   });
 
-  it('promotes a learner that has caught up, and it votes from then on (§4.2.1)', () => {
+  it('promotes a caught-up learner to a voter (§4.2.1)', () => {
     const cluster = new TestCluster({ learners: [4] });
     cluster.elect(1);
     cluster.advance(100);
@@ -56,7 +56,7 @@ describe('membership', () => {
     expect(cluster.leaders).toHaveLength(1);
   });
 
-  it('promotes nobody that is not known to have caught up (§4.2.1)', () => {
+  it('does not promote a learner that is not known to have caught up (§4.2.1)', () => {
     const cluster = new TestCluster({ learners: [4] });
     cluster.lose = (message) => message.to === 4;
     cluster.elect(1);
@@ -67,7 +67,7 @@ describe('membership', () => {
     );
   });
 
-  it('is in force from the moment it is in the log (§4.1)', () => {
+  it('takes effect as soon as the change is in the log (§4.1)', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.lose = () => true;
@@ -77,7 +77,7 @@ describe('membership', () => {
     expect(cluster.at(1).raft.commitIndex).toBe(1);
   });
 
-  it('falls back where its block is truncated (§4.1)', () => {
+  it('reverts a change whose block is truncated (§4.1)', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.lose = (message) => message.from === 1 || message.to === 1;
@@ -91,7 +91,7 @@ describe('membership', () => {
     expect(cluster.at(1).appliedBodies).toEqual(['x']);
   });
 
-  it('S21 changes one voter at a time, one change after the other (§4.1)', () => {
+  it('S21 allows one voter per change and one change at a time (§4.1)', () => {
     const cluster = new TestCluster({ voters: [1, 2, 3, 4, 5] });
     cluster.elect(1);
     cluster.advance(100);
@@ -104,7 +104,7 @@ describe('membership', () => {
     expect(refused(configOfIds([1, 2, 3]))).toContain('is not committed yet');
   });
 
-  it('takes a change of addresses alone', () => {
+  it('accepts a change of addresses only', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     expect(notes(cluster.give(1, { type: 'proposeConfig', config: moved(cluster, [2]) }))).toBe('');
@@ -112,7 +112,7 @@ describe('membership', () => {
     expect(cluster.at(2).raft.config.members[1]?.peerAddress).toBe('moved-2:7410');
   });
 
-  it('S29 counts a voter that gets another address as one that is not heard: nobody may be there', () => {
+  it('S29 counts a voter whose address is being changed as unreachable', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.advance(100);
@@ -133,7 +133,7 @@ describe('membership', () => {
     expect(notes(sole.give(1, { type: 'proposeConfig', config: moved(sole, [1]) }))).toBe('');
   });
 
-  it('S29 takes no other voter out before one that has just got another address is heard there', () => {
+  it("S29 does not remove a voter until another voter's new address is confirmed", () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.advance(100);
@@ -147,7 +147,7 @@ describe('membership', () => {
     expect(cluster.at(1).raft.objectionTo(without(2))).toBeNull();
   });
 
-  it('tells when it is committed, on every member', () => {
+  it('reports the commit of a change on every member', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     const told: string[] = [];
@@ -159,7 +159,7 @@ describe('membership', () => {
     expect([...told].sort()).toEqual(['1 false', '1 true', '2 false', '2 true', '3 false', '3 true']);
   });
 
-  it('S21 lets a leader that is removed lead until that is committed, then step down (§4.2.2)', () => {
+  it('S21 lets a removed leader lead until the removal is committed, then step down (§4.2.2)', () => {
     const cluster = new TestCluster();
     const old = cluster.elect(1);
     cluster.advance(100);
@@ -175,7 +175,7 @@ describe('membership', () => {
     expect(cluster.leader.id).not.toBe(1);
   });
 
-  it('S21 does not count the leader itself once it is removed (§4.2.2)', () => {
+  it('S21 does not count a removed leader towards the quorum (§4.2.2)', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.lose = (message) => message.to === 3;
@@ -185,7 +185,7 @@ describe('membership', () => {
     expect(cluster.at(1).raft.commitIndex).toBe(1);
   });
 
-  it('is no trouble from a removed replica that does not know: others follow their leader (§4.2.3)', () => {
+  it('is not disrupted by a replica that is unaware of its removal (§4.2.3)', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.advance(100);
@@ -197,7 +197,7 @@ describe('membership', () => {
     expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term])).toEqual([[1, 1]]);
   });
 
-  it('S29 takes a learner in while a voter is down, as long as the quorum holds (etcd 21667)', () => {
+  it('S29 adds a learner while a voter is down, as long as there is a quorum (etcd 21667)', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.crash(3);
@@ -217,7 +217,7 @@ describe('membership', () => {
     expect(voterIds(cluster, 4)).toEqual([1, 2, 4]);
   });
 
-  it('S29 refuses to remove a voter that is heard where the others make no majority', () => {
+  it('S29 refuses to remove a reachable voter if that would lose quorum', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.advance(100);
@@ -232,7 +232,7 @@ describe('membership', () => {
     expect(cluster.at(2).appliedBodies).toEqual(['x']);
   });
 
-  it('S29 a new address of a learner does not make it a voter (etcd 21736)', () => {
+  it('S29 does not promote a learner when its address changes (etcd 21736)', () => {
     const cluster = new TestCluster({ learners: [4] });
     cluster.elect(1);
     cluster.advance(100);
@@ -245,7 +245,7 @@ describe('membership', () => {
     expect(cluster.at(4).raft).toMatchObject({ role: 'learner', canVote: false });
   });
 
-  it('S29 a removed member stays removed over restarts, and comes back only as a learner (etcd 19557, 20387)', () => {
+  it('S29 keeps a member removed across restarts, and readmits it only as a learner (etcd 19557, 20387)', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.advance(100);
@@ -265,7 +265,7 @@ describe('membership', () => {
     expect(cluster.at(3).raft).toMatchObject({ role: 'learner', canVote: false });
   });
 
-  it('S21 is refused right after an election, before the no-op of the term is committed (etcd 7625, 1759, 2746; the single-server bug)', () => {
+  it("S21 rejects changes until the new leader's no-op is committed (etcd 7625, 1759, 2746; the single-server bug)", () => {
     const cluster = new TestCluster();
     cluster.lose = ({ message }) => message.type === 'append';
     cluster.elect(1);
@@ -275,7 +275,7 @@ describe('membership', () => {
     expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2]) }))).toBe('');
   });
 
-  it('S21 takes a wiped volume in under its old number as another member, which must catch up before it votes', () => {
+  it('S21 treats a wiped replica with the same ID as a new member that must catch up before voting', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.propose('x', 1);
@@ -309,7 +309,7 @@ describe('membership', () => {
 });
 
 describe('leadership transfer', () => {
-  it('waits until the target has everything, takes no proposals meanwhile, and is quick (§3.10)', () => {
+  it('rejects proposals until the target has caught up, then completes quickly (§3.10)', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.advance(100);
@@ -327,7 +327,7 @@ describe('leadership transfer', () => {
     expect(cluster.leader.appliedBodies).toEqual(['x']);
   });
 
-  it('goes to the follower with the longest log where none is named', () => {
+  it('defaults to the follower with the longest log', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.advance(100);
@@ -339,7 +339,7 @@ describe('leadership transfer', () => {
     expect(cluster.leaders.map((leader) => leader.id)).toEqual([3]);
   });
 
-  it('is given up after an election timeout; proposals go on (§3.10)', () => {
+  it('is aborted after an election timeout, and proposals resume (§3.10)', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.advance(100);
@@ -350,7 +350,7 @@ describe('leadership transfer', () => {
     expect(cluster.at(1).notes.join()).toContain('not taken over by replica 2');
   });
 
-  it('goes to no learner, no stranger and not to itself', () => {
+  it('is refused for a learner, a non-member and the leader itself', () => {
     const cluster = new TestCluster({ learners: [4] });
     cluster.elect(1);
     cluster.advance(100);

@@ -1,7 +1,7 @@
 import { TestCluster } from './testing/cluster';
 
-describe('the thin path', () => {
-  it('elects a leader, appends, commits everywhere', () => {
+describe('smoke test', () => {
+  it('elects a leader, appends an entry and commits it on every replica', () => {
     const cluster = new TestCluster();
     cluster.advance(1000);
     expect(cluster.leaders).toHaveLength(1);

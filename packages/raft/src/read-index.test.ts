@@ -2,7 +2,7 @@ import { TestCluster } from './testing/cluster';
 import { effectsOf, sentOf } from './testing/expect';
 
 describe('read index', () => {
-  it('is confirmed by a round of messages, never by a clock (§6.4)', () => {
+  it('is confirmed by a heartbeat round, never by a clock (§6.4)', () => {
     const cluster = new TestCluster();
     const leader = cluster.elect(1);
     cluster.advance(100);
@@ -13,13 +13,13 @@ describe('read index', () => {
     expect(leader.reads.get(7)).toBe(1);
   });
 
-  it('is answered at once where this replica is the only voter', () => {
+  it('is returned immediately by a sole voter', () => {
     const cluster = new TestCluster({ voters: [1] });
     cluster.elect(1);
     expect(effectsOf(cluster.give(1, { type: 'readIndex', token: 1 }), 'readReady')).toEqual([{ type: 'readReady', token: 1, index: 1 }]);
   });
 
-  it('gathers reads: those that come during a round share the next (§6.4)', () => {
+  it('batches reads that arrive during a round into the next round (§6.4)', () => {
     const cluster = new TestCluster();
     const leader = cluster.elect(1);
     let heartbeats = 0;
@@ -32,7 +32,7 @@ describe('read index', () => {
     expect(heartbeats).toBe(4);
   });
 
-  it('keeps no follower that has restarted from the log, however quickly rounds follow one another', () => {
+  it('does not starve a restarted follower of appends, however frequent the rounds are', () => {
     const cluster = new TestCluster();
     const leader = cluster.elect(1);
     cluster.propose('x');
@@ -48,7 +48,7 @@ describe('read index', () => {
     expect(cluster.at(2).raft.commitIndex).toBe(leader.raft.commitIndex);
   });
 
-  it('is given to followers by the leader, many reads in one question', () => {
+  it("batches a follower's reads into one request to the leader", () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.propose('x');
@@ -83,7 +83,7 @@ describe('read index', () => {
     expect(cluster.at(3).reads.get(2)).toBe(3);
   });
 
-  it('is refused where no leader is known', () => {
+  it('fails if no leader is known', () => {
     const cluster = new TestCluster();
     expect(effectsOf(cluster.give(1, { type: 'readIndex', token: 5 }), 'readReady')).toEqual([
       { type: 'readReady', token: 5, index: null },
@@ -93,7 +93,7 @@ describe('read index', () => {
     ]);
   });
 
-  it('fails at a follower whose leader or term changes', () => {
+  it('fails on a follower whose leader or term changes', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.lose = ({ message }) => message.type === 'readIndex';
@@ -108,7 +108,7 @@ describe('read index', () => {
     ]);
   });
 
-  it('is asked again where question or answer is lost', () => {
+  it('is retried if the request or the reply is lost', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.lose = ({ message }) => message.type === 'readIndex';
@@ -119,7 +119,7 @@ describe('read index', () => {
     expect(cluster.at(2).reads.get(1)).toBe(1);
   });
 
-  it('does not take an answer to an earlier life of this replica', () => {
+  it('ignores a reply to a request from before a restart', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.give(2, { type: 'readIndex', token: 1 });
@@ -134,7 +134,7 @@ describe('read index', () => {
     expect(effectsOf(late, 'readReady')).toEqual([]);
   });
 
-  it('S43 no stale read by a leader that was stopped around it (etcd 20418, 21378; raft 397)', () => {
+  it('S43 is never stale on a leader that was paused (etcd 20418, 21378; raft 397)', () => {
     const cluster = new TestCluster();
     const old = cluster.elect(1);
     cluster.advance(200);
@@ -163,7 +163,7 @@ describe('read index', () => {
     expect(old.reads.get(2)).toBe(fresh.raft.commitIndex);
   });
 
-  it('S43 is not confirmed by late answers to a round that began before the question', () => {
+  it('S43 is not confirmed by late replies to a round that began before the request', () => {
     const cluster = new TestCluster();
     const old = cluster.elect(1);
     cluster.advance(200);
@@ -185,7 +185,7 @@ describe('read index', () => {
     expect(old.reads.get(2)).toBeNull();
   });
 
-  it('S43 a leader change during the round fails the read or covers all that was acknowledged', () => {
+  it('S43 fails or covers all acknowledged writes if the leader changes during the round', () => {
     const cluster = new TestCluster();
     const old = cluster.elect(1);
     cluster.lose = ({ message }) => message.type === 'heartbeatReply';
@@ -198,7 +198,7 @@ describe('read index', () => {
     expect(old.reads.get(1)).toBeNull();
   });
 
-  it('S44 a deposed leader confirms nothing (jepsen 399)', () => {
+  it('S44 is not confirmed by a deposed leader (jepsen 399)', () => {
     const cluster = new TestCluster();
     const old = cluster.elect(1);
     cluster.lose = (message) => message.to === 1 || message.from === 1;

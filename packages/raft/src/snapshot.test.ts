@@ -46,7 +46,7 @@ function receiver(): {
 }
 
 describe('snapshots', () => {
-  it('bring a follower that needs compacted blocks up to date, then blocks follow (§5)', () => {
+  it('catch up a follower that needs compacted blocks, after which replication resumes (§5)', () => {
     const cluster = behind();
     cluster.start(3);
     cluster.advance(500);
@@ -57,7 +57,7 @@ describe('snapshots', () => {
     expect(cluster.at(3).appliedChain).toBe(cluster.at(1).appliedChain);
   });
 
-  it('are sent while writes go on', () => {
+  it('are sent while writes continue', () => {
     const cluster = behind();
     cluster.start(3);
     let writes = 0;
@@ -72,7 +72,7 @@ describe('snapshots', () => {
     expect(cluster.at(3).appliedChain).toBe(cluster.at(1).appliedChain);
   });
 
-  it('S05 resume at the chunk that is wanted when the connection broke (ZK-3642, 2872)', () => {
+  it('S05 resume at the expected chunk after a connection reset (ZK-3642, 2872)', () => {
     const cluster = behind();
     cluster.start(3);
     const chunks: number[] = [];
@@ -89,7 +89,7 @@ describe('snapshots', () => {
     expect(cluster.at(3).appliedIndex).toBe(21);
   });
 
-  it('S05 start anew at a follower that lost what it had stored', () => {
+  it('S05 restart if the follower lost its stored chunks', () => {
     const cluster = behind();
     cluster.start(3);
     cluster.lose = ({ message }) => message.type === 'snapshotChunk' && message.chunk >= 2;
@@ -102,7 +102,7 @@ describe('snapshots', () => {
     expect(cluster.at(3).appliedIndex).toBe(21);
   });
 
-  it('S05 are stored in the order of their chunks: one that is ahead is answered with the one that is wanted', () => {
+  it('S05 are stored in chunk order, and the reply to an early chunk names the expected one', () => {
     const { hear } = receiver();
     expect(hear(chunkOf(1))).toMatchObject([{ message: { nextChunk: 0, refused: false } }]);
     expect(hear(chunkOf(0))).toMatchObject([{ type: 'storeChunk', chunk: 0 }]);
@@ -111,7 +111,7 @@ describe('snapshots', () => {
     expect(hear(chunkOf(1))).toMatchObject([{ type: 'storeChunk', chunk: 1 }]);
   });
 
-  it('S05 are dropped in the middle where the log catches up by itself (ZK-3642, 2872)', () => {
+  it('S05 are abandoned if the log catches up during the transfer (ZK-3642, 2872)', () => {
     const { raft, step, hear } = receiver();
     for (const chunk of [0, 1, 2]) hear(chunkOf(chunk));
     for (const chunk of [0, 1]) step({ type: 'chunkStored', from: 1, lastIndex: 1, chunk, ok: true });
@@ -127,7 +127,7 @@ describe('snapshots', () => {
     expect(effectsOf(hear(chunkOf(0)), 'storeChunk')).toEqual([]);
   });
 
-  it('S19 start anew with the newer one where the old is gone meanwhile (etcd 20650, 18055, 20271)', () => {
+  it('S19 restart with a newer snapshot if the old one is deleted (etcd 20650, 18055, 20271)', () => {
     const cluster = behind();
     cluster.start(3);
     cluster.lose = ({ message }) => message.type === 'snapshotChunk' && message.chunk >= 2;
@@ -148,7 +148,7 @@ describe('snapshots', () => {
     expect(cluster.at(3).appliedChain).toBe(cluster.at(1).appliedChain);
   });
 
-  it('are refused and sent again where their checks fail', () => {
+  it('are rejected and resent if verification fails', () => {
     const cluster = behind();
     cluster.start(3);
     let spoiled = 0;
@@ -163,7 +163,7 @@ describe('snapshots', () => {
     expect(follower.appliedIndex).toBe(21);
   });
 
-  it('S04 change nothing before the last chunk is stored and verified: a crash in the middle leaves the old state (ZK-3104)', () => {
+  it('S04 change no state until the last chunk is verified, so a crash keeps the old state (ZK-3104)', () => {
     const cluster = behind();
     for (let stop = 0; stop < 4; stop++) {
       cluster.start(3);
@@ -175,7 +175,7 @@ describe('snapshots', () => {
     }
   });
 
-  it('are not installed over a log that already has their last block: what lies behind may be acknowledged', () => {
+  it('are not installed over a log that contains their last block, since later blocks may be acknowledged', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     for (let count = 0; count < 5; count++) cluster.propose(`number ${count}`, 1);
@@ -192,7 +192,7 @@ describe('snapshots', () => {
     expect(sends(effects)[0]?.after).toBeGreaterThan(0);
   });
 
-  it('S04 while one is being installed nobody is asked for a vote, and no commit is told (ZK-3104)', () => {
+  it('S04 suspend elections and commit reports during installation (ZK-3104)', () => {
     const { raft, step, hear } = receiver();
     const [persist] = effectsOf(hear({ type: 'append', term: 2, prev: origin, commitIndex: 0, blocks: [first] }), 'persist');
     step({ type: 'persisted', token: persist?.token ?? 0 });
@@ -209,7 +209,7 @@ describe('snapshots', () => {
     expect(sentOf(asked, 'vote')).toMatchObject([{ lastIndex: 7 }, { lastIndex: 7 }]);
   });
 
-  it('take no appends and no commits while one is being installed', () => {
+  it('block appends and commits during installation', () => {
     const cluster = new TestCluster();
     const { raft } = cluster.at(3);
     const prev = { index: 7, term: 2, chain: 77 };
@@ -229,7 +229,7 @@ describe('snapshots', () => {
     ]);
   });
 
-  it('let a log be compacted only up to what was committed to the caller', () => {
+  it('allow compaction only up to the reported commit index', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     const { raft } = cluster.at(1);

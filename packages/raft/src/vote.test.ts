@@ -24,14 +24,14 @@ function diskWith(id: number, terms: readonly number[], voters = [1, 2, 3]) {
 }
 
 describe('elections', () => {
-  it('start after a random time between the bounds without a word of a leader (§3.4)', () => {
+  it('start after a random timeout within the configured range (§3.4)', () => {
     const deadlines = Array.from({ length: 50 }, (_, seed) => new TestCluster({ seed }).at(1).raft.nextDeadlineMs - 1000);
     expect(Math.min(...deadlines)).toBeGreaterThanOrEqual(300);
     expect(Math.max(...deadlines)).toBeLessThan(450);
     expect(new Set(deadlines).size).toBeGreaterThan(40);
   });
 
-  it('give one vote per term, to the first that asks (§3.4)', () => {
+  it('grant one vote per term, to the first candidate (§3.4)', () => {
     const cluster = new TestCluster();
     expect(sentOf(cluster.receive(1, 2, vote(5, 0, 0)), 'voteReply')).toMatchObject([{ granted: true, term: 5 }]);
     expect(sentOf(cluster.receive(1, 3, vote(5, 9, 4)), 'voteReply')).toMatchObject([{ granted: false, term: 5 }]);
@@ -39,7 +39,7 @@ describe('elections', () => {
     expect(sentOf(cluster.receive(1, 3, vote(6, 9, 4)), 'voteReply')).toMatchObject([{ granted: true, term: 6 }]);
   });
 
-  it('send a vote only after it is on disk, and term and vote go there together (§3.8)', () => {
+  it('persist term and vote together before sending the vote (§3.8)', () => {
     const cluster = new TestCluster({ instantDisk: false });
     const effects = cluster.receive(1, 2, vote(5, 0, 0));
     const [persist] = effectsOf(effects, 'persist');
@@ -73,7 +73,7 @@ describe('elections', () => {
     [[1, 1, 2], 1, 3, true],
     [[], 0, 0, true],
   ])(
-    'refuse a log that is behind the own one (§3.6.1): own terms %j against index %i of term %i',
+    'reject a candidate whose log is behind (§3.6.1): local terms %j, candidate at index %i of term %i',
     (terms, lastIndex, lastTerm, granted) => {
       const cluster = new TestCluster();
       cluster.start(1, diskWith(1, terms));
@@ -83,7 +83,7 @@ describe('elections', () => {
     },
   );
 
-  it('count the own vote, and ask others, only after the own disk has it (§3.8)', () => {
+  it("count the candidate's own vote and send requests only after that vote is durable (§3.8)", () => {
     const cluster = new TestCluster({ voters: [1], instantDisk: false });
     const replica = cluster.at(1);
     cluster.give(1, { type: 'tick' });
@@ -92,7 +92,7 @@ describe('elections', () => {
     expect(replica.raft.role).toBe('leader');
   });
 
-  it('ask for pre-votes without entering a term (§9.6)', () => {
+  it('request pre-votes without incrementing the term (§9.6)', () => {
     const cluster = new TestCluster();
     cluster.nowMs = cluster.at(1).raft.nextDeadlineMs;
     const effects = cluster.give(1, { type: 'tick' });
@@ -104,7 +104,7 @@ describe('elections', () => {
     expect(cluster.at(1).raft).toMatchObject({ term: 0, role: 'candidate' });
   });
 
-  it('do not raise the term of a replica that is cut off, so that it unseats nobody when it is back (§9.6)', () => {
+  it('do not raise the term of a partitioned replica, so it cannot depose the leader when it returns (§9.6)', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.lose = (message) => message.from === 3 || message.to === 3;
@@ -116,7 +116,7 @@ describe('elections', () => {
     expect(cluster.leader.id).toBe(1);
   });
 
-  it('count pre-votes of repeated rounds together, so that short repetitions work over slow networks', () => {
+  it('accumulate pre-votes across rounds, so fast retries work over slow networks', () => {
     const cluster = new TestCluster({ voters: [1, 2, 3, 4, 5] });
     const replica = cluster.at(1);
     for (const voter of [2, 3]) {
@@ -127,7 +127,7 @@ describe('elections', () => {
     expect(replica.raft.term).toBe(1);
   });
 
-  it('end the own question when the vote is given: a late pre-vote makes nobody stand against whom it voted for (§9.6)', () => {
+  it('abandon a pre-vote after granting a vote, so a late pre-vote reply starts no election (§9.6)', () => {
     const cluster = new TestCluster();
     cluster.receive(1, 2, { type: 'heartbeat', term: 1, commitIndex: 0, round: 1 });
     cluster.give(1, { type: 'peerReset', peer: 2 });
@@ -139,7 +139,7 @@ describe('elections', () => {
     expect(cluster.at(1).raft).toMatchObject({ role: 'follower', term: 2 });
   });
 
-  it('refuse votes against a leader that was heard within the shortest timeout (§4.2.3)', () => {
+  it('reject votes if the leader was heard from within the minimum election timeout (§4.2.3)', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.advance(100);
@@ -161,14 +161,14 @@ describe('elections', () => {
     for (const replica of cluster.replicas.values()) expect(replica.raft.leader).toBe(cluster.leader.id);
   });
 
-  it('end at once for a leader or candidate that hears of a newer term (§3.3)', () => {
+  it('make a leader or candidate step down on seeing a newer term (§3.3)', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.receive(1, 2, { type: 'heartbeatReply', term: 9, round: 0 });
     expect(cluster.at(1).raft).toMatchObject({ role: 'follower', term: 9, leader: null });
   });
 
-  it('tell a leader of an older term that it is deposed (§3.3)', () => {
+  it('notify a leader of an older term that it is deposed (§3.3)', () => {
     const cluster = new TestCluster();
     cluster.receive(2, 3, vote(9, 0, 0));
     const effects = cluster.receive(2, 1, { type: 'heartbeat', term: 3, commitIndex: 0, round: 1 });
@@ -181,7 +181,7 @@ describe('elections', () => {
     expect(leader.log.map((block) => block.type)).toEqual(['noop']);
   });
 
-  it('are no business of a learner: it neither stands nor votes', () => {
+  it('exclude learners from campaigning and voting', () => {
     const cluster = new TestCluster({ learners: [4] });
     const learner = cluster.at(4);
     expect(learner.raft).toMatchObject({ role: 'learner', canVote: false, nextDeadlineMs: Infinity });
@@ -189,7 +189,7 @@ describe('elections', () => {
     expect(sentOf(cluster.receive(4, 1, vote(6, 0, 0, { preVote: true })), 'voteReply')).toMatchObject([{ granted: false }]);
   });
 
-  it('do not take the volume that replaced a lost one for the voter of that number', () => {
+  it('do not treat a new incarnation as the voter with the same ID', () => {
     const cluster = new TestCluster();
     cluster.crash(3);
     const replacement = cluster.start(3, emptyDisk(configOfIds([1, 2, 3]), 'another-volume'));
@@ -201,7 +201,7 @@ describe('elections', () => {
     ]);
   });
 
-  it('S12 write term and vote as one, with the blocks they concern', () => {
+  it('S12 persist the term and vote atomically with the related blocks', () => {
     const cluster = new TestCluster();
     const block = testSealer.seal({ index: 0, term: 0, chain: 0 }, 4, 'noop', 1, new Uint8Array(0));
     const effects = cluster.receive(2, 1, {
@@ -221,7 +221,7 @@ describe('elections', () => {
     [2, 3, 1],
     [3, 1, 2],
     [3, 2, 1],
-  ])('S15 converge after restarts in every order, with equal data of different terms (ZK-1818): %i, %i, %i', (...order) => {
+  ])('S15 converge after restarts in any order, with equal data from different terms (ZK-1818): %i, %i, %i', (...order) => {
     const logs: Record<number, number[]> = { 1: [1, 1], 2: [1, 1, 2], 3: [1, 1, 3] };
     // The replicas start either one at a time, or together and then campaign one at a time.
     for (const pauseMs of [300, 0]) {
@@ -249,7 +249,7 @@ describe('elections', () => {
     }
   });
 
-  it('S22 cancel nothing and commit nothing new at the first commit after a start', () => {
+  it('S22 neither lose nor add entries at the first commit after a restart', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.propose('kept');
@@ -269,7 +269,7 @@ describe('elections', () => {
     expect(commits).toEqual([3, 3, 3]);
   });
 
-  it('a stranger that claims the term of a leader is not listened to; a member that does ends the process', () => {
+  it("ignore a non-member that claims the leader's term, and throw if a member does", () => {
     const cluster = new TestCluster();
     const leader = cluster.elect(1);
     cluster.settle();
@@ -282,7 +282,7 @@ describe('elections', () => {
     }
   });
 
-  it('S22 bring nothing back that was given up: a tail that no majority had is gone at the first commit after a start (NuRaft 27)', () => {
+  it('S22 do not resurrect an uncommitted tail at the first commit after a restart (NuRaft 27)', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.lose = (message) => message.from === 1 || message.to === 1;

@@ -192,8 +192,8 @@ class Comparison {
   }
 }
 
-describe('the tree against a plain reference', () => {
-  it.each([...Array(SEEDS).keys()])('answers, changes and state are equal: seed %i', (seed) => {
+describe('the tree compared with the reference model', () => {
+  it.each([...Array(SEEDS).keys()])('produces the same responses, changes and state: seed %i', (seed) => {
     const comparison = new Comparison(seed);
     for (let i = 0; i < STEPS; i += 1) {
       if (i === STEPS / 2 && levelOf(seed) === 'raised') comparison.raise();
@@ -202,7 +202,7 @@ describe('the tree against a plain reference', () => {
     comparison.expectSameState(comparison.driver.tree);
   });
 
-  it('met every code and both kinds of repeats', () => {
+  it('covered every error code and both kinds of duplicates', () => {
     expect([...codesSeen].sort((a, b) => a - b)).toEqual([-1005, -1003, -118, -114, -112, -111, -110, -108, -103, -102, -101, -8, 0]);
     expect(repeatsSeen.answered).toBeGreaterThan(SEEDS);
     expect(repeatsSeen.forgotten).toBeGreaterThan(SEEDS / 2);
@@ -211,7 +211,7 @@ describe('the tree against a plain reference', () => {
   });
 
   it.each([...Array(SEEDS).keys()])(
-    'S49 S60 a snapshot taken while writes go on is the state of its beginning, and goes on alike: seed %i',
+    'S49 S60 a snapshot taken during writes captures its starting state and replays identically: seed %i',
     (seed) => {
       const comparison = new Comparison(1000 + seed);
       const { driver, random } = comparison;

@@ -1,6 +1,6 @@
 import { ByteArena } from './byte-arena';
 
-test('bytes of every length, wherever they lie in their source, are stored by words as they are byte by byte, and touch no others', () => {
+test('stores values of any length and source offset without corrupting other values', () => {
   const source = Uint8Array.from({ length: 1_400 }, (_, n) => (n * 37 + (n >> 8)) & 0xff);
   const bytes = source.subarray(3);
   const arena = new ByteArena();

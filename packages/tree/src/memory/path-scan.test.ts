@@ -17,7 +17,7 @@ test.each([
   ['/a/b', '/a//c'],
   ['/a/b', '/a/c/./d'],
   ['/a/b', '/a/\u0001'],
-])('a path is the same in the scan of what follows the parent of the one before: %s, %s', (before, path) => {
+])('scanSibling gives the same result as a full scan: %s, %s', (before, path) => {
   const bytes = utf8Bytes(`..${path}`);
   const [whole, behind] = [new PathScan(), new PathScan()];
   const first = utf8Bytes(before);

@@ -8,7 +8,7 @@ function written(numbers: readonly number[]): Uint8Array {
   return writer.take();
 }
 
-test('numbers of every length are read together as they were written, up to the last byte', () => {
+test('bulk reading round-trips varints of every length, up to the last byte', () => {
   for (const edge of EDGES) {
     const numbers = [edge, 0, edge, 300, Number.MAX_SAFE_INTEGER, edge];
     const reader = new RecordReader(written(numbers));
@@ -19,7 +19,7 @@ test('numbers of every length are read together as they were written, up to the 
   }
 });
 
-test('numbers that are cut off are refused', () => {
+test('truncated varints are rejected', () => {
   const bytes = written([2 ** 40, 2 ** 20, 2 ** 40]);
   for (let length = 0; length < bytes.length; length++) {
     expect(() => new RecordReader(bytes.subarray(0, length)).varints(new Float64Array(3), 0, 3)).toThrow('ends inside');

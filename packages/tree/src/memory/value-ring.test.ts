@@ -20,7 +20,7 @@ function append(ring: ValueRing, data: string): void {
 }
 
 describe('value ring', () => {
-  it('holds what fits, by position, the oldest gone first', () => {
+  it('retains values by position and evicts the oldest first', () => {
     const ring = new ValueRing(16 * 1024);
     for (let n = 0; n < 5_000; n += 1) append(ring, `value ${n}`);
     expect(ring.nextPosition).toBe(5_000);
@@ -30,7 +30,7 @@ describe('value ring', () => {
     expect(ring.at(5_000)).toBeNull();
   });
 
-  it('forgets records that did not come to be, and what is before a gap', () => {
+  it('discards rolled-back records and records before a gap', () => {
     const ring = new ValueRing(16 * 1024);
     for (let n = 0; n < 300; n += 1) append(ring, `value ${n}`);
     ring.settle(120);
@@ -80,7 +80,7 @@ describe('values of changes', () => {
     return found;
   };
 
-  it('are those of the change, each of a multi too; a multi that fails leaves none', () => {
+  it('are recorded for each change, including the parts of a multi unless it fails', () => {
     const { tree, apply } = newTree();
     const set = (data: string): Operation & { type: 'setData' } => ({ type: 'setData', path: '/a', data: bytes(data), version: null });
     expect(apply(create('/a', 'one'))).toBe(0);

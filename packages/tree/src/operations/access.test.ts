@@ -48,7 +48,7 @@ function audit(driver: TreeDriver): void {
   expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
 }
 
-describe('rights', () => {
+describe('permissions', () => {
   const OPERATIONS: [string, number, (driver: TreeDriver, identities: string[]) => number][] = [
     ['getData', READ, (driver, who) => driver.read({ type: 'getData', path: '/p', watch: false }, as(...who)).code],
     ['exists', READ, (driver, who) => driver.read({ type: 'exists', path: '/p', watch: false }, as(...who)).code],
@@ -91,7 +91,7 @@ describe('rights', () => {
   it.each([
     [0, ErrorCode.INVALIDACL],
     [Feature.emptyRights, ErrorCode.OK],
-  ])('an entry with no rights grants nothing, and is a list by itself: at feature level %i', (level, code) => {
+  ])('an ACL entry without permissions grants nothing and can form an ACL by itself: feature level %i', (level, code) => {
     const driver = new TreeDriver();
     driver.raiseFeatureLevel(level);
     driver.create('/p');
@@ -124,7 +124,7 @@ describe('rights', () => {
     [CERTIFICATE, [CERTIFICATE]],
   ];
 
-  it.each(OPERATIONS)('S47 %s needs its right, by every scheme, and a superuser needs none', (_, needed, attempt) => {
+  it.each(OPERATIONS)('S47 %s requires its permission under every scheme, except for a superuser', (_, needed, attempt) => {
     for (const [granted, who] of GRANTED) {
       for (const right of [READ, WRITE, CREATE, DELETE, ADMIN, 31]) {
         const fresh = (): TreeDriver => {
@@ -155,7 +155,7 @@ describe('rights', () => {
     expect(aclOf(driver, '/p/c')).toEqual(['31 world:anyone']);
   });
 
-  it('a configuration is written by nobody, and its list is everybody may read', () => {
+  it('/zookeeper/config is readable by everyone and writable by no one', () => {
     const driver = new TreeDriver();
     for (const operation of [data('/zookeeper/config'), create('/zookeeper/config/x'), remove('/zookeeper/config/x')]) {
       expect(driver.write(operation, by('super:')).code).toBe(ErrorCode.NOAUTH);
@@ -164,7 +164,7 @@ describe('rights', () => {
     expect(aclOf(driver, '/zookeeper/config', as())).toEqual(['1 world:anyone']);
   });
 
-  it('NOAUTH is before what the znode itself would say, and after NONODE of what the right is asked on', () => {
+  it("NOAUTH comes after NONODE for the znode whose ACL is checked, and before the operation's other errors", () => {
     const driver = new TreeDriver();
     driver.create('/p', { acl: [grant(READ, 'world:anyone')] });
     expect(driver.write(create('/none/x')).code).toBe(ErrorCode.NONODE);
@@ -178,7 +178,7 @@ describe('rights', () => {
     expect(driver.write(set('bad', grant(31, 'sasl:x'))).code).toBe(ErrorCode.BADARGUMENTS);
   });
 
-  it('a read without READ sets no watch, but for an exists of nothing', () => {
+  it('a denied read sets no watch, but exists on a missing znode does', () => {
     const driver = new TreeDriver();
     driver.create('/p', { acl: [grant(WRITE, 'world:anyone')] });
     expect(driver.read({ type: 'getData', path: '/p', watch: true }).watch).toBeNull();
@@ -187,7 +187,7 @@ describe('rights', () => {
   });
 });
 
-describe('lists', () => {
+describe('ACLs', () => {
   it.each<[string, Entry[]]>([
     ['no rights', [grant(0, 'world:anyone')]],
     ['unknown rights', [grant(32, 'world:anyone')]],
@@ -218,7 +218,7 @@ describe('lists', () => {
     ['a byte that begins nothing', [0x41, 0xff, 0x41]],
     ['a character that is cut off', [0x41, 0x41, 0xe2]],
     ['a byte too long a form', [0x41, 0xc1, 0x81]],
-  ])('INVALIDACL: an id that is no UTF-8: %s', (_, bytes) => {
+  ])('INVALIDACL: an ID that is not valid UTF-8: %s', (_, bytes) => {
     const driver = new TreeDriver();
     const encoded = encodeOperation(create('/x', grant(1, 'x509:ABC')));
     const at = encoded.findIndex((byte, i) => byte === 0x41 && encoded[i + 1] === 0x42 && encoded[i + 2] === 0x43);
@@ -228,7 +228,7 @@ describe('lists', () => {
     expect(driver.entry(0, encoded).code).toBe(ErrorCode.INVALIDACL);
   });
 
-  it('auth becomes what the caller has proved, in its session and in the call, each once', () => {
+  it("auth expands to the distinct authenticated identities of the session and the call", () => {
     const driver = new TreeDriver();
     const sessionId = driver.open(1, 10_000, ['ip:10.0.0.1', CERTIFICATE]);
     driver.authenticate(sessionId, BOB);
@@ -240,7 +240,7 @@ describe('lists', () => {
     expect(aclOf(driver, '/x')).toEqual([`3 ${CERTIFICATE}`, `3 ${BOB}`, `3 ${EVE}`, '1 ip:10.0.0.1']);
   });
 
-  it('a digest is shown without its hash to whoever has no ADMIN', () => {
+  it('a digest hash is masked for callers without ADMIN', () => {
     const driver = new TreeDriver();
     driver.create('/x', { acl: [grant(READ, 'world:anyone'), grant(31, BOB)] });
     expect(aclOf(driver, '/x', as())).toEqual(['1 world:anyone', '31 digest:bob:x']);
@@ -251,7 +251,7 @@ describe('lists', () => {
     expect(driver.read(get('/y')).code).toBe(ErrorCode.NOAUTH);
   });
 
-  it('setACL counts aversions, changes nothing else, and is a change that no watch hears', () => {
+  it('setACL increments aversion, changes nothing else and triggers no watch', () => {
     const driver = new TreeDriver();
     driver.create('/x');
     const { result: before } = driver.read({ type: 'exists', path: '/x', watch: false });
@@ -267,7 +267,7 @@ describe('lists', () => {
     audit(driver);
   });
 
-  it('a change record knows the lists of its time: of the znode, and of its parent', () => {
+  it('a change record keeps the ACLs that the znode and its parent had at the time', () => {
     const driver = new TreeDriver();
     driver.create('/p', { acl: [grant(31, BOB)] });
     driver.write(create('/p/c', grant(31, EVE)), by(BOB));
@@ -298,7 +298,7 @@ describe('lists', () => {
   });
 });
 
-describe('many different lists in one turn', () => {
+describe('the limit on ACL evaluation per operation', () => {
   /** Returns a distinct ACL of maximum size, whose last entry grants all permissions to carol's certificate. */
   const longList = (n: number): Entry[] => [
     ...Array.from({ length: 31 }, (_, k) => grant(31, `x509:CN=${n}-${k}-${'x'.repeat(990)}`)),
@@ -316,14 +316,14 @@ describe('many different lists in one turn', () => {
   }
   const subtree = { ...remove('/deep'), subtree: true };
 
-  it('a subtree of too many is refused as a whole, and goes in parts', () => {
+  it('rejects a subtree deletion with too many ACLs, which succeeds when split up', () => {
     expect(driver.write(subtree, by(CERTIFICATE)).code).toBe(ErrorCode.BADARGUMENTS);
     audit(driver);
     expect(driver.write({ ...remove('/deep/0'), subtree: true }, by(CERTIFICATE)).code).toBe(ErrorCode.OK);
     expect(driver.write({ ...remove('/deep/1'), subtree: true }, by(EVE)).code).toBe(ErrorCode.NOAUTH);
   });
 
-  it('a multi is refused at the part that asks one too many, not where the same lists are asked again and again', () => {
+  it('rejects a multi at the part that exceeds the limit, counting repeated ACLs once', () => {
     const check = (n: number) => ({ type: 'check', path: `/flat/${n}`, version: null }) as const;
     const parts = Array.from({ length: LISTS }, (_, n) => check(n));
     const refused = driver.write({ type: 'multi', parts }, by(CERTIFICATE));
@@ -332,7 +332,7 @@ describe('many different lists in one turn', () => {
     expect(driver.write({ type: 'multi', parts: alternating }, by(CERTIFICATE)).code).toBe(ErrorCode.OK);
   });
 
-  it('a multiRead has an error at each part past the bound', () => {
+  it('fails each part of a multiRead beyond the limit', () => {
     const parts = Array.from({ length: LISTS }, (_, n) => ({ type: 'getData', path: `/flat/${n}` }) as const);
     const { result } = driver.read({ type: 'multiRead', parts }, as(CERTIFICATE));
     if (result?.type !== 'multiRead') throw new Error('no result');
@@ -341,7 +341,7 @@ describe('many different lists in one turn', () => {
     expect(result.results.filter(({ code }) => code === ErrorCode.NOAUTH)).toEqual([]);
   });
 
-  it('children with their data come in shorter pages, each of them once, and a list without pages names them', () => {
+  it('shortens pages of children with data, and does not affect a list of names', () => {
     const read = { type: 'getChildren', path: '/flat', watch: false, withData: true } as const;
     expect(driver.read(read, as(CERTIFICATE)).code).toBe(ErrorCode.LISTTOOLONG);
     const names: string[] = [];
@@ -364,8 +364,8 @@ describe('many different lists in one turn', () => {
   });
 });
 
-describe('S48 lists and identities that are used no more', () => {
-  it('leave nothing behind: a million lists one after the other take the room of a few', () => {
+describe('S48 ACL memory', () => {
+  it('stays small after many successive ACLs', () => {
     const state = new TreeState({ ...TEST_LIMITS, historyMaxBytes: 2000 });
     const driver = new TreeDriver(new Tree({ ...TEST_LIMITS, historyMaxBytes: 2000 }, state));
     driver.create('/x');
@@ -397,7 +397,7 @@ describe('S48 lists and identities that are used no more', () => {
     audit(driver);
   });
 
-  it('many at once are found again, after growth too, and are one each', () => {
+  it('stores each of many ACLs once and finds it again after the table grows', () => {
     const { acls } = new TreeState(TEST_LIMITS).store;
     const bytesOf = (n: number): Uint8Array => new Uint8Array(Int32Array.of(n, n * 7).buffer);
     const refs = Array.from({ length: 20_000 }, (_, n) => acls.intern(bytesOf(n), 8));
@@ -409,7 +409,7 @@ describe('S48 lists and identities that are used no more', () => {
     expect(acls.size).toBe(1);
   });
 
-  it('long lists that are asked are not held decoded without a bound', () => {
+  it('is bounded for the cache of decoded ACLs', () => {
     const { acls } = new TreeState(TEST_LIMITS).store;
     const identity = `x509:CN=${'x'.repeat(1000)}`;
     const list = (n: number): Uint8Array => {
@@ -431,7 +431,7 @@ describe('S48 lists and identities that are used no more', () => {
     expect(acls.decodedBytes).toBe(0);
   });
 
-  it('a multi that fails leaves no use of a list', () => {
+  it('keeps no ACL reference from a failed multi', () => {
     const driver = new TreeDriver();
     driver.create('/x', { acl: [grant(31, BOB)] });
     const before = driver.tree.digest();
@@ -445,14 +445,14 @@ describe('S48 lists and identities that are used no more', () => {
   });
 });
 
-describe('identities of a session', () => {
+describe('session identities', () => {
   const who = (driver: TreeDriver, caller: ReadCaller): string[] => {
     const { result } = driver.read({ type: 'whoAmI' }, caller);
     if (result?.type !== 'whoAmI') throw new Error('no identities');
     return result.identities.map(({ scheme, id }) => `${scheme}:${id}`);
   };
 
-  it('are those of its connection, replaced with it, and those that were added, which stay', () => {
+  it('are replaced on attach if they came from the connection, and kept if they were added', () => {
     const driver = new TreeDriver();
     const sessionId = driver.open(1, 10_000, ['ip:10.0.0.1', CERTIFICATE]);
     expect(driver.authenticate(sessionId, BOB, BOB).code).toBe(0);
@@ -471,7 +471,7 @@ describe('identities of a session', () => {
     expect(driver.read({ type: 'getData', path: '/x', watch: false }, session).code).toBe(ErrorCode.NOAUTH);
   });
 
-  it('are bounded, and nothing is added where they would be too many', () => {
+  it('are limited in number, and an addition that exceeds the limit adds nothing', () => {
     const driver = new TreeDriver();
     const sessionId = driver.open(1, 10_000, ['ip:10.0.0.1']);
     const many = Array.from({ length: IDENTITIES_MAX - 1 }, (_, n) => `digest:u${n}:h`);
@@ -485,7 +485,7 @@ describe('identities of a session', () => {
     audit(driver);
   });
 
-  it('a superuser by addAuth is one where the replica that the session attaches to has it so, and nowhere else', () => {
+  it('include superuser status from addAuth only if the attached replica is configured for it', () => {
     const driver = new TreeDriver();
     const sessionId = driver.open();
     const isRoot = (): boolean => {
@@ -512,7 +512,7 @@ describe('identities of a session', () => {
     expect(isRoot()).toBe(true);
   });
 
-  it('an ended session and an older connection add nothing', () => {
+  it('cannot be added to a closed session or from an older connection', () => {
     const driver = new TreeDriver();
     const sessionId = driver.open();
     driver.attach(sessionId);
@@ -521,7 +521,7 @@ describe('identities of a session', () => {
     expect(old.code).toBe(ErrorCode.SESSIONMOVED);
   });
 
-  it('S50 are in the digest: of two sessions that differ in them alone', () => {
+  it('S50 affect the digest', () => {
     const digests = [BOB, EVE].map((identity) => {
       const driver = new TreeDriver();
       const sessionId = driver.open(1, 10_000, ['ip:10.0.0.1']);
@@ -534,7 +534,7 @@ describe('identities of a session', () => {
   it.each([
     ['with a history that knows the lists', TEST_LIMITS.historyMaxBytes],
     ['without one: nobody but the snapshot needs them any more', 0],
-  ])('S50 are in a snapshot, with all lists, while both go on changing, %s', (_, historyMaxBytes) => {
+  ])('S50 are captured in a snapshot along with all ACLs while both keep changing, %s', (_, historyMaxBytes) => {
     const driver = new TreeDriver(new Tree({ ...TEST_LIMITS, historyMaxBytes }));
     const sessionId = driver.open(1, 10_000, ['ip:10.0.0.1']);
     driver.authenticate(sessionId, BOB);

@@ -32,8 +32,8 @@ function audit({ tree }: TreeDriver): void {
   expect(tree.recomputeDigest()).toBe(tree.digest());
 }
 
-describe('a znode without data', () => {
-  it('is not one with empty data: for every write and every read, and for the digest', () => {
+describe('null data', () => {
+  it('is distinct from empty data in every write, every read and the digest', () => {
     const driver = driverAt(Feature.absentData);
     expect(driver.write(create('/none', true)).code).toBe(0);
     expect(driver.write(create('/empty', false)).code).toBe(0);
@@ -66,14 +66,14 @@ describe('a znode without data', () => {
     audit(driver);
   });
 
-  it('two trees that differ in nothing else have different digests', () => {
+  it('gives a different digest than empty data', () => {
     const [one, other] = [driverAt(Feature.absentData), driverAt(Feature.absentData)];
     one.write(create('/a', true));
     other.write(create('/a', false));
     expect(one.tree.digest()).not.toBe(other.tree.digest());
   });
 
-  it('data beside the wish for none is BADARGUMENTS', () => {
+  it('is BADARGUMENTS if the request also contains data', () => {
     const driver = driverAt(Feature.absentData);
     driver.write(create('/a', true));
     expect(driver.write({ ...create('/b', true), data: utf8Bytes('x') }).code).toBe(ErrorCode.BADARGUMENTS);
@@ -81,7 +81,7 @@ describe('a znode without data', () => {
     expect(dataOf(driver, '/a')).toBe('none');
   });
 
-  it('parents made on the way, the reserved znodes and those of a quota have empty data', () => {
+  it('is not used for implicit parents, reserved znodes or quota znodes', () => {
     const driver = driverAt(Feature.absentData);
     driver.write({ ...create('/a/b', true), parents: true });
     driver.write({ type: 'setQuota', path: '/a', quota: { countHard: 5, countSoft: -1, bytesHard: -1, bytesSoft: -1 } });
@@ -96,7 +96,7 @@ describe('a znode without data', () => {
     audit(driver);
   });
 
-  it('a multi that fails leaves each as it was', () => {
+  it('is restored when a multi fails', () => {
     const driver = driverAt(Feature.absentData);
     driver.write(create('/none', true));
     driver.write(create('/empty', false));
@@ -118,7 +118,7 @@ describe('a znode without data', () => {
     audit(driver);
   });
 
-  it('events have it, as new data and as data before', () => {
+  it('appears in events, as new and as previous data', () => {
     const driver = driverAt(Feature.absentData, { ...TEST_LIMITS, valueHistoryMaxBytes: 1 << 20 });
     driver.tree.keepValues();
     const start = driver.tree.history.nextPosition;
@@ -164,7 +164,7 @@ describe('by feature level', () => {
     return { driver, codes, digest: driver.tree.digest(), chunks };
   }
 
-  it('below it, answers, state and snapshot are those of the first released version, byte for byte', () => {
+  it('below the level, responses, state and snapshot are byte-identical to the first release', () => {
     const { driver, codes, digest, chunks } = written(0);
     expect(codes).toEqual([0, 0, 0, 0, 0, ErrorCode.INVALIDACL, 0]);
     expect(dataOf(driver, '/none')).toBe(0);
@@ -176,7 +176,7 @@ describe('by feature level', () => {
     ]);
   });
 
-  it('from it on, a snapshot has the format that keeps the difference; both are read', () => {
+  it('at the level, the snapshot format preserves null data, and both formats can be loaded', () => {
     for (const [level, format] of [
       [0, SnapshotFormat.first],
       [1, SnapshotFormat.first],
@@ -193,7 +193,7 @@ describe('by feature level', () => {
     }
   });
 
-  it('a znode that was empty before the raise stays empty', () => {
+  it('a znode stored as empty before the level was raised stays empty', () => {
     const driver = driverAt(0);
     driver.write(create('/a', true));
     driver.raiseFeatureLevel(Feature.absentData);

@@ -41,7 +41,7 @@ const set = (path: string, version: number | null = null, data: Uint8Array = NO_
   version,
 });
 
-describe("checks in ZooKeeper's order: each line breaks the rule named and every one after it", () => {
+describe("checks run in ZooKeeper's order (each case violates the named rule and all later ones)", () => {
   it.each<[string, Operation, number]>([
     ['create: session before path', create('bad', { kind: 'ephemeral' }), ErrorCode.BADARGUMENTS],
     ['create: path before size', create('/none/./x', { data: TOO_LARGE }), ErrorCode.BADARGUMENTS],
@@ -120,12 +120,12 @@ describe('paths', () => {
     '/\uffff',
     '/😀',
     '/a/😀/b',
-  ])('refuses %j', (path) => {
+  ])('rejects %j', (path) => {
     expect(tree.isValidPath(path)).toBe(false);
     expect(tree.lookup(path)).toBeNull();
   });
 
-  it('refuses one that is longer than a request may be', () => {
+  it('rejects a path longer than the request limit', () => {
     expect(tree.isValidPath(`/${'x'.repeat(1024 * 1024)}`)).toBe(false);
   });
 
@@ -136,7 +136,7 @@ describe('paths', () => {
     ['a character cut off', [0x2f, 0xc3]],
     ['a character of three bytes cut off', [0x2f, 0xe6, 0x97]],
     ['a byte that UTF-8 does not have', [0x2f, 0xff]],
-  ])('refuses %s', (_, path) => {
+  ])('rejects %s', (_, path) => {
     const driver = new TreeDriver();
     const message = Uint8Array.from([0x0a, path.length, ...path]);
     const applied = driver.entry(EntryKind.command, Uint8Array.from([0x82, 0x01, message.length, ...message]));
@@ -165,7 +165,7 @@ describe('malformed operations', () => {
     expect(driver.tree.znodeCount).toBe(4);
   });
 
-  it('unknown fields and call options are passed over', () => {
+  it('skips unknown fields and call options', () => {
     const driver = new TreeDriver();
     const fields = [
       0x0a, 0x02, 0x2f, 0x61, 0x7a, 0x02, 0x08, 0x01, 0x98, 0x06, 0x01, 0x9d, 0x06, 1, 2, 3, 4, 0x99, 0x06, 1, 2, 3, 4, 5, 6, 7, 8,
@@ -174,7 +174,7 @@ describe('malformed operations', () => {
     expect(driver.tree.lookup('/a')).not.toBeNull();
   });
 
-  it('no prefix and no single changed byte of an operation makes apply or read throw', () => {
+  it('apply and read never throw on a truncated operation or a corrupted byte', () => {
     const operation = encodeOperation({
       type: 'multi',
       parts: [create('/a', { data: utf8Bytes('x') }), { type: 'check', path: '/a', version: 0 }],
@@ -195,7 +195,7 @@ describe('malformed operations', () => {
 });
 
 describe('multi', () => {
-  it('a failing part leaves nothing: codes before, at and behind it', () => {
+  it('rolls back if a part fails, and returns a code for every part', () => {
     const { driver, session } = furnished();
     const digest = driver.tree.digest();
     const changes = driver.changes();
@@ -236,7 +236,7 @@ describe('multi', () => {
     ).toEqual(['/e', '/e2']);
   });
 
-  it('all parts share one zxid, see the parts before them, and are recorded in order', () => {
+  it('applies parts in order under one zxid, each seeing the earlier parts', () => {
     const driver = new TreeDriver();
     const applied = driver.write({
       type: 'multi',
@@ -266,7 +266,7 @@ describe('multi', () => {
     expect(driver.read({ type: 'exists', path: '/a', watch: false }).result).toMatchObject({ stat: { version: 0, czxid: applied.zxid } });
   });
 
-  it('no part at all succeeds; too many are refused whole', () => {
+  it('succeeds with no parts and is rejected with too many', () => {
     const driver = new TreeDriver();
     expect(driver.write({ type: 'multi', parts: [] }).answer).toMatchObject({ code: 0, result: { type: 'multi', results: [] } });
     const parts = Array.from({ length: TEST_LIMITS.maxMultiParts + 1 }, (_, n) => create(`/n${n}`));
@@ -276,7 +276,7 @@ describe('multi', () => {
 });
 
 describe('Stat', () => {
-  it('shows 2 × creations − children as cversion, −1 for a fresh root', () => {
+  it('reports cversion as 2 × creations − children, and −1 for a new root', () => {
     const driver = new TreeDriver();
     const cversion = (path: string): number | null => {
       const { result } = driver.read({ type: 'exists', path, watch: false });
@@ -292,7 +292,7 @@ describe('Stat', () => {
     expect(cversion('/')).toBe(0);
   });
 
-  it('keeps creation and change apart: zxids, times, versions, lengths', () => {
+  it('tracks creation and modification separately: zxids, times, versions and lengths', () => {
     const driver = new TreeDriver();
     const created = driver.create('/a', { data: utf8Bytes('four') });
     const createdAt = driver.timeMs;
@@ -321,7 +321,7 @@ describe('Stat', () => {
 });
 
 describe('sequential znodes', () => {
-  it("take the parent's count of creations, plain ones included, and never a number twice", () => {
+  it("use the parent's creation count, including non-sequential children, and never reuse a number", () => {
     const driver = new TreeDriver();
     driver.create('/q');
     driver.create('/q/plain');
@@ -339,7 +339,7 @@ describe('sequential znodes', () => {
 });
 
 describe('reads', () => {
-  it('an exists sets its watch whether the znode is there or not; the others where it is', () => {
+  it('exists sets its watch even on a missing znode, and other reads only on an existing one', () => {
     const { driver } = furnished();
     const watchOf = (type: 'exists' | 'getData' | 'getChildren', path: string) => driver.read({ type, path, watch: true }).watch;
     expect(watchOf('exists', '/none')).toEqual({ kind: 'exists', path: '/none' });
@@ -357,12 +357,12 @@ describe('reads', () => {
     ['BADARGUMENTS', { type: 'getChildren', path: 'p', watch: false }, ErrorCode.BADARGUMENTS],
     ['UNIMPLEMENTED for a write', { type: 'close' }, ErrorCode.UNIMPLEMENTED],
     ['an answer to sync', { type: 'sync', path: '/p' }, 0],
-  ])('gives %s with the zxid of the state', (_, operation, code) => {
+  ])('returns %s with the current zxid', (_, operation, code) => {
     const { driver } = furnished();
     expect(driver.read(operation)).toMatchObject({ code, zxid: driver.zxid });
   });
 
-  it('gives large data and lists of children, and LISTTOOLONG past 3 MiB', () => {
+  it('returns large data and child lists, and LISTTOOLONG above 3 MiB', () => {
     const driver = new TreeDriver(new Tree({ ...TEST_LIMITS, maxDataBytes: 1 << 20, historyMaxBytes: 1 << 16 }));
     const data = new Uint8Array(900_001).map((_, i) => i % 251);
     driver.create('/l', { data });

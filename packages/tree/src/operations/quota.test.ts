@@ -40,7 +40,7 @@ function planted(): TreeDriver {
 }
 
 describe('quotas', () => {
-  it('of the largest limits come through a snapshot', () => {
+  it('keep the largest possible limits across a snapshot', () => {
     const driver = planted();
     const most = Number.MAX_SAFE_INTEGER;
     expect(driver.write(limit('/q', { countHard: most, countSoft: 0, bytesHard: most, bytesSoft: most })).code).toBe(0);
@@ -48,7 +48,7 @@ describe('quotas', () => {
     expect(loaded.read({ type: 'listQuotas', path: '/' }).result).toEqual(driver.read({ type: 'listQuotas', path: '/' }).result);
   });
 
-  it('count what is there when they are set, and everything after it', () => {
+  it('count existing znodes and all later changes', () => {
     const driver = planted();
     expect(driver.write(limit('/q', { countSoft: 100 })).answer?.result).toEqual({ type: 'setQuota' });
     expect(uses(driver)).toEqual([['/q', 3, 30]]);
@@ -73,7 +73,7 @@ describe('quotas', () => {
     audit(driver);
   });
 
-  it('one is set at the same cost for a small and for a large subtree', () => {
+  it('cost the same to set on a small and a large subtree', () => {
     const driver = planted();
     for (let n = 0; n < 5_000; n += 1) driver.create(`/q/n${n}`, { data: bytes(2) });
     const rows = jest.spyOn(ZnodeColumns.prototype, 'get');
@@ -84,7 +84,7 @@ describe('quotas', () => {
     audit(driver);
   });
 
-  it('a write looks at those alone whose use it changes', () => {
+  it('are examined by a write only if it changes their usage', () => {
     const driver = planted();
     for (let n = 0; n < 500; n += 1) {
       driver.create(`/n${n}`);
@@ -99,7 +99,7 @@ describe('quotas', () => {
     audit(driver);
   });
 
-  it('a hard count refuses the create above it, whichever its kind, and nothing else', () => {
+  it('reject any create that exceeds a hard count limit, and nothing else', () => {
     const driver = planted();
     driver.write(limit('/q', { countHard: 5 }));
     expect(driver.create('/q/x/y/z', { parents: true }).code).toBe(ErrorCode.QUOTAEXCEEDED);
@@ -113,7 +113,7 @@ describe('quotas', () => {
     audit(driver);
   });
 
-  it('hard bytes refuse what grows above them, and let what shrinks', () => {
+  it('reject growth beyond a hard byte limit, but allow shrinking', () => {
     const driver = planted();
     driver.write(limit('/q', { bytesHard: 40 }));
     expect(driver.create('/q/x', { data: bytes(11) }).code).toBe(ErrorCode.QUOTAEXCEEDED);
@@ -127,7 +127,7 @@ describe('quotas', () => {
     audit(driver);
   });
 
-  it('the order of checks: rights, then the quota, then the version; the parent is no ephemeral, then the quota', () => {
+  it('are checked after permissions and the ephemeral parent check, and before the version', () => {
     const driver = planted();
     driver.write(limit('/q', { bytesHard: 30, countHard: 3 }));
     expect(driver.write(data('/q', 6, 9)).code).toBe(ErrorCode.QUOTAEXCEEDED);
@@ -143,7 +143,7 @@ describe('quotas', () => {
     expect(driver.create('/r/e/x').code).toBe(ErrorCode.NOCHILDRENFOREPHEMERALS);
   });
 
-  it('a soft limit refuses nothing and is told', () => {
+  it('report an exceeded soft limit without rejecting writes', () => {
     const driver = planted();
     driver.write(limit('/q', { countSoft: 3, bytesSoft: 30 }));
     expect(driver.tree.quotaOverruns()).toEqual([]);
@@ -156,7 +156,7 @@ describe('quotas', () => {
     expect(driver.tree.quotaOverruns()).toEqual([]);
   });
 
-  it('a hard limit warns a write that asks for that, and refuses the next one that does not', () => {
+  it('allow a warn-only write beyond a hard limit, and reject the next ordinary write', () => {
     const driver = planted();
     driver.raiseFeatureLevel(Feature.quotaWarnsOnly);
     driver.write(limit('/q', { countHard: 3, bytesHard: 30 }));
@@ -176,14 +176,14 @@ describe('quotas', () => {
     audit(driver);
   });
 
-  it('below the feature level a hard limit refuses whatever the entry asks for, as the version before does', () => {
+  it('ignore the warn-only flag below its feature level, like the previous version', () => {
     const driver = planted();
     driver.raiseFeatureLevel(Feature.quotaWarnsOnly - 1);
     driver.write(limit('/q', { countHard: 3 }));
     expect(driver.create('/q/x', {}, { quotaWarnsOnly: true }).code).toBe(ErrorCode.QUOTAEXCEEDED);
   });
 
-  it('parts of a multi see the ones before, and a multi that fails leaves the counts as they were', () => {
+  it('count the earlier parts of a multi, and restore the counts if it fails', () => {
     const driver = planted();
     driver.write(limit('/q', { countHard: 4, bytesHard: 50 }));
     const multi = (...parts: unknown[]): number =>
@@ -204,7 +204,7 @@ describe('quotas', () => {
     audit(driver);
   });
 
-  it('are set, changed, listed and removed; none above or below another', () => {
+  it('can be set, changed, listed and removed, but not nested', () => {
     const driver = planted();
     expect(driver.write(limit('/none', { countHard: 1 })).code).toBe(ErrorCode.NONODE);
     expect(driver.write(limit('bad', { countHard: 1 })).code).toBe(ErrorCode.BADARGUMENTS);
@@ -235,7 +235,7 @@ describe('quotas', () => {
     audit(driver);
   });
 
-  it('one on the root counts everything but /zookeeper, on which there is none', () => {
+  it('on the root count everything except /zookeeper, which cannot have a quota', () => {
     const driver = planted();
     driver.write(limit('/', { countHard: 7 }));
     expect(uses(driver)).toEqual([['/', 6, 230]]);
@@ -248,7 +248,7 @@ describe('quotas', () => {
     audit(driver);
   });
 
-  it('a quota stays with its path: a znode that comes there again is limited again', () => {
+  it('stay with the path and apply to a recreated znode', () => {
     const driver = planted();
     driver.write(limit('/qq', { countHard: 2, bytesHard: 10 }));
     driver.write(remove('/qq'));
@@ -261,7 +261,7 @@ describe('quotas', () => {
     audit(driver);
   });
 
-  it('their rights are those on /zookeeper/quota', () => {
+  it('are authorized by the ACL of /zookeeper/quota', () => {
     const driver = planted();
     const grantTo = (rights: number): Operation => ({
       type: 'setAcl',
@@ -284,7 +284,7 @@ describe('quotas', () => {
     expect(attempts()).toEqual([noAuth, 0, 0, noAuth]);
   });
 
-  it('S50 are in the digest and in a snapshot, with what they have used', () => {
+  it('S50 are part of the digest and of snapshots, including their usage', () => {
     const driver = planted();
     const digests = new Set([driver.tree.digest()]);
     driver.write(limit('/q', { countHard: 4, countSoft: 3, bytesHard: 2 ** 40, bytesSoft: 0 }));
@@ -308,7 +308,7 @@ describe('quotas', () => {
     audit(loaded);
   });
 
-  it('S60 counts agree with the tree after any mixture of writes', () => {
+  it('S60 have counts that match the tree after random writes', () => {
     for (let seed = 0; seed < 10; seed += 1) {
       const random = new SeededRandom(seed);
       const driver = new TreeDriver();

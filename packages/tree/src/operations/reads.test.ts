@@ -48,14 +48,14 @@ function withChildren(count: number): TreeDriver {
 const newestFirst = (count: number): string[] => Array.from({ length: count }, (_, n) => String(count - 1 - n));
 
 describe('pages of children', () => {
-  it.each([1, 2, 3, 6, 7, 100])('of %i: together the whole list, newest first, the parent with each', (pageSize) => {
+  it.each([1, 2, 3, 6, 7, 100])('of size %i add up to the full list, newest first, each with the parent Stat', (pageSize) => {
     const driver = withChildren(6);
     expect(namesFrom(driver, page('/p', { pageSize }))).toEqual(newestFirst(6));
     expect(pageOf(driver, page('/p', { pageSize })).stat.numChildren).toBe(6);
     expect(pageOf(driver, page('/p/0', { pageSize }))).toMatchObject({ children: [], nextPageToken: new Uint8Array(0) });
   });
 
-  it('give a child that stays exactly once, whatever comes and goes meanwhile: the last one given, the next, rows used again', () => {
+  it('return each surviving child exactly once despite concurrent deletions and row reuse', () => {
     for (const gone of [[8], [7], [8, 7], [9, 8, 7, 6], [0]]) {
       const driver = withChildren(10);
       const names = namesFrom(driver, page('/p'), (count) => {
@@ -68,7 +68,7 @@ describe('pages of children', () => {
     }
   });
 
-  it('go on at a replica that came by snapshot, with other rows', () => {
+  it('continue on a replica loaded from a snapshot, which has different rows', () => {
     const driver = withChildren(12);
     for (const n of [3, 10, 5]) driver.write({ type: 'delete', path: `/p/${n}`, version: null });
     const multi: MultiPart[] = ['x', 'y', 'z'].map((name) => {
@@ -83,7 +83,7 @@ describe('pages of children', () => {
     expect(names).toEqual(['z', 'y', 'x', '11', '9', '8', '7', '6', '4', '2', '1', '0']);
   });
 
-  it('end where their parent was deleted and made anew: its children are all newer', () => {
+  it('end if the parent was deleted and recreated', () => {
     const driver = withChildren(4);
     const { nextPageToken } = pageOf(driver, page('/p'));
     driver.write({ type: 'delete', path: '/p', version: null, subtree: true });
@@ -93,7 +93,7 @@ describe('pages of children', () => {
     expect(driver.read(page('/p', { pageToken: nextPageToken })).rows).toBe(0);
   });
 
-  it('carry data and Stat on request; a child without READ comes with its name alone', () => {
+  it('include data and Stat on request, but only the name of a child without READ', () => {
     const driver = new TreeDriver();
     driver.create('/p');
     driver.create('/p/open', { data: utf8Bytes('one') });
@@ -116,7 +116,7 @@ describe('pages of children', () => {
     expect(pageSize).toBe(2);
   });
 
-  it(`end at ${PAGE_BYTES_MAX} bytes, but hold one child at least; a whole list that fits no message is LISTTOOLONG`, () => {
+  it(`are limited to ${PAGE_BYTES_MAX} bytes but hold at least one child, and an oversized unpaged list is LISTTOOLONG`, () => {
     const driver = new TreeDriver(new Tree(LARGE));
     driver.create('/p');
     [300, 300, 900, 300, 1700].forEach((kib, n) => driver.create(`/p/${n}`, { data: new Uint8Array(kib * 1024) }));
@@ -137,14 +137,14 @@ describe('pages of children', () => {
     expect(driver.read(page('/p', { withData: true })).code).toBe(ErrorCode.LISTTOOLONG);
   });
 
-  it(`hold ${PAGE_CHILDREN_MAX} children at most, also where more are asked for or a token comes without a size`, () => {
+  it(`hold at most ${PAGE_CHILDREN_MAX} children, even with a larger or missing page size`, () => {
     const driver = withChildren(PAGE_CHILDREN_MAX + 2);
     const first = pageOf(driver, page('/p', { pageSize: 2 * PAGE_CHILDREN_MAX }));
     expect(first.children).toHaveLength(PAGE_CHILDREN_MAX);
     expect(pageOf(driver, page('/p', { pageSize: 0, pageToken: first.nextPageToken })).children).toEqual(['1', '0']);
   });
 
-  it('set their watch with the first one alone', () => {
+  it('allow a watch only on the first page', () => {
     const driver = withChildren(3);
     expect(driver.read(page('/p', { watch: true })).watch).toEqual({ kind: 'child', path: '/p' });
     const { nextPageToken } = pageOf(driver, page('/p'));
@@ -168,7 +168,7 @@ describe('pages of children', () => {
 });
 
 describe('getAllChildrenNumber', () => {
-  it('counts all below, and follows every change, also a failed multi and a snapshot', () => {
+  it('counts all descendants, including after a failed multi and a snapshot', () => {
     const driver = withChildren(3);
     const count = (from: TreeDriver, path: string) => from.read({ type: 'getAllChildrenNumber', path }).result;
     driver.create('/p/0/a');
@@ -193,7 +193,7 @@ describe('getAllChildrenNumber', () => {
     ['p', ErrorCode.BADARGUMENTS],
     ['/none', ErrorCode.NONODE],
     ['/hidden', ErrorCode.NOAUTH],
-  ])('of %s gives %i', (path, code) => {
+  ])('of %s returns code %i', (path, code) => {
     const driver = new TreeDriver();
     driver.create('/hidden', { acl: PRIVATE }, { caller: [OWNER] });
     expect(driver.read({ type: 'getAllChildrenNumber', path }).code).toBe(code);
@@ -201,7 +201,7 @@ describe('getAllChildrenNumber', () => {
 });
 
 describe('getEphemerals', () => {
-  it("gives the session's own, by a prefix that is plain text", () => {
+  it("returns the session's own ephemeral znodes that match a string prefix", () => {
     const driver = new TreeDriver();
     const [one, two] = [driver.open(), driver.open()];
     driver.create('/a');
@@ -220,7 +220,7 @@ describe('getEphemerals', () => {
     expect(driver.read({ type: 'getEphemerals', prefix: '' }, { sessionId: two, identities: [] }).code).toBe(ErrorCode.SESSIONEXPIRED);
   });
 
-  it('is LISTTOOLONG past what a message holds', () => {
+  it('returns LISTTOOLONG above the message size limit', () => {
     const driver = new TreeDriver(new Tree(LARGE));
     const sessionId = driver.open();
     const name = 'x'.repeat(60_000);
@@ -231,7 +231,7 @@ describe('getEphemerals', () => {
 });
 
 describe('multiRead', () => {
-  it('gives each part its own code and result, all of one state', () => {
+  it('returns a code and result per part, all from the same state', () => {
     const driver = withChildren(2);
     driver.create('/hidden', { acl: PRIVATE }, { caller: [OWNER] });
     const parts: ReadPart[] = [
@@ -257,7 +257,7 @@ describe('multiRead', () => {
     expect(driver.read({ type: 'multiRead', parts: [] })).toMatchObject({ code: 0, result: { type: 'multiRead', results: [] } });
   });
 
-  it('fits one message: what does not is DATATOOLARGE or LISTTOOLONG, and smaller parts behind it still come', () => {
+  it('fails oversized parts with DATATOOLARGE or LISTTOOLONG, and still returns smaller later parts', () => {
     const driver = new TreeDriver(new Tree(LARGE));
     driver.create('/large', { data: new Uint8Array(2 << 20) });
     const parts: ReadPart[] = [
@@ -275,7 +275,7 @@ describe('multiRead', () => {
     });
   });
 
-  it('takes as many parts as a multi, and no write', () => {
+  it('accepts as many parts as a multi, but no writes', () => {
     const driver = new TreeDriver();
     const parts = Array.from({ length: TEST_LIMITS.maxMultiParts + 1 }, (): ReadPart => ({ type: 'exists', path: '/' }));
     expect(driver.read({ type: 'multiRead', parts: parts.slice(1) }).code).toBe(0);
@@ -289,7 +289,7 @@ describe('multiRead', () => {
   });
 });
 
-test('a read tells how many rows it looked at', () => {
+test('a read reports how many rows it examined', () => {
   const driver = withChildren(8);
   const rowsOf = (read: Operation): number => driver.read(read).rows;
   expect(rowsOf({ type: 'getData', path: '/p', watch: false })).toBe(0);
@@ -314,7 +314,7 @@ function multiOf(read: Extract<Operation, { type: 'getData' | 'getChildren' | 'e
 }
 
 describe('reads and checks within a multi', () => {
-  it('S46 see the tree as the parts before left it, and the answer is the same on every replica, also one that came by snapshot', () => {
+  it('S46 see the effects of earlier parts, with the same response on a replica loaded from a snapshot', () => {
     const driver = withChildren(4);
     driver.write({ type: 'delete', path: '/p/1', version: null });
     driver.create('/p/again');
@@ -382,12 +382,12 @@ describe('reads and checks within a multi', () => {
     ['a token', multiOf({ type: 'getChildren', path: '/p', watch: false, pageToken: Uint8Array.of(1) })],
     ['data of children', multiOf({ type: 'getChildren', path: '/p', watch: false, withData: true })],
     ['Stat of children', multiOf({ type: 'getChildren', path: '/p', watch: false, withStat: true })],
-  ])('%s there is BADARGUMENTS', (_, bytes) => {
+  ])('%s is BADARGUMENTS', (_, bytes) => {
     const driver = withChildren(1);
     expect(driver.entry(EntryKind.command, bytes).code).toBe(ErrorCode.BADARGUMENTS);
   });
 
-  it(`give ${MULTI_READ_BYTES_MAX} bytes together at most; DATATOOLARGE at the part that gives more, and nothing is done`, () => {
+  it(`return at most ${MULTI_READ_BYTES_MAX} bytes in total, and otherwise fail the multi with DATATOOLARGE`, () => {
     const driver = new TreeDriver(new Tree(LARGE));
     driver.create('/d', { data: new Uint8Array(500_000) });
     const read: MultiPart = { type: 'getData', path: '/d' };

@@ -22,7 +22,7 @@ function due(driver: TreeDriver): string[] {
     .sort();
 }
 
-describe('kinds of znodes', () => {
+describe('znode kinds', () => {
   // Kind and TTL are checked before the session, and the session before the path. Each case violates its own rule and all later ones.
   it.each<[string, CreateOperation, string]>([
     ['a TTL znode without a time', create('bad', 'ttl'), 'a time to live is 1 to 1099511627775 ms'],
@@ -42,7 +42,7 @@ describe('kinds of znodes', () => {
     expect(driver.tree.znodeCount).toBe(4);
   });
 
-  it('show in the Stat: kind and time to live, and no owner', () => {
+  it('appear in the Stat with the TTL and without an owner', () => {
     const driver = new TreeDriver();
     const stats = [
       create('/c', 'container'),
@@ -59,7 +59,7 @@ describe('kinds of znodes', () => {
     expect(loaded.tree.recomputeDigest()).toBe(driver.tree.digest());
   });
 
-  it('times to live are in the digest', () => {
+  it('TTLs affect the digest', () => {
     const digests = [1, 2].map((ttlMs) => {
       const driver = new TreeDriver();
       driver.write(create('/t', 'ttl', { ttlMs }));
@@ -69,8 +69,8 @@ describe('kinds of znodes', () => {
   });
 });
 
-describe('what may go', () => {
-  it('a TTL znode, when unmodified and childless for its time; children do not refresh it, as in ZooKeeper', () => {
+describe('expiry', () => {
+  it('a childless TTL znode expires after its TTL, which child changes do not refresh (as in ZooKeeper)', () => {
     const driver = new TreeDriver();
     driver.write(create('/t', 'ttl', { ttlMs: 1000 }));
     driver.write(create('/parent', 'ttl', { ttlMs: 1000 }));
@@ -87,7 +87,7 @@ describe('what may go', () => {
     expect(due(driver)).toEqual(['/parent', '/t']);
   });
 
-  it('a container after its last child, and one that was never used after its grace; one with children stays', () => {
+  it('a container expires after its last child is deleted, or after a grace period if it never had one', () => {
     const driver = new TreeDriver();
     ['/used', '/unused', '/full'].forEach((path) => driver.write(create(path, 'container')));
     driver.write(create('/used/c', 'persistent'));
@@ -99,7 +99,7 @@ describe('what may go', () => {
     expect(due(driver)).toEqual(['/unused', '/used']);
   });
 
-  it('is looked at in bounded pieces, each call going on behind the one before, whatever goes meanwhile', () => {
+  it('is scanned in bounded steps that resume correctly after deletions', () => {
     const driver = new TreeDriver();
     for (let n = 0; n < 50; n += 1) driver.write(create(`/t${n}`, 'ttl', { ttlMs: n % 2 === 0 ? 1 : TTL_MS_MAX }));
     driver.timeMs += 10;
@@ -115,7 +115,7 @@ describe('what may go', () => {
     expect(seen).toHaveLength(25);
   });
 
-  it('is the same after a snapshot and after a failed multi', () => {
+  it('is unaffected by a snapshot or a failed multi', () => {
     const driver = new TreeDriver();
     driver.write(create('/c', 'container'));
     driver.write(create('/t', 'ttl', { ttlMs: 1 }));
@@ -131,7 +131,7 @@ describe('what may go', () => {
   });
 });
 
-describe('the entry that reaps', () => {
+describe('the reap entry', () => {
   function withThree(): TreeDriver {
     const driver = new TreeDriver();
     driver.write(create('/c', 'container'));
@@ -141,7 +141,7 @@ describe('the entry that reaps', () => {
     return driver;
   }
 
-  it('deletes what is due, all in one zxid, with events and without a version check by anyone', () => {
+  it('deletes expired znodes under one zxid, with events and without a version check', () => {
     const driver = withThree();
     const applied = driver.reap(driver.reapable());
     expect(applied.code).toBe(0);
@@ -176,7 +176,7 @@ describe('the entry that reaps', () => {
         driver.write(create('/u', 'persistent'));
       },
     ],
-  ])('passes over a znode that was %s meanwhile', (_, meanwhile) => {
+  ])('skips a znode that was %s in the meantime', (_, meanwhile) => {
     const driver = withThree();
     const seen = driver.reapable();
     meanwhile(driver);
@@ -186,14 +186,14 @@ describe('the entry that reaps', () => {
     expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
   });
 
-  it('passes over what is not due by its own stamp, whatever the proposer thought', () => {
+  it("skips a znode that has not expired by the entry's timestamp", () => {
     const driver = new TreeDriver();
     driver.write(create('/t', 'ttl', { ttlMs: 1000 }));
     driver.reap(driver.tree.reapable(driver.timeMs + 5000, 10));
     expect(driver.tree.lookup('/t')).not.toBeNull();
   });
 
-  it('never deletes a persistent or an ephemeral znode, nor one that it does not know', () => {
+  it('never deletes a persistent, ephemeral or unknown znode', () => {
     const driver = new TreeDriver();
     const session = driver.open();
     const zxids = [driver.create('/p'), driver.create('/e', { kind: 'ephemeral' }, { sessionId: session })].map(({ zxid }) => zxid);
@@ -203,7 +203,7 @@ describe('the entry that reaps', () => {
     expect(driver.tree.znodeCount).toBe(6);
   });
 
-  it('does nothing where it is malformed', () => {
+  it('does nothing if it is malformed', () => {
     const driver = withThree();
     const before = driver.tree.znodeCount;
     for (const bytes of [
