@@ -1,11 +1,11 @@
 import type { EngineObserver } from './ports';
 
-/** What clients asked for and were answered in this turn, told to the observer once at its end. */
+/** Counts client requests during a tick and reports them to the observer at its end. */
 export class TrafficCounts {
   private reads = 0;
   private writes = 0;
   answered = 0;
-  /** When the oldest write that is not answered came, or before; 0 for none. */
+  /** A time no later than the arrival of the oldest unanswered write, or 0 if there is none. */
   private oldestWriteMs = 0;
 
   countReads(count: number): void {
@@ -17,12 +17,12 @@ export class TrafficCounts {
     if (this.oldestWriteMs === 0) this.oldestWriteMs = nowMs();
   }
 
-  /** The end of a turn; `hasPending`: some writes still wait. */
+  /** Reports and resets the counts. `hasPending` is true if writes are still in flight. */
   tell(observe: EngineObserver, nowMs: number, hasPending: boolean): void {
     if (this.reads > 0) observe.reads(this.reads);
     if (this.writes > 0) observe.writesReceived(this.writes);
     if (this.answered > 0) observe.writesAnswered(this.answered, nowMs - this.oldestWriteMs);
-    // Also one that was refused, or whose answer nobody knows, must not make the next one old.
+    // Reset even if nothing was answered, so that a rejected or lost write does not inflate the next write's latency.
     if (!hasPending) this.oldestWriteMs = 0;
     else if (this.answered > 0) this.oldestWriteMs = nowMs;
     this.reads = 0;

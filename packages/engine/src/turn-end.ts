@@ -1,6 +1,6 @@
 import type { Clock } from './ports';
 
-/** The end of a turn of the event loop: there everything that gathered in it leaves, in one batch each. */
+/** Schedules one flush at the end of an event loop iteration (tick), so that the tick's output is batched. */
 export class TurnEnd {
   private flushWanted = false;
   private stopped = false;
@@ -10,7 +10,7 @@ export class TurnEnd {
     private readonly flush: () => void,
   ) {}
 
-  /** Something gathered. */
+  /** Requests a flush at the end of this tick. */
   readonly wantFlush = (): void => {
     if (this.flushWanted || this.stopped) return;
     this.flushWanted = true;
@@ -20,7 +20,7 @@ export class TurnEnd {
     });
   };
 
-  /** Runs it then, if the replica goes on. */
+  /** Runs the callback at the end of this tick, unless the replica has stopped. */
   defer(run: () => void): void {
     this.clock.defer(() => {
       if (!this.stopped) run();

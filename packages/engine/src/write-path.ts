@@ -19,19 +19,21 @@ import { epochAbove } from './state/startup';
 import type { Recovered } from './state/startup';
 import type { TurnEnd } from './turn-end';
 
-/** What else follows from blocks that were applied: nothing of each write. */
+/** Per-block callbacks from the write path. */
 export interface BlockEvents {
   onConfigApplied(config: ClusterConfig, index: number, term: number): void;
   onLevelApplied(index: number, term: number): void;
-  /** After some blocks, once a turn, which took so long. */
+  /** Called after a run of blocks is applied, with the time that took. */
   onBlocksApplied(durationMs: number): void;
 }
 
 /**
- * The way of a write, from the turn in which its client sent it to its answer; the methods stand in its order:
+ * The path of a write from request to response. The methods appear in this order:
  *
- * the forwarder numbers and gathers it → `send` hands its group to the leader → the leader's proposer puts it into a block → consensus has it
- * written by a majority → `onCommit` → the apply loop → `onEntry`: its events are told → `answer`.
+ * 1. The forwarder numbers and batches the write, and `send` passes its group to the leader.
+ * 2. The leader's proposer adds the group to a block, which Raft replicates to a quorum.
+ * 3. `onCommit` starts the apply loop.
+ * 4. `onEntry` delivers the watch events, and `answer` sends the response.
  */
 export class WritePath implements LogEvents, ApplyEvents {
   readonly consensus: Consensus;
@@ -132,9 +134,9 @@ export class WritePath implements LogEvents, ApplyEvents {
     return this.voters.ids;
   }
 
-  // --- to the leader ---
+  // Forwarding.
 
-  /** Hands a group to the leader, here or there. */
+  /** Passes a group to the local or remote leader. Returns false if there is no leader or the local proposer rejects the group. */
   send(group: Uint8Array): boolean {
     if (this.leader.id === this.options.replica) return this.proposer.add(group).taken;
     if (this.leader.id === null) return false;
@@ -142,7 +144,7 @@ export class WritePath implements LogEvents, ApplyEvents {
     return true;
   }
 
-  /** At the end of this turn all that was sent and not applied is sent again. */
+  /** Resends all unapplied groups at the end of this tick. */
   resendLater(): void {
     this.resendWanted = true;
     this.turn.wantFlush();
@@ -154,7 +156,7 @@ export class WritePath implements LogEvents, ApplyEvents {
     this.forwarder.resend(nowMs);
   }
 
-  // --- through consensus ---
+  // Replication.
 
   onBlocksAppended(truncateFrom: number | null, blocks: readonly Block[]): void {
     this.apply.onBlocksAppended(truncateFrom, blocks);
@@ -169,7 +171,7 @@ export class WritePath implements LogEvents, ApplyEvents {
   }
 
   onCommitNotices(): void {
-    // Where nothing waits to be proposed no append of this turn will say as much.
+    // If nothing is waiting to be proposed, no append in this tick will carry the commit index.
     if (this.proposer.bytesWaiting === 0 && !this.forwarder.isGathering) this.consensus.sendCommitNotices();
     else this.turn.wantFlush();
   }
@@ -181,15 +183,15 @@ export class WritePath implements LogEvents, ApplyEvents {
   onCommit(index: number): void {
     this.times.onCommitted(index, this.clients.nowMs());
     this.apply.commitTo(index);
-    // What is written to HTTP/2 in a turn's last phase leaves only behind the next look at the sockets.
+    // Flush now: data written to HTTP/2 at the end of a tick is sent only after the next socket poll.
     if (this.clients.frames.areFew) this.clients.frames.flush(this.clients.nowMsOfClock);
     if (this.proposer.bytesWaiting > 0) this.turn.wantFlush();
   }
 
-  // --- applied, and answered ---
+  // Applying and responding.
 
   onStamp(timeMs: number, term: number): void {
-    // A stamp of an earlier term may be from before a downtime of any length.
+    // A timestamp from an earlier term may predate a downtime of any length.
     if (term === this.consensus.raft.term && this.leader.id !== null) this.logClock.observe(timeMs);
   }
 
@@ -197,7 +199,7 @@ export class WritePath implements LogEvents, ApplyEvents {
     const isOwn = origin.replica === this.options.replica;
     const isOfThisRun = isOwn && origin.epoch === this.forwarder.epoch;
     const { audit } = this.ports;
-    // Each write is recorded once, by the replica that its client asked.
+    // Each write is audited once, by the replica that received it.
     if (audit !== undefined) this.tree.audit.isOn = isOfThisRun || (isOwn && this.tree.appliedZxid >= audit.recordedZxid);
     return !isOfThisRun || this.forwarder.beforeOwnEntry(origin.number);
   }
@@ -206,7 +208,7 @@ export class WritePath implements LogEvents, ApplyEvents {
     this.delivery.onEntry(zxid, origin, outcome);
   }
 
-  /** An entry's events are out: now its answer, and what became of sessions. */
+  /** Delivers an entry's session changes and response, after its events have been sent. */
   private answer(zxid: number, origin: Origin, outcome: Outcome): void {
     const { replica } = this.options;
     for (const change of this.tree.takeSessionChanges()) this.clients.sessions.onChange(change, origin.replica);
@@ -237,9 +239,9 @@ export class WritePath implements LogEvents, ApplyEvents {
     this.rest.onBlocksApplied(durationMs);
   }
 
-  // --- the numbers of what this replica forwards ---
+  // Forwarding epochs.
 
-  /** They begin behind all that the newest state has of this replica, by its earlier lives and by other volumes. */
+  /** Chooses an epoch above any that the leader's state has recorded for this replica ID. */
   findEpoch(): void {
     this.clients.barrier.linearizable({
       onBarrier: () => {
@@ -249,7 +251,7 @@ export class WritePath implements LogEvents, ApplyEvents {
     });
   }
 
-  /** It was taken out, and another volume had its number meanwhile. */
+  /** Restarts forwarding if another incarnation has used this replica's ID with a higher epoch. */
   private lookAtEpoch(): void {
     const { forwarder } = this;
     if (!forwarder.hasBegun || this.tree.lastOriginEpoch(this.options.replica) <= forwarder.epoch) return;
@@ -258,7 +260,9 @@ export class WritePath implements LogEvents, ApplyEvents {
     this.findEpoch();
   }
 
-  /** The state was replaced by a snapshot of the leader. What clients were in the middle of is told by the stored answers. */
+  /**
+   * Switches to the state of an installed snapshot. Clients reattach and get the outcomes of in-flight writes from the stored responses.
+   */
   replaceState(tree: TreeApi, meta: SnapshotMeta): void {
     this.tree = tree;
     this.clients.replaceTree(tree);

@@ -11,7 +11,7 @@ export interface LoadedSnapshot {
   readonly tree: TreeApi;
 }
 
-/** Why a snapshot cannot be loaded. One of another format is whole: another version of Grove can read it. */
+/** The reason why a snapshot cannot be loaded. An `otherFormat` snapshot is intact, and another version of Grove can read it. */
 export interface SnapshotFlaw {
   readonly kind: 'notWhole' | 'otherFormat';
   readonly reason: string;
@@ -21,35 +21,34 @@ function notWhole(reason: string): SnapshotFlaw {
   return { kind: 'notWhole', reason };
 }
 
-/** Who sends a snapshot that was refused sends it again at once: so the answer waits, or two replicas would do nothing else. */
+/** The leader resends a rejected snapshot immediately, so the rejection is delayed to avoid a busy loop. */
 const REFUSAL_DELAY_MS = 1000;
 
 /**
- * What a snapshot takes of one turn: some 0.5 ms. A chunk made at once takes more, and the turns that are longest are those of which every part takes its
- * share; where all cores are busy such a turn waits for one in its middle (services/replica/DESIGN.md, "Thread priorities"). Memory for larger slices would be asked
- * of the system each time, and given back.
+ * Snapshot work per tick, about 0.5 ms. Building a whole chunk at once would lengthen ticks, and long ticks are preempted when all cores
+ * are busy (see services/replica/DESIGN.md). Larger slices would also be allocated from the operating system each time.
  */
 const SLICES_PER_TURN = 2;
 const SLICE_BYTES = 64 * 1024;
 
-/** Loading goes on in the next turn after so long; looked at each time that so many bytes were added. */
+/** Loading yields after this long. The clock is checked every `LOADED_BYTES`. */
 const LOADING_MS = 2;
 const LOADED_BYTES = 32 * 1024;
 
-/** Chunks asked for beyond the one that is being added: the disk and this thread work at the same time. */
+/** Chunks to read ahead, so that disk reads overlap with decoding. */
 const CHUNKS_AHEAD = 3;
 
 /**
- * Taking, keeping and loading snapshots: points in time of the whole replicated state, in chunks, each made in turns
- * of its own while writes go on.
+ * Writes, retains and loads snapshots of the replicated state. A snapshot is a consistent point-in-time image, written in chunks over many
+ * ticks while writes continue.
  */
 export class Snapshots {
   private store: SnapshotStore | null = null;
   private taking = false;
   private stopped = false;
-  /** The snapshot from a leader that was last refused for its format: it is told of once. */
+  /** The leader's snapshot that was last rejected for its format, so that the error is logged once. */
   private refused: SnapshotMeta | null = null;
-  /** Called when what is being taken has ended: written, given up, or failed. */
+  /** Callbacks to run when the snapshot in progress completes, is aborted or fails. */
   private readonly onTaken: (() => void)[] = [];
 
   constructor(
@@ -65,7 +64,7 @@ export class Snapshots {
       {
         kept: this.kept,
         onError: (error) => {
-          // An orderly end closes it under what it was just deleting; the rest of that is deleted by the next start.
+          // A graceful shutdown may close the store during a deletion. The next start finishes the deletion.
           if (!this.stopped) this.host.fatal('the snapshot store failed', error);
         },
       },
@@ -89,27 +88,27 @@ export class Snapshots {
     this.stopped = true;
   }
 
-  /** Nothing is taken any more. */
+  /** True once no more snapshots are taken. */
   get isStopped(): boolean {
     return this.stopped;
   }
 
-  /** Complete on disk; null where there is none. */
+  /** The newest complete snapshot on disk, or null. */
   get newest(): SnapshotInfo | null {
     return this.opened().newest;
   }
 
-  /** So many are kept from now on. */
+  /** Sets the number of snapshots to retain. */
   keep(count: number): void {
     this.opened().keep(count);
   }
 
-  /** Keeps a snapshot until the answer is called. */
+  /** Protects a snapshot from deletion. Returns a function that releases it. */
   pin(lastIndex: number): () => void {
     return this.opened().pin(lastIndex);
   }
 
-  /** The volume belongs to a new incarnation. */
+  /** Opens the store and deletes all snapshots, for example when the data directory gets a new incarnation. */
   discardAll(done: (error: Error | null) => void): void {
     this.open((error) => {
       if (error !== null) done(error);
@@ -117,7 +116,7 @@ export class Snapshots {
     });
   }
 
-  /** Removes the snapshots of states after this zxid, one that is being written included. */
+  /** Deletes all snapshots after `zxid`, including one that is being written. */
   discardAfter(zxid: number, done: (error: Error | null) => void): void {
     if (this.taking) {
       this.onTaken.push(() => {
@@ -144,8 +143,8 @@ export class Snapshots {
   }
 
   /**
-   * Writes the state as it is now, which is that at `position`. Calls back with what is on disk, or null where it was
-   * given up.
+   * Writes a snapshot of the current state, which must correspond to `position`. Passes the stored snapshot to `done`, or null if it was
+   * aborted.
    */
   take(
     tree: TreeApi,
@@ -168,12 +167,12 @@ export class Snapshots {
       this.taking = false;
       cursor.release();
       if (stored !== null) this.host.observe.snapshot(this.clock.nowMs() - startMs, bytes);
-      // Who is stopping draws no conclusions from it: it may be about to be discarded.
+      // Report no snapshot while stopping, because it may be about to be deleted.
       done(error, this.stopped ? null : stored);
       for (const next of this.onTaken.splice(0)) next();
     };
     if (writer === null) {
-      // There is one of this index: it came from the leader.
+      // A snapshot at this index already exists, received from the leader.
       end(null, null);
       return;
     }
@@ -204,15 +203,15 @@ export class Snapshots {
       }
       if (isAtEnd ? writer.isChunkBegun : writer.isChunkFull) write();
       else if (isAtEnd) writer.finish(end);
-      // A little in each turn: a snapshot yields to everything else.
+      // Write a little per tick so that other work is not delayed.
       else this.clock.defer(next);
     };
     next();
   }
 
   /**
-   * The newest snapshot whose chunks are all there and whose digest is proven by loading it; null where there is none. One of
-   * another format is an error, and stays: it is newer than all that could be loaded instead, and may be all there is.
+   * Loads the newest complete snapshot whose digest verifies, or null if there is none. A snapshot in another format is an error and is
+   * kept, because it is newer than any alternative and may be the only copy.
    */
   loadNewest(options: TreeOptions, done: (error: Error | null, loaded: LoadedSnapshot | null) => void): void {
     const candidates = [...this.opened().list()].sort((a, b) => b.meta.index - a.meta.index);
@@ -248,7 +247,7 @@ export class Snapshots {
     tryNext();
   }
 
-  /** Loads one snapshot, a chunk a turn, while the next ones are read. `flaw` tells why it is not whole. */
+  /** Loads a snapshot incrementally while reading ahead. If it cannot be loaded, `flaw` gives the reason. */
   load(
     stored: SnapshotInfo,
     options: TreeOptions,
@@ -336,8 +335,8 @@ export class Snapshots {
   }
 
   /**
-   * Takes in a chunk from a leader. A snapshot of another format is refused at its first: once it lay here whole, a crash before
-   * it is loaded would leave a volume that starts no more.
+   * Stores a chunk from the leader. A snapshot in another format is rejected at its first chunk: if it were stored completely, a crash
+   * before loading it would leave a replica that cannot start.
    */
   storeChunk(meta: SnapshotMeta, chunk: number, chunks: number, data: Uint8Array, done: (error: Error | null, ok: boolean) => void): void {
     const opened = chunk === 0 ? openChunk(data, meta.index, 0) : null;
@@ -358,12 +357,12 @@ export class Snapshots {
     });
   }
 
-  /** All chunks of a transfer are there: it becomes a snapshot like any other. */
+  /** Finalizes a transfer after all of its chunks are stored. */
   finishReceive(lastIndex: number, done: (error: Error | null, stored: SnapshotInfo | null) => void): void {
     this.opened().finishReceive(lastIndex, done);
   }
 
-  /** It failed its checks. */
+  /** Deletes a snapshot that failed verification. */
   discard(lastIndex: number, done: (error: Error | null) => void): void {
     this.opened().discard(lastIndex, done);
   }

@@ -7,33 +7,33 @@ import type { EngineOptions, EnginePorts } from '../ports';
 import { soleVoterError } from './sole-voter-error';
 import type { Snapshots } from './snapshots';
 
-/** What a volume holds, ready for consensus to start on. */
+/** The contents of a data directory, ready for starting Raft. */
 export interface Recovered {
   readonly log: LogStore;
   readonly incarnation: string;
-  /** Grows with each start of this volume. */
+  /** Increases with every start on this data directory. */
   readonly epoch: number;
-  /** Starts of this volume, this one included. */
+  /** Number of starts on this data directory, including this one. */
   readonly boots: number;
   readonly hardState: HardState;
   readonly logStart: LogPosition;
   readonly blocks: readonly Block[];
   readonly damaged: boolean;
-  /** Up to here the log is known to be committed; 0 where that is not known. */
+  /** The highest index known to be committed, or 0 if unknown. */
   readonly committed: number;
-  /** The configuration before the first block. Null: the volume belongs to no cluster yet. */
+  /** The configuration before the first block, or null if the replica has not joined a cluster. */
   readonly config: ClusterConfig | null;
-  /** May form a first cluster where `config` is null. */
+  /** True if the replica may bootstrap a cluster. Relevant only if `config` is null. */
   readonly mayForm: boolean;
   readonly snapshot: { readonly meta: SnapshotMeta; readonly chunks: number } | null;
   readonly tree: TreeApi;
-  /** The end of what `tree` holds. */
+  /** The log position that `tree` reflects. */
   readonly position: LogPosition;
 }
 
 type Done = (error: Error | null, recovered: Recovered | null) => void;
 
-/** An incarnation says when its volume was formatted. */
+/** Creates an incarnation ID from the current time and random bytes. */
 export function newIncarnation(ports: EnginePorts): string {
   const random = [...ports.random.bytes(8)].map((byte) => byte.toString(16).padStart(2, '0')).join('');
   return `${Math.max(0, Math.floor(ports.clock.wallMs())).toString(36)}-${random}`;
@@ -41,20 +41,21 @@ export function newIncarnation(ports: EnginePorts): string {
 
 const BOOTS_PER_MS = 1000;
 
-/** The format time in milliseconds times 1,000 plus the number of starts: below 2^53 until the year 2255. */
+/** Returns the format time in milliseconds times 1,000, plus the number of starts. The result is below 2^53 until the year 2255. */
 export function epochOf(incarnation: string, boots: number): number {
   const formattedMs = Number.parseInt(incarnation.split('-')[0] ?? '0', 36);
   return (Number.isSafeInteger(formattedMs) ? formattedMs : 0) * BOOTS_PER_MS + boots;
 }
 
-/** Two volumes that find the same state differ in it. */
+/** Range of the per-incarnation offset that gives two data directories different epochs when they see the same state. */
 const STEPS_OF_A_VOLUME = 2 ** 20;
 
 /**
- * The epoch of what a replica forwards in this life, where the newest state has its number at `last`. Each start of a volume counts on by one, and later
- * volumes have later format times: then it is that, as in versions that look at no state, so that such a one may follow. But clocks may be wrong, or a volume
- * come back that another one has stood in for: then it is above `last`, and differs from start to start. (Were it below one of an earlier start that has
- * something on its way yet, that would be found like another volume's: the forwarder begins again above it.)
+ * Returns the epoch for this process's forwarded entries. `last` is the newest epoch that the state has recorded for this replica ID.
+ *
+ * Normally this is `epochOf`, as in older versions, which keeps a downgrade possible. If a clock was wrong or a replaced data directory has
+ * returned, the result is above `last` and differs between starts. If an earlier start still has entries in flight with a higher epoch, the
+ * forwarder detects them and restarts above it.
  */
 export function epochAbove({ incarnation, epoch, boots }: Pick<Recovered, 'incarnation' | 'epoch' | 'boots'>, last: number): number {
   if (epoch > last) return epoch;
@@ -64,16 +65,19 @@ export function epochAbove({ incarnation, epoch, boots }: Pick<Recovered, 'incar
 }
 
 /**
- * The tree's own bounds are the same on all replicas, whatever each is set to: what an operator sets is looked at on the way in
- * (`admission.ts`). These are the highest that can be set.
+ * The tree's limits must be the same on all replicas, so they are the highest configurable values. The configured limits are enforced at
+ * admission (`admission.ts`).
  */
 const MAX_DATA_BYTES = 64 * 1024 * 1024;
 const MAX_MULTI_PARTS = 1_000_000;
 
-/** How far the witness may be behind the log while the process lives: a kill within it leaves the newest blocks without their witness. */
+/** Maximum lag of the tail marker behind the log. After a kill, the marker does not cover the blocks written within this time. */
 const WITNESS_LAG_MS = 20;
 
-/** How long the journal's blocks wait for each other before they go to the store together: a batch of the store costs a write alone as much as the journal's. */
+/**
+ * How long journaled blocks are batched before they are written to the store. A store write costs about as much as the journal write, so it
+ * is amortized.
+ */
 const JOURNAL_LAG_MS = 20;
 
 export function treeOptions(options: EngineOptions): TreeOptions {
@@ -81,12 +85,15 @@ export function treeOptions(options: EngineOptions): TreeOptions {
   return { maxDataBytes: MAX_DATA_BYTES, maxMultiParts: MAX_MULTI_PARTS, historyMaxBytes, valueHistoryMaxBytes };
 }
 
-/** Opens a volume: proves its log, loads the newest snapshot that is whole, decides what it may be trusted with. */
+/** Opens a data directory for serving: verifies the log, loads the newest intact snapshot, and determines whether the replica may vote. */
 export function recover(options: EngineOptions, ports: EnginePorts, snapshots: Snapshots, done: Done): void {
   openVolume(options, ports, snapshots, 'serve', done);
 }
 
-/** The same for whoever has this volume alone: what the others would have to repair is an error, and nothing is thrown away. */
+/**
+ * Opens a data directory for offline recovery. Damage that would need repair from peers is an error, and the directory is never
+ * reformatted.
+ */
 export function recoverAlone(options: EngineOptions, ports: EnginePorts, snapshots: Snapshots, done: Done): void {
   openVolume(options, ports, snapshots, 'alone', done);
 }
@@ -161,7 +168,7 @@ function openVolume(options: EngineOptions, ports: EnginePorts, snapshots: Snaps
     }
   }
 
-  /** Data directories of older releases do not record it; `members` is the best guess then. */
+  /** Data directories of older releases do not record this, so fall back to the member count. */
   function isSoleVoter(log: LogStore, members = options.joinsOnly ? Infinity : options.initialMembers.length): boolean {
     return log.soleVoter ?? members <= 1;
   }
@@ -185,7 +192,7 @@ function openVolume(options: EngineOptions, ports: EnginePorts, snapshots: Snaps
         done(error, null);
         return;
       }
-      // Snapshots that lie beside a lost log belong to the old incarnation's life.
+      // Existing snapshots belong to the previous incarnation.
       snapshots.discardAll((discardError) => {
         if (discardError !== null) done(discardError, null);
         else done(null, fresh(log, incarnation, 1, mayForm));
@@ -216,8 +223,8 @@ function openVolume(options: EngineOptions, ports: EnginePorts, snapshots: Snaps
     const log = opened.store;
     const config = opened.startConfig ?? opened.initialConfig;
     if (config === null && (log.logEnd.index > 0 || opened.damage !== null)) {
-      // It was a member and has lost which cluster's. To go on as if it had never begun would be a vote of an empty log
-      // where a full one had promised to be.
+      // The replica was a member but has lost its configuration. It must not start as if it were new: it would vote with an empty log after
+      // having acknowledged entries.
       if (use === 'alone' || isSoleVoter(log)) {
         const cause = 'the configuration of this volume is lost';
         done(
@@ -300,8 +307,8 @@ function openVolume(options: EngineOptions, ports: EnginePorts, snapshots: Snaps
           return;
         }
       }
-      // The snapshot is ahead of the log (a transfer that a crash cut off), or of another history than its tail: what it
-      // covers is committed, so the log starts anew at its end.
+      // The snapshot is ahead of the log (a crash interrupted its installation) or conflicts with the log's tail. The snapshot is
+      // committed, so restart the log at its index.
       log.resetTo(position, loaded.meta.config, (resetError) => {
         if (resetError !== null) done(resetError, null);
         else
@@ -318,7 +325,7 @@ function openVolume(options: EngineOptions, ports: EnginePorts, snapshots: Snaps
           });
       });
 
-      /** The log begins after an index that no snapshot reaches: the state is to be had from the others alone. */
+      /** No snapshot reaches the start of the log, so the state must come from the peers. */
       function rebuildFromNothing(): void {
         const reason = `the log begins after index ${opened.kind === 'formed' ? opened.logStart.index : 0}, but no whole snapshot reaches it`;
         if (use === 'alone' || isSoleVoter(log, config?.members.length ?? 0)) {

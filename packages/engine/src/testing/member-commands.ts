@@ -37,7 +37,7 @@ export function ask(replica: TestReplica, of: Partial<MembershipChange>, call = 
   return asked;
 }
 
-/** `featureLevel`: that of its versions. */
+/** Starts a cluster. `featureLevel` is the highest level that its replicas support. */
 export function cluster(
   size = 3,
   featureLevel?: number,
@@ -71,13 +71,13 @@ export function codeOf(made: TestCluster, asked: Asked): number {
 
 export const membersOf = ({ members }: Membership) => members.map(({ replica, voter }) => (voter ? replica : -replica));
 
-/** The members that a replica has in its log, committed or not. */
+/** Returns the IDs in a replica's latest configuration, committed or not. Learners are negative. */
 export function inForce({ engine }: TestReplica): number[] {
   const { live } = engine as unknown as { live: { consensus: { raft: Raft } } };
   return live.consensus.raft.config.members.map(({ id, voter }) => (voter ? id : -id));
 }
 
-/** The members as a replica tells them: learners below 0. */
+/** Returns the member IDs in a replica's status. Learners are negative. */
 export function seenBy(replica: TestReplica | undefined): number[] {
   return replica?.engine?.status().config.members.map(({ id, voter }) => (voter ? id : -id)) ?? [];
 }

@@ -18,7 +18,7 @@ interface Due {
   readonly fire: () => void;
 }
 
-/** Virtual time: what is due next runs next. */
+/** A virtual clock that runs timers in deadline order. */
 export class TestClock {
   nowMs = 1000;
   private order = 0;
@@ -74,34 +74,34 @@ const silent: EngineObserver = {
   slowRequest: () => undefined,
 };
 
-/** One replica with its disk, which outlives it. */
+/** A replica and its simulated disk, which survives restarts. */
 export class TestReplica {
   engine: Engine | null = null;
-  /** Grows with each start: what is due for an earlier life does not run. */
+  /** Incremented on every start and crash, so that callbacks of an earlier process do not run. */
   life = 0;
-  /** Added to the wall clock, which is right otherwise. */
+  /** Skew added to this replica's wall clock. */
   wallOffsetMs = 0;
-  /** What the volume has left; null where it cannot be told. */
+  /** Free disk space, or null if unknown. */
   freeBytes: number | null = 1e12;
-  /** Where it listens for its peers. */
+  /** The address on which the replica listens for peers. */
   peerAddress: string;
-  /** Whom it speaks to, and where it believes that they listen. */
+  /** The peer addresses that the engine has set. */
   peers: ReadonlyMap<number, string> = new Map();
   private paused: { timers: (() => void)[]; messages: (() => void)[] } | null = null;
   readonly fatal: string[] = [];
   readonly said: string[] = [];
-  /** Settings of this replica alone, from its next start on. */
+  /** Option overrides for this replica, effective from its next start. */
   overrides: Partial<EngineOptions> = {};
-  /** What the observer was told of digests that differ. */
+  /** Number of digest mismatches reported to the observer. */
   digestsDiffered = 0;
-  /** What the observer was told of writes that were answered. */
+  /** Batches of answered writes reported to the observer. */
   readonly writesAnswered: { readonly count: number; readonly oldestMs: number }[] = [];
   readonly slowRequests: SlowRequest[] = [];
-  /** Changes of leader that the observer was told of. */
+  /** Number of leader changes reported to the observer. */
   leaderChanges = 0;
-  /** Sessions whose end it decided as the leader. */
+  /** Number of sessions that this replica expired as leader. */
   sessionsExpired = 0;
-  /** Of its next start. */
+  /** Verifier and audit log for the next start. */
   access: Pick<EnginePorts, 'verifier' | 'audit'> = {};
   readonly log: MemoryKeyValueStore;
   readonly snapshots: MemoryKeyValueStore;
@@ -137,7 +137,7 @@ export class TestReplica {
     });
   }
 
-  /** What a process of this replica begins with. */
+  /** Creates the ports for a new process of this replica. */
   newLife(): EnginePorts {
     const { cluster } = this;
     this.life += 1;
@@ -216,12 +216,12 @@ export class TestReplica {
     };
   }
 
-  /** The process is stopped: its timers and what it is sent wait. */
+  /** Suspends the process. Timers and incoming messages are queued. */
   pause(): void {
     this.paused = { timers: [], messages: [] };
   }
 
-  /** It goes on: timers before sockets, as in Node. */
+  /** Resumes the process. Timers run before messages, as in Node. */
   resume(): void {
     const held = this.paused;
     this.paused = null;
@@ -233,7 +233,7 @@ export class TestReplica {
     else this.paused[kind].push(fire);
   }
 
-  /** Power loss: what was not synced is gone. */
+  /** Simulates a power loss: unsynced data is lost. */
   crash(): void {
     this.end();
     this.log.crash();
@@ -241,7 +241,7 @@ export class TestReplica {
     this.witness.crash();
   }
 
-  /** The process ends, the machine goes on: what was written stays. */
+  /** Simulates killing the process: unsynced data survives. */
   kill(): void {
     this.end();
     this.log.kill();
@@ -257,22 +257,22 @@ export class TestReplica {
   }
 }
 
-/** What replicas did for clients: frames sent, events told. */
+/** Numbers of frames and events sent to clients. */
 export interface ClientWork {
   frames: number;
   events: number;
 }
 
-/** Replicas over a network that delivers in order after a moment, unless a link is cut. */
+/** An in-process cluster. The network delivers messages in order after a short delay, unless a link is cut. */
 export class TestCluster {
   readonly clock = new TestClock();
   readonly replicas: TestReplica[];
   readonly work: ClientWork = { frames: 0, events: 0 };
-  /** Processes under the number of another one. */
+  /** Additional processes that use an existing replica's ID. */
   private readonly doubles: TestReplica[] = [];
   private seed: number;
   private readonly cut = new Set<string>();
-  /** Messages on a slow way: they arrive when it is let go. */
+  /** Messages held back until they are released. */
   private slow: { readonly channel: PeerChannel; readonly from: number; readonly held: (() => void)[] } | null = null;
 
   constructor(
@@ -284,7 +284,7 @@ export class TestCluster {
     this.replicas = Array.from({ length: size }, (_, at) => new TestReplica(this, at + 1));
   }
 
-  /** A small generator (mulberry32): the same seed, the same run. */
+  /** Seeded pseudo-random generator (mulberry32), which makes runs reproducible. */
   random(): number {
     this.seed = (this.seed + 0x6d2b79f5) | 0;
     let mixed = Math.imul(this.seed ^ (this.seed >>> 15), 1 | this.seed);
@@ -303,7 +303,7 @@ export class TestCluster {
     };
   }
 
-  /** From now on the most that is done in one go, from one look at the event loop to the next. */
+  /** Starts recording the maximum work done in a single event loop callback. */
   countMost(): ClientWork {
     const most: ClientWork = { frames: 0, events: 0 };
     const { clock, work } = this;
@@ -319,7 +319,7 @@ export class TestCluster {
   }
 
   send(from: number, to: number, channel: PeerChannel, bytes: Uint8Array, sender = this.replica(from)): void {
-    // A member may be named before there is one.
+    // A member may be configured before its process exists.
     const address = sender.peers.get(to);
     const receiver = [...this.replicas, ...this.doubles].find(({ id, peerAddress }) => id === to && peerAddress === address);
     if (receiver === undefined) return;
@@ -334,7 +334,7 @@ export class TestCluster {
     else this.clock.after(0.2, arrive);
   }
 
-  /** From now on no message of this channel arrives, until `letGo`: of all replicas, or of this one. */
+  /** Holds back messages on this channel until they are released. `from` selects one sender; 0 selects all. */
   hold(channel: PeerChannel, from = 0): void {
     this.slow = { channel, from, held: [] };
   }
@@ -364,14 +364,14 @@ export class TestCluster {
     return found;
   }
 
-  /** A further replica with an empty disk, which knows of all there are; those know of it when they start again. */
+  /** Adds a replica with an empty disk that knows all existing replicas. They learn of it when they restart. */
   add(): TestReplica {
     const added = new TestReplica(this, this.replicas.length + 1);
     this.replicas.push(added);
     return added;
   }
 
-  /** The same number with an empty disk, not started; the one before is down. */
+  /** Replaces a stopped replica with one that has the same ID and an empty disk. Does not start it. */
   replaced(replica: TestReplica): TestReplica {
     const fresh = new TestReplica(this, replica.id);
     fresh.life = replica.life + 1;
@@ -379,7 +379,7 @@ export class TestCluster {
     return fresh;
   }
 
-  /** A second process under the number of this replica, with an empty disk, which listens elsewhere; not started. */
+  /** Creates a second process with this replica's ID, an empty disk and another address. Does not start it. */
   double(replica: TestReplica, peerAddress: string): TestReplica {
     const double = new TestReplica(this, replica.id);
     double.peerAddress = peerAddress;
@@ -387,7 +387,7 @@ export class TestCluster {
     return double;
   }
 
-  /** This one, whose disk was kept, in the place of the one that has its number now; not started. */
+  /** Puts a replaced replica back, with its old disk. Does not start it. */
   putBack(replica: TestReplica): void {
     replica.life = this.replica(replica.id).life + 1;
     this.replicas[replica.id - 1] = replica;
@@ -405,13 +405,13 @@ export class TestCluster {
     this.clock.until(() => this.replicas.every(({ engine }) => engine === null || engine.status().ready));
   }
 
-  /** Throws where a replica ended itself. */
+  /** Throws if any replica reported a fatal error. */
   assertHealthy(): void {
     const fatal = this.replicas.flatMap((replica) => replica.fatal);
     if (fatal.length > 0) throw new Error(fatal.join('\n'));
   }
 
-  /** All living replicas have applied the same and are the same. */
+  /** Waits until all running replicas have applied the same entries, and checks that their digests match. */
   untilConverged(): void {
     this.clock.until(() => {
       const states = this.replicas.flatMap(({ engine }) => (engine === null ? [] : [engine.status()]));
@@ -431,16 +431,16 @@ export interface TestAnswer {
   readonly result: OperationResult | null;
 }
 
-/** A client of the session stream that keeps what it is told, in order. */
+/** A session stream client that records everything it receives, in order. */
 export class TestClient {
   readonly told: string[] = [];
   readonly answers: TestAnswer[] = [];
   readonly events: { type: string; path: string; zxid: number }[] = [];
-  /** Of each event: cursor and values. */
+  /** The cursor and values of each event. */
   readonly details: EventDetails[] = [];
   readonly bookmarks: number[] = [];
   accessChanges = 0;
-  /** How many events there were at the end of each frame. */
+  /** The cumulative event count after each frame. */
   readonly eventsByFrame: number[] = [];
   ended: { code: number; message: string } | null = null;
   sessionId = 0;
@@ -481,7 +481,7 @@ export class TestClient {
     this.stream = null;
   }
 
-  /** Opens a session over a stream of the test's own: what is sent there is seen when the test says so, by `see`. */
+  /** Opens a session over a stream supplied by the test, which must pass the server's frames to `see`. */
   openOver(stream: SessionStream, timeoutMs = 5000): this {
     this.stream = stream;
     this.builder.open(timeoutMs, false);
@@ -506,7 +506,7 @@ export class TestClient {
     );
   }
 
-  /** Takes in a frame of the server. */
+  /** Processes a frame from the server. */
   see(frame: Uint8Array): void {
     const fine = visitSessionResponse(frame, {
       onStarted: (started) => {
@@ -576,7 +576,7 @@ export class TestClient {
     this.stream?.answerIfAlone?.();
   }
 
-  /** Sends one request and waits for its answer. */
+  /** Sends one request and waits for its response. */
   do(operation: Operation, options: { sequence?: number; linearizable?: boolean; minZxid?: number } = {}): TestAnswer {
     const id = this.add(operation, options);
     this.flush();

@@ -1,10 +1,10 @@
 import { ByteReader, ByteWriter } from '@grove/wire';
 
 const CURSOR_VERSION = 1;
-/** An ordinal above every real one: the whole zxid was seen. */
+/** An ordinal greater than any real one. It means that all changes of the zxid were seen. */
 export const WHOLE_ZXID = 0xffffffff;
 
-/** Where a watch goes on: everything up to (zxid, ordinal) was seen. */
+/** Encodes a watch's resume position: every change up to (zxid, ordinal) has been seen. */
 export function encodeCursor(zxid: number, ordinal: number): Uint8Array {
   const writer = new ByteWriter(16);
   writer.byte(CURSOR_VERSION);
@@ -13,7 +13,7 @@ export function encodeCursor(zxid: number, ordinal: number): Uint8Array {
   return writer.take();
 }
 
-/** Null where the bytes are none of this service. */
+/** Returns null if the bytes are not a valid cursor. */
 export function decodeCursor(cursor: Uint8Array): { zxid: number; ordinal: number } | null {
   if (cursor[0] !== CURSOR_VERSION) return null;
   const reader = new ByteReader(cursor, 1);

@@ -2,13 +2,13 @@ import { EventType, Wanted } from '@grove/tree';
 import type { ChangeRecord, EventTypeNumber, TreeApi, ZnodeValue } from '@grove/tree';
 import type { EncodedEventDetails } from '@grove/wire';
 
-/** Later changes of the same zxid that are looked through before a value counts as gone. */
+/** Maximum later changes of the same zxid to examine before reporting a value as absent. */
 const SAME_ZXID_MAX = 64;
 
 /**
- * The values that an event carries for a watcher that wants them (bits of `Wanted`): from the ring where it still holds them; the new
- * data else from the znode itself, where it has not been set since (its Stat then also tells of children that came later).
- * What is nowhere is marked as absent. Undefined for none.
+ * Returns the values that a watcher requested for an event (`wanted` holds `Wanted` bits), or undefined if there are none. They come from
+ * the value ring. If the ring has dropped the new data, it is read from the znode if unchanged since; that Stat may then reflect later
+ * child changes. Unavailable values are marked absent.
  */
 export function eventDetails(
   tree: TreeApi,
@@ -40,11 +40,11 @@ export function eventDetails(
   return details;
 }
 
-/** The znode's value as it is now, where that is what the change made of it. */
+/** Returns the znode's current value if it is still the one that the change wrote. */
 function valueNow(tree: TreeApi, position: number, change: ChangeRecord): ZnodeValue | null {
   const now = tree.valueNow(change.path);
   if (now === null || now.mzxid !== change.zxid) return null;
-  // A multi may have set it again.
+  // The same multi may have written the znode again.
   const { history } = tree;
   for (let at = position + 1; at < history.nextPosition; at += 1) {
     const later = history.at(at);
@@ -54,7 +54,7 @@ function valueNow(tree: TreeApi, position: number, change: ChangeRecord): ZnodeV
   return now;
 }
 
-/** Bytes of values, for whoever holds frames within bounds. */
+/** Returns the size of an event's values, for frame size limits. */
 export function detailsBytes(details: EncodedEventDetails | undefined): number {
   return (details?.data?.length ?? 0) + (details?.stat?.length ?? 0) + (details?.previousData?.length ?? 0);
 }

@@ -3,12 +3,14 @@ import type { ChangeRecord, EventTypeNumber, ReadCaller, TreeApi } from '@grove/
 import { ByteReader, ByteWriter, type EncodedEventDetails } from '@grove/wire';
 import { eventDetails } from './event-details';
 
-/** What a watcher may learn of a change: by the access control list as it was then, and by the rules as they are now. */
+/** Event visibility. A change is filtered by the ACL at the time of the change and by the current access policy. */
 
-/** Stat's pzxid, cversion and number of children. */
+/** Field numbers of pzxid, cversion and the child count in Stat. */
 const OF_CHILDREN = [3, 7, 13];
 
-/** Whether the rules show this change of the path. One that they hide does not change the parent's children either. */
+/**
+ * Returns true if the access policy lets the reader see a change to `path`. A hidden change produces no child event for the parent either.
+ */
 export function sees(tree: TreeApi, reader: ReadCaller, path: string, isOfData: boolean): boolean {
   return tree.callers.sightOf(path, reader) > (isOfData ? Sight.name : Sight.none);
 }
@@ -18,7 +20,7 @@ export function mayHear(tree: TreeApi, reader: ReadCaller, change: ChangeRecord,
   return sees(tree, reader, change.path, type === EventType.dataChanged) && tree.mayRead(acl, reader);
 }
 
-/** `eventDetails`, without what the rules hide. */
+/** Like `eventDetails`, but omits what the access policy hides. */
 export function visibleDetails(
   tree: TreeApi,
   reader: ReadCaller,
@@ -34,7 +36,7 @@ export function visibleDetails(
   return sight === Sight.whole || details.stat === undefined ? details : { ...details, stat: withoutChildren(details.stat) };
 }
 
-/** Every value is marked as absent. */
+/** Marks every value as absent. */
 export function withoutValues(details: EncodedEventDetails): EncodedEventDetails {
   return {
     ...((details.data !== undefined || details.dataAbsent === true) && { dataAbsent: true }),

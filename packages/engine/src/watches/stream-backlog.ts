@@ -5,7 +5,7 @@ const STALLED_MS = 2_000;
 /** The front end drops the unread responses of an ended stream after this grace period. */
 const END_GRACE_MS = 5_000;
 
-/** Bounds the unread responses of all Watch streams together. */
+/** Limits the total size of the unread responses of all Watch streams. */
 export class StreamBacklog {
   bytes = 0;
   /** Sinks with unread responses: their backlog at the last count, and when their client last made progress. */

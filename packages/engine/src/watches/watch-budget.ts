@@ -1,9 +1,9 @@
 import type { EngineOptions, Host } from '../ports';
 
 const MIB = 1024 * 1024;
-/** The default limit is this share of the memory limit, within bounds that fit the JavaScript heap. */
+/** The default limit is this fraction of the memory limit, clamped to fit the JavaScript heap. */
 const DEFAULT = { share: 1 / 4, minBytes: 16 * MIB, maxBytes: 1024 * MIB };
-/** Clients that hold much stop at this share, so that a lock or a leader election can still set its watch. */
+/** Clients with many watches are rejected at this fraction of the limit, so that locks and leader elections can still set their watches. */
 const LARGE_CLIENT_SHARE = 0.9;
 const SMALL_CLIENT = { watches: 100, requestBytes: 8 * 1024 };
 const WARNING_INTERVAL_MS = 60_000;
@@ -16,10 +16,10 @@ export interface WatchBudgetDeps {
   readonly log: Host['log'];
 }
 
-/** Limits the memory of all watches at this replica. Watches are local, so they never cause writes to be refused. */
+/** Limits the memory of all watches on this replica. Watches are local, so they never cause writes to be rejected. */
 export class WatchBudget {
   readonly maxBytes: number;
-  /** Bytes promised to setWatches requests that take several turns. */
+  /** Bytes reserved for setWatches requests that span several ticks. */
   private reservedBytes = 0;
   private readonly reservations = new Map<unknown, number>();
   private warnedAtMs = -Infinity;
@@ -37,7 +37,9 @@ export class WatchBudget {
     return `the watches at this replica have reached their limit of ${this.maxBytes} bytes: remove watches, use a recursive watch, or raise --watches-max-bytes`;
   }
 
-  /** Whether a watch was refused in the last five minutes. Usage alone can look low, because a refused client may lose all its watches. */
+  /**
+   * True if a watch was rejected in the last five minutes. Usage alone can look low, because a rejected client may lose all its watches.
+   */
   get hasRefusedRecently(): boolean {
     return this.deps.nowMs() - this.refusedAtMs < RECENT_MS;
   }
@@ -46,7 +48,10 @@ export class WatchBudget {
     return this.reservations.size > 0;
   }
 
-  /** Returns whether a client that has `ownWatches` may add `bytes`. Logs a refusal, because ZooKeeper clients receive no reason. */
+  /**
+   * Returns true if a client with `ownWatches` watches may add `bytes`. Rejections are logged because ZooKeeper clients receive no error
+   * message.
+   */
   admits(bytes: number, ownWatches: number): boolean {
     const isSmall = ownWatches < SMALL_CLIENT.watches && bytes <= SMALL_CLIENT.requestBytes;
     const limit = isSmall ? this.maxBytes : this.maxBytes * LARGE_CLIENT_SHARE;

@@ -11,7 +11,9 @@ import type { SetWatches } from './watch-requests';
 
 export type Emit = (type: EventTypeNumber, path: string, zxid: number, details?: EncodedEventDetails) => void;
 
-/** Holds the values of one setWatches within a bound: what is beyond it is marked as absent, the events all come. */
+/**
+ * Limits the total size of the values in one setWatches replay. Beyond the limit, events are still sent but their values are marked absent.
+ */
 export class Replay {
   private valueBytes = 0;
 
@@ -27,19 +29,19 @@ export class Replay {
   };
 }
 
-/** What it costs, in units of a turn's work: a record of the history that is looked at, a watch that is judged, an event that is told. */
+/** Costs in read budget units of examining a history record, restoring a watch and sending an event. */
 const RECORD_WORK = 0.25;
 const WATCH_WORK = 0.5;
 const EVENT_WORK = 1;
 
-/** What the history says of the paths that a client's one-shot watches name. */
+/** Missed changes to the paths of a client's one-shot watches. */
 interface Missed {
-  /** First change of the path itself. */
+  /** The first change to each path. */
   readonly first: Map<string, ChangeRecord>;
-  /** Last change of the path itself, and last change of its children. */
+  /** The last change to each path, and the last change to its children. */
   readonly last: Map<string, ChangeRecord>;
   readonly lastBelow: Map<string, ChangeRecord>;
-  /** Paths of whose own change, or of whose children, the client was told for a watch that stays. */
+  /** Paths whose own change, or child change, was already replayed for a persistent watch. */
   readonly toldOwn: Set<string>;
   readonly toldBelow: Set<string>;
   /** The access policy or the ACL of a watched znode changed. */
@@ -47,22 +49,21 @@ interface Missed {
 }
 
 /**
- * Sets a client's watches again after it has moved to this replica, and reports what it missed since the last zxid
- * it saw, or behind its cursor within one. Watches that stay get every missed event first, in order, or COMPACTED. One-shot watches
- * follow ZooKeeper's rules for setWatches (a watch that fires is not set again), with one more: an exists watch also reports
- * a creation that was undone meanwhile, where the history still tells of it. What a watch that stays has told already, of the
- * same znode, is not told once more for a one-shot watch: it has fired.
+ * Restores a client's watches after it reconnects, and replays the events that it missed since its last zxid or cursor. Returns an
+ * ErrorCode.
  *
- * `asZooKeeper`, for clients that know no other rules: an exists watch tells of a znode that is there, whenever it was created, and of nothing
- * that was undone; and watches that stay are set also where the history does not tell what they missed.
+ * Persistent watches get every missed event first, in order, or the request fails with COMPACTED. One-shot watches follow ZooKeeper's
+ * setWatches rules: a watch that fires is not set again. In addition, an exists watch reports a znode that was created and deleted again,
+ * if the history still has it. A one-shot watch counts as fired if its event was replayed for a persistent watch.
  *
- * READ is judged as live, by the access control list at the change. Where the history does not reach back so far, a one-shot
- * watch is judged by the znode's list of now, and that of a znode that is gone by none, as in ZooKeeper.
+ * With `asZooKeeper`, an exists watch fires if and only if the znode exists, and persistent watches are restored even if the history is
+ * incomplete.
  *
- * Calls `onAccessChanged` after the last event if a missed change of the access policy or of an ACL may have hidden events.
+ * READ permission is checked against the ACL at the time of the change. If the history is too short, a one-shot watch uses the znode's
+ * current ACL, or no ACL for a deleted znode, as in ZooKeeper. `onAccessChanged` is called after the last event if a missed policy or ACL
+ * change may have hidden events.
  *
- * Yields where its share of the turn is spent, and answers the code at the end: histories and lists of watches are long. The state may not
- * change in between.
+ * The generator yields when the tick's budget is spent. The state must not change until it finishes.
  */
 export function* rearm<W>(
   request: SetWatches,
@@ -93,7 +94,7 @@ export function* rearm<W>(
 
   const fired: { readonly type: EventTypeNumber; readonly path: string; readonly zxid: number }[] = [];
   const told = new Set<string>();
-  /** `acl`: that of the change; undefined where it is not known. */
+  /** `acl` is the ACL at the time of the change, or undefined if unknown. */
   const fire = (type: EventTypeNumber, path: string, zxid: number, acl: number | undefined): void => {
     const key = `${type} ${path}`;
     if (told.has(key) || (acl !== undefined && !tree.mayRead(acl, reader))) return;
@@ -111,7 +112,8 @@ export function* rearm<W>(
     }
     let stat = tree.lookup(path);
     if (stat !== null && sight !== Sight.whole) {
-      // Its own zxids count hidden changes too. The history tells the visible ones; without it the client looks again.
+      // The Stat's zxids include hidden changes. Use the visible ones from the history; if it is incomplete, fire so that the client reads
+      // again.
       const pzxid = complete ? (missed.lastBelow.get(path)?.zxid ?? stat.czxid) : tree.appliedZxid;
       stat = { ...stat, pzxid, mzxid: sight === Sight.name ? stat.czxid : stat.mzxid };
     }
@@ -150,8 +152,8 @@ function nothing(): Missed {
 }
 
 /**
- * Tells the watches that stay what they missed, as it would have been told live: by a table of their own, so that a watcher hears of a
- * change once, however many of its watches match. The history is walked once, whatever the number of watches: both can be large.
+ * Replays missed events for persistent watches as they would have been delivered live. A temporary watch table ensures one event per change
+ * even if several watches match, and needs only one pass over the history.
  */
 function* replayMissed(
   request: SetWatches,
@@ -202,7 +204,7 @@ function* replayMissed(
   return missed;
 }
 
-/** The events that one persistent watch gets for one change; ZooKeeper's table of watches, for changes that are past. */
+/** Emits the events that one persistent watch receives for a past change, following ZooKeeper's rules. */
 export function replay(kind: string, watched: string, change: ChangeRecord, emit: Emit): void {
   if (change.kind === 'aclChanged') return;
   if (kind === 'persistentRecursive') {

@@ -2,7 +2,7 @@ import { ByteReader, WatchEventTypeNumber, decodeOperation } from '@grove/wire';
 import type { AddWatchOperation, WatcherType } from '@grove/wire';
 import type { WatchKind, WatchOptions } from '@grove/tree';
 
-/** A watch that is asked for. */
+/** A watch to register. */
 export interface WatchToSet {
   readonly kind: WatchKind;
   readonly path: string;
@@ -11,14 +11,14 @@ export interface WatchToSet {
 
 export interface SetWatches {
   readonly relativeZxid: number;
-  /** Goes on within a zxid; absent: after `relativeZxid`. */
+  /** Resumes within a zxid. If absent, the replay starts after `relativeZxid`. */
   readonly cursor?: Uint8Array;
   readonly paths: readonly WatchToSet[];
-  /** By ZooKeeper's rules: see `rearm`. */
+  /** Follows ZooKeeper's rules exactly; see `rearm`. */
   readonly asZooKeeper?: boolean;
 }
 
-/** The kinds that a WatcherType means, as ZooKeeper has it: data is what getData and exists set. */
+/** The watch kinds that each WatcherType covers. As in ZooKeeper, `data` covers the watches set by getData and exists. */
 const KINDS: Readonly<Record<WatcherType, readonly WatchKind[]>> = {
   children: ['child'],
   data: ['data', 'exists'],
@@ -35,7 +35,7 @@ function watchOf(operation: AddWatchOperation): WatchToSet {
   return { kind: operation.mode, path: operation.path, ...(hasOptions && { options }) };
 }
 
-/** Null where the bytes are malformed; 'badMode' where the mode is none that is known. */
+/** Returns null if the request is malformed, or 'badMode' if its mode is unknown. */
 export function decodeAddWatch(operation: Uint8Array): WatchToSet | 'badMode' | null {
   const decoded = decodeOperation(operation);
   if (decoded?.type === 'addWatch') return watchOf(decoded);
@@ -55,14 +55,14 @@ function hasUnknownMode(operation: Uint8Array): boolean {
   return !reader.failed && mode !== 1 && mode !== 2;
 }
 
-/** What removeWatches and checkWatches name; null where the bytes are malformed. */
+/** Decodes a removeWatches or checkWatches request. Returns null if it is malformed. */
 export function decodeWatcher(operation: Uint8Array): { readonly path: string; readonly kinds: readonly WatchKind[] } | null {
   const decoded = decodeOperation(operation);
   if (decoded?.type !== 'removeWatches' && decoded?.type !== 'checkWatches') return null;
   return { path: decoded.path, kinds: KINDS[decoded.watcherType ?? 'any'] };
 }
 
-/** Null where the bytes are malformed. */
+/** Returns null if the request is malformed. */
 export function decodeSetWatches(operation: Uint8Array): SetWatches | null {
   const decoded = decodeOperation(operation);
   if (decoded?.type !== 'setWatches') return null;

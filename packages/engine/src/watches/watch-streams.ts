@@ -15,56 +15,56 @@ import { replay } from './watch-rearm';
 export interface WatchServices {
   readonly barrier: ReadBarrier;
   readonly budget: Pick<WatchBudget, 'admits' | 'refusal'>;
-  /** Limit of the unread responses of all streams together. */
+  /** Limit on the total unread responses of all streams. */
   readonly maxBacklogBytes: number;
-  /** This replica has caught up, and is in touch with its leader. */
+  /** Returns true if this replica is caught up and in contact with its leader. */
   isFresh(): boolean;
   tree(): TreeApi;
   readonly logins: Logins;
   hashSecret(secret: Uint8Array): Uint8Array;
   nowMs(): number;
-  /** Somebody has something to send at the end of this turn. */
+  /** Requests a flush at the end of this tick. */
   wantFlush(): void;
   countEvents(count: number): void;
-  /** A stream was opened that wants values of changes. */
+  /** Called when a stream that requests values is opened. */
   valuesWanted(): void;
-  /** Any stream was opened. */
+  /** Called when any stream is opened. */
   watchCame(): void;
 }
 
-/** A response is closed after so many events, or bytes. */
+/** Maximum events and bytes per response. */
 const EVENTS_PER_RESPONSE = 1000;
 const RESPONSE_BYTES_MAX = 512 * 1024;
-/** Records that all streams together look at in a turn, and the least for one that has its turn. */
+/** History records examined per tick across all streams, and the minimum for each stream that is served. */
 const RECORDS_PER_TURN = 20_000;
 const RECORDS_PER_STREAM_MIN = 500;
-/** A stream whose reader is this far behind gets nothing more until it has read. */
+/** A stream is paused while its unread responses exceed this size. */
 const BACKLOG_BYTES_MAX = 1024 * 1024;
-/** A stream without events is told how far the state has come. */
+/** Interval between bookmarks while the state advances without matching events. */
 const PROGRESS_EVERY_MS = 1000;
 /**
- * A response comes at least so often, also where the state stands still: by it a client tells a quiet replica from one that hangs, and
- * proxies with a timeout (often 30 to 60 s) leave the stream open.
+ * Maximum interval between responses, even if the state is unchanged. It lets clients distinguish an idle replica from a hung one, and
+ * keeps proxies with idle timeouts (often 30 to 60 s) from closing the stream.
  */
 const BOOKMARK_INTERVAL_MS = { byDefault: 5_000, least: 500, most: 60_000 };
-/** Responses without events that are sent in one turn: ten thousand streams may be due at once. */
+/** Maximum bookmarks per tick, because thousands of streams may be due at once. */
 const BOOKMARKS_PER_TURN = 500;
 
-/** Allowance for the objects of a stream, here and in the front end. */
+/** Estimated memory overhead of a stream, including the front end's objects. */
 const STREAM_BYTES = 2 * 1024;
 
 interface Stream {
-  /** What it counts in the watch budget. */
+  /** Bytes charged to the watch budget. */
   readonly bytes: number;
   readonly call: WatchCall;
   readonly sink: WatchSink;
   readonly proven: CallerResult;
   readonly reader: ReadCaller;
-  /** Bits of `Wanted`. */
+  /** Bit set of `Wanted`. */
   readonly wanted: number;
-  /** The next position of the history to look at; −1 until started. */
+  /** The next history position to examine, or -1 until the stream has started. */
   position: number;
-  /** Changes after this zxid and ordinal have not been looked at. */
+  /** The zxid and ordinal of the last change examined. */
   zxid: number;
   ordinal: number;
   lastSentMs: number;
@@ -73,16 +73,15 @@ interface Stream {
 }
 
 /**
- * The streams of the Watch RPC. Each is a reader of the history with a place of its own: a slow one costs no memory,
- * it only falls behind until the history is gone from under it (COMPACTED). Nothing is missed and nothing comes
- * twice, because there is one source and one place (P7).
+ * Implements the Watch RPC. Each stream is a position in the change history, so no event is lost or duplicated (P7). A slow stream uses no
+ * extra memory; it falls behind until its position is dropped from the history (COMPACTED).
  */
 export class WatchStreams {
   private readonly streams = new Set<Stream>();
-  /** Until then no stream has anything to do, unless the state moves on from `restingZxid`. */
+  /** No stream has work before this time, unless the state advances past `restingZxid`. */
   private restsUntilMs = 0;
   private restingZxid = -1;
-  /** Since when this replica is not in step with the cluster; null while it is. */
+  /** When this replica stopped being caught up, or null while it is caught up. */
   private strayedMs: number | null = null;
 
   /** Memory of the open streams, without their unread responses. */
@@ -143,7 +142,7 @@ export class WatchStreams {
     this.restsUntilMs = 0;
     if (wanted !== 0) this.host.valuesWanted();
     this.host.watchCame();
-    // A session that was made elsewhere a moment ago may not be known here yet.
+    // A session just created on another replica may not be known here yet.
     const { sessionId = 0, allowReadOnly = false } = call;
     const knowsSession = sessionId === 0 || this.host.tree().session(sessionId) !== undefined;
     const cursor = call.startCursor.length === 0 ? null : decodeCursor(call.startCursor);
@@ -152,7 +151,7 @@ export class WatchStreams {
       this.fail(stream, ErrorCode.BADARGUMENTS, 'the cursor is none of this service');
     else {
       const wantedZxid = zxidWanted(call);
-      // What a session has seen at other replicas is known here only where it says it (P4).
+      // Without a zxid or cursor, the session may have seen newer state on another replica (P4).
       const isSeen = sessionId === 0 || wantedZxid > 0;
       if (wantedZxid <= this.host.tree().appliedZxid && knowsSession && (this.host.isFresh() ? isSeen : allowReadOnly)) {
         this.start(stream, nowMs);
@@ -168,7 +167,10 @@ export class WatchStreams {
     return stream;
   }
 
-  /** False: the stream has ended, because its caller may not see its path, or no longer. Silence would look like no change (P7). */
+  /**
+   * Authorizes the stream. If the caller may not see the path, ends the stream and returns false; staying silent would look as if nothing
+   * had changed (P7).
+   */
   private judge(stream: Stream): boolean {
     const { logins } = this.host;
     const { call, proven, reader } = stream;
@@ -201,7 +203,7 @@ export class WatchStreams {
       stream.ordinal = WHOLE_ZXID;
       stream.position = tree.history.nextPosition;
     } else {
-      // A cursor within a zxid says nothing of the changes behind it in the same zxid: they must be held too.
+      // A cursor within a zxid also needs the remaining changes of that zxid.
       const firstWanted = cursor.ordinal === WHOLE_ZXID ? cursor.zxid + 1 : cursor.zxid;
       if (firstWanted < tree.history.firstZxid) {
         this.fail(stream, ErrorCode.COMPACTED, `the history begins at zxid ${tree.history.firstZxid}`);
@@ -215,7 +217,7 @@ export class WatchStreams {
     this.host.wantFlush();
   }
 
-  /** At the end of a turn: every stream goes on as far as the state is. Records are read once for all that stand at one place. */
+  /** Advances all streams at the end of a tick. Each history record is decoded once and shared. */
   flush(nowMs: number): void {
     if (this.backlog.bytes > 0) this.backlog.recount(nowMs);
     if (this.streams.size === 0) {
@@ -237,10 +239,10 @@ export class WatchStreams {
       }
       return record;
     };
-    // One budget for all, or a hundred streams that resume together would hold up everybody else.
+    // All streams share one budget, so that many streams resuming at once cannot block the event loop.
     let budget = RECORDS_PER_TURN;
     let bookmarks = BOOKMARKS_PER_TURN;
-    // Tokens expire while nothing happens.
+    // Wake up regularly, because tokens can expire while the state is unchanged.
     let restsUntilMs = nowMs + PROGRESS_EVERY_MS;
     const served: Stream[] = [];
     for (const stream of this.streams) {
@@ -250,7 +252,7 @@ export class WatchStreams {
         continue;
       }
       if (isLost && stream.call.allowReadOnly !== true) {
-        // Another replica may have a leader, and goes on from the cursor (P7).
+        // The client can resume from its cursor on a replica that has a leader (P7).
         this.fail(stream, ErrorCode.CONNECTIONLOSS, NOT_FRESH);
         continue;
       }
@@ -275,7 +277,7 @@ export class WatchStreams {
         served.push(stream);
       } else moveOn(stream, tree);
       let dueMs = bookmarkDueMs(stream);
-      // That the state stands still is said only by a replica that would know.
+      // Only a caught-up replica may report that nothing has changed.
       if (dueMs <= nowMs && bookmarks > 0 && (isFresh || stream.zxid > stream.sentZxid) && this.streams.has(stream)) {
         bookmarks -= 1;
         this.respond(stream, EMPTY_EVENTS, 0, stream.zxid, stream.ordinal, nowMs);
@@ -287,13 +289,13 @@ export class WatchStreams {
     this.restsUntilMs = restsUntilMs;
     this.restingZxid = tree.appliedZxid;
     if (budget > 0) return;
-    // Who had a turn stands behind those who had none.
+    // Move the served streams to the back, for round-robin fairness.
     for (const stream of served) {
       if (this.streams.delete(stream)) this.streams.add(stream);
     }
   }
 
-  /** The replica does not come to the state that the stream is to begin from. */
+  /** Handles a stream whose required state was not reached in time. */
   private waitNoLonger(stream: Stream, nowMs: number): void {
     if (stream.call.allowReadOnly === true && zxidWanted(stream.call) <= this.host.tree().appliedZxid) this.start(stream, nowMs);
     else this.fail(stream, ErrorCode.CONNECTIONLOSS, NOT_FRESH, RETRY_AFTER_MS);
@@ -307,7 +309,7 @@ export class WatchStreams {
     }
     const until = Math.min(history.nextPosition, stream.position + records);
     const { call } = stream;
-    // Most streams have nothing to tell in most turns.
+    // Allocated lazily, because most streams have no events in most ticks.
     let events: ByteWriter | null = null;
     let count = 0;
     for (; stream.position < until; stream.position += 1) {
@@ -367,7 +369,7 @@ export class WatchStreams {
     stream.sink.end(code, message, retryAfterMs);
   }
 
-  /** Ends all streams: the replica goes down or its state jumped. They resume elsewhere by their cursors. */
+  /** Ends all streams, for example on shutdown or after a snapshot is installed. Clients resume from their cursors. */
   endAll(code: number, message: string): void {
     for (const stream of [...this.streams]) this.fail(stream, code, message);
   }
@@ -387,12 +389,12 @@ function detached(call: WatchCall): WatchCall {
   };
 }
 
-/** What the client has seen: the state that the stream begins from is no older. */
+/** Returns the newest zxid that the client has seen. The stream must not start from an older state. */
 function zxidWanted({ minZxid, startCursor }: WatchCall): number {
   return Math.max(minZxid, startCursor.length === 0 ? 0 : (decodeCursor(startCursor)?.zxid ?? 0));
 }
 
-/** All changes are told: the stream is where the state is. */
+/** Advances the stream's cursor to the applied zxid if it has examined every change. */
 function moveOn(stream: Stream, tree: TreeApi): void {
   if (stream.position !== tree.history.nextPosition || tree.appliedZxid < stream.zxid) return;
   stream.zxid = tree.appliedZxid;
@@ -404,13 +406,16 @@ function bookmarkIntervalMs(wantedMs: number): number {
   return wantedMs <= 0 ? byDefault : Math.min(most, Math.max(least, wantedMs));
 }
 
-/** When the next response is due where there are no events. */
+/** Returns when the next bookmark is due. */
 function bookmarkDueMs(stream: Stream): number {
   const { lastSentMs, bookmarkIntervalMs: intervalMs } = stream;
   return lastSentMs + (stream.zxid > stream.sentZxid ? Math.min(PROGRESS_EVERY_MS, intervalMs) : intervalMs);
 }
 
-/** What was written is a response of its own; null: there is room for more. (Functions, since a callback writes what is narrowed to null here.) */
+/**
+ * Returns the encoded events if they fill a response, otherwise null. This is a function because TypeScript narrows the caller's variable
+ * to null.
+ */
 function takeFull(events: ByteWriter | null, count: number): Uint8Array | null {
   return events !== null && (count >= EVENTS_PER_RESPONSE || events.byteLength >= RESPONSE_BYTES_MAX) ? events.take() : null;
 }
