@@ -89,7 +89,7 @@ export class WritePath implements LogEvents, ApplyEvents {
       tree: () => this.tree,
       stampIntervalMs: options.reapIntervalMs,
       onCorrected: (stepMs) => {
-        host.log('warn', "cluster time is corrected to match the voters' clocks; TTLs keep their remaining time", { stepMs });
+        host.log('warn', "adjusted cluster time to match the voters' clocks; TTLs keep their remaining time", { stepMs });
       },
     });
     this.proposer = new Proposer(
@@ -255,7 +255,7 @@ export class WritePath implements LogEvents, ApplyEvents {
   private lookAtEpoch(): void {
     const { forwarder } = this;
     if (!forwarder.hasBegun || this.tree.lastOriginEpoch(this.options.replica) <= forwarder.epoch) return;
-    this.clients.endAll('another volume has had the number of this replica: attach again');
+    this.clients.endAll('another process has used the ID of this replica: reattach the session');
     forwarder.end();
     this.findEpoch();
   }
@@ -268,7 +268,7 @@ export class WritePath implements LogEvents, ApplyEvents {
     this.clients.replaceTree(tree);
     this.delivery.restart();
     this.apply.restart(tree, { index: meta.index, term: meta.term, chain: meta.chain });
-    this.clients.endAll('the replica was brought up by a snapshot: attach again, resume by the cursor');
+    this.clients.endAll('the replica installed a snapshot: reconnect and resume from the last cursor');
     this.onStamp(tree.lastTimeMs - tree.clockOffsetMs, meta.term);
     this.lookAtEpoch();
     this.forwarder.skipTo(tree.lastOriginNumber(this.options.replica, this.forwarder.epoch));

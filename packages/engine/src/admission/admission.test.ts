@@ -51,7 +51,7 @@ test.each([
   expect(refusal({ type: 'multi', parts: [setData(999), operation, setData(1)] })).toBe(code);
 });
 
-test('a multi has a bound on its parts, not on its data together', () => {
+test('limits the number of parts in a multi, but not their total data size', () => {
   const parts = Array.from({ length: 20 }, () => setData(1000));
   expect(refusal({ type: 'multi', parts })).toBe(0);
   expect(refusal({ type: 'multi', parts: [...parts, setData(0)] })).toBe(ErrorCode.BADARGUMENTS);
@@ -60,7 +60,7 @@ test('a multi has a bound on its parts, not on its data together', () => {
   ).toBe(ErrorCode.BADARGUMENTS);
 });
 
-test('an access control list has a bound', () => {
+test('limits the number of ACL entries', () => {
   const listOf = (count: number): Uint8Array => {
     const writer = new ByteWriter();
     const begin = writer.beginMessage(OperationField.setAcl);
@@ -82,7 +82,7 @@ test('an access control list has a bound', () => {
   }
 });
 
-test('options of a unary call are refused wherever they would be logged', () => {
+test('rejects unary call options wherever they would be logged', () => {
   const operation = (field: number, content: (writer: ByteWriter) => void): Uint8Array => {
     const writer = new ByteWriter();
     const begin = writer.beginMessage(field);
@@ -108,7 +108,7 @@ test('options of a unary call are refused wherever they would be logged', () => 
   expect(admission.refusal(OperationField.multi, multi, 0, multi.length, 0)).toBe(ErrorCode.BADARGUMENTS);
 });
 
-test('what waits is bounded by number and by bytes, and the delay grows with it', () => {
+test('limits pending requests by count and size, and increases the retry delay with the load', () => {
   expect(refusal(setData(1), 4)).toBe(0);
   expect(refusal(setData(1), 5)).toBe(ErrorCode.THROTTLEDOP);
   const quiet = admission.retryAfterMs();
@@ -118,7 +118,7 @@ test('what waits is bounded by number and by bytes, and the delay grows with it'
   expect(admission.retryAfterMs()).toBeGreaterThan(quiet);
 });
 
-test('in a shortage what grows is refused; who waits for room gets an error that he does not wait for', () => {
+test('rejects writes that add data under resource pressure, with a non-retryable error for front ends that use backpressure', () => {
   const remove: Operation = { type: 'delete', path: '/a', version: null };
   const waiting = (operation: Operation): number => {
     const bytes = encodeOperation(operation);
@@ -139,21 +139,21 @@ test('in a shortage what grows is refused; who waits for room gets an error that
     expect([refusal(operation), waiting(operation)]).toEqual([0, 0]);
 });
 
-test('the bytes that wait refuse a new session, not one that comes back', () => {
+test('rejects a new session but not an attach when the pending queue is full', () => {
   expect(admission.startRefusal(0)).toBeNull();
   state.pendingBytes = 1_000_000_000;
   expect(admission.startRefusal(0)).toContain('wait for the leader');
   expect(admission.startRefusal(null)).toBeNull();
 });
 
-test('malformed bytes are let in: their error is that of the entry', () => {
+test('admits a malformed operation so that it fails when applied', () => {
   const bytes = encodeOperation(setData(2000)).slice(0, 1500);
   expect([0, ErrorCode.DATATOOLARGE]).toContain(admission.refusal(OperationField.setData, bytes, 0, bytes.length, 0));
   const noise = new Uint8Array(3000).fill(0xff);
   expect(admission.refusal(OperationField.create, noise, 0, noise.length, 0)).toBe(0);
 });
 
-test('a multiRead has the same bound on its parts', () => {
+test('applies the same part limit to a multiRead', () => {
   const reading = (count: number): number => {
     const parts = Array.from({ length: count }, () => ({ type: 'exists', path: '/a' }) as const);
     const bytes = encodeOperation({ type: 'multiRead', parts });
@@ -165,7 +165,7 @@ test('a multiRead has the same bound on its parts', () => {
   expect(admission.readRefusal(OperationField.getData, getData, 0, getData.length)).toBe(0);
 });
 
-test('where the writes of others wait no session is opened, but one that is there may be attached', () => {
+test('allows attaching but not opening a session at exactly the pending-bytes limit', () => {
   state.pendingBytes = limits.maxPendingBytes;
   expect(admission.startRefusal(0)).toMatch('wait for the leader');
   expect(admission.startRefusal(null)).toBeNull();

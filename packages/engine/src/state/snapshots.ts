@@ -229,15 +229,15 @@ export class Snapshots {
         if (flaw?.kind === 'otherFormat') {
           done(
             new Error(
-              `the snapshot at zxid ${candidate.meta.index} cannot be read: ${flaw.reason}. It stays as it is: start the version of Grove that wrote it; ` +
-                'to move to this one, export the data with that version (grove export) and import them into an empty cluster of this one (grove import)',
+              `the snapshot at zxid ${candidate.meta.index} cannot be read: ${flaw.reason}. It was left unchanged. Start the version of Grove that wrote it; ` +
+                'to migrate, export the data with that version (grove export) and import it into an empty cluster of this version (grove import)',
             ),
             null,
           );
           return;
         }
         const reason = flaw?.reason ?? 'unknown';
-        this.host.log('error', `the snapshot at ${candidate.meta.index} is not whole (${reason}): trying an older one`);
+        this.host.log('error', `the snapshot at index ${candidate.meta.index} is corrupted (${reason}); trying an older one`);
         this.opened().discard(candidate.meta.index, (removeError) => {
           if (removeError !== null) done(removeError, null);
           else tryNext();
@@ -281,7 +281,7 @@ export class Snapshots {
       arrived.delete(added);
       const opened = raw === null ? null : openChunk(raw, stored.meta.index, added);
       if (opened === null || !opened.ok || opened.digest !== stored.digest) {
-        const reason = opened === null ? `chunk ${added} is missing` : opened.ok ? `chunk ${added} is of another state` : opened.reason;
+        const reason = opened === null ? `chunk ${added} is missing` : opened.ok ? `chunk ${added} belongs to a different snapshot` : opened.reason;
         end(null, null, notWhole(reason));
         return;
       }
@@ -349,7 +349,7 @@ export class Snapshots {
       this.refused = meta;
       this.host.log(
         'error',
-        `the snapshot at ${meta.index} from the leader is refused: ${other.message}. Replicas whose versions keep different formats cannot be one cluster: start the leader's version here`,
+        `rejected the leader's snapshot at index ${meta.index}: ${other.message}. All replicas must use the same snapshot format; run the leader's version on this replica`,
       );
     }
     this.clock.setTimer(REFUSAL_DELAY_MS, () => {

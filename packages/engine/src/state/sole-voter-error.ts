@@ -8,7 +8,7 @@ const REMEDIES = {
 /** The error that stops the only voter of a cluster if its data is damaged: no leader can be elected to repair it. */
 export function soleVoterError(cause: string, recoverFrom: keyof typeof REMEDIES): Error {
   return new Error(
-    `${cause}, and there is no other replica to have it from: this replica is the only voter. ${REMEDIES[recoverFrom]} ` +
+    `${cause}, and there is no other replica to restore it from: this replica is the only voter. ${REMEDIES[recoverFrom]} ` +
       "An observer's data directory also works as --from. Corrupted stores are kept in the data directory as log.corrupt-N or snapshots.corrupt-N. " +
       'If the cluster does have other voters, start this replica with an empty data directory instead.',
   );

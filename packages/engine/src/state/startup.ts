@@ -100,7 +100,7 @@ export function recoverAlone(options: EngineOptions, ports: EnginePorts, snapsho
 
 function openVolume(options: EngineOptions, ports: EnginePorts, snapshots: Snapshots, use: 'serve' | 'alone', done: Done): void {
   const onFailure = (error: Error): void => {
-    ports.host.fatal('the log could not be written', error);
+    ports.host.fatal('failed to write the Raft log', error);
   };
   const later = (run: () => void): void => {
     ports.clock.setTimer(WITNESS_LAG_MS, run);
@@ -114,7 +114,7 @@ function openVolume(options: EngineOptions, ports: EnginePorts, snapshots: Snaps
     };
     const newGeneration = (): Uint8Array => ports.random.bytes(8);
     JournaledStore.open(ports.log, journal, { later: moveLater, newGeneration, onFailure }, (error, opened) => {
-      if (error !== null || opened === null) done(error ?? new Error('the journal could not be opened'), null);
+      if (error !== null || opened === null) done(error ?? new Error('failed to open the journal'), null);
       else openLog(opened.store, opened.lost);
     });
   }
@@ -130,16 +130,16 @@ function openVolume(options: EngineOptions, ports: EnginePorts, snapshots: Snaps
 
   function onOpened(error: Error | null, opened: OpenedLog | null): void {
     if (error !== null || opened === null) {
-      done(error ?? new Error('the log could not be opened'), null);
+      done(error ?? new Error('failed to open the log'), null);
       return;
     }
     switch (opened.kind) {
       case 'refused':
-        done(new Error(`this volume is refused: ${opened.reason}`), null);
+        done(new Error(`cannot use this data directory: ${opened.reason}`), null);
         return;
       case 'termLost':
         if (use === 'alone') {
-          done(new Error(`the volume cannot be read: ${opened.reason}`), null);
+          done(new Error(`cannot read the data directory: ${opened.reason}`), null);
           return;
         }
         if (isSoleVoter(opened.store)) {
@@ -150,12 +150,12 @@ function openVolume(options: EngineOptions, ports: EnginePorts, snapshots: Snaps
           opened.resume(onOpened);
           return;
         }
-        ports.host.log('warn', `the volume lost its term or vote (${opened.reason}): it joins as a new member`);
+        ports.host.log('warn', `the Raft term or vote was lost (${opened.reason}); rejoining as a new member`);
         format(opened.store, false);
         return;
       case 'empty':
         if (use === 'alone') {
-          done(new Error('the volume is empty: it never belonged to a cluster'), null);
+          done(new Error('the data directory is empty: it never belonged to a cluster'), null);
           return;
         }
         format(opened.store, true);
@@ -175,7 +175,7 @@ function openVolume(options: EngineOptions, ports: EnginePorts, snapshots: Snaps
 
   /** Keeps the identity, term and vote. Configuration and state come from the cluster, as for a new member. */
   function rejoin({ store, incarnation, boots, hardState }: Extract<OpenedLog, { kind: 'formed' }>): void {
-    ports.host.log('warn', 'the log is damaged (its store was lost or set aside): no vote until it is repaired from the others', {
+    ports.host.log('warn', 'the log is damaged (its store was lost or set aside); this replica will not vote until it is repaired from its peers', {
       term: hardState.term,
       votedFor: hardState.votedFor ?? 0,
     });
@@ -226,9 +226,9 @@ function openVolume(options: EngineOptions, ports: EnginePorts, snapshots: Snaps
       // The replica was a member but has lost its configuration. It must not start as if it were new: it would vote with an empty log after
       // having acknowledged entries.
       if (use === 'alone' || isSoleVoter(log)) {
-        const cause = 'the configuration of this volume is lost';
+        const cause = 'the cluster configuration in this data directory is lost';
         done(
-          use === 'alone' ? new Error(`${cause}, and there is no other replica to have it from`) : soleVoterError(cause, 'backup'),
+          use === 'alone' ? new Error(`${cause}, and there is no other replica to restore it from`) : soleVoterError(cause, 'backup'),
           null,
         );
         return;
@@ -237,13 +237,13 @@ function openVolume(options: EngineOptions, ports: EnginePorts, snapshots: Snaps
         rejoin(opened);
         return;
       }
-      ports.host.log('warn', 'the volume lost its configuration: it joins as a new member');
+      ports.host.log('warn', 'the cluster configuration was lost; rejoining as a new member');
       format(log, false);
       return;
     }
     if (config === null) {
       if (use === 'alone') {
-        done(new Error('the volume is empty: it never belonged to a cluster'), null);
+        done(new Error('the data directory is empty: it never belonged to a cluster'), null);
         return;
       }
       done(null, fresh(log, opened.incarnation, opened.boots, !opened.replaced));
@@ -254,7 +254,7 @@ function openVolume(options: EngineOptions, ports: EnginePorts, snapshots: Snaps
       return;
     }
     if (opened.damage !== null && use === 'serve')
-      ports.host.log('warn', `the log is damaged (${opened.damage}): no vote until it is repaired from the others`);
+      ports.host.log('warn', `the log is damaged (${opened.damage}); this replica will not vote until it is repaired from its peers`);
     snapshots.loadNewest(treeOptions(options), (error, loaded) => {
       if (error !== null) {
         done(error, null);
@@ -327,15 +327,15 @@ function openVolume(options: EngineOptions, ports: EnginePorts, snapshots: Snaps
 
       /** No snapshot reaches the start of the log, so the state must come from the peers. */
       function rebuildFromNothing(): void {
-        const reason = `the log begins after index ${opened.kind === 'formed' ? opened.logStart.index : 0}, but no whole snapshot reaches it`;
+        const reason = `the log begins after index ${opened.kind === 'formed' ? opened.logStart.index : 0}, but no intact snapshot reaches that index`;
         if (use === 'alone' || isSoleVoter(log, config?.members.length ?? 0)) {
           done(
-            use === 'alone' ? new Error(`${reason}, and there is no other replica to have it from`) : soleVoterError(reason, 'backup'),
+            use === 'alone' ? new Error(`${reason}, and there is no other replica to restore it from`) : soleVoterError(reason, 'backup'),
             null,
           );
           return;
         }
-        ports.host.log('error', `${reason}: rebuilding from the others, without a vote until then`);
+        ports.host.log('error', `${reason}; rebuilding from peers, and not voting until that is complete`);
         log.markDamaged(reason, (markError) => {
           if (markError !== null) {
             done(markError, null);

@@ -54,7 +54,7 @@ export function cluster(
 
 export function outcome(made: TestCluster, asked: Asked): SessionResult<Membership> {
   made.clock.until(() => asked.result !== null, 20_000);
-  if (asked.result === null) throw new Error('no answer');
+  if (asked.result === null) throw new Error('no response');
   return asked.result;
 }
 

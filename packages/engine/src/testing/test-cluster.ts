@@ -42,7 +42,7 @@ export class TestClock {
     const endMs = this.nowMs + limitMs;
     while (!condition()) {
       const next = this.due.shift();
-      if (next === undefined || next.atMs > endMs) throw new Error(`nothing happened within ${limitMs} ms`);
+      if (next === undefined || next.atMs > endMs) throw new Error(`the condition was not met within ${limitMs} ms`);
       this.nowMs = Math.max(this.nowMs, next.atMs);
       next.fire();
     }
@@ -549,7 +549,7 @@ export class TestClient {
       },
     });
     this.eventsByFrame.push(this.events.length);
-    if (!fine) throw new Error('a frame of the server could not be decoded');
+    if (!fine) throw new Error('failed to decode a frame from the server');
   }
 
   /** Queues a request for the next `flush`; returns its id. */

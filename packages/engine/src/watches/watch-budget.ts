@@ -34,7 +34,7 @@ export class WatchBudget {
   }
 
   get refusal(): string {
-    return `the watches at this replica have reached their limit of ${this.maxBytes} bytes: remove watches, use a recursive watch, or raise --watches-max-bytes`;
+    return `the watch memory limit of ${this.maxBytes} bytes is reached on this replica: remove watches, use a recursive watch, or raise --watches-max-bytes`;
   }
 
   /**

@@ -148,7 +148,7 @@ export class WatchStreams {
     const cursor = call.startCursor.length === 0 ? null : decodeCursor(call.startCursor);
     if (!this.host.tree().isValidPath(call.path)) this.fail(stream, ErrorCode.BADARGUMENTS, `${call.path} is not a valid path`);
     else if (call.startCursor.length > 0 && cursor === null)
-      this.fail(stream, ErrorCode.BADARGUMENTS, 'the cursor is none of this service');
+      this.fail(stream, ErrorCode.BADARGUMENTS, 'the cursor is not valid');
     else {
       const wantedZxid = zxidWanted(call);
       // Without a zxid or cursor, the session may have seen newer state on another replica (P4).
@@ -193,7 +193,7 @@ export class WatchStreams {
     }
     const { sessionId = 0, sessionSecret = new Uint8Array(0) } = stream.call;
     if (sessionId !== 0 && !tree.sessionSecretMatches(sessionId, this.host.hashSecret(sessionSecret))) {
-      this.fail(stream, ErrorCode.SESSIONEXPIRED, 'no such session, or not its secret');
+      this.fail(stream, ErrorCode.SESSIONEXPIRED, 'session not found, or wrong session secret');
       return;
     }
     if (!this.judge(stream)) return;
@@ -258,7 +258,7 @@ export class WatchStreams {
       }
       if (!this.judge(stream)) continue;
       if (this.backlog.isStalled(stream.sink, nowMs)) {
-        this.fail(stream, ErrorCode.THROTTLEDOP, 'the client does not read its events: resume from the last cursor');
+        this.fail(stream, ErrorCode.THROTTLEDOP, 'the client is not reading its events: resume from the last cursor');
         continue;
       }
       if (this.isBlocked(stream)) {
@@ -304,7 +304,7 @@ export class WatchStreams {
   private advance(stream: Stream, tree: TreeApi, recordAt: (position: number) => ChangeRecord, nowMs: number, records: number): void {
     const history = tree.history;
     if (stream.position < history.oldestPosition) {
-      this.fail(stream, ErrorCode.COMPACTED, `the history begins at zxid ${history.firstZxid}; this stream was at ${stream.zxid}`);
+      this.fail(stream, ErrorCode.COMPACTED, `the history begins at zxid ${history.firstZxid}, but this stream was at zxid ${stream.zxid}`);
       return;
     }
     const until = Math.min(history.nextPosition, stream.position + records);
