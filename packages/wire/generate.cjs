@@ -1,9 +1,10 @@
 'use strict';
 /**
- * Generates from proto/ the static protobuf code of src/generated/, and the descriptors of what clients may see, which a replica needs for JSON.
+ * Generates, from proto/, the static protobuf code in src/generated/ and the descriptors of the client protocol, which replicas need for
+ * JSON.
  *
- *   node packages/wire/generate.cjs           writes it
- *   node packages/wire/generate.cjs --check   writes nothing; exit code 1 where what is committed is not current
+ * `node packages/wire/generate.cjs` writes the files.
+ * `node packages/wire/generate.cjs --check` writes nothing, and exits with 1 if the committed files are out of date.
  */
 const { execFileSync } = require('node:child_process');
 const { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } = require('node:fs');
@@ -13,7 +14,7 @@ const path = require('node:path');
 const repository = path.resolve(__dirname, '../..');
 const protoRoot = path.join(repository, 'proto');
 const descriptors = 'descriptors.binpb';
-/** Where a generated file is committed. */
+/** Returns the repository path of a generated file. */
 function committed(name) {
   return name === descriptors ? path.join('proto', 'grove', 'v1', name) : path.join('packages', 'wire', 'src', 'generated', name);
 }
@@ -35,7 +36,7 @@ function run(tool, args) {
 function generate(target) {
   const javascript = path.join(target, 'grove.js');
   const types = path.join(target, 'grove.d.ts');
-  // A root of its own, or the reflected descriptors of others in the process would mix with these.
+  // Use a separate root, so that these types do not mix with other protobufjs users in the process.
   const options = [
     '-t',
     'static-module',
@@ -52,13 +53,13 @@ function generate(target) {
   ];
   run('pbjs', [...options, '-p', protoRoot, '-o', javascript, ...protoFiles(protoRoot)]);
   run('pbts', ['-o', types, javascript]);
-  // Comments are in proto/; here they only make every change of a word a change of code.
+  // Regenerate without comments, so that editing a comment in proto/ does not change the JavaScript.
   run('pbjs', [...options, '--no-comments', '-p', protoRoot, '-o', javascript, ...protoFiles(protoRoot)]);
   for (const file of [javascript, types]) {
     const notice = '// Generated from proto/ by packages/wire/generate.cjs; not to be edited.\n';
     writeFileSync(file, notice + readFileSync(file, 'utf8'));
   }
-  // Laid out like the rest, so that `npm run fix` does not make it differ from what is generated.
+  // Format the output, so that `npm run fix` does not change it.
   const prettier = require.resolve('prettier/bin/prettier.cjs', { paths: [repository] });
   const layout = [
     '--config',

@@ -2,16 +2,19 @@ import { Right, type Acl } from './acl';
 import { decodeUtf8, encodeUtf8 } from './utf8';
 
 /**
- * The access policy: one JSON document, which is the data of one znode. Replicas check it when they apply its write, so what is valid
- * here, and the words of each mistake, may change only with a feature level.
+ * The access policy is a JSON document stored in one znode. Replicas validate it when they apply the write, so the validation rules and the
+ * error messages in this file may change only with a new feature level.
  */
 
 export const POLICY_PATH = '/zookeeper/access';
-/** Its members are superusers. */
+/** The role whose members are superusers. */
 export const ADMIN_ROLE = 'admin';
-/** The list that makes the znode at POLICY_PATH the policy. No earlier feature level accepts it, so no earlier znode becomes one. */
+/**
+ * The ACL that marks the znode at POLICY_PATH as the policy. Earlier feature levels reject this ACL, so a pre-existing znode cannot become
+ * the policy.
+ */
 export const POLICY_ACL: readonly Acl[] = [{ rights: Right.all, identity: { scheme: 'role', id: ADMIN_ROLE } }];
-/** ZooKeeper's clients use this realm, and this name for every server, in DIGEST-MD5. */
+/** The realm and server name that ZooKeeper clients use in DIGEST-MD5. */
 export const SASL_REALM = 'zk-sasl-md5';
 
 export const RULES_MAX = 10_000;
@@ -21,10 +24,10 @@ const RULE_DEPTH_MAX = 32;
 export const rightNames = ['read', 'write', 'create', 'delete', 'admin'] as const;
 export type RightName = (typeof rightNames)[number];
 
-/** Rights on a path and everything below it. A denial wins over every grant. */
+/** Grants or denies permissions on a subtree. A denial overrides every grant. */
 export interface AccessRule {
   readonly path: string;
-  /** `scheme:id`. */
+  /** The identity that the rule applies to, as `scheme:id`. */
   readonly who: string;
   readonly allow?: readonly RightName[];
   readonly deny?: readonly RightName[];
@@ -32,31 +35,31 @@ export interface AccessRule {
 
 export interface AccessRole {
   readonly name: string;
-  /** `scheme:id` each; no roles. */
+  /** The members, as `scheme:id`. Roles cannot be nested. */
   readonly members: readonly string[];
 }
 
 export interface AccessUser {
   readonly name: string;
-  /** Random. Logins are bound to it, so those of a removed user do not return with the name. */
+  /** A random ID that logins are bound to, so that recreating a removed user does not revive its logins. */
   readonly id: string;
-  /** `$scrypt$ln=…,r=8,p=…$SALT$HASH`. */
+  /** The password hash, as `$scrypt$ln=…,r=8,p=…$SALT$HASH`. */
   readonly password: string;
-  /** MD5 of `name:realm:password`, hexadecimal. Absent: the user cannot log in by SASL. */
+  /** The hexadecimal MD5 of `name:realm:password`. If absent, the user cannot authenticate with SASL. */
   readonly sasl?: string;
 }
 
 export interface AccessPolicy {
-  /** Whether callers that have proved no identity are served. */
+  /** Whether unauthenticated callers are served. */
   readonly anonymous: boolean;
   readonly users: readonly AccessUser[];
   readonly roles: readonly AccessRole[];
   readonly rules: readonly AccessRule[];
 }
 
-/** Captures the logarithm of the cost, the parallelism, salt and hash. The bounds keep one check below 64 MiB. */
+/** Captures the log2 cost, parallelism, salt and hash. The bounds limit one verification to 64 MiB. */
 export const PASSWORD_HASH = /^\$scrypt\$ln=(1[0-6]),r=8,p=([1-5])\$([A-Za-z0-9+/]{22})\$([A-Za-z0-9+/]{43})$/;
-/** Of new hashes: 32 MiB, three times over. */
+/** The scrypt parameters for new hashes: 32 MiB of memory and three passes. */
 export const PASSWORD_COST = { ln: 15, p: 3 } as const;
 const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.@/-]{0,127}$/;
 const NAME_FORM = 'a name has 1 to 128 letters, digits and _ . @ / -';
@@ -67,7 +70,9 @@ export function encodePolicy(policy: AccessPolicy): Uint8Array {
   return encodeUtf8(JSON.stringify(policy));
 }
 
-/** The policy, or its first mistake in less than 128 characters of ASCII. The tree judges paths and identities. */
+/**
+ * Returns the policy, or its first validation error as ASCII text of under 128 characters. Paths and identities are validated by the tree.
+ */
 export function decodePolicy(bytes: Uint8Array): AccessPolicy | string {
   let value: unknown;
   try {
@@ -78,7 +83,7 @@ export function decodePolicy(bytes: Uint8Array): AccessPolicy | string {
   return policyOf(value);
 }
 
-/** As `decodePolicy`, of parsed JSON. */
+/** Like `decodePolicy`, for JSON that is already parsed. */
 export function policyOf(value: unknown): AccessPolicy | string {
   try {
     const { anonymous, users = [], roles, rules = [] } = fields(value, 'the policy', ['anonymous', 'users', 'roles', 'rules']);
@@ -139,7 +144,7 @@ function rightOf(value: unknown, at: string): RightName {
   return right;
 }
 
-/** An unknown field is a mistake: a misspelt `deny` must not pass as no denial. */
+/** Rejects unknown fields, so that a misspelled `deny` is not silently ignored. */
 function fields<Name extends string>(value: unknown, at: string, names: readonly Name[]): Partial<Record<Name, unknown>> {
   const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
   if (isObject && Object.keys(value).every((key) => names.some((name) => name === key))) return value;

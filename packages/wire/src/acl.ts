@@ -1,20 +1,22 @@
 import type { ByteReader } from './byte-reader';
 import type { ByteWriter } from './byte-writer';
 
-/** Who may do what, and the proof of who one is: Acl, Identity and Credential of proto/grove/v1/coordination.proto. */
+/** Codecs for Acl, Identity and Credential of proto/grove/v1/coordination.proto. */
 
-/** Rights of an Acl; a list's entry holds their sum. ZooKeeper's numbers. */
+/** The permission bits of an {@link Acl}, with ZooKeeper's values. Combine them with `|`. */
 export const Right = { read: 1, write: 2, create: 4, delete: 8, admin: 16, all: 31 } as const;
 
 export interface Identity {
-  /** `world`, `auth`, `digest`, `ip`, `x509`, `spiffe`, `user`, `sasl`, `oidc`, `group`, `k8s` or `role`; `super` in answers of whoAmI. */
+  /**
+   * `world`, `auth`, `digest`, `ip`, `x509`, `spiffe`, `user`, `sasl`, `oidc`, `group`, `k8s` or `role`. `whoAmI` may also return `super`.
+   */
   readonly scheme: string;
-  /** Its form belongs to the scheme. */
+  /** The ID, in a format that depends on the scheme. */
   readonly id: string;
 }
 
 export interface Acl {
-  /** The sum of `Right`. */
+  /** A bit mask of {@link Right} values. */
   readonly rights: number;
   readonly identity: Identity;
 }
@@ -22,7 +24,7 @@ export interface Acl {
 export interface Credential {
   /** `password`, `bearer` or `digest`. */
   readonly scheme: string;
-  /** `user:password` in UTF-8, or the token. */
+  /** `user:password` in UTF-8, or the bearer token. */
   readonly credential: Uint8Array;
 }
 
@@ -33,7 +35,7 @@ export function writeIdentity(writer: ByteWriter, field: number, identity: Ident
   writer.endMessage(begin);
 }
 
-/** Enters the nested message at the reader's key. */
+/** Reads the Identity message at the reader's current field. */
 export function readIdentity(reader: ByteReader): Identity {
   let scheme = '';
   let id = '';
@@ -51,12 +53,12 @@ export function writeAcl(writer: ByteWriter, field: number, acl: Acl): void {
   const begin = writer.beginMessage(field);
   writer.integerField(1, acl.rights);
   writeIdentity(writer, 2, acl.identity);
-  // Here 0 was written by somebody; of a generated client it may just have been left out.
+  // Set `no_rights` to mark 0 as intentional. From a generated client, 0 may be an omitted field.
   writer.booleanField(3, acl.rights === 0);
   writer.endMessage(begin);
 }
 
-/** Enters the nested message at the reader's key. */
+/** Reads the Acl message at the reader's current field. */
 export function readAcl(reader: ByteReader): Acl {
   let rights = 0;
   let identity: Identity = { scheme: '', id: '' };
@@ -77,7 +79,7 @@ export function writeCredential(writer: ByteWriter, field: number, credential: C
   writer.endMessage(begin);
 }
 
-/** Enters the nested message at the reader's key. The credential is a view. */
+/** Reads the Credential message at the reader's current field. The credential is a view of the input. */
 export function readCredential(reader: ByteReader): Credential {
   let scheme = '';
   let credential = reader.buffer.subarray(0, 0);

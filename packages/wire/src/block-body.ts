@@ -10,18 +10,18 @@ const GROUP_KEY = (2 << 3) | 2;
 const ENTRY_KEY = (5 << 3) | 2;
 
 /**
- * Reads the entries of a BlockBody one by one, so that a caller can stop and go on later. It gives exactly `count` of them; the count was compared with the
- * body's length when the block was opened (packages/storage).
+ * Reads the entries of a BlockBody incrementally, so that the caller can pause. It yields exactly `count` entries; packages/storage has
+ * already checked that count against the body's length.
  *
- * What cannot be read becomes a NOOP in its place, decided by the bytes alone, so that all replicas number the entries after it alike: a damaged
- * entry is one NOOP, a group that ends early is filled up to its count, and after a group without a readable header everything is.
+ * Unreadable entries become NOOPs, determined only by the bytes, so that all replicas assign the same indexes to later entries. A corrupted
+ * entry becomes one NOOP, a truncated group is padded to its count, and everything after an unreadable group header becomes a NOOP.
  */
 export class BlockBodyReader {
-  /** Null where it is missing: the time before it still holds. */
+  /** Null if the block has no timestamp, in which case the previous time still applies. */
   readonly timeMs: number | null = null;
   /** Null if the block does not change the clock offset. */
   readonly clockOffsetMs: number | null = null;
-  /** Of the last `next`; both are reused. */
+  /** The origin and entry of the last `next` call. Both objects are reused. */
   readonly origin: Origin = { replica: 0, epoch: 0, number: 0 };
   readonly entry: EntryView;
   private readonly reader: ByteReader;
@@ -67,7 +67,7 @@ export class BlockBodyReader {
     this.reader = reader;
   }
 
-  /** False: all were read. */
+  /** Advances to the next entry. Returns false after the last one. */
   next(): boolean {
     if (this.left <= 0) return false;
     this.left--;
@@ -89,7 +89,7 @@ export class BlockBodyReader {
       break;
     }
     if (--this.leftInGroup === 0) {
-      // A damaged group has its bounds all the same.
+      // The length of a corrupted group is still known, so continue with the next group.
       reader.failed = false;
       reader.leave(this.body.length);
     }
@@ -179,14 +179,14 @@ function readEntry(reader: ByteReader, entry: EntryView): boolean {
   return !reader.failed;
 }
 
-/** What `visitBlockBody` tells. The origin and the entry are reused. */
+/** Callbacks of `visitBlockBody`. The origin and entry objects are reused. */
 export interface BlockBodyVisitor {
   onClockOffset?(offsetMs: number): void;
   onTime(timeMs: number): void;
   onEntry(origin: Origin, entry: EntryView): void;
 }
 
-/** A whole body in one go. */
+/** Visits all entries of a block body in one call. */
 export function visitBlockBody(body: Uint8Array, count: number, visitor: BlockBodyVisitor): void {
   const reader = new BlockBodyReader(body, count);
   if (reader.clockOffsetMs !== null) visitor.onClockOffset?.(reader.clockOffsetMs);
@@ -197,7 +197,7 @@ export function visitBlockBody(body: Uint8Array, count: number, visitor: BlockBo
 /** Copies the encoded groups once. */
 export function encodeBlockBody(timeMs: number, groups: readonly Uint8Array[], clockOffsetMs: number | null = null): Uint8Array {
   const time = new ByteWriter(16);
-  // Before the time, where the reader stops looking.
+  // Must precede the timestamp, because the reader stops scanning there.
   if (clockOffsetMs !== null) time.presentIntegerField(3, clockOffsetMs);
   time.integerField(1, timeMs);
   let length = time.byteLength;

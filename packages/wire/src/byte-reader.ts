@@ -1,17 +1,17 @@
 import { decodeUtf8 } from './utf8';
 
 const TWO_POW_28 = 0x10000000;
-/** 2^53 / 2^28: a middle part at or above it makes the value unsafe. */
+/** 2^53 / 2^28. If bits 28 to 55 reach this value, the integer is not safe. */
 const MIDDLE_LIMIT = 0x2000000;
 const TWO_POW_32 = 0x100000000;
 
 /**
- * Reads protobuf from bytes that may be anything. It never throws: what is malformed, or an integer beyond the safe
- * ones, sets `failed`, every read after that answers zero or empty, and `next` answers false.
+ * A protobuf reader for untrusted input. It never throws: malformed data or an unsafe integer sets `failed`, after which reads return zero
+ * or empty and `next` returns false.
  *
- * A message is read by
+ * Read a message with
  * `while (reader.next()) switch (reader.key) { case (1 << 3) | 0: …; break; default: reader.skip(); }`
- * where the key is field number × 8 + wire type, so that a known field of a wrong wire type is skipped like an unknown one.
+ * The key is field number × 8 + wire type, so a known field with the wrong wire type is skipped like an unknown field.
  */
 export class ByteReader {
   buffer: Uint8Array;
@@ -20,7 +20,7 @@ export class ByteReader {
   failed = false;
   /** Key of the field that `next` found. */
   key = 0;
-  /** Where that key starts. */
+  /** The offset at which that key starts. */
   keyStart = 0;
 
   constructor(buffer: Uint8Array = new Uint8Array(0), start = 0, end: number = buffer.length) {
@@ -69,7 +69,7 @@ export class ByteReader {
         this.advance(8);
         return;
       case 2: {
-        // Not `position += length()`: that would take the position from before the length was read.
+        // `position += length()` would read `position` before `length()` advances it.
         const length = this.length();
         this.position += length;
         return;
@@ -78,12 +78,12 @@ export class ByteReader {
         this.advance(4);
         return;
       default:
-        // Groups are not proto3.
+        // Groups do not exist in proto3.
         this.fail();
     }
   }
 
-  /** int64 or uint64 within ±(2^53 − 1); anything wider fails. */
+  /** Reads an int64 or uint64. Fails outside ±(2^53 − 1). */
   integer(): number {
     const buffer = this.buffer;
     const end = this.end;
@@ -107,7 +107,7 @@ export class ByteReader {
       else high |= (byte & 0x7f) << (7 * (count - 8));
     }
     this.position = position;
-    // Of the tenth byte only one bit belongs to 64.
+    // Only one bit of the tenth byte is part of a 64-bit value.
     high &= 0xff;
     if (high >= 0x80) {
       const lowInverse = ~low & 0xfffffff;
@@ -121,7 +121,7 @@ export class ByteReader {
     return 0;
   }
 
-  /** An integer that may not be negative. */
+  /** Reads an integer and fails if it is negative. */
   unsigned(): number {
     const value = this.integer();
     if (value >= 0) return value;
@@ -129,7 +129,7 @@ export class ByteReader {
     return 0;
   }
 
-  /** int32 or an enum: as every protobuf reader, the low 32 bits of whatever is there. */
+  /** Reads an int32 or enum. Like other protobuf readers, it truncates the value to 32 bits. */
   int32(): number {
     const start = this.position;
     const first = start < this.end ? (this.buffer[start] ?? 0) : 0x100;
@@ -170,7 +170,7 @@ export class ByteReader {
     );
   }
 
-  /** The length before bytes, a text or a message; leaves the position at their start. What it answers fits in the message. */
+  /** Reads a length prefix and leaves the position at the start of the payload. Fails if the length exceeds the enclosing message. */
   length(): number {
     const length = this.integer();
     if (length < 0 || length > this.end - this.position) {
@@ -180,7 +180,7 @@ export class ByteReader {
     return length;
   }
 
-  /** A view of the bytes. */
+  /** Reads a bytes field as a view, without copying. */
   bytes(): Uint8Array {
     const length = this.length();
     const start = this.position;
@@ -188,7 +188,7 @@ export class ByteReader {
     return this.buffer.subarray(start, start + length);
   }
 
-  /** Fails where the bytes are no UTF-8. */
+  /** Reads a string. Fails on invalid UTF-8. */
   string(): string {
     const length = this.length();
     const start = this.position;
@@ -199,7 +199,7 @@ export class ByteReader {
     return '';
   }
 
-  /** Enters a nested message; give the answer to `leave`. */
+  /** Enters a nested message. Pass the return value to `leave`. */
   enter(): number {
     const outerEnd = this.end;
     const length = this.length();

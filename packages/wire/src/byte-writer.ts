@@ -3,13 +3,13 @@ import { encodeUtf8Into } from './utf8';
 const TWO_POW_7 = 128;
 const TWO_POW_28 = 0x10000000;
 const TWO_POW_31 = 0x80000000;
-/** Below this a loop over the bytes is faster than making a view for `set`. */
+/** Up to this length, a byte loop is faster than creating a view for `set`. */
 const COPY_LOOP_MAX = 32;
-/** A buffer of which less than this part was used, so many times in a row, goes back to its first size. */
+/** A buffer shrinks to its initial size after it has been under 1/SHRINK_BELOW full SHRINK_AFTER times in a row. */
 const SHRINK_BELOW = 8;
 const SHRINK_AFTER = 64;
 
-/** The bytes that an unsigned varint takes; 0 ≤ value < 2^53. */
+/** Returns the encoded length of an unsigned varint, for 0 ≤ value < 2^53. */
 export function varintLength(value: number): number {
   if (value < 0x80) return 1;
   if (value < 0x4000) return 2;
@@ -20,21 +20,21 @@ export function varintLength(value: number): number {
   return length;
 }
 
-/** The bytes that `integerField` takes for a field number up to 15 and a value that is not negative. */
+/** Returns the encoded length of `integerField`, for field numbers up to 15 and non-negative values. */
 export function integerFieldLength(value: number): number {
   return value === 0 ? 0 : 1 + varintLength(value);
 }
 
 /**
- * Writes protobuf into one buffer that grows by doubling and is used again after `take`.
+ * A protobuf writer with one buffer, which grows by doubling and is reused after `take`.
  *
- * Methods named `…Field` write tag and value and, as proto3 asks, leave a zero out. Integers must be safe integers:
- * a wider one is a RangeError, because a silently rounded zxid would be another zxid.
+ * The `…Field` methods write a tag and value, and omit zero values as proto3 specifies. Unsafe integers throw a RangeError, because
+ * rounding would silently produce a different zxid.
  */
 export class ByteWriter {
   private buffer: Uint8Array;
   private position = 0;
-  /** Times in a row that the buffer was far too large. */
+  /** The number of consecutive `take` calls that found the buffer mostly unused. */
   private loose = 0;
 
   constructor(private readonly capacity = 1024) {
@@ -45,7 +45,7 @@ export class ByteWriter {
     return this.position;
   }
 
-  /** Bytes of the buffer, written or not. */
+  /** The current size of the buffer, in bytes. */
   get room(): number {
     return this.buffer.length;
   }
@@ -54,16 +54,16 @@ export class ByteWriter {
     this.position = 0;
   }
 
-  /** Forgets what was written behind so many bytes. */
+  /** Discards everything after the first `byteLength` bytes. */
   truncate(byteLength: number): void {
     this.position = Math.min(this.position, byteLength);
   }
 
-  /** A copy of what was written; the writer starts anew. */
+  /** Returns a copy of the written bytes and resets the writer. */
   take(): Uint8Array {
     const bytes = this.buffer.slice(0, this.position);
-    // Room for something large is not kept by a writer that goes on with small things: there are as many as clients. But large and small ones
-    // in turn are what batches are: the room is not made anew for each.
+    // There can be one writer per client, so oversized buffers must shrink. They shrink only after a delay, because large and small batches
+    // often alternate.
     this.loose = this.buffer.length > this.capacity && this.position * SHRINK_BELOW < this.buffer.length ? this.loose + 1 : 0;
     if (this.loose === SHRINK_AFTER) {
       this.buffer = new Uint8Array(this.capacity);
@@ -73,23 +73,23 @@ export class ByteWriter {
     return bytes;
   }
 
-  /** The bytes that are written to; others take their place when they are full. Whoever keeps them calls `renew` instead of `take` and `reset`. */
+  /** The underlying buffer, which is replaced when it grows. A caller that retains it must use `renew` instead of `take` or `reset`. */
   get bytes(): Uint8Array {
     return this.buffer;
   }
 
-  /** Goes on in new bytes: the old ones are not written to any more. */
+  /** Switches to a new buffer. The old one is never written again. */
   renew(capacity = this.capacity): void {
     this.buffer = new Uint8Array(capacity);
     this.position = 0;
   }
 
-  /** What was written, as a view that is valid until the next write. */
+  /** Returns a view of the written bytes, valid until the next write. */
   view(): Uint8Array {
     return this.buffer.subarray(0, this.position);
   }
 
-  /** Makes room for so many bytes more. */
+  /** Ensures capacity for `byteLength` more bytes. */
   reserve(byteLength: number): void {
     const needed = this.position + byteLength;
     if (needed <= this.buffer.length) return;
@@ -122,14 +122,14 @@ export class ByteWriter {
     this.position = position;
   }
 
-  /** int64, int32 and enum: a negative value takes ten bytes, as protobuf has it. */
+  /** Writes an int64, int32 or enum. A negative value takes ten bytes. */
   signed(value: number): void {
     if (value >= 0) {
       this.varint(value);
       return;
     }
     if (!Number.isSafeInteger(value)) throw new RangeError(`${value} is not a safe integer`);
-    // Two's complement in 64 bits is the complement of |value| − 1, taken 7 bits at a time.
+    // The 64-bit two's complement is the bitwise complement of |value| − 1, computed 7 bits at a time.
     this.reserve(10);
     let rest = -value - 1;
     for (let count = 0; count < 9; count++) {
@@ -148,7 +148,7 @@ export class ByteWriter {
     buffer[this.position++] = value >>> 24;
   }
 
-  /** Copies source[start, end) as it is. */
+  /** Appends source[start, end) without a tag or length. */
   append(source: Uint8Array, start = 0, end = source.length): void {
     const length = end - start;
     this.reserve(length);
@@ -167,14 +167,14 @@ export class ByteWriter {
     this.varint(field * 8 + wireType);
   }
 
-  /** uint64, and int64, int32, enum and bool that may be negative. Zero is left out. */
+  /** Writes an integer, enum or bool field, which may be negative. Omits zero. */
   integerField(field: number, value: number): void {
     if (value === 0) return;
     this.tag(field, 0);
     this.signed(value);
   }
 
-  /** Like `integerField`, but written also where it is zero: for `optional` fields and members of a oneof. */
+  /** Like `integerField`, but also writes zero. For `optional` fields and oneof members. */
   presentIntegerField(field: number, value: number): void {
     this.tag(field, 0);
     this.signed(value);
@@ -184,7 +184,7 @@ export class ByteWriter {
     if (value) this.integerField(field, 1);
   }
 
-  /** sint32 (zigzag). Zero is left out. */
+  /** Writes a sint32 (zigzag) field. Omits zero. */
   zigzagField(field: number, value: number): void {
     if (value === 0) return;
     this.tag(field, 0);
@@ -197,30 +197,30 @@ export class ByteWriter {
     this.fixed32(value);
   }
 
-  /** Empty bytes are left out. */
+  /** Omits an empty value. */
   bytesField(field: number, value: Uint8Array): void {
     if (value.length > 0) this.presentBytesField(field, value);
   }
 
-  /** A message, an element of a repeated field, or bytes in a oneof: written also where empty. */
+  /** Writes a length-delimited field even if it is empty. For messages, repeated elements and oneof members. */
   presentBytesField(field: number, value: Uint8Array, start = 0, end = value.length): void {
     this.tag(field, 2);
     this.varint(end - start);
     this.append(value, start, end);
   }
 
-  /** The empty text is left out. */
+  /** Omits an empty string. */
   stringField(field: number, text: string): void {
     if (text.length > 0) this.presentStringField(field, text);
   }
 
-  /** An element of a repeated field: written also where empty. */
+  /** Writes a string even if it is empty. For repeated elements. */
   presentStringField(field: number, text: string): void {
     this.tag(field, 2);
     this.string(text);
   }
 
-  /** Length and UTF-8. */
+  /** Writes a length-prefixed UTF-8 string. */
   string(text: string): void {
     const length = text.length;
     this.reserve(length * 3 + 8);
@@ -239,7 +239,7 @@ export class ByteWriter {
       this.position = position;
       return;
     }
-    // Not ASCII: the platform's encoder, behind the widest length there can be, then moved up to the real one.
+    // Not ASCII: encode after the longest possible length prefix, then move the bytes back to follow the actual prefix.
     const widest = varintLength(length * 3);
     const written = encodeUtf8Into(text, buffer, start + widest);
     this.varint(written);
@@ -247,10 +247,10 @@ export class ByteWriter {
     this.position += written;
   }
 
-  /** Starts a nested message; give the answer to `endMessage`. */
+  /** Starts a nested message. Pass the return value to `endMessage`. */
   beginMessage(field: number): number {
     this.tag(field, 2);
-    // One byte for the length, which is nearly always enough; `endMessage` makes room where it is not.
+    // Reserve one byte for the length, which usually suffices. `endMessage` shifts the content if it does not.
     this.byte(0);
     return this.position;
   }

@@ -5,9 +5,9 @@ import type { AnswerView } from './result';
 import { readWatchEvent } from './watch';
 import type { EventDetails, WatchEventType } from './watch';
 
-/** The client's side of the session stream: frames of requests are built, frames of answers are walked. */
+/** The client side of the Session stream: encodes request frames and decodes response frames. */
 
-/** Builds a SessionRequest part by part into one growing buffer. */
+/** Builds a SessionRequest incrementally in one buffer. */
 export class SessionRequestBuilder {
   private readonly writer = new ByteWriter(4096);
 
@@ -31,7 +31,10 @@ export class SessionRequestBuilder {
     this.writer.endMessage(begin);
   }
 
-  /** `operation`[start, end): the oneof field of a Request, tag included; copied. `consistency`: 0 or 1 local, 2 linearizable. */
+  /**
+   * Appends a request. `operation`[start, end) is the encoded oneof field, including its tag, and is copied. `consistency` is 0 or 1 for
+   * local, 2 for linearizable.
+   */
   request(
     id: number,
     sequence: number,
@@ -42,7 +45,7 @@ export class SessionRequestBuilder {
     end = operation.length,
   ): void {
     const writer = this.writer;
-    // Counted first, so that the operation does not have to move when the length is known.
+    // Compute the length first, so that the operation is copied only once.
     const envelope = integerFieldLength(id) + integerFieldLength(sequence) + integerFieldLength(consistency) + integerFieldLength(minZxid);
     writer.tag(3, 2);
     writer.varint(envelope + end - start);
@@ -63,7 +66,7 @@ export class SessionRequestBuilder {
     this.writer.endMessage(begin);
   }
 
-  /** Hands over the frame (an own buffer) and starts the next. */
+  /** Returns the frame in a new buffer and resets the builder. */
   take(): Uint8Array {
     return this.writer.take();
   }
@@ -77,16 +80,16 @@ export interface SessionStarted {
   readonly lastSequence: number;
   readonly zxid: number;
   readonly replica: number;
-  /** The replica has no leader: it answers local reads alone. */
+  /** True if the replica has no leader and serves only local reads. */
   readonly readOnly: boolean;
 }
 
-/** What a frame from the server holds, told in its order. */
+/** Receives the items of a server frame, in order. */
 export interface SessionResponseVisitor {
   onStarted(started: SessionStarted): void;
   /** The result is frame[answer.resultStart, answer.resultEnd): see `decodeResult`. */
   onAnswer(frame: Uint8Array, answer: AnswerView): void;
-  /** `details`: views of the frame; left out where the event has none. */
+  /** `details` contains views of the frame, and is omitted if the event has none. */
   onEvent(type: WatchEventType, path: string, zxid: number, details?: EventDetails): void;
   onPong(id: number, zxid: number, confirmedMsAgo: number): void;
   onBookmark(zxid: number, cursor: Uint8Array, accessChanged: boolean): void;
@@ -136,7 +139,7 @@ function readItem(reader: ByteReader, frame: Uint8Array, answer: AnswerView, vis
         break;
       case 3: {
         const event = readWatchEvent(reader);
-        // A type that this version does not know tells it nothing.
+        // Skip event types that this version does not know.
         if (reader.failed || event === null) break;
         const { type, path, zxid, cursor, ...values } = event;
         if (cursor.length > 0) visitor.onEvent(type, path, zxid, { ...values, cursor });
@@ -188,12 +191,12 @@ function readItem(reader: ByteReader, frame: Uint8Array, answer: AnswerView, vis
   }
 }
 
-/** Walks a SessionResponse; false where the bytes are none (the visitor may have seen a part). */
+/** Visits a SessionResponse. Returns false if it is malformed, in which case some items may already have been visited. */
 export function visitSessionResponse(frame: Uint8Array, visitor: SessionResponseVisitor): boolean {
   return visitSessionResponseFrom(frame, 0, visitor, neverHeld) === frame.length;
 }
 
-/** `isHeld`, after an item was told: the visitor did not take it. */
+/** Lets a visitor pause. If `isHeld` is true after an item, the visitor has not consumed that item. */
 export interface ItemHold {
   readonly isHeld: boolean;
 }
@@ -201,11 +204,11 @@ export interface ItemHold {
 const neverHeld: ItemHold = { isHeld: false };
 
 /**
- * Walks a SessionResponse from a position on, up to an item that is held; that one is told again when the walk goes on. Answers where to
- * go on: the frame's length where all was told, −1 where the bytes are no SessionResponse.
+ * Visits a SessionResponse from offset `start` until an item is held. Returns the offset of the held item, the frame's length if all items
+ * were consumed, or −1 if the frame is malformed.
  */
 export function visitSessionResponseFrom(frame: Uint8Array, start: number, visitor: SessionResponseVisitor, hold: ItemHold): number {
-  // Own reader and view for each frame: a visitor calls user code, which may do anything.
+  // Allocate a reader and view per frame, because the visitor runs user code that may re-enter this function.
   const reader = new ByteReader(frame, start);
   const answer = newAnswerView();
   while (reader.next()) {

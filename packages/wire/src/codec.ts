@@ -1,17 +1,17 @@
-// Reached by the same path from src/ and from dist/: the compiler does not copy JavaScript.
+// This path must resolve from both src/ and dist/, because the compiler does not copy JavaScript.
 import { grove } from '../src/generated/grove';
 import type { WatchRequest } from './watch';
 import { WatchEventTypeNumber, eventTypeName } from './watch';
 import type { WatchEventType } from './watch';
 
 /**
- * The cold half: messages that are rare, by the generated code. This file and tests are the only ones that see
- * generated types. Decoders answer null for bytes that are malformed and for integers beyond the safe ones.
+ * Codecs for infrequent messages, built on the generated code. Only this file and tests use generated types. Decoders return null for
+ * malformed input and unsafe integers.
  */
 
 const v1 = grove.v1;
 
-/** int64 as the generated code gives it: a Long where that library is loaded, else a number. */
+/** An int64 from the generated code: a Long if that library is loaded, otherwise a number. */
 type Int64 = number | { toNumber(): number } | null | undefined;
 
 function safe(value: Int64): number {
@@ -20,7 +20,7 @@ function safe(value: Int64): number {
   return number;
 }
 
-/** Runs a decoder of the generated code, which throws for malformed bytes. */
+/** Runs a generated decoder and returns null if it throws. */
 function orNull<T>(decode: () => T): T | null {
   try {
     return decode();
@@ -48,7 +48,7 @@ export function encodeWatchRequest(request: WatchRequest): Uint8Array {
   }).finish();
 }
 
-/** Null also where a type of event is unknown: leaving it out would widen the filter. */
+/** Also returns null for an unknown event type, because dropping it could widen the filter. */
 export function decodeWatchRequest(bytes: Uint8Array): WatchRequest | null {
   return orNull(() => {
     const message = v1.WatchRequest.decode(bytes);
@@ -159,7 +159,7 @@ export function decodeCloseSessionResponse(bytes: Uint8Array): { readonly zxid: 
   return orNull(() => ({ zxid: safe(v1.CloseSessionResponse.decode(bytes).zxid) }));
 }
 
-/** What a client may count on; units in the protocol. 0: the server does not tell. */
+/** The version and limits of a replica. A limit of 0 means that the server does not report it. */
 export interface ServerInfo {
   readonly version: string;
   readonly featureLevel: number;
@@ -219,7 +219,7 @@ export function decodeServerInfo(bytes: Uint8Array): ServerInfo | null {
   });
 }
 
-/** An empty message is no bytes; unknown fields in it are passed over. */
+/** Returns true if the bytes are a valid empty message. Unknown fields are ignored. */
 export function isEmptyRequest(bytes: Uint8Array): boolean {
   return orNull(() => v1.GetServerInfoRequest.decode(bytes)) !== null;
 }
@@ -232,12 +232,12 @@ const roleNumber = {
   candidate: v1.Role.ROLE_CANDIDATE,
 } as const;
 
-/** A replica's state; meanings in proto/grove/v1/maintenance.proto. */
+/** The status of a replica. */
 export interface ReplicaStatus {
   readonly replica: number;
   readonly role: (typeof roles)[number];
   readonly term: number;
-  /** 0 for none. */
+  /** The ID of the leader; 0 if unknown. */
   readonly leader: number;
   readonly commitIndex: number;
   readonly appliedIndex: number;
@@ -251,7 +251,7 @@ export interface ReplicaStatus {
   readonly version: string;
   readonly pid: number;
   readonly featureLevel: number;
-  /** A learner that stays one. */
+  /** True for an observer: a learner that is never promoted automatically. */
   readonly observer?: boolean;
 }
 

@@ -7,14 +7,14 @@ import type { ClusterMember } from './membership';
 import { readCallOptions, writeCallOptions } from './unary';
 import type { CallOptions } from './unary';
 
-/** Sessions and examinations of proto/grove/v1/diagnostics.proto. */
+/** Codecs for ListSessions and Examine of proto/grove/v1/diagnostics.proto. */
 
 export interface SessionsQuery {
-  /** 0: all. */
+  /** 0 selects all sessions. */
   readonly sessionId: number;
-  /** Empty: also those that own nothing. */
+  /** If empty, sessions without ephemeral znodes are included. */
   readonly owningBelow: string;
-  /** 0: as many as one answer has at most. */
+  /** 0 requests a full page. */
   readonly limit: number;
   readonly afterSessionId: number;
 }
@@ -22,23 +22,23 @@ export interface SessionsQuery {
 export interface SessionDetails {
   readonly sessionId: number;
   readonly timeoutMs: number;
-  /** host:port, or the host alone; empty: not known. */
+  /** The client's `host:port`, or only its host. Empty if unknown. */
   readonly address: string;
-  /** `grpc` or `zookeeper`; empty: it has no stream to the asked replica. */
+  /** `grpc` or `zookeeper`; empty if the session has no stream to the queried replica. */
   readonly protocol: string;
-  /** Null: the asked replica never heard of it. */
+  /** The time since the session was last active on the queried replica, in milliseconds; null if it never was. */
   readonly silentMs: number | null;
   readonly outstandingRequests: number;
   readonly watches: number;
   readonly ephemerals: number;
-  /** The first 100 ephemerals. */
+  /** The paths of the first 100 ephemeral znodes. */
   readonly paths: readonly string[];
 }
 
 export interface SessionsPage {
-  /** By their ids. */
+  /** Sorted by session ID. */
   readonly sessions: readonly SessionDetails[];
-  /** 0: that was all. */
+  /** The `afterSessionId` of the next page; 0 on the last page. */
   readonly nextAfter: number;
 }
 
@@ -47,11 +47,11 @@ export type Severity = (typeof severities)[number];
 
 export interface Finding {
   readonly severity: Severity;
-  /** Short and fixed, for programs. */
+  /** A stable, machine-readable name, such as `disk-slow`. */
   readonly name: string;
   readonly problem: string;
   readonly remedy: string;
-  /** It goes for the whole cluster, not for the replica that tells it alone. */
+  /** True if the finding applies to the entire cluster rather than to the reporting replica. */
   readonly ofCluster: boolean;
 }
 
@@ -59,7 +59,7 @@ export interface Examination {
   readonly status: ReplicaStatus;
   readonly findings: readonly Finding[];
   readonly clockMs: number;
-  /** Whole numbers, by names that end with their unit. */
+  /** Integer measurements. Each name ends with its unit. */
   readonly figures: Readonly<Record<string, number>>;
   readonly members: readonly ClusterMember[];
   readonly inStep: readonly number[];
@@ -82,7 +82,7 @@ const SessionField = {
 const ExaminationField = { status: 1, findings: 2, clockMs: 3, figures: 4, members: 5, inStep: 6, featureLevelSupported: 7 } as const;
 const FindingField = { severity: 1, name: 2, problem: 3, remedy: 4, ofCluster: 5 } as const;
 const EntryField = { key: 1, value: 2 } as const;
-/** Of ListMembersResponse, whose members are the same messages. */
+/** The field number of ListMembersResponse.members, whose codec is reused here. */
 const LISTED_MEMBERS = 1;
 const INTEGER = 0;
 const BYTES = 2;
@@ -101,7 +101,7 @@ export function encodeListSessionsRequest(query: SessionsQuery, call: CallOption
   return writer.take();
 }
 
-/** Null where the bytes are malformed. */
+/** Returns null if the input is malformed. */
 export function decodeListSessionsRequest(
   bytes: Uint8Array,
 ): { readonly query: SessionsQuery; readonly call: Required<CallOptions> } | null {
@@ -144,7 +144,7 @@ export function encodeSessionsPage({ sessions, nextAfter }: SessionsPage): Uint8
   return writer.take();
 }
 
-/** For a client. Null where the bytes are malformed. */
+/** Returns null if the input is malformed. */
 export function decodeSessionsPage(bytes: Uint8Array): SessionsPage | null {
   const sessions: SessionDetails[] = [];
   let nextAfter = 0;
@@ -186,7 +186,7 @@ function readSession(reader: ByteReader): SessionDetails {
   };
 }
 
-/** The request has the one field of a ListMembersRequest. */
+/** ExamineRequest has the same encoding as ListMembersRequest. */
 export function encodeExamineRequest(call: CallOptions): Uint8Array {
   return encodeListMembersRequest(call);
 }
@@ -217,7 +217,7 @@ export function encodeExamination(examination: Examination): Uint8Array {
   return writer.take();
 }
 
-/** For a client. Null where the bytes are malformed. */
+/** Returns null if the input is malformed. */
 export function decodeExamination(bytes: Uint8Array): Examination | null {
   let status: ReplicaStatus | null = null;
   const findings: Finding[] = [];
@@ -251,7 +251,7 @@ function readFinding(reader: ByteReader): Finding {
   let ofCluster = false;
   const outer = reader.enter();
   while (reader.next()) {
-    // One that this version does not know is worse than those that it knows.
+    // Treat an unknown severity as the most severe.
     if (reader.key === key(FindingField.severity, INTEGER)) severity = severities[reader.int32() - 1] ?? 'problem';
     else if (reader.key === key(FindingField.name, BYTES)) name = reader.string();
     else if (reader.key === key(FindingField.problem, BYTES)) problem = reader.string();
@@ -276,7 +276,7 @@ function readFigure(reader: ByteReader, figures: Record<string, number>): void {
   figures[name] = value;
 }
 
-/** As other encoders write repeated numbers. */
+/** Reads a packed repeated field, as written by other encoders. */
 function readPacked(reader: ByteReader, into: number[]): void {
   const bytes = reader.bytes();
   const packed = new ByteReader(bytes);

@@ -1,4 +1,4 @@
-/** What an operation can answer: numbers and names of `ErrorCode` in proto/grove/v1/coordination.proto. */
+/** The error codes of operations, by name. See docs/reference/errors.md for their meanings. */
 export const ErrorCode = {
   OK: 0,
   RUNTIMEINCONSISTENCY: -2,
@@ -38,7 +38,7 @@ export const ErrorCode = {
 export type ErrorName = keyof typeof ErrorCode;
 export type ErrorCodeNumber = (typeof ErrorCode)[ErrorName];
 
-/** gRPC's status codes that Grove uses. */
+/** The gRPC status codes that Grove uses. */
 export const GrpcStatus = {
   OK: 0,
   UNKNOWN: 2,
@@ -88,7 +88,7 @@ const grpcStatusByName: Readonly<Record<ErrorName, number>> = {
   QUOTAEXCEEDED: GrpcStatus.RESOURCE_EXHAUSTED,
   THROTTLEDOP: GrpcStatus.RESOURCE_EXHAUSTED,
   COMPACTED: GrpcStatus.OUT_OF_RANGE,
-  // Not UNAVAILABLE: middleware repeats that, and this write may have happened.
+  // Not UNAVAILABLE, which middleware retries automatically: the write may have been applied.
   OUTCOMEUNKNOWN: GrpcStatus.UNKNOWN,
   GAP: GrpcStatus.ABORTED,
   LISTTOOLONG: GrpcStatus.RESOURCE_EXHAUSTED,
@@ -97,17 +97,17 @@ const grpcStatusByName: Readonly<Record<ErrorName, number>> = {
 
 const nameByCode: ReadonlyMap<number, ErrorName> = new Map((Object.keys(ErrorCode) as ErrorName[]).map((name) => [ErrorCode[name], name]));
 
-/** The name of a code; `ERROR_<code>` for one that this version does not know. */
+/** Returns the name of an error code, or `ERROR_<code>` if it is unknown. */
 export function errorName(code: number): string {
   return nameByCode.get(code) ?? `ERROR_${code}`;
 }
 
-/** The code of a name, as in ErrorInfo's reason; null for an unknown one. */
+/** Returns the code for an error name, such as an ErrorInfo reason; null if it is unknown. */
 export function errorCodeOf(name: string): number | null {
   return Object.hasOwn(ErrorCode, name) ? ErrorCode[name as ErrorName] : null;
 }
 
-/** The gRPC status that a unary call ends with (UNKNOWN for a code that this version does not know). */
+/** Returns the gRPC status for an error code; UNKNOWN if the code is unknown. */
 export function grpcStatusOf(code: number): number {
   const name = nameByCode.get(code);
   return name === undefined ? GrpcStatus.UNKNOWN : grpcStatusByName[name];

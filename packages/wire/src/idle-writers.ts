@@ -1,11 +1,13 @@
 import { ByteWriter } from './byte-writer';
 
 const FIRST_BYTES = 512;
-/** What is kept, in writers and in all their room together: some write half a megabyte again and again, and should not grow each time. */
+/**
+ * Limits on the number and total buffer size of pooled writers. Large buffers are kept so that repeated large frames need not regrow them.
+ */
 const KEPT_MAX = 64;
 const KEPT_BYTES_MAX = 8 * 1024 * 1024;
 
-/** Writers that nobody writes with. The one that was given back last is taken first: its memory is warm, and its room of the size in use. */
+/** A LIFO pool of writers. The most recently used writer is likely to be in the CPU cache and of the right size. */
 export class IdleWriters {
   private readonly writers: ByteWriter[] = [];
   private bytes = 0;
@@ -17,7 +19,7 @@ export class IdleWriters {
     return writer;
   }
 
-  /** It must be empty. */
+  /** Returns a writer to the pool. The writer must be empty. */
   give(writer: ByteWriter): void {
     if (this.writers.length >= KEPT_MAX || this.bytes + writer.room > KEPT_BYTES_MAX) return;
     this.writers.push(writer);

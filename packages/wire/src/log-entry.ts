@@ -1,7 +1,7 @@
 import { ByteReader } from './byte-reader';
 import { ByteWriter, integerFieldLength, varintLength } from './byte-writer';
 
-/** What an entry does: numbers of `EntryKind` in proto/grove/peer/v1/log.proto. */
+/** The values of `EntryKind` in proto/grove/peer/v1/log.proto. */
 export const EntryKind = {
   command: 0,
   noop: 1,
@@ -19,12 +19,12 @@ export type EntryKindNumber = (typeof EntryKind)[keyof typeof EntryKind];
 const NO_REQUEST_ID = new Uint8Array(0);
 const NOBODY: readonly string[] = [];
 
-/** Tag and value of a boolean field that is set. */
+/** The encoded size of a true boolean field: tag and value. */
 const BOOLEAN_FIELD_BYTES = 2;
-/** Tag and fields 1 to 4 of an EntryGroup at their widest. */
+/** The maximum encoded size of fields 1 to 4 of an EntryGroup. */
 const GROUP_HEADER_MAX = 2 + 9 + 9 + 6;
 
-/** What is logged beside the operation. */
+/** The envelope fields that are logged with an operation. */
 export interface EntryFields {
   kind: number;
   sessionId: number;
@@ -32,22 +32,22 @@ export interface EntryFields {
   sequence: number;
   acknowledgedSequence: number;
   refusalCode: number;
-  /** 16 bytes; absent for none. */
+  /** The 16-byte idempotency key, if any. */
   requestId?: Uint8Array;
-  /** `scheme:id`; absent for none. */
+  /** The identities of a unary caller, as `scheme:id`. */
   caller?: readonly string[];
-  /** Hard quotas warn it and do not refuse it; absent: they refuse. */
+  /** If true, exceeding a hard quota only produces a warning. */
   quotaWarnsOnly?: boolean;
 }
 
-/** Where an entry came from: the replica that forwarded it, in which epoch, and its number there. */
+/** The origin of an entry: the replica that received it, that replica's epoch, and the entry's number within the epoch. */
 export interface Origin {
   replica: number;
   epoch: number;
   number: number;
 }
 
-/** An entry of the log, decoded as far as its envelope. Reused between entries: nobody keeps it. */
+/** A log entry with only its envelope decoded. The object is reused and must not be retained. */
 export interface EntryView {
   kind: number;
   sessionId: number;
@@ -55,11 +55,11 @@ export interface EntryView {
   sequence: number;
   acknowledgedSequence: number;
   refusalCode: number;
-  /** The caller's id for a unary write that may come again: 16 bytes, or empty. */
+  /** The idempotency key of a unary write: 16 bytes, or empty. */
   requestId: Uint8Array;
-  /** Identities of the caller beside its session's, `scheme:id`; of unary calls alone. */
+  /** The identities (`scheme:id`) of a unary caller, in addition to those of its session. */
   caller: readonly string[];
-  /** Hard quotas warn it and do not refuse it; absent: they refuse. */
+  /** If true, exceeding a hard quota only produces a warning. */
   quotaWarnsOnly?: boolean;
   /** The operation is buffer[operationStart, operationEnd). */
   buffer: Uint8Array;
@@ -67,7 +67,7 @@ export interface EntryView {
   operationEnd: number;
 }
 
-/** The header of an encoded EntryGroup, without looking at its entries; null where it is malformed. */
+/** The header fields of an EntryGroup. */
 export interface GroupHeader {
   readonly originReplica: number;
   readonly originEpoch: number;
@@ -75,7 +75,7 @@ export interface GroupHeader {
   readonly count: number;
 }
 
-/** Gathers entries into an EntryGroup; the bytes that `take` gives are those that will lie on every replica's disk. */
+/** Builds an EntryGroup. The bytes returned by `take` are stored unchanged on every replica. */
 export class EntryGroupBuilder {
   private readonly entries = new ByteWriter(16 * 1024);
   private readonly header = new ByteWriter(64);
@@ -86,17 +86,17 @@ export class EntryGroupBuilder {
     return this.entryCount;
   }
 
-  /** An upper bound of what `take` will give, a few bytes too high. */
+  /** An upper bound on the size of the encoded group, accurate to a few bytes. */
   get byteLength(): number {
     return this.entryCount === 0 ? 0 : this.entries.byteLength + GROUP_HEADER_MAX;
   }
 
-  /** Copies operation bytes buffer[start, end). */
+  /** Adds an entry, copying its operation from buffer[start, end). */
   add(entry: EntryFields, buffer: Uint8Array, start: number, end: number): void {
     const writer = this.entries;
     const operationLength = end - start;
     const refusal = ((entry.refusalCode << 1) ^ (entry.refusalCode >> 31)) >>> 0;
-    // Counted first, so that the operation does not have to move when the length is known.
+    // Compute the length first, so that the operation is copied only once.
     let length =
       integerFieldLength(entry.kind) +
       integerFieldLength(entry.sessionId) +
@@ -129,7 +129,7 @@ export class EntryGroupBuilder {
     this.entryCount++;
   }
 
-  /** Hands over the encoded EntryGroup and starts the next. */
+  /** Returns the encoded EntryGroup and resets the builder. */
   take(originReplica: number, originEpoch: number, firstNumber: number): Uint8Array {
     const header = this.header;
     header.reset();
@@ -185,23 +185,23 @@ export function readHeader(reader: ByteReader, header: MutableHeader): boolean {
     !reader.failed &&
     header.originReplica > 0 &&
     header.count > 0 &&
-    // An entry takes two bytes at least: a count that the bytes cannot hold is damage.
+    // An entry takes at least two bytes, so a larger count indicates corruption.
     header.count * 2 <= reader.end - reader.position &&
     header.firstNumber > 0 &&
     Number.isSafeInteger(header.firstNumber + header.count)
   );
 }
 
-/**
- * The header of an encoded EntryGroup; null where it is malformed: no origin, no entries, or numbers out of range.
- * Numbers of entries start at 1.
- */
+/** Decodes the header of an EntryGroup. Returns null if it has no origin, no entries or out-of-range numbers. Entry numbers start at 1. */
 export function readGroupHeader(bytes: Uint8Array): GroupHeader | null {
   const header = { originReplica: 0, originEpoch: 0, firstNumber: 0, count: 0 };
   return readHeader(new ByteReader(bytes), header) ? header : null;
 }
 
-/** The same entries as of another epoch of their origin. Throws where the group is malformed: it is the origin's own. */
+/**
+ * Returns a copy of the group with a different origin epoch. Throws if the group is malformed, which would be a bug because this replica
+ * encoded it.
+ */
 export function groupOfEpoch(group: Uint8Array, originEpoch: number): Uint8Array {
   const reader = new ByteReader(group);
   const header = { originReplica: 0, originEpoch: 0, firstNumber: 0, count: 0 };

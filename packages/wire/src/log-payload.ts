@@ -1,12 +1,12 @@
 import { ByteReader } from './byte-reader';
 import { ByteWriter } from './byte-writer';
 
-/** The `operation` of entries that are not a client's: messages of proto/grove/peer/v1/log.proto. */
+/** Codecs for the payloads of internal log entries; see proto/grove/peer/v1/log.proto. */
 
 export interface SessionOpened {
   readonly timeoutMs: number;
   readonly secretHash: Uint8Array;
-  /** Of the connection: `scheme:id`. Absent for none. */
+  /** The connection's identities, as `scheme:id`. */
   readonly identities?: readonly string[];
 }
 
@@ -18,7 +18,7 @@ export function encodeSessionOpened(payload: SessionOpened): Uint8Array {
   return writer.take();
 }
 
-/** `secretHash` is a view. Null where the bytes are malformed. */
+/** Returns null if the input is malformed. `secretHash` is a view of the input. */
 export function decodeSessionOpened(buffer: Uint8Array, start = 0, end: number = buffer.length): Required<SessionOpened> | null {
   const reader = new ByteReader(buffer, start, end);
   const identities: string[] = [];
@@ -45,11 +45,11 @@ export function decodeSessionOpened(buffer: Uint8Array, start = 0, end: number =
 export interface SessionAttached {
   readonly sessionId: number;
   readonly secretHash: Uint8Array;
-  /** Of the new connection: `scheme:id`. Absent for none. */
+  /** The new connection's identities, as `scheme:id`. */
   readonly identities?: readonly string[];
-  /** The identity that makes a superuser where the session attaches; empty for nobody. Absent: what addAuth proved stays as it is. */
+  /** The superuser identity configured on the attaching replica; empty for none. If absent, the session's superuser status is unchanged. */
   readonly superuser?: string;
-  /** The session's generation when the client asked; 0 or absent: whatever it is. */
+  /** The expected generation of the session; 0 or absent for any. */
   readonly generation?: number;
 }
 
@@ -63,7 +63,7 @@ export function encodeSessionAttached(payload: SessionAttached): Uint8Array {
   return writer.take();
 }
 
-/** `secretHash` is a view. Null where the bytes are malformed. */
+/** Returns null if the input is malformed. `secretHash` is a view of the input. */
 export function decodeSessionAttached(buffer: Uint8Array, start = 0, end: number = buffer.length): SessionAttached | null {
   const reader = new ByteReader(buffer, start, end);
   const identities: string[] = [];
@@ -103,7 +103,7 @@ export function decodeSessionAttached(buffer: Uint8Array, start = 0, end: number
 }
 
 export interface SessionAuthenticated {
-  /** `scheme:id`, hashed where the scheme is digest: never a password. */
+  /** The identities as `scheme:id`, hashed for the digest scheme. Never contains a password. */
   readonly identities: readonly string[];
 }
 
@@ -113,7 +113,7 @@ export function encodeSessionAuthenticated(payload: SessionAuthenticated): Uint8
   return writer.take();
 }
 
-/** Null where the bytes are malformed. */
+/** Returns null if the input is malformed. */
 export function decodeSessionAuthenticated(buffer: Uint8Array, start = 0, end: number = buffer.length): SessionAuthenticated | null {
   const reader = new ByteReader(buffer, start, end);
   const identities: string[] = [];
@@ -124,7 +124,7 @@ export function decodeSessionAuthenticated(buffer: Uint8Array, start = 0, end: n
   return reader.failed ? null : { identities };
 }
 
-/** A znode whose time is up, as the leader saw it. */
+/** The version of an expired container or TTL znode that the leader inspected. */
 export interface ReapedZnode {
   readonly path: string;
   readonly czxid: number;
@@ -143,7 +143,7 @@ export function encodeZnodesReaped(znodes: readonly ReapedZnode[]): Uint8Array {
   return writer.take();
 }
 
-/** Null where the bytes are malformed. */
+/** Returns null if the input is malformed. */
 export function decodeZnodesReaped(buffer: Uint8Array, start = 0, end: number = buffer.length): readonly ReapedZnode[] | null {
   const reader = new ByteReader(buffer, start, end);
   const znodes: ReapedZnode[] = [];
@@ -170,7 +170,7 @@ export function decodeZnodesReaped(buffer: Uint8Array, start = 0, end: number = 
 
 export interface SessionsExpired {
   readonly sessionIds: readonly number[];
-  /** Of each session: it ends only where this is still its generation. */
+  /** The expected generation of each session. A session is expired only if its generation still matches. */
   readonly generations: readonly number[];
 }
 
@@ -181,7 +181,7 @@ export function encodeSessionsExpired(payload: SessionsExpired): Uint8Array {
   return writer.take();
 }
 
-/** Null where the bytes are malformed. */
+/** Returns null if the input is malformed. */
 export function decodeSessionsExpired(buffer: Uint8Array, start = 0, end: number = buffer.length): SessionsExpired | null {
   const reader = new ByteReader(buffer, start, end);
   const sessionIds: number[] = [];
@@ -202,7 +202,7 @@ export function encodeFeatureLevelRaised(payload: FeatureLevelRaised): Uint8Arra
   return writer.take();
 }
 
-/** Null where the bytes are malformed. */
+/** Returns null if the input is malformed. */
 export function decodeFeatureLevelRaised(buffer: Uint8Array, start = 0, end: number = buffer.length): FeatureLevelRaised | null {
   const reader = new ByteReader(buffer, start, end);
   let level = 0;
@@ -213,7 +213,7 @@ export function decodeFeatureLevelRaised(buffer: Uint8Array, start = 0, end: num
   return reader.failed ? null : { level };
 }
 
-/** A `repeated int64`, packed as proto3 writes it. */
+/** Writes a packed `repeated int64` field. */
 export function writePackedIntegers(writer: ByteWriter, field: number, values: readonly number[]): void {
   if (values.length === 0) return;
   const begin = writer.beginMessage(field);
@@ -221,7 +221,7 @@ export function writePackedIntegers(writer: ByteWriter, field: number, values: r
   writer.endMessage(begin);
 }
 
-/** Takes the field at the reader's key into `values` where it is `field`, packed or not; false where it is another. Not negative. */
+/** If the current field is `field`, appends its non-negative values (packed or not) to `values` and returns true. */
 export function readRepeatedInteger(reader: ByteReader, field: number, values: number[]): boolean {
   if (reader.key === field * 8) {
     values.push(reader.unsigned());

@@ -3,40 +3,40 @@ import { ByteWriter } from './byte-writer';
 import { readCallOptions, writeCallOptions } from './unary';
 import type { CallOptions } from './unary';
 
-/** The membership and its changes: Member, MemberAddress and their requests of proto/grove/v1/maintenance.proto. */
+/** Codecs for the membership messages of proto/grove/v1/maintenance.proto. */
 
 export interface MemberAddress {
-  /** 1 to 9. */
+  /** The replica ID, 1 to 9. */
   readonly replica: number;
-  /** host:port. */
+  /** The peer address, as `host:port`. */
   readonly peerAddress: string;
   readonly clientAddress: string;
 }
 
 export interface ClusterMember extends MemberAddress {
   readonly voter: boolean;
-  /** The random id of its volume; empty while it was added and has not come yet. */
+  /** The random ID of the member's data directory; empty until an added member first connects. */
   readonly incarnation: string;
-  /** Serves and never votes: it becomes a voter by command alone. */
+  /** True for an observer, which serves clients but does not vote unless an operator promotes it. */
   readonly observer?: boolean;
-  /** Votes until those that replace it do, and is no member then. */
+  /** True for a voter that will be removed once its replacements have become voters. */
   readonly replaced?: boolean;
 }
 
 export interface Membership {
-  /** By their numbers. */
+  /** The members, sorted by replica ID. */
   readonly members: readonly ClusterMember[];
-  /** The zxid of the change that made it; 0: as it was formed. */
+  /** The zxid of the last membership change; 0 for the bootstrap configuration. */
   readonly version: number;
   /** The replicated feature level. */
   readonly featureLevel: number;
-  /** Only after a dry run: then `members` are those that there would be. */
+  /** Set only for a dry run, in which case `members` is the proposed membership. */
   readonly dryRun?: DryRun;
 }
 
-/** Whether a change would be done now, as the leader sees it. */
+/** Reports whether the leader would accept a membership change now. */
 export interface DryRun {
-  /** The ErrorCode with which it would be refused; 0: it would be done. */
+  /** The {@link ErrorCode} with which the change would be rejected; 0 if it would be accepted. */
   readonly code: number;
   readonly message: string;
   readonly members: readonly MemberState[];
@@ -44,28 +44,31 @@ export interface DryRun {
 
 export interface MemberState {
   readonly replica: number;
-  /** The leader heard it within an election timeout. */
+  /** True if the leader has received a message from the member within the last election timeout. */
   readonly heard: boolean;
-  /** Entries that are committed and not known to be on its disk. */
+  /** The number of committed entries that the member has not confirmed as durable. */
   readonly behind: number;
 }
 
 export interface MembershipChange {
-  /** What it is made from; null: from any. */
+  /** The expected membership version; null for any. */
   readonly version: number | null;
   readonly joining: readonly MemberAddress[];
   readonly leaving: readonly number[];
-  /** Instead of the two: exactly these; null or empty: it is not meant so. */
+  /** The complete new membership, instead of `joining` and `leaving`. Null or empty for an incremental change. */
   readonly members: readonly MemberAddress[] | null;
-  /** Instead of all of them: the feature level is to be raised to this; -1: to the highest that the asked replica supports. */
+  /**
+   * Raises the feature level instead of changing members; -1 for the highest level that the receiving replica supports. This is
+   * irreversible.
+   */
   readonly featureLevel?: number;
-  /** These become observers, which never vote. */
+  /** Members to add as, or demote to, non-voting observers. */
   readonly observing?: readonly MemberAddress[];
-  /** These observers are to vote when they have caught up. */
+  /** Observers to promote to voters once they have caught up. */
   readonly promoting?: readonly number[];
-  /** These voters leave in the step in which the last learner gets its vote. */
+  /** Voters to remove in the same step that promotes the last learner. */
   readonly replacing?: readonly number[];
-  /** Nothing is done: the answer tells what would be. */
+  /** Evaluate the change without applying it. Default: false. */
   readonly dryRun?: boolean;
 }
 
@@ -89,7 +92,7 @@ const StateField = { replica: 1, heard: 2, behind: 3 } as const;
 const INTEGER = 0;
 const BYTES = 2;
 
-/** More than there are numbers: a list that is longer is read no further, and refused for what it names twice. */
+/** The maximum number of list elements decoded. It exceeds the number of replica IDs, so a truncated list is still rejected. */
 const NAMED_MAX = 100;
 
 const NO_CALL: Required<CallOptions> = {
@@ -129,11 +132,11 @@ function readAddress(reader: ByteReader): MemberAddress {
   return { replica, peerAddress, clientAddress };
 }
 
-/** A ChangeMembersRequest; between replicas it has no `call`. */
+/** Encodes a ChangeMembersRequest. `call` is null between replicas. */
 export function encodeMembershipChange(change: MembershipChange, call: CallOptions | null): Uint8Array {
   const writer = new ByteWriter(256);
   if (change.dryRun === true) {
-    // A version that does not know the question finds nothing to do.
+    // Nest the request, so that a version without dry-run support sees an empty change.
     writer.presentBytesField(Field.dryRun, encodeMembershipChange({ ...change, dryRun: false }, null));
     if (call !== null) writeCallOptions(writer, Field.call, call);
     return writer.take();
@@ -150,7 +153,7 @@ export function encodeMembershipChange(change: MembershipChange, call: CallOptio
   return writer.take();
 }
 
-/** Null where the bytes are malformed. A version of -1 is none. */
+/** Returns null if the input is malformed. A version of -1 decodes as null. */
 export function decodeMembershipChange(
   bytes: Uint8Array,
 ): { readonly change: MembershipChange; readonly call: Required<CallOptions> } | null {
@@ -198,7 +201,7 @@ export function decodeMembershipChange(
   };
 }
 
-/** One within another is malformed: nobody makes this go deeper. */
+/** Rejects a nested dry run, which bounds the recursion depth. */
 function decodeDryRun(bytes: Uint8Array, call: Required<CallOptions>): ReturnType<typeof decodeMembershipChange> {
   const reader = new ByteReader(bytes);
   while (reader.next()) {
@@ -225,7 +228,7 @@ export function encodeListMembersRequest(call: CallOptions): Uint8Array {
   return writer.take();
 }
 
-/** Null where the bytes are malformed. */
+/** Returns null if the input is malformed. */
 export function decodeListMembersRequest(bytes: Uint8Array): Required<CallOptions> | null {
   return decodeMembershipChange(bytes)?.call ?? null;
 }
@@ -294,7 +297,7 @@ function readState(reader: ByteReader): MemberState {
   return { replica, heard, behind };
 }
 
-/** Null where the bytes are malformed. */
+/** Returns null if the input is malformed. */
 export function decodeMembership(bytes: Uint8Array): Membership | null {
   const members: ClusterMember[] = [];
   let version = 0;

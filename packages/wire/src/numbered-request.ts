@@ -3,7 +3,7 @@ import { ByteWriter } from './byte-writer';
 import { readCallOptions, writeCallOptions } from './unary';
 import type { CallOptions } from './unary';
 
-/** Requests that are a number and who calls: ListTrafficRequest, TransferLeadershipRequest. */
+/** Codec for requests that consist of one integer and call options: ListTrafficRequest and TransferLeadershipRequest. */
 const Field = { number: 1, call: 15 } as const;
 
 export function encodeNumberedRequest(number: number, call: CallOptions): Uint8Array {
@@ -13,7 +13,7 @@ export function encodeNumberedRequest(number: number, call: CallOptions): Uint8A
   return writer.take();
 }
 
-/** Null where the bytes are malformed. */
+/** Returns null if the input is malformed. */
 export function decodeNumberedRequest(bytes: Uint8Array): { readonly number: number; readonly call: Required<CallOptions> } | null {
   let number = 0;
   let call = readCallOptions(new ByteReader());
@@ -29,14 +29,14 @@ export function decodeNumberedRequest(bytes: Uint8Array): { readonly number: num
   return reader.failed ? null : { number, call };
 }
 
-/** TransferLeadershipResponse. */
+/** Encodes a TransferLeadershipResponse. */
 export function encodeNewLeader(leader: number): Uint8Array {
   const writer = new ByteWriter(8);
   writer.integerField(1, leader);
   return writer.take();
 }
 
-/** For a client. Null where the bytes are malformed. */
+/** Returns null if the input is malformed. */
 export function decodeNewLeader(bytes: Uint8Array): number | null {
   let leader = 0;
   const reader = new ByteReader(bytes);

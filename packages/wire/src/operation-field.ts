@@ -1,4 +1,4 @@
-/** Field numbers of the oneof `operation` of Request, and of `result` of Answer. */
+/** The field numbers of Request.operation and Answer.result. */
 export const OperationField = {
   create: 16,
   delete: 17,

@@ -4,7 +4,7 @@ import { pathOfPart } from './unary';
 
 const PATH = (1 << 3) | 2;
 
-/** What their first field holds is no path: nothing, or a secret. */
+/** Operations whose first field is not a path. For addAuth, it is a secret. */
 const withoutPath: ReadonlySet<number> = new Set([
   OperationField.close,
   OperationField.addAuth,
@@ -12,7 +12,7 @@ const withoutPath: ReadonlySet<number> = new Set([
   OperationField.whoAmI,
 ]);
 
-/** The path of an encoded operation (the oneof field of a Request, tag included), of several the first; empty where it has none. */
+/** Returns the path of an encoded operation (including its tag), or the first path of a multi. Empty if it has none. */
 export function pathOfOperation(field: number, buffer: Uint8Array, start: number, end: number): string {
   if (withoutPath.has(field)) return '';
   const reader = new ByteReader(buffer, start, end);

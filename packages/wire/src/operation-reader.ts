@@ -9,7 +9,7 @@ import { readQuota } from './quota';
 import { NodeKindNumber, nodeKindOf } from './stat';
 import { readAddWatch, readSetWatches, readWatcher } from './watch-operations';
 
-/** Operations, read as domain types. Replicas apply them without this (packages/tree has its own decoder). */
+/** Decodes operations into domain types. The apply path does not use this: packages/tree has its own decoder. */
 
 function readPath(reader: ByteReader): string {
   let path = '';
@@ -94,7 +94,7 @@ function readSetData(reader: ByteReader): SetDataOperation {
   return { type: 'setData', path, data, version: version === -1 ? null : version, ...(noData && { noData }) };
 }
 
-/** By member of the oneof of MultiPart. */
+/** Indexed by MultiPart field number minus 1. */
 const multiPartReaders: readonly ((reader: ByteReader) => MultiPart)[] = [
   readCreate,
   readDelete,
@@ -106,14 +106,14 @@ const multiPartReaders: readonly ((reader: ByteReader) => MultiPart)[] = [
   (reader) => ({ type: 'exists', path: readPath(reader) }),
 ];
 
-/** By member of the oneof of MultiReadPart. */
+/** Indexed by MultiReadPart field number minus 1. */
 const multiReadPartReaders: readonly ((reader: ByteReader) => ReadPart)[] = [
   (reader) => ({ type: 'getData', path: readPath(reader) }),
   (reader) => ({ type: 'getChildren', path: readPath(reader) }),
   (reader) => ({ type: 'exists', path: readPath(reader) }),
 ];
 
-/** The parts of field 1; one without a known member fails. Of two members in one part the last counts. */
+/** Reads the repeated parts in field 1. A part without a known operation fails; if a part has several, the last one wins. */
 function readParts<Part>(reader: ByteReader, readers: readonly ((reader: ByteReader) => Part)[]): Part[] {
   const parts: Part[] = [];
   while (reader.next()) {
@@ -271,8 +271,8 @@ function readBody(field: number, reader: ByteReader): Operation | null {
 }
 
 /**
- * The operation in buffer[start, end), its tag included. Byte fields are views. Null where it is malformed, unknown,
- * or has a kind or mode that this version does not know.
+ * Decodes the operation in buffer[start, end), including its tag. Byte fields are views of the input. Returns null if it is malformed or
+ * has an unknown type, kind or mode.
  */
 export function decodeOperation(buffer: Uint8Array, start = 0, end: number = buffer.length): Operation | null {
   const reader = new ByteReader(buffer, start, end);

@@ -10,8 +10,8 @@ import { writeWatchOperation } from './watch-operations';
 import type { WatchOperation } from './watch-operations';
 
 /**
- * Operations as domain types, and as the oneof field of a Request: the bytes that are forwarded, logged and applied.
- * A field that may be absent and is, is the protocol's zero; decoding leaves zeros out.
+ * Operation types and their encoding as the oneof field of a Request. Those bytes are forwarded, logged and applied unchanged. An absent
+ * optional field means the protocol's zero value, and decoding omits zero values.
  */
 
 export interface CreateOperation {
@@ -20,22 +20,22 @@ export interface CreateOperation {
   readonly data: Uint8Array;
   readonly kind: NodeKind;
   readonly sequential: boolean;
-  /** Of the kind `ttl`: 1 to 2^40 − 1. */
+  /** For kind `ttl`: the time to live in milliseconds, 1 to 2^40 − 1. */
   readonly ttlMs?: number;
-  /** Absent or empty: everybody everything. */
+  /** If absent or empty, `world:anyone` has all permissions. */
   readonly acl?: readonly Acl[];
-  /** Missing parents are made too. */
+  /** Also create missing parents. */
   readonly parents?: boolean;
-  /** No data at all, which is not the same as empty data; `data` is empty. */
+  /** Store null data, which is distinct from empty data. `data` must be empty. */
   readonly noData?: boolean;
 }
 
 export interface DeleteOperation {
   readonly type: 'delete';
   readonly path: string;
-  /** The version that the znode must have; null for any. */
+  /** The expected version; null for any. */
   readonly version: number | null;
-  /** With all below it. */
+  /** Also delete all descendants. */
   readonly subtree?: boolean;
 }
 
@@ -43,16 +43,16 @@ export interface SetDataOperation {
   readonly type: 'setData';
   readonly path: string;
   readonly data: Uint8Array;
-  /** The version that the znode must have; null for any. */
+  /** The expected version; null for any. */
   readonly version: number | null;
-  /** No data at all, which is not the same as empty data; `data` is empty. */
+  /** Store null data, which is distinct from empty data. `data` must be empty. */
   readonly noData?: boolean;
 }
 
 export interface CheckOperation {
   readonly type: 'check';
   readonly path: string;
-  /** The version that the znode must have; null where it must only exist. */
+  /** The expected version; null to check only that the znode exists. */
   readonly version: number | null;
 }
 
@@ -61,7 +61,7 @@ export interface CheckNotExistsOperation {
   readonly path: string;
 }
 
-/** A read within a multi or multiRead: whole, and without a watch. */
+/** A read within a `multi` or `multiRead`. It supports neither pagination nor watches. */
 export interface ReadPart {
   readonly type: 'exists' | 'getData' | 'getChildren';
   readonly path: string;
@@ -73,9 +73,9 @@ export interface GetChildrenOperation {
   readonly type: 'getChildren';
   readonly path: string;
   readonly watch: boolean;
-  /** The most children of a page; absent: the whole list. */
+  /** The maximum number of children per page. If absent, all children are returned. */
   readonly pageSize?: number;
-  /** `nextPageToken` of the page before; absent: the first page. */
+  /** The previous page's `nextPageToken`; absent for the first page. */
   readonly pageToken?: Uint8Array;
   readonly withData?: boolean;
   readonly withStat?: boolean;
@@ -85,7 +85,7 @@ export interface SetAclOperation {
   readonly type: 'setAcl';
   readonly path: string;
   readonly acl: readonly Acl[];
-  /** The aversion that the znode must have; null for any. */
+  /** The expected ACL version; null for any. */
   readonly aversion: number | null;
 }
 
@@ -113,33 +113,33 @@ export type Operation =
 
 export type OperationType = Operation['type'];
 
-/** Field numbers of the oneof `operation` below this one change replicated state. */
+/** Operations with a lower field number are writes. */
 export const FIRST_READ_FIELD = 32;
 
-/** Operations that change replicated state, and take a sequence number. */
+/** Returns true for operations that change replicated state and take a sequence number. */
 export function isWrite(type: OperationType): boolean {
   return OperationField[type] < FIRST_READ_FIELD;
 }
 
-/** Where an encoded operation lies: buffer[start, end). */
+/** The location of an encoded operation: buffer[start, end). */
 export interface OperationPlace {
   buffer: Uint8Array;
   start: number;
   end: number;
 }
 
-/** Operations are written one behind the other into the same bytes: a buffer for each costs more than the encoding. */
+/** Operations are encoded back to back into shared buffers, because allocating one buffer each costs more than the encoding. */
 const SHARED_BYTES = 64 * 1024;
-/** Of an operation, besides its data: it is nearly always less, and the writer makes room where it is more. */
+/** The space reserved for an operation's fields other than data. The writer grows if more is needed. */
 const FIELDS_BYTES = 1024;
 const operationWriter = new ByteWriter(SHARED_BYTES);
 
 const noBytes = new Uint8Array(0);
 
-/** `close`, encoded: the same bytes always. */
+/** The encoded `close` operation, which is constant. */
 export const closeOperation: Uint8Array = encodeOperation({ type: 'close' });
 
-/** Members of the oneof of MultiPart. */
+/** The field numbers of MultiPart.operation. */
 const multiPartField = {
   create: 1,
   delete: 2,
@@ -151,7 +151,7 @@ const multiPartField = {
   exists: 8,
 } as const;
 
-/** Members of the oneof of MultiReadPart. */
+/** The field numbers of MultiReadPart.operation. */
 const multiReadPartField = { getData: 1, getChildren: 2, exists: 3 } as const;
 
 function writeCreate(writer: ByteWriter, operation: CreateOperation): void {
@@ -251,13 +251,13 @@ function writeBody(writer: ByteWriter, operation: Exclude<Operation, { readonly 
   }
 }
 
-/** Writes the oneof field of a Request, tag included, and says where: those bytes stay as they are. */
+/** Encodes an operation, including its tag, into a shared buffer and stores its location. Those bytes are never overwritten. */
 export function placeOperation(operation: Operation, place: OperationPlace): void {
   const writer = operationWriter;
   const bytes = FIELDS_BYTES + ('data' in operation ? operation.data.length : 0);
-  // Larger than usual: made for one large operation, which should not be kept by small ones.
+  // Also replace an oversized buffer, so that small operations do not keep it alive.
   if (writer.byteLength + bytes > SHARED_BYTES || writer.room > SHARED_BYTES) writer.renew(Math.max(bytes, SHARED_BYTES));
-  // What an operation that was refused half-way has left is before this one.
+  // This skips any partial output of an earlier operation that failed to encode.
   const start = writer.byteLength;
   const field = OperationField[operation.type];
   if (operation.type === 'create' || operation.type === 'delete' || operation.type === 'setData') {
@@ -272,7 +272,7 @@ export function placeOperation(operation: Operation, place: OperationPlace): voi
   place.end = writer.byteLength;
 }
 
-/** The oneof field of a Request, tag included. The bytes may lie in a larger buffer. */
+/** Encodes an operation as the oneof field of a Request, including its tag. The result may be a view of a larger buffer. */
 export function encodeOperation(operation: Operation): Uint8Array {
   const place: OperationPlace = { buffer: noBytes, start: 0, end: 0 };
   placeOperation(operation, place);

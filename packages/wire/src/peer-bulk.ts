@@ -3,20 +3,20 @@ import { ByteWriter, varintLength } from './byte-writer';
 import { decodeOneof, readHello, writeHello } from './peer-control';
 import type { AppendMessage, MessageOf, SnapshotMessage } from './peer-message';
 
-/** Messages of the Append and Snapshot streams. Blocks, groups and chunks are copied once, into a buffer of the right size. */
+/** Codecs for the Append and Snapshot streams. Blocks, groups and chunks are copied once, into a preallocated buffer. */
 
 const shared = new ByteWriter(256);
 
-/** Wraps the shared writer's fields, and `tailLength` bytes that `tail` writes, as field `field` of a oneof. */
+/** Encodes oneof member `field` from the shared writer's contents followed by `tailLength` bytes written by `tail`. */
 function wrap(field: number, tailLength: number, tail: (writer: ByteWriter) => void): Uint8Array {
   const length = shared.byteLength + tailLength;
-  // 16: tag and length in front, and the writer's own margin for a last varint.
+  // The extra 16 bytes cover the tag, the length and the writer's reserve for a final varint.
   const writer = new ByteWriter(length + 16);
   writer.tag(field, 2);
   writer.varint(length);
   writer.append(shared.view());
   tail(writer);
-  // V8 keeps a small array in its heap until a view is made of it; a copy costs less.
+  // Copy small messages: creating a view would force V8 to move the array off its heap, which costs more.
   return tailLength === 0 ? writer.take() : writer.view();
 }
 
@@ -147,7 +147,7 @@ function readAppendMember(reader: ByteReader): AppendMessage | null {
   }
 }
 
-/** Null where the bytes are malformed or a number is out of range. Blocks and groups are not looked into. */
+/** Returns null if the input is malformed or a number is out of range. Blocks and groups are not validated. */
 export function decodeAppend(bytes: Uint8Array): AppendMessage | null {
   return decodeOneof(bytes, 5, readAppendMember);
 }
@@ -232,7 +232,7 @@ function readSnapshotMember(reader: ByteReader): SnapshotMessage | null {
   }
 }
 
-/** Null where the bytes are malformed or a number is out of range. */
+/** Returns null if the input is malformed or a number is out of range. */
 export function decodeSnapshot(bytes: Uint8Array): SnapshotMessage | null {
   return decodeOneof(bytes, 3, readSnapshotMember);
 }
