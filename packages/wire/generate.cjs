@@ -89,7 +89,7 @@ try {
       return !existsSync(file) || !readFileSync(file).equals(readFileSync(path.join(temporary, name)));
     });
     if (stale.length > 0) {
-      console.error(`Not current with proto/: ${stale.map(committed).join(', ')}. Run: node packages/wire/generate.cjs`);
+      console.error(`Out of date with proto/: ${stale.map(committed).join(', ')}. Run: node packages/wire/generate.cjs`);
       process.exitCode = 1;
     }
   } else {

@@ -16,7 +16,7 @@ type Int64 = number | { toNumber(): number } | null | undefined;
 
 function safe(value: Int64): number {
   const number = typeof value === 'number' ? value : (value?.toNumber() ?? 0);
-  if (!Number.isSafeInteger(number)) throw new RangeError('an integer beyond 2^53');
+  if (!Number.isSafeInteger(number)) throw new RangeError('integer exceeds 2^53');
   return number;
 }
 
