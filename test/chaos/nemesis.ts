@@ -5,44 +5,50 @@ import type { SeededRandom } from '../simulation/random';
 const REPAIRED_MS = 60_000;
 const STARTS_MAX = 5;
 
-/** What lies between replicas. */
+/** Injects faults into the network between replicas. */
 export interface Network {
-  /** Nothing that `from` sends reaches `to`. */
+  /** Blocks all traffic from `from` to `to`. */
   cut(from: number, to: number): void;
-  /** So many kilobits a second leave the replica; what waits longer than `latencyMs` is lost, where it can be. */
+  /**
+   * Limits a replica's outgoing traffic to `kilobits` per second. Packets queued for longer than `latencyMs` are dropped, if the
+   * implementation can drop packets.
+   */
   slow(id: number, kilobits: number, latencyMs: number): void;
-  /** Everybody reaches everybody, at full speed. */
+  /** Removes all partitions and bandwidth limits. */
   heal(): void;
 }
 
-/** What a nemesis may lay hands on. */
+/** The environment that a nemesis acts on. */
 export interface World {
   readonly cluster: GroveCluster;
   readonly random: SeededRandom;
   readonly network: Network;
-  /** Whether the library that knows and fails syncs is preloaded. */
+  /** Whether the shim that tracks and fails fsync calls is preloaded. */
   readonly hasShim: boolean;
   readonly hasClock: boolean;
-  /** A replica whose data lies on a small file system of its own; null where none could be mounted. */
+  /** The replica whose data directory is on a small dedicated file system, or null if none could be mounted. */
   readonly smallDisk: number | null;
-  /** Replicas whose files were damaged: such a one may end itself, when it meets the damage, and is started again as by whoever runs it. */
+  /**
+   * Replicas whose files were corrupted. They may exit when they detect the corruption, and are then restarted as a supervisor would
+   * restart them.
+   */
   readonly damaged: Set<number>;
 }
 
 /** One kind of fault. */
 export interface Nemesis {
   readonly name: string;
-  /** For `--help`. */
+  /** Description shown in `--help`. */
   readonly does: string;
-  /** The longest that it stays, where that is more than a few seconds. */
+  /** Maximum duration of the fault, if it needs more than the default of a few seconds. */
   readonly longestMs?: number;
-  /** Why it cannot be had here; null where it can. */
+  /** Returns the reason why this fault is unavailable, or null if it is available. */
   missing(world: World): string | null;
-  /** Brings it about, and says what; `heal` takes it back. After it all replicas run. */
+  /** Injects the fault and returns its description. `heal` reverts the fault and leaves all replicas running. */
   strike(world: World): Promise<{ readonly what: string; readonly heal: () => Promise<void> }>;
 }
 
-/** Replicas in a random order. */
+/** Returns the replica IDs in random order. */
 export function shuffled({ cluster, random }: World): number[] {
   const ids = [...cluster.ids];
   for (let left = ids.length - 1; left > 0; left--) {
@@ -54,7 +60,7 @@ export function shuffled({ cluster, random }: World): number[] {
   return ids;
 }
 
-/** As many as the cluster can do without, or fewer; the leader first in half of the cases. */
+/** Picks a random minority of the replicas. Half of the time, the leader comes first. */
 export async function minority(world: World): Promise<number[]> {
   const { cluster, random } = world;
   const most = Math.floor((cluster.ids.length - 1) / 2);
@@ -64,13 +70,13 @@ export async function minority(world: World): Promise<number[]> {
   return first.slice(0, 1 + random.below(most));
 }
 
-/** One that does not lead. */
+/** Picks a random replica other than the leader. */
 export async function follower(world: World): Promise<number> {
   const leader = await world.cluster.leader();
   return shuffled(world).find((id) => id !== leader) ?? leader;
 }
 
-/** Until the replica is a whole member again: ready, with a vote, and within reach of what is committed. */
+/** Waits until the replica is ready and is a voter again. */
 export async function waitVoting(world: World, id: number): Promise<void> {
   const { cluster } = world;
   await until(`replica ${id} has a vote again; log: ${cluster.logFile(id)}`, REPAIRED_MS, async () => {
@@ -81,7 +87,7 @@ export async function waitVoting(world: World, id: number): Promise<void> {
   });
 }
 
-/** Until all are ready; one that ends itself over damage gets so many more starts. */
+/** Waits until all replicas are ready. A replica that exits because of corruption is restarted a limited number of times. */
 export async function waitReady(world: World, timeoutMs: number): Promise<void> {
   const { cluster, damaged } = world;
   for (let left = STARTS_MAX; ; left -= 1) {
@@ -99,7 +105,7 @@ function startDamaged({ cluster, damaged }: World): void {
   for (const id of damaged) if (!cluster.isRunning(id)) cluster.startReplica(id);
 }
 
-/** Starts whatever does not run. */
+/** Starts all replicas that are not running. */
 export function startAgain({ cluster }: World): void {
   for (const id of cluster.ids) if (!cluster.isRunning(id)) cluster.startReplica(id);
 }

@@ -3,22 +3,24 @@ import { textOf } from './checker/text';
 import type { Recorder } from './recorder';
 import { USERS } from './users';
 
-/** The cluster's own znode: it changes with the members, by nobody's write. Quotas lie beside it, and are writes like any other. */
+/**
+ * Excluded from the history because membership changes, not client writes, modify it. The quota znodes next to it are recorded as usual.
+ */
 const CONFIG = '/zookeeper/config';
 
-/** Follows every change of every znode, and records it: what happened, also where nobody got an answer. */
+/** Watches the whole tree and records every change, including those made by writes that got no response. */
 export class Observer {
   private readonly stream: WatchStream;
   private readonly done: Promise<void>;
   lastZxid = 0;
-  /** Why it had to give up; null while it follows. */
+  /** The reason why the watch stream failed, or null while it is running. */
   failure: string | null = null;
 
   private constructor(
     endpoints: readonly string[],
     private readonly recorder: Recorder,
   ) {
-    // It is told of what it may read: of everything, as everybody.
+    // A watch reports only readable znodes, so authenticate as every user.
     const auth = USERS.map((credential) => ({ scheme: 'digest', credential }));
     this.stream = watchStream('/', { endpoints, recursive: true, withData: true, auth });
     this.done = this.follow();

@@ -1,6 +1,6 @@
 /*
- * Loaded into a replica by `node --require`: dials another port than asked for. GROVE_TEST_ROUTES is a JSON object of
- * `host:port` and the port on loopback that is dialled instead; all else is left alone.
+ * Preloaded into a replica with `node --require` to redirect outgoing connections. GROVE_TEST_ROUTES is a JSON object that maps `host:port`
+ * to the loopback port to connect to instead. Other connections are unaffected.
  */
 'use strict';
 

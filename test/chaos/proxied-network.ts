@@ -4,7 +4,7 @@ import { repositoryRoot } from '../cluster/repository';
 import { pause } from '../cluster/until';
 import type { Network } from './nemesis';
 
-/** Loaded into each replica, so that it dials its own proxy of each other one. */
+/** Script that is preloaded into each replica to redirect its peer connections to the proxies. */
 export const PEER_ROUTE = join(repositoryRoot, 'test', 'chaos', 'peer-route.cjs');
 
 interface Address {
@@ -13,14 +13,14 @@ interface Address {
 }
 
 /**
- * Between replicas where the machine has no network namespaces: for each that dials another a proxy of its own. What one sends another
- * is held back while it is cut from it, closing included, and no new connection comes about; it is late on a slow network. Nothing is
- * lost, as TCP would bring it in the end.
+ * Injects network faults on machines without network namespaces, using one TCP proxy per ordered pair of replicas. While a link is cut, the
+ * proxy holds back data, connection closes and new connections. A slow link delays data. No data is lost, because TCP would eventually
+ * retransmit it.
  */
 export class ProxiedNetwork implements Network {
   private readonly cuts = new Set<string>();
   private readonly kilobits = new Map<number, number>();
-  /** When what a slow replica has sent so far is through. */
+  /** For each throttled replica, the time at which all data sent so far will have been forwarded. */
   private readonly busyUntilMs = new Map<number, number>();
   private readonly sockets = new Set<Socket>();
   private waiting: (() => void)[] = [];
@@ -28,7 +28,7 @@ export class ProxiedNetwork implements Network {
   private readonly servers: Server[] = [];
   private readonly routes = new Map<number, Record<string, number>>();
 
-  /** Before any replica starts: where each listens for the others. */
+  /** Starts the proxies for the given peer addresses. Must be called before any replica starts. */
   async stretch(peers: ReadonlyMap<number, Address>): Promise<void> {
     for (const from of peers.keys()) {
       const routes: Record<string, number> = {};
@@ -37,7 +37,7 @@ export class ProxiedNetwork implements Network {
     }
   }
 
-  /** Of a replica that is to use it; with `PEER_ROUTE`. */
+  /** Returns the environment variables that `PEER_ROUTE` needs in a replica. */
   environment(id: number): Record<string, string> {
     return { GROVE_TEST_ROUTES: JSON.stringify(this.routes.get(id) ?? {}) };
   }
@@ -81,7 +81,7 @@ export class ProxiedNetwork implements Network {
     near.pause();
     this.isUsed = true;
     this.keep(near);
-    // A handshake needs both ways.
+    // A TCP handshake needs both directions.
     await this.open(from, to);
     await this.open(to, from);
     if (near.destroyed) return;
@@ -91,14 +91,14 @@ export class ProxiedNetwork implements Network {
     this.forward(far, near, to, from);
   }
 
-  /** A fault that touches nothing would look like one that was survived. */
+  /** Fails if the replicas bypass the proxies. Otherwise a fault with no effect would look like a tolerated fault. */
   private expectUsed(): void {
     if (!this.isUsed) throw new Error('no replica dials the proxies');
   }
 
   private keep(socket: Socket): void {
     socket.setNoDelay(true);
-    // What ends it is told by `close`.
+    // Errors are handled by the `close` listener.
     socket.on('error', () => undefined);
     this.sockets.add(socket);
     socket.once('close', () => this.sockets.delete(socket));
@@ -114,7 +114,7 @@ export class ProxiedNetwork implements Network {
       inTurn(async () => {
         await this.open(from, to);
         await this.transmission(from, piece.length);
-        // Cut meanwhile.
+        // The link may have been cut in the meantime.
         await this.open(from, to);
         if (!sink.write(piece) && !sink.destroyed) await new Promise((resolve) => sink.once('drain', resolve).once('close', resolve));
         source.resume();
@@ -125,7 +125,7 @@ export class ProxiedNetwork implements Network {
     source.resume();
   }
 
-  /** Resolves when what `from` sends reaches `to`. */
+  /** Resolves once the link from `from` to `to` is not cut. */
   private async open(from: number, to: number): Promise<void> {
     while (this.cuts.has(`${from}>${to}`)) await new Promise<void>((resolve) => this.waiting.push(resolve));
   }

@@ -16,32 +16,32 @@ export interface Freshness {
   readonly minZxid?: number;
 }
 
-/** Of calls without a stream; a session's stream does not need them. */
+/** Options for unary calls. A session stream does not need them. */
 export interface UnaryOptions extends Freshness {
-  /** The write is done once, however often it is sent. */
+  /** Attaches a request ID, so that the write is applied only once even if it is retried. */
   readonly once?: boolean;
-  /** `user:password`, proved by this call. */
+  /** Credential (`user:password`) with which this call authenticates. */
   readonly as?: string;
 }
 
-/** Somebody who uses the cluster, and whose calls and answers are recorded. */
+/** A client whose calls and responses are recorded. */
 export interface User {
   readonly number: number;
   readonly hasEnded: boolean;
-  /** The last that it has seen. */
+  /** The highest zxid that the client has seen. */
   readonly lastZxid: number;
-  /** Resolves when there is a session where one is wanted, or never will be. */
+  /** Resolves once the client's session, if it uses one, has opened or has failed permanently. */
   opened(): Promise<void>;
   data(): string;
   call(operation: Operation, options?: UnaryOptions): Promise<RecordedAnswer>;
   close(): Promise<void>;
-  /** Dies: nothing more is sent, and a session is left to expire. */
+  /** Simulates a client crash: sends nothing more and leaves the session to expire. */
   abandon(): void;
 }
 
 /**
- * A session of the client library, each of whose calls, answers, events and states is recorded at the moment at which its
- * user would see it. It uses the library's core, whose callbacks come in the order of the stream: promises would lose it.
+ * A client library session that records each call, response, event and state change at the moment when the application would see it. It
+ * uses the library's core, whose callbacks run in stream order. Promises would not preserve that order.
  */
 export class RecordedClient implements User {
   readonly number: number;
@@ -62,7 +62,7 @@ export class RecordedClient implements User {
     const grpc = new GrpcTransport(undefined);
     const transport: ClientTransport = {
       connect: (endpoint, events) => {
-        // A move of a session that is SUSPENDED changes nothing of its state.
+        // Record every connection attempt, because a SUSPENDED session can switch replicas without a state change.
         recorder.add({ type: 'state', client: this.number, state: 'dialling', endpoint });
         return grpc.connect(endpoint, events);
       },
@@ -96,7 +96,7 @@ export class RecordedClient implements User {
     return this.core.ending !== null;
   }
 
-  /** Calls that have no answer yet. */
+  /** Number of calls that are waiting for a response. */
   get waiting(): number {
     return this.nextId - 1 - this.answered;
   }
@@ -122,14 +122,14 @@ export class RecordedClient implements User {
         resolve(recorded);
       };
       if (operation.type === 'close') {
-        // The library answers 0 also where the session had gone before: what counts is told by `close`.
+        // The library returns code 0 for a close even if the session was already gone, so `close()` records it differently.
         throw new Error('a session is closed by close()');
       }
       core.submit(operation.type, isWrite(operation), encodeOperation(asBytes(operation)), linearizable ? 2 : 0, minZxid, onAnswer);
     });
   }
 
-  /** Ends the session. When exactly is nobody's to know: the library keeps the zxid to itself, so it counts as a call without an answer. */
+  /** Closes the session. This is recorded as a call without a response, because the library does not expose the zxid of the close. */
   close(): Promise<void> {
     const id = this.nextId++;
     this.recorder.add({
@@ -153,7 +153,7 @@ export class RecordedClient implements User {
     this.core.abandon();
   }
 
-  /** As the library sets them, before the next item of the stream is looked at. */
+  /** Registers a watch as the library does: before the next message on the stream is processed. */
   private setWatch(operation: Operation, id: number, code: number): void {
     const { core, recorder, number: client } = this;
     const asked = operation.type === 'addWatch' ? operation : null;
@@ -180,7 +180,7 @@ export class RecordedClient implements User {
   }
 }
 
-/** What the watch asked for; another one of the session may have asked for more. */
+/** Returns only the data that this watch requested. Another watch in the same session may have requested more. */
 function dataOf(
   event: SessionWatchEvent,
   { withData, withPreviousData }: OperationOf<'addWatch'>,

@@ -1,7 +1,7 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { Line } from './checker/history';
 
-/** Writes down what happens, in the order in which it happens, before anything else can happen; a run that is killed leaves its file. */
+/** Records the history. Lines are written synchronously and in order, so the file survives if the run is killed. */
 export class Recorder {
   readonly lines: Line[] = [];
   private readonly descriptor: number;
@@ -13,13 +13,13 @@ export class Recorder {
   }
 
   add(line: Line): void {
-    // What comes later is nobody's, and the descriptor may be another's by then.
+    // Ignore late lines: the file descriptor may already have been reused.
     if (this.isClosed) return;
     this.lines.push(line);
     writeSync(this.descriptor, `${JSON.stringify(line)}\n`);
   }
 
-  /** The number of the next client of this history. */
+  /** Allocates the next client number. */
   newClient(): number {
     return ++this.clients;
   }

@@ -3,7 +3,7 @@ import { forgotten, remembered } from '../cluster/reaper';
 import { until } from '../cluster/until';
 import type { Network } from './nemesis';
 
-/** Where all clients are. */
+/** The IP address of all clients. */
 export const CLIENTS_ADDRESS = '10.213.8.254';
 const NOBODY = '02:00:00:00:00:ff';
 const START_MS = 10_000;
@@ -22,8 +22,8 @@ function run(command: string, ...args: readonly string[]): void {
 }
 
 /**
- * A network namespace for each replica, on a bridge where the clients are. A replica is cut from another by sending its
- * packets to a hardware address that nobody has: they are lost without a reset or an error, one way or both.
+ * Runs each replica in its own network namespace, bridged to the clients. To cut a link, packets are sent to an unused MAC address, so they
+ * are dropped without a reset or an error. A cut can affect one direction or both.
  */
 export class ReplicaNetwork implements Network {
   private constructor(private readonly holders: ReadonlyMap<number, ChildProcess>) {}
@@ -35,7 +35,7 @@ export class ReplicaNetwork implements Network {
     run('ip', 'link', 'set', 'hub', 'up');
     const holders = new Map<number, ChildProcess>();
     for (const id of ids) {
-      // The namespace lives as long as this process, which ends with its standard input: with this run.
+      // This process keeps the namespace alive. It exits when its standard input closes at the end of the run.
       const holder = spawn('unshare', ['--net', 'sh', '-c', 'echo there; exec cat'], { stdio: ['pipe', 'pipe', 'inherit'] });
       holders.set(id, holder);
       if (holder.pid !== undefined) remembered(holder.pid);

@@ -28,7 +28,10 @@ const READY_MS = 120_000;
 const STAYS_MS = 4_000;
 const SETTLE_MS = 60_000;
 const SMALL_DISK = '192m';
-/** Small, so that snapshots, stretches of the log, transfers and truncations come up in a short run; the history must hold a whole run. */
+/**
+ * Small limits, so that a short run includes snapshots, log segment rollovers, snapshot transfers and log truncation. The watch history
+ * must still cover the entire run.
+ */
 const FLAGS = {
   ...superuser.flags,
   'disk-reserve-bytes': DISK_RESERVE_BYTES,
@@ -45,32 +48,34 @@ export interface RoundOptions {
   readonly seconds: number;
   readonly nemeses: readonly Nemesis[];
   readonly workloads: readonly Workload[];
-  /** Run the lock workload instead of `workloads`. It has its own checker, because it changes the access policy. */
+  /** Runs the lock workload instead of `workloads`. It has its own checker, because it changes the access policy. */
   readonly locks?: boolean;
   readonly clientsEach: number;
   readonly thinkMs: number;
   readonly say: (text: string) => void;
   readonly stopped: AbortSignal;
-  /** Scripts that are loaded into a replica before its own: faults on purpose, for tests of the whole of this. It then runs module by module. */
+  /**
+   * Scripts to preload into a replica, used to plant faults when testing the harness itself. The replica then runs from unbundled modules.
+   */
   readonly preloadsOf?: (id: number) => readonly string[];
 }
 
 export interface RoundResult {
-  /** Answered calls. */
+  /** Number of calls that got a response. */
   readonly operations: number;
   readonly events: number;
   readonly sessions: number;
-  /** Those that a replica without a leader served for a while. */
+  /** Number of clients that were temporarily served by a replica without a leader. */
   readonly readOnly: number;
   readonly unknown: number;
   readonly violations: readonly string[];
-  /** Milliseconds under each nemesis, its healing included, and how often it came. */
+  /** For each nemesis, how often it ran and its total duration in milliseconds, including recovery. */
   readonly faults: ReadonlyMap<string, { readonly times: number; readonly ms: number }>;
   readonly missing: ReadonlyMap<string, string>;
   readonly folder: string;
 }
 
-/** One cluster, from its first start to the check of all that was seen of it. */
+/** Runs one round: starts a cluster, applies load and faults, and checks the history. */
 export async function runRound(options: RoundOptions): Promise<RoundResult> {
   const folder = newDataFolder(`chaos-${options.seed}`);
   const random = new SeededRandom(options.seed);
@@ -156,7 +161,8 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
   if (smallDisk !== null) spawnSync('umount', ['--lazy', cluster.dataFolder(smallDisk)]);
   await network.close();
   const history = new History(recorder.lines);
-  // Of a run that broke off the end is missing, which the rules would take for lost: it has failed, and its history is left for `--check`.
+  // Do not check an aborted run, because the rules would mistake its missing end for data loss. The round has already failed, and its
+  // history is kept for `--check`.
   if (!brokeOff && options.locks !== true) violations.push(...check(history).map(({ rule, message }) => `${rule}: ${message}`));
   const answered = history.calls.filter(({ answer }) => answer !== null);
   if (violations.length === 0 && !options.stopped.aborted) rmSync(folder, { recursive: true, force: true });
@@ -185,7 +191,10 @@ function peersOf(cluster: GroveCluster): Map<number, { readonly host: string; re
   );
 }
 
-/** The last replica's data lies on a small file system in memory, where one can be mounted for this run alone. */
+/**
+ * Mounts a small in-memory file system, private to this run, as the last replica's data directory. Returns that replica's ID, or null if
+ * mounting is not possible.
+ */
 function mountSmallDisk(cluster: GroveCluster): number | null {
   const id = cluster.ids[cluster.ids.length - 1];
   if (id === undefined || isolationMissing() !== null) return null;
@@ -253,7 +262,7 @@ function inRandomOrder(nemeses: readonly Nemesis[], random: SeededRandom): Nemes
     .map(({ nemesis }) => nemesis);
 }
 
-/** What is there in the end, linearizable, at every replica; and the observer has seen all of it. */
+/** Reads the final state linearizably at every replica, then waits for the observer to catch up. */
 async function readAll(cluster: GroveCluster, recorder: Recorder, observer: Observer, workloads: readonly Workload[]): Promise<void> {
   const roots = READ_AT_THE_END.filter((path) => workloads.some(({ root }) => path === root || path.startsWith(`${root}-`)));
   let lastZxid = 0;
@@ -274,12 +283,12 @@ async function readAll(cluster: GroveCluster, recorder: Recorder, observer: Obse
 }
 
 async function recordDigests(cluster: GroveCluster, recorder: Recorder): Promise<void> {
-  // Where they differ at one zxid this throws, and says how.
+  // Throws if two digests differ at the same zxid.
   const { digest, digestZxid } = await cluster.waitSameDigest(SETTLE_MS);
   for (const replica of cluster.ids) recorder.add({ type: 'digest', replica, zxid: digestZxid, digest });
 }
 
-/** What is needed to look into a failure: the history and the replicas' logs; their data is gone. */
+/** Keeps the history and the replicas' logs for debugging a failed round, and deletes the data directories. */
 function leaveBehind(folder: string, options: RoundOptions, violations: readonly string[]): void {
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
     if (entry.isDirectory()) rmSync(join(folder, entry.name), { recursive: true, force: true });

@@ -16,25 +16,25 @@ import type { Recorder } from './recorder';
 const ATTEMPT_MS = 3_000;
 const REQUEST_ID_BYTES = 16;
 const PAUSE_MS = 100;
-/** How often an answered call is made again with its request id, and how often a second attempt runs beside the first. */
+/** Probabilities that a completed call is retried with its request ID, and that a second attempt runs concurrently with the first. */
 const AGAIN = 0.25;
 const BESIDE = 0.2;
 const NEVER: RecordedAnswer = { code: ErrorCode.OUTCOMEUNKNOWN, zxid: 0, outcome: {} };
-/** It did not happen. */
+/** Error codes which mean that the write was not applied. */
 const REFUSED: readonly number[] = [ErrorCode.THROTTLEDOP, ErrorCode.NOTREADONLY];
-/** It happened or it did not. */
+/** Error codes which mean that the write may or may not have been applied. */
 const UNDECIDED: readonly number[] = [ErrorCode.CONNECTIONLOSS, ErrorCode.OUTCOMEUNKNOWN, ErrorCode.OPERATIONTIMEOUT];
 
 type UnaryOperation = Extract<Operation, { readonly type: UnaryKind }>;
 
 /**
- * Somebody without a stream: each call goes to any replica by itself. Reads, and writes with a request id, are sent until one replica
- * knows the answer; of another write that comes to nothing nobody knows what became. With a session of its own where one is wanted.
+ * A client that sends each call separately to a random replica, optionally within a session. Reads, and writes with a request ID, are
+ * retried until a replica returns a definite result. Other writes are not retried, so their outcome may remain unknown.
  */
 export class UnaryCaller implements User {
   readonly number: number;
   private readonly channels: readonly Client[];
-  /** A foreign client: what a session needs beside the operations. */
+  /** Plain gRPC clients, used to open, renew and close the session. */
   private readonly foreign: readonly UnaryClient[];
   private session: SessionHandle | null = null;
   private nextId = 1;
@@ -66,7 +66,7 @@ export class UnaryCaller implements User {
     const { sessionTimeoutMs } = this;
     if (sessionTimeoutMs === null) return;
     for (; this.session === null && !this.isOver; await pause(PAUSE_MS)) {
-      // One that is made and not heard of expires.
+      // If the response is lost, the orphaned session expires.
       const session = await this.random
         .pick(this.foreign)
         .openSession(sessionTimeoutMs)
@@ -99,7 +99,7 @@ export class UnaryCaller implements User {
       const id = this.nextId++;
       const atMs = performance.now();
       this.recorder.add({ type: 'call', client, id, operation: { type: 'close' }, linearizable: false, minZxid: 0, unary: true, atMs });
-      // What does not answer has ended, or expires.
+      // If the close fails, the session has already ended or will expire.
       const closed = await this.random
         .pick(this.foreign)
         .closeSession(session)
@@ -123,7 +123,7 @@ export class UnaryCaller implements User {
   }
 
   private keepAlive(session: SessionHandle): void {
-    // A replica that does not answer is not the only one.
+    // Ignore failures, because a later attempt may reach another replica.
     this.random
       .pick(this.foreign)
       .keepAlive(session)
@@ -172,7 +172,7 @@ export class UnaryCaller implements User {
     const answer = await (isTwice ? Promise.race([untilAnswered(), untilAnswered()]) : untilAnswered());
     if (answer === null || this.hasEnded) return NEVER;
     if (answer.code === ErrorCode.SESSIONEXPIRED) {
-      // An attempt before may have been done.
+      // After the first attempt, the outcome is unknown: an earlier attempt may have been applied.
       if (attempts === 1) recorder.add({ type: 'answer', client, id, ...answer, atMs: performance.now() });
       this.end('EXPIRED');
       return answer;

@@ -1,2 +1,2 @@
-/** Identities by digest that workloads use, `user:password`. */
+/** Digest credentials (`user:password`) that the workloads use. */
 export const USERS = ['alice:secret', 'bob:secret'] as const;

@@ -2,18 +2,19 @@ import type { SeededRandom } from '../simulation/random';
 import type { User } from './recorded-client';
 
 /**
- * What clients do. A step is one thought of a user: a call or a few that hang together. Data is unique in the whole run, ephemerals
- * are deleted by their owner alone, and what changes without a change of a znode (lists of rights, quotas) belongs to one session: so
- * that what has no answer can be told by its effect.
+ * A pattern of client activity. A step is one call or a few related calls.
+ *
+ * Workloads follow three rules, so that a write without a response can be identified by its effect: all data is unique within the run, only
+ * the owner deletes an ephemeral znode, and each ACL or quota is modified by only one session.
  */
 export interface Workload {
   readonly name: string;
-  /** Where it works; made before the load. */
+  /** The workload's root znode, created before the load starts. */
   readonly root: string;
-  /** By whom: a session (where left out), one that also takes a replica without a leader, or calls without a stream, with a session or not. */
+  /** The kind of client: a session (the default), a session that allows read-only mode, or unary calls without or with a session. */
   readonly by?: 'session' | 'readOnly' | 'unary' | 'unarySession';
   readonly setUp?: (user: User) => Promise<void>;
-  /** Done once by each user, at its beginning. */
+  /** Runs once per client, before its first step. */
   readonly begin?: (user: User) => Promise<void>;
   readonly step: (user: User, random: SeededRandom) => Promise<void>;
 }

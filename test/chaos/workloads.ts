@@ -34,7 +34,9 @@ export const WORKLOADS: readonly Workload[] = [
   unarySession,
 ];
 
-/** Read by everybody at the end; but not `/access`, where a session that ended may have left a list that nobody knows. */
+/**
+ * Paths that are read at every replica at the end of a round. Excludes `/access`, where a session that ended may have left an unknown ACL.
+ */
 export const READ_AT_THE_END = [
   '/register',
   '/set',

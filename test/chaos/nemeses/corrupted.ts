@@ -3,10 +3,10 @@ import { join, relative } from 'node:path';
 import type { SeededRandom } from '../../simulation/random';
 import { follower, waitVoting, type Nemesis } from '../nemesis';
 
-/** What is read again: not RocksDB's own diary, options and lock. */
+/** Files that a replica reads back. Excludes RocksDB's info log, options and lock files. */
 const IS_DATA = /\.sst$|\.log$|^MANIFEST|^CURRENT$|^witness|^journal$/;
 
-/** With something in them; in an order that the disk does not decide. */
+/** Returns the non-empty data files, sorted so that the order is independent of the file system. */
 function filesIn(folder: string): string[] {
   return readdirSync(folder, { withFileTypes: true })
     .flatMap((entry) => {
@@ -16,7 +16,7 @@ function filesIn(folder: string): string[] {
     .sort();
 }
 
-/** Up to the last byte that is not zero: the journal is longer than what was ever written to it. */
+/** Returns the file's length without trailing zeros, because the journal is preallocated. */
 function usedBytes(file: string): number {
   const bytes = readFileSync(file);
   let used = bytes.length;
@@ -24,7 +24,7 @@ function usedBytes(file: string): number {
   return used === 0 ? bytes.length : used;
 }
 
-/** One bit at least of one byte is another; says where. */
+/** Flips at least one bit of a random byte and returns a description of its location. */
 export function flip(folder: string, random: SeededRandom): string {
   const file = random.pick(filesIn(folder));
   const offset = random.below(usedBytes(file));

@@ -4,13 +4,13 @@ import type { ReplicaStatus } from '../../cluster/grove-cluster';
 import { until } from '../../cluster/until';
 import type { Nemesis } from '../nemesis';
 
-/** Below it replicas take no writes of clients, and a leader hands over. */
+/** With less free space than this, a replica rejects client writes and a leader transfers leadership. */
 export const DISK_RESERVE_BYTES = 24 * 1024 * 1024;
 const PIECE = Buffer.alloc(64 * 1024);
-/** Space is looked at every two seconds; a log that is preallocated takes longer to meet the end. */
+/** Free space is polled every two seconds, and a preallocated log takes longer to run out of space. */
 const NOTICED_MS = 30_000;
 
-/** Takes all the room there is but for so many bytes; to the last byte where that is 0. */
+/** Fills the file system until only `leftBytes` remain free, or completely if `leftBytes` is 0. */
 function fill(folder: string, file: string, leftBytes: number): void {
   const descriptor = openSync(file, 'w');
   const free = (): number => {
@@ -27,13 +27,13 @@ function fill(folder: string, file: string, leftBytes: number): void {
   closeSync(descriptor);
 }
 
-/** What is looked at of a cluster. */
+/** The subset of the cluster interface that `handledFullDisk` needs. */
 interface Looked {
   isRunning(id: number): boolean;
   status(id: number): Promise<Pick<ReplicaStatus, 'diskLow' | 'role'>>;
 }
 
-/** It has ended, or it takes no writes and does not lead; or it does as if nothing were. */
+/** Whether a replica has reacted to a full disk: it has exited, or it rejects writes and is not the leader. */
 export async function hasGivenWay(cluster: Looked, id: number): Promise<boolean> {
   if (!cluster.isRunning(id)) return true;
   const { diskLow, role } = await cluster.status(id);

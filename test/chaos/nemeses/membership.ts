@@ -30,7 +30,10 @@ export const membership: Nemesis = {
   },
 };
 
-/** Repeats the change until it has taken effect: it is refused while the leader has not heard a quorum, and its outcome may be unknown. */
+/**
+ * Retries a membership change until it has taken effect. The leader rejects changes until it has contact with a quorum, and the outcome of
+ * an attempt may be unknown.
+ */
 async function changeMember({ cluster }: World, id: number, isMember: boolean, change: Partial<MembershipChange>): Promise<void> {
   const endpoints = cluster.endpoints(cluster.ids.filter((each) => each !== id));
   await until(`replica ${id} is ${isMember ? 'added' : 'removed'}`, CHANGE_MS, async () => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { forgetSynced, shimFiles } from '../../cluster/power-loss';
 import { follower, waitVoting, type Nemesis, type World } from '../nemesis';
 
-/** The folder itself may be a file system of its own. */
+/** Deletes the contents of a data directory but not the directory itself, which may be a mount point. */
 export function empty({ cluster, hasShim }: World, id: number): void {
   const folder = cluster.dataFolder(id);
   for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true, force: true });
@@ -23,7 +23,7 @@ export const wiped: Nemesis = {
       what: `the volume of ${id} was emptied`,
       heal: async () => {
         cluster.startReplica(id);
-        // Until then its vote is missing, and no other volume may be lost.
+        // No other data directory may be lost until this replica is a voter again.
         await waitVoting(world, id);
       },
     };

@@ -1,4 +1,4 @@
-/* Loaded into a replica by `node --require`: one watch event in so many is not told. */
+/* Planted fault, preloaded into a replica with `node --require`: drops one in every `ONE_IN` watch events. */
 'use strict';
 
 const { join } = require('node:path');

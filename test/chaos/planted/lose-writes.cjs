@@ -1,4 +1,7 @@
-/* Loaded into every replica by `node --require`: one setData in so many is acknowledged and not done; all replicas agree on it. */
+/*
+ * Planted fault, preloaded into every replica with `node --require`: one in every `ONE_IN` setData operations is acknowledged but not
+ * applied. All replicas skip the same operations.
+ */
 'use strict';
 
 const { join } = require('node:path');

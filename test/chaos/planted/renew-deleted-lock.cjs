@@ -1,4 +1,4 @@
-/* Loaded into a replica by `node --require`: Hold returns HELD for a deleted lock node. */
+/* Planted fault, preloaded into a replica with `node --require`: Hold returns HELD for a deleted lock node. */
 'use strict';
 
 const { join } = require('node:path');

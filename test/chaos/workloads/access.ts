@@ -11,7 +11,7 @@ function identityOf(credential: string): { readonly scheme: string; readonly id:
   return { scheme: 'digest', id: digestOf(credential) };
 }
 
-/** Each session is one of the users, and its znodes carry the number of it. */
+/** Returns the credential for a client number. The names of a client's znodes contain that number. */
 function credentialOf(number: number): string {
   return USERS[number % USERS.length] ?? USERS[0];
 }
@@ -20,7 +20,7 @@ function ownerOf(name: string): number {
   return Number(name.slice(name.indexOf('-') + 1));
 }
 
-/** Only the session that made a list changes it; whoever else tries has no right to. */
+/** Tries operations on other sessions' znodes. Only the creator changes an ACL, because other sessions lack the permission. */
 async function disturb(user: User, random: SeededRandom): Promise<void> {
   const names = (await childrenOf(user, '/access')).filter((name) => !name.startsWith('own-'));
   if (names.length === 0) return;
@@ -73,13 +73,13 @@ export const access: Workload = {
   step: async (user, random) => {
     const own = `/access/own-${user.number}`;
     if (random.chance(0.01)) {
-      // With it the session ends.
+      // An unknown authentication scheme ends the session.
       await user.call({ type: 'addAuth', credential: { scheme: 'nobody', credential: 'knows' } });
       return;
     }
     switch (random.below(6)) {
       case 0: {
-        // READ stays: what may be seen is the same for all; and ADMIN, without which the list would stay as it is.
+        // Always keep READ, so that all clients see the same data, and ADMIN, so that the ACL can be changed again.
         const rights = random.pick([0, Right.write, Right.create, Right.write + Right.create]);
         const acl = [{ rights: Right.read + Right.admin + rights, identity: anyone }];
         await user.call({ type: 'setAcl', path: own, acl, aversion: null });

@@ -1,14 +1,14 @@
 import type { OperationOf } from '../checker/history';
 import { plain, type Workload } from '../workload';
 
-/** Each with its own wishes: a session has one watch of a kind on a path. */
+/** Each entry has fixed options, because a session has only one watch of each kind per path. */
 const WATCHES: readonly OperationOf<'addWatch'>[] = [
   { type: 'addWatch', path: '/held/a', mode: 'persistent' },
   { type: 'addWatch', path: '/held/b', mode: 'persistentRecursive', types: ['dataChanged', 'deleted'], withPreviousData: true },
   { type: 'addWatch', path: '/held/c', mode: 'persistentRecursive', withData: true },
 ];
 
-/** Watches that are set, asked for and removed again. */
+/** Adds, checks and removes watches. */
 export const held: Workload = {
   name: 'held',
   root: '/held',

@@ -2,7 +2,7 @@ import type { SeededRandom } from '../../simulation/random';
 import type { User } from '../recorded-client';
 import { plain, type Workload } from '../workload';
 
-/** All pages of a list, while others change it. */
+/** Reads all pages of a znode's children while other clients modify them. */
 export async function readPages(user: User, path: string, random: SeededRandom): Promise<void> {
   const pageSize = 2 + random.below(6);
   const asked = { ...(random.chance(0.5) && { withData: true }), ...(random.chance(0.5) && { withStat: true }) };
