@@ -79,9 +79,9 @@ export async function follower(world: World): Promise<number> {
 /** Waits until the replica is ready and is a voter again. */
 export async function waitVoting(world: World, id: number): Promise<void> {
   const { cluster } = world;
-  await until(`replica ${id} has a vote again; log: ${cluster.logFile(id)}`, REPAIRED_MS, async () => {
+  await until(`replica ${id} is a voter again; log: ${cluster.logFile(id)}`, REPAIRED_MS, async () => {
     startDamaged(world);
-    if (!cluster.isRunning(id)) throw new Hopeless(`replica ${id} has ended; log: ${cluster.logFile(id)}`);
+    if (!cluster.isRunning(id)) throw new Hopeless(`replica ${id} has exited; log: ${cluster.logFile(id)}`);
     const { ready, members } = await cluster.status(id);
     return ready && members.some((member) => member.id === id && member.voter);
   });

@@ -72,7 +72,7 @@ export class ProxiedNetwork implements Network {
       server.listen(0, '127.0.0.1', () => {
         const bound = server.address();
         if (typeof bound === 'object' && bound !== null) resolve(bound.port);
-        else reject(new Error('a proxy without a port'));
+        else reject(new Error('the proxy is not listening on a TCP port'));
       });
     });
   }
@@ -93,7 +93,7 @@ export class ProxiedNetwork implements Network {
 
   /** Fails if the replicas bypass the proxies. Otherwise a fault with no effect would look like a tolerated fault. */
   private expectUsed(): void {
-    if (!this.isUsed) throw new Error('no replica dials the proxies');
+    if (!this.isUsed) throw new Error('no replica has connected through the proxies');
   }
 
   private keep(socket: Socket): void {

@@ -123,7 +123,7 @@ export class RecordedClient implements User {
       };
       if (operation.type === 'close') {
         // The library returns code 0 for a close even if the session was already gone, so `close()` records it differently.
-        throw new Error('a session is closed by close()');
+        throw new Error('use close() to close a session');
       }
       core.submit(operation.type, isWrite(operation), encodeOperation(asBytes(operation)), linearizable ? 2 : 0, minZxid, onAnswer);
     });

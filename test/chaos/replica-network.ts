@@ -41,7 +41,7 @@ export class ReplicaNetwork implements Network {
       if (holder.pid !== undefined) remembered(holder.pid);
       let isThere = false;
       holder.stdout.once('data', () => (isThere = true));
-      await until('a network namespace', START_MS, () => isThere);
+      await until('a network namespace is created', START_MS, () => isThere);
     }
     const network = new ReplicaNetwork(holders);
     for (const id of ids) {
@@ -116,7 +116,7 @@ export class ReplicaNetwork implements Network {
 
   private pid(id: number): string {
     const pid = this.holders.get(id)?.pid;
-    if (pid === undefined) throw new Error(`no namespace of replica ${id}`);
+    if (pid === undefined) throw new Error(`replica ${id} has no network namespace`);
     return String(pid);
   }
 }

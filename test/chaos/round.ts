@@ -110,7 +110,7 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
   });
   if (network instanceof ProxiedNetwork) {
     options.say(
-      '  no network namespaces here: a proxy between replicas makes partitions and a slow network; what clients send is not touched',
+      '  network namespaces are unavailable: partitions and slow links use a proxy between replicas; client traffic is unaffected',
     );
     await network.stretch(peersOf(cluster));
   }
@@ -143,15 +143,15 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
       await injectFaults();
       await load.stop();
       for (const client of load.stuck)
-        violations.push(`unknown outcomes: client ${client} did not get its answers after everything was healed`);
+        violations.push(`unknown outcomes: client ${client} was still waiting for responses after all faults were healed`);
       await readAll(cluster, recorder, observer, options.workloads);
       await observer.stop();
-      if (observer.failure !== null) violations.push(`changes: the observer had to give up: ${observer.failure}`);
+      if (observer.failure !== null) violations.push(`changes: the observer's watch stream failed: ${observer.failure}`);
     }
     await recordDigests(cluster, recorder);
   } catch (error) {
     brokeOff = true;
-    violations.push(`the run itself: ${error instanceof Error ? error.message : String(error)}`);
+    violations.push(`run aborted: ${error instanceof Error ? error.message : String(error)}`);
     load?.abandon();
     await observer?.stop();
   }
@@ -279,7 +279,7 @@ async function readAll(cluster: GroveCluster, recorder: Recorder, observer: Obse
     lastZxid = marker.zxid;
     await client.close();
   }
-  await until('the observer is told of the last write', SETTLE_MS, () => observer.lastZxid >= lastZxid || observer.failure !== null);
+  await until('the observer receives the last write', SETTLE_MS, () => observer.lastZxid >= lastZxid || observer.failure !== null);
 }
 
 async function recordDigests(cluster: GroveCluster, recorder: Recorder): Promise<void> {

@@ -85,7 +85,7 @@ export class UnaryCaller implements User {
   }
 
   async call(operation: Operation, options: UnaryOptions = {}): Promise<RecordedAnswer> {
-    if (!isUnary(operation)) throw new Error(`${operation.type} is no unary call`);
+    if (!isUnary(operation)) throw new Error(`${operation.type} is not a unary operation`);
     const requestId = isWrite(operation.type) && options.once === true ? textOf(randomBytes(REQUEST_ID_BYTES)) : null;
     const answer = await this.callWith(operation, options, requestId);
     if (requestId !== null && answer !== NEVER && !this.isOver && this.random.chance(AGAIN))
@@ -198,7 +198,7 @@ function send(channel: Client, kind: UnaryKind, request: Buffer): Promise<Record
         return;
       }
       const answer = response === undefined ? null : decodeUnaryResponse(kind, response);
-      if (answer === null) throw new GroveError(ErrorCode.MARSHALLINGERROR, '', 'an answer that cannot be read');
+      if (answer === null) throw new GroveError(ErrorCode.MARSHALLINGERROR, '', 'cannot decode the response');
       const outcome: Outcome = asText(answer.result);
       resolve({ code: 0, zxid: answer.zxid, outcome });
     });

@@ -5,8 +5,8 @@ const MINUTE_MS = 60_000;
 
 export const clockJump: Nemesis = {
   name: 'clock',
-  does: 'the wall clocks of some replicas, or of all, jump by up to a year, either way',
-  missing: ({ hasClock }) => (hasClock ? null : 'no C compiler for the library that moves clocks'),
+  does: 'shift the wall clocks of some or all replicas by up to a year in either direction',
+  missing: ({ hasClock }) => (hasClock ? null : 'no C compiler to build the clock shim'),
   strike(world) {
     const { random, cluster } = world;
     const moved = shuffled(world)

@@ -39,8 +39,8 @@ export function flip(folder: string, random: SeededRandom): string {
 
 export const corrupted: Nemesis = {
   name: 'corrupted',
-  does: "one byte of a follower's files is another while it is down: it must find it and repair it from the others",
-  missing: ({ cluster }) => (cluster.ids.length < 3 ? 'with less than three replicas there may be nobody to repair from' : null),
+  does: "corrupt one byte of a stopped follower's files; it must detect the corruption and repair itself from its peers",
+  missing: ({ cluster }) => (cluster.ids.length < 3 ? 'requires at least three replicas, so that an intact copy remains' : null),
   async strike(world) {
     const { cluster, random } = world;
     const id = await follower(world);
@@ -48,7 +48,7 @@ export const corrupted: Nemesis = {
     const where = flip(cluster.dataFolder(id), random);
     world.damaged.add(id);
     return {
-      what: `${where} of ${id} was flipped`,
+      what: `corrupted ${where} on replica ${id}`,
       heal: async () => {
         cluster.startReplica(id);
         await waitVoting(world, id);

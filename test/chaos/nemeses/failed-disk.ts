@@ -6,16 +6,16 @@ const ENDS_MS = 30_000;
 
 export const failedDisk: Nemesis = {
   name: 'fail',
-  does: 'syncs of a minority fail: the replicas must end themselves',
-  missing: ({ hasShim }) => (hasShim ? null : 'no C compiler for the library that makes syncs fail'),
+  does: 'make fsync fail on a minority of replicas; they must exit',
+  missing: ({ hasShim }) => (hasShim ? null : 'no C compiler to build the fsync shim'),
   async strike(world) {
     const { cluster } = world;
     const ids = await minority(world);
     for (const id of ids) setFault(shimFiles(cluster.dataFolder(id)), 'eio');
     return {
-      what: `the disks of ${ids.join(', ')} fail`,
+      what: `fsync fails on replicas ${ids.join(', ')}`,
       heal: async () => {
-        await until('replicas whose disk fails end', ENDS_MS, () => ids.every((id) => !cluster.isRunning(id))).finally(() => {
+        await until('replicas with a failed disk exit', ENDS_MS, () => ids.every((id) => !cluster.isRunning(id))).finally(() => {
           for (const id of ids) clearFault(shimFiles(cluster.dataFolder(id)));
         });
         startAgain(world);

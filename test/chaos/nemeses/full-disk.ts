@@ -42,8 +42,8 @@ export async function hasGivenWay(cluster: Looked, id: number): Promise<boolean>
 
 export const fullDisk: Nemesis = {
   name: 'full',
-  does: "one replica's file system (a small one of its own) is nearly or quite full: it refuses and hands over, or ends; and comes back when there is room",
-  missing: ({ smallDisk }) => (smallDisk === null ? 'no small file system could be mounted' : null),
+  does: "fill one replica's file system nearly or completely; it must reject writes and give up leadership, or exit, and recover once space is freed",
+  missing: ({ smallDisk }) => (smallDisk === null ? 'could not mount a small file system' : null),
   strike({ cluster, smallDisk, random }) {
     const id = smallDisk ?? 0;
     const folder = cluster.dataFolder(id);
@@ -51,14 +51,14 @@ export const fullDisk: Nemesis = {
     const leftBytes = random.chance(0.5) ? 0 : DISK_RESERVE_BYTES / 2;
     fill(folder, filler, leftBytes);
     return Promise.resolve({
-      what: `the disk of ${id} is full but for ${leftBytes} bytes`,
+      what: `filled the disk of replica ${id}, leaving ${leftBytes} bytes free`,
       heal: async () => {
         try {
-          await until(`replica ${id}, whose disk is full, ends, or refuses and does not lead`, NOTICED_MS, () => hasGivenWay(cluster, id));
+          await until(`replica ${id} with a full disk exits, or rejects writes and is not the leader`, NOTICED_MS, () => hasGivenWay(cluster, id));
         } finally {
           rmSync(filler, { force: true });
         }
-        await until(`replica ${id} takes writes again, or has ended, now that there is room`, NOTICED_MS, async () => {
+        await until(`replica ${id} accepts writes again after space was freed, or has exited`, NOTICED_MS, async () => {
           return !cluster.isRunning(id) || !(await cluster.status(id)).diskLow;
         });
         if (!cluster.isRunning(id)) cluster.startReplica(id);

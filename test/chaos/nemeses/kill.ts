@@ -2,7 +2,7 @@ import { minority, startAgain, type Nemesis } from '../nemesis';
 
 export const kill: Nemesis = {
   name: 'kill',
-  does: 'kill -9 of a minority, and their restart',
+  does: 'kill a minority of replicas with SIGKILL, then restart them',
   missing: () => null,
   async strike(world) {
     const ids = await minority(world);

@@ -9,8 +9,8 @@ const CHANGE_MS = 60_000;
 
 export const membership: Nemesis = {
   name: 'membership',
-  does: 'a replica, possibly the leader, is removed from the cluster and added again with an empty data directory',
-  missing: ({ cluster }) => (cluster.ids.length < 3 ? 'it needs at least three replicas' : null),
+  does: 'remove a replica, possibly the leader, and add it again with an empty data directory',
+  missing: ({ cluster }) => (cluster.ids.length < 3 ? 'requires at least three replicas' : null),
   async strike(world) {
     const { cluster } = world;
     const [id = 1] = shuffled(world);

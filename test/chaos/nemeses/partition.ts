@@ -14,17 +14,17 @@ function both(left: readonly number[], right: readonly number[]): Cut[] {
 /** Partition topologies. Each returns the directed links to cut. */
 const shapes: Readonly<Record<string, (ids: readonly number[]) => Cut[]>> = {
   halves: (ids) => both(ids.slice(0, Math.floor(ids.length / 2)), ids.slice(Math.floor(ids.length / 2))),
-  'one alone': ([one = 0, ...others]) => both([one], others),
+  'one isolated': ([one = 0, ...others]) => both([one], others),
   /** Two groups that are connected only through one replica. */
   bridge: ([, ...others]) => both(others.slice(0, Math.floor(others.length / 2)), others.slice(Math.floor(others.length / 2))),
-  'one deaf': ([one = 0, ...others]) => others.map((other) => [other, one]),
-  'one mute': ([one = 0, ...others]) => others.map((other) => [one, other]),
-  'all alone': (ids) => ids.flatMap((a) => ids.filter((b) => b !== a).map((b): Cut => [a, b])),
+  'one cannot receive': ([one = 0, ...others]) => others.map((other) => [other, one]),
+  'one cannot send': ([one = 0, ...others]) => others.map((other) => [one, other]),
+  'all isolated': (ids) => ids.flatMap((a) => ids.filter((b) => b !== a).map((b): Cut => [a, b])),
 };
 
 export const partition: Nemesis = {
   name: 'partition',
-  does: `packets between replicas are lost: ${Object.keys(shapes).join(', ')}; clients reach all`,
+  does: `drop packets between replicas (${Object.keys(shapes).join(', ')}); clients can still reach every replica`,
   // Long enough for sessions that allow read-only mode to connect to a replica without a leader.
   longestMs: 10_000,
   missing: () => null,

@@ -3,8 +3,8 @@ import { startAgain, type Nemesis } from '../nemesis';
 
 export const powerLoss: Nemesis = {
   name: 'power',
-  does: 'all replicas lose power: killed, and their files cut back to what was synced',
-  missing: ({ hasShim }) => (hasShim ? null : 'no C compiler for the library that knows what was synced'),
+  does: 'simulate a power loss: kill all replicas and discard their unsynced writes',
+  missing: ({ hasShim }) => (hasShim ? null : 'no C compiler to build the fsync shim'),
   async strike(world) {
     const { cluster } = world;
     await cluster.killAll();

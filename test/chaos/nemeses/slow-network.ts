@@ -2,7 +2,7 @@ import { minority, shuffled, type Nemesis } from '../nemesis';
 
 export const slowNetwork: Nemesis = {
   name: 'slow',
-  does: 'little of what a minority, or everybody, sends gets through, late or lost ',
+  does: 'throttle the outgoing traffic of a minority or of all replicas, delaying or dropping packets',
   missing: () => null,
   async strike(world) {
     const { random, network } = world;
@@ -11,7 +11,7 @@ export const slowNetwork: Nemesis = {
     const latencyMs = random.pick([50, 200, 800]);
     for (const id of ids) network.slow(id, kilobits, latencyMs);
     return {
-      what: `slow network of ${ids.join(', ')}: ${kilobits} kbit/s, lost after ${latencyMs} ms`,
+      what: `throttled replicas ${ids.join(', ')} to ${kilobits} kbit/s, dropping packets queued for ${latencyMs} ms`,
       heal: () => {
         network.heal();
         return Promise.resolve();

@@ -12,15 +12,15 @@ export function empty({ cluster, hasShim }: World, id: number): void {
 
 export const wiped: Nemesis = {
   name: 'wiped',
-  does: "a follower's volume is emptied while it is down: it must be taken in again as a new one",
-  missing: ({ cluster }) => (cluster.ids.length < 3 ? 'with less than three replicas it was the only copy of something' : null),
+  does: "wipe a stopped follower's data directory; it must be readmitted as a new replica",
+  missing: ({ cluster }) => (cluster.ids.length < 3 ? 'requires at least three replicas, so that another copy of the data remains' : null),
   async strike(world) {
     const { cluster } = world;
     const id = await follower(world);
     await cluster.kill(id);
     empty(world, id);
     return {
-      what: `the volume of ${id} was emptied`,
+      what: `wiped the data directory of replica ${id}`,
       heal: async () => {
         cluster.startReplica(id);
         // No other data directory may be lost until this replica is a voter again.
