@@ -23,7 +23,7 @@ import { Replica, type Listening } from './lifecycle';
 import { filesOf, TestAuthority } from './testing/certificates.testkit';
 import { SilentLogger } from './testing/silent-logger.testkit';
 
-/** A whole replica, the only one of its cluster, with TLS, its engine and its disk. */
+/** These tests run a complete single-replica cluster with TLS, a real engine and real storage. */
 describe('who a connection proves to be', () => {
   const authority = new TestAuthority('CN=Root');
   const server = authority.issue('CN=server');
@@ -83,7 +83,7 @@ describe('who a connection proves to be', () => {
   const digest = (text: string) => ({ scheme: 'digest', credential: Buffer.from(text) });
   const to = (scheme: string, id: string, rights: number = Right.all): Acl => ({ rights, identity: { scheme, id } });
 
-  /** The result, or the name of the error. */
+  /** Returns the result or the error name. */
   function call(
     who: keyof typeof callers,
     operation: Extract<Operation, { readonly type: UnaryKind }>,
@@ -190,7 +190,7 @@ describe('who a connection proves to be', () => {
         .filter((entry) => entry.isFile())
         .map((entry) => readFileSync(join(entry.parentPath, entry.name))),
     );
-    // What was written is found this way.
+    // Confirm that this search can find stored data.
     expect(stored.includes('a-mark-to-be-found')).toBe(true);
     expect(stored.includes('digest:carol:')).toBe(true);
     const lines = JSON.stringify(logger.lines);

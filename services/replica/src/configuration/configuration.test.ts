@@ -71,7 +71,7 @@ describe('configuration', () => {
   test('every numeric setting reaches the configuration', () => {
     for (const [flag, setting] of Object.values(settingGroups).flatMap((group) => Object.entries<Setting>(group))) {
       if (setting.kind !== 'number') continue;
-      // One above the default is different from it and within every relation between settings.
+      // The default plus one differs from the default and satisfies all constraints between settings.
       const value = flag === 'zookeeper-buffer-max-bytes' ? 65_537 : setting.initial + 1;
       const args = flag.startsWith('kubernetes-')
         ? ['--kubernetes-service', 'peers', '--data-dir', '/tmp/grove']
@@ -123,7 +123,7 @@ describe('configuration', () => {
     const { zooKeeper } = accepted([...enough, '--four-letter-words', 'mntr, ruok'], { GROVE_ZOOKEEPER: 'true' });
     expect(zooKeeper).toMatchObject({ isOn: true, words: new Set(['mntr', 'ruok']) });
     expect(accepted([...enough, '--four-letter-words', '*']).zooKeeper.words.size).toBe(15);
-    // Its port may be another's as long as it is off.
+    // While the ZooKeeper protocol is disabled, another listener may use its port.
     expect(accepted([...enough, '--http-port', '2181']).httpPort).toBe(2181);
   });
 
@@ -213,7 +213,7 @@ describe('a pod of a StatefulSet', () => {
       engine: { initialMembers: { length: 3 } },
       statefulSet: { name: 'my-grove', forms: true },
     });
-    // One more than a cluster has is told so by a process that goes on.
+    // An ordinal beyond the maximum cluster size is not a configuration error.
     expect(of('grove-9')).toMatchObject({ statefulSet: { ordinal: 9 } });
     expect(of('grove-0', { GROVE_JOIN: 'true' })).toMatchObject({ statefulSet: { forms: false } });
   });

@@ -14,7 +14,7 @@ import type { Tls } from './tls';
 
 const clients = new TestAuthority('CN=Clients');
 const peers = new TestAuthority('CN=Replicas');
-/** The same name, another key. */
+/** A CA with the same name but a different key. */
 const foreign = new TestAuthority('CN=Replicas');
 const strangers = new TestAuthority('CN=Strangers');
 const identity = (bytes: Buffer): Buffer => bytes;
@@ -111,7 +111,7 @@ describe('clients over TLS', () => {
     await server.close(0);
   });
 
-  /** The identities that the engine was told, or the code of the failed call. */
+  /** Returns the identities that the engine received, or the status code if the call failed. */
   function call(by: ChannelCredentials): Promise<readonly string[] | number> {
     const client = new Client(`localhost:${port}`, by);
     const request = Buffer.from(encodeUnaryRequest({ type: 'sync', path: '/' }, null));
@@ -132,7 +132,7 @@ describe('clients over TLS', () => {
     expect(await call(withCertificate(alice))).toEqual(['ip:127.0.0.1', 'x509:CN=alice,O=Example Org,C=DE']);
     expect(await call(credentials.createSsl(peers.cert))).toEqual(['ip:127.0.0.1']);
     expect(await call(withCertificate(strangers.issue('C=DE,O=Example Org,CN=alice')))).toEqual(['ip:127.0.0.1']);
-    // Again, which may resume the TLS session.
+    // A second connection may resume the TLS session.
     expect(await call(withCertificate(alice))).toEqual(['ip:127.0.0.1', 'x509:CN=alice,O=Example Org,C=DE']);
   });
 

@@ -3,7 +3,7 @@ import { ConnectionAcceptor, SESSIONS_PER_TURN } from './connection-acceptor';
 
 const dialled: Socket[] = [];
 
-/** Connections to the port, made at once; each says its number. */
+/** Opens `count` connections at once. Each sends its index. */
 function dial(port: number, count: number): { closed: Set<number> } {
   const closed = new Set<number>();
   for (let n = 0; n < count; n += 1) {
@@ -53,7 +53,7 @@ test('connections above the bound are closed, and there is room again when other
   expect(handedOn).toBeLessThanOrEqual(2);
   for (const socket of dialled) socket.destroy();
   await until(() => closed.size === 5);
-  // The other side hears of it in its own time.
+  // The server notices the close asynchronously.
   for (let before = handedOn; handedOn === before; await new Promise((resolve) => setTimeout(resolve, 10))) dial(port, 1);
   const done = new Promise<void>((resolve) => acceptor.close(resolve));
   for (const socket of dialled) socket.destroy();

@@ -22,7 +22,7 @@ test('a connection that breaks before it has said anything breaks nothing else',
   const socket = new Socket();
   awaitFirstBytes(socket, 60_000, new ReadingTurns(), () => undefined);
   const closed = new Promise((resolve) => socket.once('close', resolve));
-  // Where nobody listens, the error ends the process.
+  // Without an error listener, this would crash the process.
   socket.destroy(new Error('reset'));
   await closed;
 });

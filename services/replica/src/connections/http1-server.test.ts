@@ -39,7 +39,7 @@ describe('a server of HTTP/1.1', () => {
     listener.close();
   });
 
-  /** `closed`: all that came back until then. */
+  /** `closed` resolves with everything received before the connection closed. */
   function talk(text: string): { socket: Socket; heard: () => string; closed: Promise<string> } {
     const socket = connect((listener.address() as AddressInfo).port, '127.0.0.1', () => socket.write(text));
     sockets.push(socket);
@@ -77,7 +77,7 @@ describe('a server of HTTP/1.1', () => {
 
   test('while it drains, who asks is answered and told that the connection ends; its end closes those that ask nothing', async () => {
     http1.close();
-    // Connections stay as long as they do in a replica.
+    // Use the production timeouts.
     http1 = new Http1Server(options);
     const request = 'POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n';
     const [pooled, idle] = [talk(request), talk(request)];

@@ -37,7 +37,7 @@ describe('a listener whose certificates are renewed', () => {
     await closed;
   });
 
-  /** Dials as `client`, and says something, so that what the listener sends behind its handshake has come. */
+  /** Connects as `client` and sends data, so that post-handshake messages have arrived when it returns. */
   async function dial(
     client: Tls,
     options: ConnectionOptions = {},
@@ -69,7 +69,7 @@ describe('a listener whose certificates are renewed', () => {
     accepted.length = 0;
     await echo(before.socket);
     const after = await dial(bob, { maxVersion });
-    // The root that vouched for her is gone: what she resumes is worth nothing.
+    // The client's CA has been removed, so its TLS session must not be resumed.
     const again = await dial(alice, { maxVersion, ...(before.session && { session: before.session }) });
     expect([after.shown, again.shown, again.socket.isSessionReused(), accepted]).toEqual(['CN=new', 'CN=new', false, [true, false]]);
   });

@@ -10,7 +10,7 @@ const root = mkdtempSync(join(tmpdir(), 'grove-background-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 const MIB = 1024 * 1024;
-/** More than the snapshots' write buffer holds. */
+/** Enough values to overflow the snapshot store's write buffer. */
 const VALUES_FOR_A_TABLE = 10;
 
 const run = (call: (done: (error: Error | null) => void) => void): Promise<void> =>
@@ -25,7 +25,7 @@ const open = (folder: string, onFailure: (error: Error) => void): Promise<RocksD
 
 const tables = (folder: string): string[] => readdirSync(folder).filter((name) => name.endsWith('.sst'));
 
-/** In place: RocksDB has the file open. */
+/** Flips a byte in place, because RocksDB has the file open. */
 function flip(file: string, at: number): void {
   const descriptor = openSync(file, 'r+');
   const byte = Buffer.alloc(1);
@@ -39,7 +39,7 @@ test('S63 a compaction that reads a flipped byte fails the store by name, also f
   let failure: Error | null = null;
   const store = await open(folder, (error) => (failure = error));
   const put = (n: number): KeyValueOp => ({ type: 'put', key: Uint8Array.of(n), value: randomBytes(MIB) });
-  // Every table, since a compaction may have read the first one already.
+  // Corrupt every table, because a compaction may already have read the first one.
   const flipped = new Set<string>();
   for (let written = 0; failure === null; written++) {
     await run((done) => store.batch([put(written % VALUES_FOR_A_TABLE)], false, done)).catch(() => undefined);

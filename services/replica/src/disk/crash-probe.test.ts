@@ -27,7 +27,7 @@ beforeAll(async () => {
   for (const name of ['stretch-1', 'stretch-2']) cpSync(join(intact, 'snapshots'), join(intact, 'log', name), { recursive: true });
 });
 
-/** Returns a copy of the data directory as an interrupted start leaves it. */
+/** Returns a copy of the data directory in the state left by an interrupted startup. */
 function interrupted(name: string): string {
   const dataDir = join(root, name.replaceAll('/', '-'));
   cpSync(intact, dataDir, { recursive: true });

@@ -25,7 +25,7 @@ const write = (file: FileJournal, pages: Uint8Array, offset: number): Promise<vo
 const close = (file: FileJournal): Promise<void> =>
   new Promise((resolve, reject) => file.close((error) => (error === null ? resolve() : reject(error))));
 
-/** No byte of it is zero, and no two pages are the same. */
+/** Returns test data with no zero bytes and no two identical pages. */
 const filled = (bytes: number): Buffer => Buffer.from(Uint8Array.from({ length: bytes }, (_, at) => 1 + (at % 251)));
 
 type WriteCall = (
@@ -37,7 +37,7 @@ type WriteCall = (
   done: (error: Error | null, count: number) => void,
 ) => void;
 
-/** What the file system does instead, until the test's end. */
+/** Replaces `fs.write` until the end of the test. */
 const writeBy = (call: WriteCall): jest.SpyInstance => jest.spyOn(fs, 'write').mockImplementation(call as never);
 
 test('a new journal is zeros of the full size, each of them written, for its owner alone', async () => {
@@ -48,7 +48,7 @@ test('a new journal is zeros of the full size, each of them written, for its own
   await close(file);
   const { size, blocks, mode } = statSync(path);
   expect(size).toBe(4 * 1024 * 1024);
-  // A page that is a hole would get its place on the disk with the first record in it, and that record's write would wait for that.
+  // A sparse page would be allocated on its first write, which would slow that write.
   expect(blocks * 512).toBeGreaterThanOrEqual(size);
   expect(mode & 0o777).toBe(0o600);
 });
@@ -153,7 +153,7 @@ test('what the system takes in pieces is written to its end', async () => {
   });
   const pages = filled(3 * JOURNAL_PAGE_BYTES);
   await write(file, pages, JOURNAL_PAGE_BYTES);
-  // Behind one try past the page cache, where the file system has that.
+  // These calls may follow one direct I/O attempt.
   expect(calls.slice(-3)).toEqual([
     [4096, 12_288],
     [9096, 7_288],
@@ -177,7 +177,7 @@ test('a system that writes nothing and calls it no error is one', async () => {
   const invalid = (): Error => Object.assign(new Error('EINVAL: invalid argument'), { code: 'EINVAL' });
   const pages = filled(2 * JOURNAL_PAGE_BYTES);
 
-  /** Opens a journal on a file system that refuses O_DIRECT, or seems to have it; answers the descriptors that were opened with it. */
+  /** Opens a journal with O_DIRECT either rejected or simulated. Also returns the descriptors opened with that flag. */
   async function openWhere(isRefused: boolean, path: string): Promise<readonly [FileJournal, number[]]> {
     const real = fs.open;
     const direct: number[] = [];
@@ -235,7 +235,7 @@ test('S54 the first error is final: nothing is written any more, and every call 
   const calls = writeBy((_fd, _bytes, _at, _length, _offset, done) => process.nextTick(done, new Error('EIO: i/o error, write'), 0));
   await expect(write(file, filled(JOURNAL_PAGE_BYTES), 0)).rejects.toThrow('EIO');
   expect(calls).toHaveBeenCalledTimes(1);
-  // The disk is well again, and is not asked.
+  // The disk has recovered, but must not be used.
   jest.restoreAllMocks();
   const later = jest.spyOn(fs, 'write');
   await expect(write(file, filled(JOURNAL_PAGE_BYTES), JOURNAL_PAGE_BYTES)).rejects.toThrow('EIO');

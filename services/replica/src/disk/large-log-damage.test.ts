@@ -10,7 +10,7 @@ import type { Stores } from './stores';
 import { openStores } from './stores';
 import { openWitnessFile, type FileWitness } from './witness-file';
 
-/** Enough for several tables on the disk when the write buffer is small. */
+/** Enough blocks to produce several tables with a small write buffer. */
 const BLOCKS = 3_000;
 const BODY_BYTES = 600;
 const WRITE_BUFFER_BYTES = 256 * 1024;
@@ -18,7 +18,7 @@ const APPENDED_AT_ONCE = 50;
 const SNAPSHOT_CHUNKS = 20;
 const CHUNK_BYTES = 32 * 1024;
 const SNAPSHOT_AT = 10;
-/** In each file: the first bytes, the last, where RocksDB keeps its index and footer, and so many between. */
+/** Number of positions to corrupt in the middle of each file, in addition to its start and its end (index and footer). */
 const PLACES_BETWEEN = 2;
 
 const CONFIG: ClusterConfig = {
@@ -31,7 +31,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const run = (call: (done: (error: Error | null) => void) => void): Promise<void> =>
   new Promise((resolve, reject) => call((error) => (error === null ? resolve() : reject(error))));
 
-/** Small write buffers: the same files that a log of gigabytes has, in megabytes. */
+/** Opens a store with small write buffers, so that megabytes of log produce the same files as gigabytes would. */
 function smallBuffers(path: string): Promise<RocksDbStore> {
   const database = (createRequire(__filename)('rocksdb') as typeof rocksdb)(path);
   return new Promise((resolve, reject) =>
@@ -58,7 +58,7 @@ function openSnapshots(stores: Pick<Stores, 'snapshots'>): Promise<SnapshotStore
 }
 
 async function close(stores: Stores): Promise<void> {
-  // A store that failed answers its close with that failure.
+  // Closing a failed store reports its failure again.
   const files = [stores.log, stores.snapshots, stores.witness, ...(stores.journal === undefined ? [] : [stores.journal])];
   for (const store of files) await run((done) => store.close(done)).catch(() => undefined);
 }
@@ -70,7 +70,7 @@ const metaOf = (index: number): { index: number; term: number; chain: number; co
   config: CONFIG,
 });
 
-/** Blocks of all kinds, in as many tables as there come, and a snapshot beside them; answers the blocks' chain values. */
+/** Writes varied blocks across several tables, and a snapshot. Returns the blocks' chain values. */
 async function written(dataDir: string): Promise<readonly number[]> {
   mkdirSync(dataDir, { recursive: true });
   const stores = {
@@ -122,7 +122,7 @@ beforeAll(async () => {
   intact = { dataDir, chains: await written(dataDir) };
 }, 60_000);
 
-/** The oldest and the newest of that kind. */
+/** Returns the oldest and the newest matching file. */
 function filesOf(use: 'log' | 'snapshots' | '.', pattern: RegExp): string[] {
   return readdirSync(join(intact.dataDir, use))
     .filter((name) => pattern.test(name))
@@ -138,7 +138,7 @@ function flip(file: string, at: number): void {
 }
 
 function placesIn(length: number): number[] {
-  // The witness: both slots' magic, counter and content.
+  // The tail marker file: the magic, counter and content of both slots.
   if (length === 8192) return [0, 5, 40, 4096, 4101, 4136];
   const between = Array.from({ length: PLACES_BETWEEN }, (_, n) => Math.floor(((n + 0.5) * length) / PLACES_BETWEEN));
   return [...new Set([0, ...between, length - 60, length - 5, length - 1])].filter((at) => at >= 0 && at < length);
@@ -147,13 +147,13 @@ function placesIn(length: number): number[] {
 type Verdict = 'whole' | 'damaged' | 'new member' | 'refused';
 
 /**
- * As a process that is started again and again by its supervisor: a start that fails says why, and the next one makes something of it. Never
- * a log that is shorter and calls itself whole, never a snapshot that is not what it was.
+ * Restarts the stores as a supervisor would. A failed startup must report its cause, and the next must recover. The result must never be a
+ * silently shortened log or an altered snapshot.
  */
 async function restarted(volume: string, at: string): Promise<Verdict> {
   let dataDir = volume;
   for (let start = 0; start < 3; start++) {
-    // A RocksDB that failed is not closed, and this process does not end: the next start finds what a new process would, elsewhere.
+    // A failed RocksDB stays open in this process, so simulate a new process by using a copy.
     if (start > 0) dataDir = copyOf(dataDir);
     let stores: Stores;
     try {
@@ -177,7 +177,7 @@ async function restarted(volume: string, at: string): Promise<Verdict> {
       expect({ at, blocks: chains.length }).toEqual({ at, blocks: BLOCKS });
       return 'whole';
     } catch (error) {
-      // The process ends with RocksDB's own words; nothing else is let through.
+      // Only RocksDB's corruption errors are expected here.
       if (!String(error).startsWith('Error: Corruption:')) throw error;
     } finally {
       await close(stores);

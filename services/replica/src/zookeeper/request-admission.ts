@@ -7,7 +7,9 @@ import { Answerer, type PendingReplies } from './pending-replies';
 import { membershipChangeOf } from './reconfig';
 import type { RequestTranslation } from './request-translation';
 
-/** ZooKeeper's writes, and what they are in Grove as far as room is concerned: what deletes is taken on a full disk. */
+/**
+ * Maps ZooKeeper write opcodes to Grove operations for the capacity check. The type matters because deletes are accepted on a full disk.
+ */
 const WRITES: ReadonlyMap<number, number> = new Map([
   [OpCode.create, OperationField.create],
   [OpCode.create2, OperationField.create],
@@ -23,11 +25,11 @@ const WRITES: ReadonlyMap<number, number> = new Map([
   [OpCode.closeSession, OperationField.close],
 ]);
 
-/** Who answers a request: the engine, or this side, in its turn all the same. */
+/** Routes each request to the engine or queues a local reply for it, preserving request order. */
 export class RequestAdmission {
-  /** A change of the members that waits for its turn, or is under way: nothing behind it is read. */
+  /** The membership change that is queued or in progress. No further requests are read until it completes. */
   change: MembershipChange | null = null;
-  /** Null until the client has asked for a challenge. */
+  /** Null until the client requests a SASL challenge. */
   sasl: DigestMd5 | null = null;
 
   constructor(
@@ -39,15 +41,15 @@ export class RequestAdmission {
     requests.featureLevel = () => host.engine.status().featureLevel;
   }
 
-  /** The request that was begun is a write, and there is no room for it now. */
+  /** True if the current request is a write that the engine has no capacity for. */
   get lacksRoom(): boolean {
     const field = WRITES.get(this.requests.view.type);
     return field !== undefined && !this.host.engine.hasRoomFor(field);
   }
 
   /**
-   * Writes the request that was begun for the engine, or notes what is to be answered without asking it. False: the connection is to be cut.
-   * `isReadOnly`: the replica serves reads alone; `hasSession`: false where it does so to a client that has none.
+   * Writes the current request to the engine's frame, or queues a local reply. Returns false if the connection must be closed.
+   * `isReadOnly` means that the replica serves only reads. `hasSession` is false if such a replica serves a client without a session.
    */
   admit(writer: ByteWriter, size: number, nowMs: number, isReadOnly: boolean, hasSession: boolean): boolean {
     const { requests, pending } = this;
@@ -58,7 +60,7 @@ export class RequestAdmission {
       return true;
     }
     if (view.type === OpCode.closeSession && !hasSession) {
-      // There is nothing to be closed but the connection. A session that there is lives on: closing it is a write, and refused as one.
+      // There is no session, so only close the connection. With a session, closing is a write, which a read-only replica rejects.
       pending.push(view.xid, view.type, Answerer.hereAtLast, 0, size, nowMs, null);
       return true;
     }
@@ -74,15 +76,15 @@ export class RequestAdmission {
       return true;
     }
     writer.truncate(start);
-    // As in ZooKeeper, a request of no known type is the last one of its connection.
+    // As in ZooKeeper, an unknown request type closes the connection.
     const answerer = error === ErrorCode.UNIMPLEMENTED ? Answerer.hereAtLast : Answerer.here;
     pending.push(view.xid, view.type, answerer, error, size, nowMs, null);
     return true;
   }
 
   /**
-   * A change of the members begins when all that was asked before it is answered, and what comes behind it is not read before it has its own
-   * answer: so it takes effect in its turn (P2), though it is none of the session's operations.
+   * Queues a membership change. It starts after all earlier requests are answered, and later requests are not read until it completes. This
+   * preserves FIFO order (P2), although reconfig is not a session operation.
    */
   private reconfig(distance: number, size: number, nowMs: number, isReadOnly: boolean): void {
     const { requests, pending } = this;
@@ -97,7 +99,10 @@ export class RequestAdmission {
     pending.push(requests.view.xid, OpCode.reconfig, Answerer.members, 0, size, nowMs, null);
   }
 
-  /** DIGEST-MD5 begins with an empty token, which other mechanisms do not. The answer to the challenge is a credential of the session. */
+  /**
+   * Handles a SASL packet. An empty first token identifies DIGEST-MD5. The response to the challenge is passed to the engine as a session
+   * credential.
+   */
   private saslStep(writer: ByteWriter, size: number, nowMs: number): void {
     const { requests, pending } = this;
     const isWhole = requests.read() === 0;
@@ -111,7 +116,9 @@ export class RequestAdmission {
     } else pending.push(xid, OpCode.sasl, Answerer.hereAtLast, ErrorCode.AUTHFAILED, size, nowMs, null);
   }
 
-  /** A password or token goes to the session; those that the connection itself proves are known already. */
+  /**
+   * Handles an auth packet. Passwords and tokens go to the engine. The `ip` and `x509` schemes are already authenticated by the connection.
+   */
   private auth(writer: ByteWriter, size: number, nowMs: number): boolean {
     const { requests, pending } = this;
     const scheme = requests.authScheme();

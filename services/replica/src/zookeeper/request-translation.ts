@@ -17,7 +17,7 @@ import {
 import type { ByteRange, MultiHeader } from '@grove/zookeeper-wire';
 import type { Reconfig } from './reconfig';
 
-/** Numbers of grove.v1's messages that are written here, by their fields' names. */
+/** Field numbers of the grove.v1 messages encoded here. */
 const RequestField = { requests: 3, id: 1 } as const;
 const CreateField = { path: 1, data: 2, kind: 3, sequential: 4, ttlMs: 5, acl: 6, noData: 8 } as const;
 const SetDataField = { path: 1, data: 2, version: 3, noData: 4 } as const;
@@ -25,12 +25,12 @@ const SetAclField = { path: 1, acl: 2, aversion: 3 } as const;
 const MultiField = { parts: 1, create: 1, delete: 2, setData: 3, check: 4 } as const;
 const MultiReadField = { parts: 1, getData: 1, getChildren: 2 } as const;
 const SetWatchesField = { relativeZxid: 1, lists: 2, asZooKeeper: 9 } as const;
-/** Of all operations that have a path alone, or a path and one thing more. */
+/** Field numbers shared by the operations that take a path and at most one other argument. */
 const PATH = 1;
 const SECOND = 2;
 const NodeKindNumber = { persistent: 1, ephemeral: 2, container: 3, ttl: 4 } as const;
 
-/** Grove's WatchMode by AddWatchMode. */
+/** Maps ZooKeeper's AddWatchMode to Grove's WatchMode. */
 const WATCH_MODES: Readonly<Record<number, number>> = { [AddWatchMode.persistent]: 1, [AddWatchMode.persistentRecursive]: 2 };
 const RIGHTS_ALL = 31;
 const ANY_VERSION = -1;
@@ -38,37 +38,37 @@ export const CONFIG_PATH = '/zookeeper/config';
 const NOTHING = new Uint8Array(0);
 const TEXT = new TextDecoder();
 
-/** A note that is no bytes: what the answer tells is not what the znode holds. */
+/** A sentinel note, compared by identity. It marks a read of /zookeeper/config, whose data must be converted. */
 export const CONFIG_NOTE = new Uint8Array(0);
-/** The same of a part of a multiRead, in place of its type. */
+/** Replaces the opcode of a multiRead operation that reads /zookeeper/config. */
 export const CONFIG_PART = 255;
 
 /**
- * Turns ZooKeeper's requests into Grove's: the bytes of one packet become the bytes of one Request of a grove.v1.SessionRequest, without
- * an object in between. Nothing is decided here that the tree decides: what it refuses, it refuses by the same code.
+ * Translates a ZooKeeper packet directly into an encoded Request of a grove.v1.SessionRequest, without intermediate objects. Validation is
+ * left to the tree, which returns the same error codes as ZooKeeper.
  */
 export class RequestTranslation {
   readonly view = new RequestView();
-  /** What the answer will need of the request beside its type. */
+  /** Request data that is needed later to build the reply. */
   note: Uint8Array | null = null;
-  /** The replicated one; asked for where a list has entries without rights. */
+  /** Returns the cluster's feature level. It is needed only for ACLs that have entries without permissions. */
   featureLevel: () => number = () => FEATURE_LEVEL_NEWEST;
   private readonly reader = new JuteReader();
   private readonly acl = new AclView();
   private readonly header: MultiHeader = { type: 0, done: false, error: 0 };
   private partTypes: number[] = [];
 
-  /** `dataBytesMax`: of a znode, so that clients can read it. */
+  /** `dataBytesMax` limits znode data to a size that clients can read back. */
   constructor(private readonly dataBytesMax = Number.MAX_SAFE_INTEGER) {}
 
-  /** Reads the header of the packet buffer[start, end) into `view`; false where there is none. */
+  /** Reads the header of the packet in buffer[start, end) into `view`. Returns false if it is malformed. */
   begin(buffer: Uint8Array, start: number, end: number): boolean {
     this.note = null;
     readRequestHeader(this.reader.reset(buffer, start, end), this.view);
     return !this.reader.failed;
   }
 
-  /** The scheme of an auth packet; null where the packet is malformed. */
+  /** Returns the scheme of an auth packet, or null if the packet is malformed. */
   authScheme(): string | null {
     readOperation(this.reader, OpCode.auth, this.view);
     if (this.reader.failed) return null;
@@ -79,7 +79,7 @@ export class RequestTranslation {
     return TEXT.decode(this.reader.buffer.subarray(start, end));
   }
 
-  /** Behind `authScheme`, or behind `read` of a SASL packet. */
+  /** Writes an addAuth request. Call it after `authScheme`, or after `read` for a SASL packet. */
   credential(writer: ByteWriter, id: number, scheme: string): void {
     const request = beginRequest(writer, id);
     const operation = writer.beginMessage(OperationField.addAuth);
@@ -91,14 +91,14 @@ export class RequestTranslation {
     writer.endMessage(request);
   }
 
-  /** Reads what follows the header; 0, or the code with which it is refused. UNIMPLEMENTED is for what no server knows. */
+  /** Reads the request body. Returns 0 or an error code, which is UNIMPLEMENTED for an unknown opcode. */
   read(): number {
     const { reader, view } = this;
     if (!readOperation(reader, view.type, view)) return ErrorCode.UNIMPLEMENTED;
     return reader.failed ? ErrorCode.MARSHALLINGERROR : 0;
   }
 
-  /** A reconfig's own, behind `read`; null where it is malformed. */
+  /** Reads the fields of a reconfig request, after `read`. Returns null if they are malformed. */
   reconfig(): Reconfig | null {
     const { reader } = this;
     const text = (): string | null => {
@@ -110,8 +110,8 @@ export class RequestTranslation {
   }
 
   /**
-   * Writes the request that was read as field of a SessionRequest, under this id. 0, or the code with which it is refused: then a beginning
-   * of it may have been written, and the writer is to be set back.
+   * Appends the request to a SessionRequest with the given ID. Returns 0 or an error code. After an error, the caller must truncate the
+   * partial output.
    */
   write(writer: ByteWriter, id: number): number {
     const { view } = this;
@@ -144,7 +144,7 @@ export class RequestTranslation {
       case OpCode.delete:
         return this.versioned(writer, OperationField.delete);
       case OpCode.check: {
-        // Grove has it as a part of a multi alone.
+        // Grove supports `check` only inside a multi.
         const multi = writer.beginMessage(OperationField.multi);
         const part = writer.beginMessage(MultiField.parts);
         this.versioned(writer, MultiField.check);
@@ -166,7 +166,7 @@ export class RequestTranslation {
         this.note = this.reader.buffer.slice(view.path.start, view.path.end);
         return this.path(writer, OperationField.sync);
       case OpCode.getEphemerals:
-        // For ZooKeeper the root means all, as an empty prefix does.
+        // In ZooKeeper, the root matches all paths, as an empty prefix does in Grove.
         if (this.isRoot()) view.path.end = view.path.start;
         return this.path(writer, OperationField.getEphemerals);
       case OpCode.getAllChildrenNumber:
@@ -196,7 +196,7 @@ export class RequestTranslation {
         writer.presentBytesField(OperationField.close, NOTHING);
         return 0;
       case OpCode.reconfig:
-        // Where it is switched on it is none of the session's operations.
+        // If reconfig is enabled, RequestAdmission handles it and this case is not reached.
         return ErrorCode.RECONFIGDISABLED;
       default:
         return ErrorCode.UNIMPLEMENTED;
@@ -258,8 +258,8 @@ export class RequestTranslation {
     const isEphemeral = flags === CreateFlag.ephemeral || flags === CreateFlag.ephemeralSequential;
     const isSequential =
       flags === CreateFlag.persistentSequential || flags === CreateFlag.ephemeralSequential || flags === CreateFlag.ttlSequential;
-    // What is no kind, no time to live, or a time to live for a kind that has none, becomes a znode whose time to live is none: the tree refuses
-    // it in its turn among the other checks, and among the parts of a multi.
+    // Encode an invalid mode or TTL as a TTL znode without a TTL. The tree then rejects it in the same order as ZooKeeper would, relative
+    // to other checks and to other operations of a multi.
     const isNone = flags < CreateFlag.persistent || flags > CreateFlag.ttlSequential || (!isTtl && view.ttlMs >= 0);
     const operation = writer.beginMessage(field);
     this.range(writer, CreateField.path, view.path);
@@ -282,9 +282,10 @@ export class RequestTranslation {
   }
 
   /**
-   * The list of a create or setACL. One that is empty is INVALIDACL in ZooKeeper, and open to all in Grove: an entry that is none makes the
-   * tree refuse it, in its turn among the other checks. One that is open to all is left out: the tree then does not read it. Of the rights
-   * those bits are passed on that stand for one; ZooKeeper keeps the others, which grant nothing.
+   * Writes the ACL of a create or setACL request.
+   * An empty ACL is INVALIDACL in ZooKeeper but open access in Grove, so it becomes an invalid entry that the tree rejects in the proper
+   * order. A fully open ACL on create is omitted, which saves the tree from parsing it. Undefined permission bits are dropped; ZooKeeper
+   * stores them, but they grant nothing.
    */
   private acls(writer: ByteWriter, field: number): void {
     const { view, acl } = this;
@@ -302,7 +303,7 @@ export class RequestTranslation {
       this.range(writer, 1, acl.scheme);
       this.range(writer, 2, acl.id);
       writer.endMessage(identity);
-      // On purpose, here.
+      // Marks the empty permission set as intentional.
       writer.booleanField(3, rights === 0);
       writer.endMessage(entry);
     }
@@ -313,8 +314,8 @@ export class RequestTranslation {
   }
 
   /**
-   * Whether entries without rights are to be left out of the list: where the replicated state does not know them yet, and others stay that
-   * grant something. So the list grants the same, and never becomes an empty one.
+   * Returns true if ACL entries without permissions should be dropped, because the feature level does not support them yet and other
+   * entries remain. The ACL then grants the same access and never becomes empty.
    */
   private grantsByOthersAlone(): boolean {
     const { view, acl } = this;

@@ -3,21 +3,21 @@ import { OpCode, newStat, writeMultiEnd, writeMultiError, writeMultiHeader, writ
 import type { JuteWriter } from '@grove/zookeeper-wire';
 import { CONFIG_NOTE, CONFIG_PART } from './request-translation';
 
-/** Keys (field × 8 + wire type) of grove.v1's messages that are read here. */
+/** Protobuf wire types and keys (field number × 8 + wire type) of the grove.v1 messages decoded here. */
 const VARINT = 0;
 const MESSAGE = 2;
 const FIRST_MESSAGE = (1 << 3) | MESSAGE;
 const SECOND_MESSAGE = (2 << 3) | MESSAGE;
 /** `no_data` of a GetDataResponse. */
 const NO_DATA = (3 << 3) | VARINT;
-/** NodeKind. That a znode is a container, or has a time to live, ZooKeeper's server keeps to itself. */
+/** The only NodeKind that affects the Stat. ZooKeeper does not reveal container or TTL status to clients. */
 const EPHEMERAL = 2;
-/** Members of the oneof of MultiPartResult and of MultiReadPartResult. */
+/** Field numbers in the oneofs of MultiPartResult and MultiReadPartResult. */
 const MultiResultField = { create: 2, setData: 4, getData: 5, getChildren: 6 } as const;
 const MultiReadResultField = { getData: 2, getChildren: 3 } as const;
 const NOTHING = new Uint8Array(0);
 
-/** Turns what an answer of grove.v1 holds, byte for byte, into what follows the header of ZooKeeper's reply. */
+/** Translates an encoded grove.v1 result directly into the body of a ZooKeeper reply. */
 export class ResultTranslation {
   /** True if a part of the multiRead that was written last did not fit into the response. */
   isIncomplete = false;
@@ -25,12 +25,12 @@ export class ResultTranslation {
 
   constructor(
     private readonly writer: JuteWriter,
-    /** The data of /zookeeper/config in the form that ZooKeeper's clients know. */
+    /** Converts the data of /zookeeper/config to ZooKeeper's format. */
     private readonly configOf: (version: number, data: Uint8Array) => Uint8Array,
     private readonly enforcesQuota = false,
   ) {}
 
-  /** For a request of this type. `note`: what the request left for its reply. */
+  /** Writes the reply body for a request of the given type. `note` is the data saved with the request. */
   write(reader: ByteReader, type: number, failed: boolean, note: Uint8Array | null): void {
     const { writer } = this;
     this.isIncomplete = false;
@@ -84,15 +84,15 @@ export class ResultTranslation {
         this.multi(reader, type, failed, note ?? NOTHING);
         break;
       case OpCode.addWatch:
-        // An ErrorResponse, of no error.
+        // The body is an ErrorResponse with code 0.
         writer.int32(0);
         break;
       default:
-      // delete, removeWatches, checkWatches, setWatches, closeSession, check: a header alone.
+      // delete, removeWatches, checkWatches, setWatches, closeSession and check have no reply body.
     }
   }
 
-  /** GetDataResponse. */
+  /** Translates a GetDataResponse. */
   private data(reader: ByteReader, isConfig: boolean): void {
     let start = 0;
     let end = 0;
@@ -108,7 +108,7 @@ export class ResultTranslation {
       else reader.skip();
     }
     const { writer, stat } = this;
-    // What is told instead of what the znode holds.
+    // /zookeeper/config is returned in ZooKeeper's format instead of as stored.
     const other = isConfig ? this.configOf(stat.mzxid, reader.buffer.subarray(start, end)) : null;
     if (noData) writer.null();
     else if (other === null) writer.range(reader.buffer, start, end);
@@ -119,7 +119,7 @@ export class ResultTranslation {
     writeStat(writer, stat);
   }
 
-  /** SetDataResponse, SetAclResponse, ExistsResponse. */
+  /** Translates a SetDataResponse, SetAclResponse or ExistsResponse. */
   private statAlone(reader: ByteReader, isConfig = false): void {
     while (reader.next()) {
       if (reader.key === FIRST_MESSAGE) this.readStat(reader);
@@ -129,7 +129,7 @@ export class ResultTranslation {
     writeStat(this.writer, this.stat);
   }
 
-  /** CreateResponse. */
+  /** Translates a CreateResponse. */
   private path(reader: ByteReader, withStat: boolean): void {
     while (reader.next()) {
       if (reader.key === FIRST_MESSAGE) this.text(reader);
@@ -139,7 +139,7 @@ export class ResultTranslation {
     if (withStat) writeStat(this.writer, this.stat);
   }
 
-  /** GetChildrenResponse, GetEphemeralsResponse. */
+  /** Translates a GetChildrenResponse or GetEphemeralsResponse. */
   private texts(reader: ByteReader, withStat: boolean): void {
     const { writer } = this;
     const at = writer.later();
@@ -161,7 +161,7 @@ export class ResultTranslation {
     reader.position += length;
   }
 
-  /** GetAclResponse. */
+  /** Translates a GetAclResponse. */
   private acl(reader: ByteReader): void {
     const { writer } = this;
     const at = writer.later();
@@ -182,7 +182,7 @@ export class ResultTranslation {
       } else if (reader.key === SECOND_MESSAGE) this.readStat(reader);
       else reader.skip();
     }
-    // A list that is open to all is none in Grove.
+    // Grove represents the open ACL as an empty list.
     if (count === 0) {
       count = 1;
       writer.int32(31);
@@ -193,7 +193,7 @@ export class ResultTranslation {
     writeStat(writer, this.stat);
   }
 
-  /** WhoAmIResponse. */
+  /** Translates a WhoAmIResponse. */
   private identities(reader: ByteReader): void {
     const { writer } = this;
     const at = writer.later();
@@ -207,7 +207,7 @@ export class ResultTranslation {
     writer.putInt32(at, count);
   }
 
-  /** Scheme and id, in this order; each may be missing, which is empty. */
+  /** Writes an identity's scheme and ID. A missing field is written as an empty string. */
   private identity(reader: ByteReader): void {
     const outer = reader.enter();
     const { writer } = this;
@@ -234,7 +234,7 @@ export class ResultTranslation {
     reader.leave(outer);
   }
 
-  /** MultiResponse and MultiReadResponse. `types`: of the parts, as they were asked for. */
+  /** Translates a MultiResponse or MultiReadResponse. `types` holds the opcodes of the requested operations. */
   private multi(reader: ByteReader, type: number, failed: boolean, types: Uint8Array): void {
     const { writer } = this;
     let part = 0;
@@ -274,7 +274,7 @@ export class ResultTranslation {
       writeMultiError(writer, zooKeeperErrorOf(code, this.enforcesQuota));
       return;
     }
-    // As ZooKeeper has it: the answers of the creates that have a Stat are of one type.
+    // As in ZooKeeper, all create results that include a Stat use the create2 opcode.
     writeMultiHeader(writer, type === OpCode.createContainer || type === OpCode.createTtl ? OpCode.create2 : type, 0);
     const outerEnd = reader.end;
     reader.position = start;
@@ -288,7 +288,7 @@ export class ResultTranslation {
     reader.position = outerEnd;
   }
 
-  /** Enters the Stat at the reader's key, into `stat`. */
+  /** Reads the Stat message at the reader's position into `stat`. */
   private readStat(reader: ByteReader): void {
     const outer = reader.enter();
     const { stat } = this;

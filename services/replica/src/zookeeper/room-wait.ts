@@ -1,16 +1,16 @@
-/** How often it is looked whether there is room again. */
+/** Interval between capacity checks. */
 const LOOK_MS = 100;
 
 /**
- * A write for which there is no room, in memory or on the disk, waits with all that its client sent behind it, as ZooKeeper does with more than it
- * can take. There may be none for long, or on this replica alone: then the connection ends, and the client goes on with the next server.
+ * Delays a write, and all later requests of its client, while the replica lacks memory or disk space for it. ZooKeeper applies backpressure
+ * in the same way. If the condition persists, the connection is closed so that the client tries another server.
  */
 export class RoomWait {
   private timer: NodeJS.Timeout | null = null;
   private untilMs = 0;
 
   constructor(
-    /** The write is to be tried again. */
+    /** Retries the write. */
     private readonly look: () => void,
     private readonly giveUp: () => void,
   ) {}
@@ -20,14 +20,14 @@ export class RoomWait {
   }
 
   /**
-   * There is no room: called for each time that it is looked. A client that has heard nothing for two thirds of its session's timeout looks for another
-   * server by itself, and what it heard last may be a third ago.
+   * Schedules a retry; call it after each failed capacity check. Gives up after a third of the session timeout, because a client reconnects
+   * by itself after two thirds without a response, and its last response may already be a third old.
    */
   wait(nowMs: number, timeoutMs: number): void {
     if (this.timer !== null) return;
     if (this.untilMs === 0) this.untilMs = nowMs + timeoutMs / 3;
     const isOver = nowMs >= this.untilMs;
-    // In a turn of its own: whoever asks is in the middle of what was sent.
+    // Always use a timer, because the caller is in the middle of processing input.
     this.timer = setTimeout(
       () => {
         this.timer = null;
@@ -39,7 +39,7 @@ export class RoomWait {
     this.timer.unref();
   }
 
-  /** There is room, or the connection is gone. */
+  /** Cancels the wait because capacity is available or the connection has closed. */
   end(): void {
     this.untilMs = 0;
     if (this.timer !== null) clearTimeout(this.timer);

@@ -14,10 +14,10 @@ import type { ConnectionServices } from './connection-services';
 import { FourLetterWords } from './four-letter-words';
 import { ConnectionStatistics, ServerStatistics } from './statistics';
 
-/** A packet has, beside its data, a path and an access control list. */
+/** Space in a packet for the path and the ACL, in addition to the data. */
 const PACKET_BYTES_BESIDE_DATA = 64 * 1024;
 
-/** ZooKeeper's own wire protocol on a port: a second face of the same engine, for clients that know ZooKeeper. */
+/** Serves the ZooKeeper wire protocol, as a second front end to the same engine. */
 export class ZooKeeperServer {
   private readonly acceptor: ConnectionAcceptor;
   private readonly connections = new Set<ZooKeeperConnection>();
@@ -32,7 +32,7 @@ export class ZooKeeperServer {
   constructor(
     engine: EngineApi,
     configuration: Configuration,
-    /** Of the gRPC listener for clients. */
+    /** The gRPC client port. */
     clientPort: number,
     refused: (reason: ZooKeeperRefusal) => void = () => undefined,
   ) {
@@ -71,7 +71,7 @@ export class ZooKeeperServer {
         ? null
         : {
             ...listenerOptions(tls, tls.ca === null ? 'none' : tlsRequire ? 'required' : 'asked'),
-            // A handshake that never ends costs a socket for no longer than a connection without a session may.
+            // A TLS handshake gets the same time limit as a connection that has not started a session.
             handshakeTimeout: sessionTimeoutMsMin,
           };
     this.acceptor = new ConnectionAcceptor(
@@ -86,18 +86,18 @@ export class ZooKeeperServer {
     );
   }
 
-  /** Answers the port. */
+  /** Starts listening and returns the bound port. */
   async listen(host: string, port: number): Promise<number> {
     this.port = await this.acceptor.listen(host, port);
     return this.port;
   }
 
-  /** Takes no more connections: a client that dials meanwhile is better off elsewhere. Those that there are are served on. */
+  /** Stops accepting connections, so that new clients go elsewhere. Existing connections are still served. */
   stopListening(): void {
     this.acceptor.stopListening();
   }
 
-  /** Takes no more connections, lets what was answered leave, at most so long, and cuts what is left. */
+  /** Stops accepting connections, waits up to `graceMs` for pending responses to be sent, and destroys the remaining connections. */
   close(graceMs: number): Promise<void> {
     return new Promise((resolve) => {
       const timer = setTimeout(() => {
@@ -117,7 +117,7 @@ export class ZooKeeperServer {
       this.statistics.refused('too_many_of_address');
       return false;
     }
-    // An end that vanished without a word is found out, whether a session depends on it or not.
+    // TCP keepalive detects dead clients, including those without a session.
     socket.setKeepAlive(true, this.keepaliveMs);
     return true;
   }

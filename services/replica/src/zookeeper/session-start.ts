@@ -1,11 +1,13 @@
 import { SessionRequestBuilder, closeOperation } from '@grove/wire';
 import { PASSWORD_BYTES, writeConnectResponse, type ConnectRequest, type JuteWriter } from '@grove/zookeeper-wire';
 
-/** ZooKeeper's ids of sessions have 64 bits; ours are numbers. */
+/** ZooKeeper session IDs have 64 bits, but Grove's are safe integers. */
 const SESSION_ID_MAX = BigInt(Number.MAX_SAFE_INTEGER);
 export const NO_PASSWORD = new Uint8Array(PASSWORD_BYTES);
 
-/** The engine's first frame for a client's first packet; null where it asks for a session that cannot be of here. */
+/**
+ * Translates a connect request into the engine's first frame. Returns null if the session ID or password cannot have been issued by Grove.
+ */
 export function sessionStart(request: ConnectRequest): Uint8Array | null {
   if (
     request.sessionId < 0n ||
@@ -17,7 +19,7 @@ export function sessionStart(request: ConnectRequest): Uint8Array | null {
   const start = new SessionRequestBuilder();
   const allowReadOnly = request.readOnly === true;
   if (request.sessionId === 0n) {
-    // 0 would be the server's default; ZooKeeper's clients mean what they say.
+    // To the engine, 0 means the default timeout, whereas ZooKeeper raises 0 to the minimum.
     start.open(Math.max(1, request.timeoutMs), allowReadOnly);
   } else {
     start.attach(Number(request.sessionId), new Uint8Array(request.password), Math.max(0, request.lastZxidSeen), allowReadOnly);
@@ -25,7 +27,7 @@ export function sessionStart(request: ConnectRequest): Uint8Array | null {
   return start.take();
 }
 
-/** How ZooKeeper says that a session has expired. */
+/** Writes the connect response that ZooKeeper uses for an expired session. */
 export function writeSessionGone(writer: JuteWriter, knowsReadOnly: boolean): void {
   const readOnly = knowsReadOnly ? false : null;
   writeConnectResponse(writer, { protocolVersion: 0, timeoutMs: 0, sessionId: 0n, password: NO_PASSWORD, readOnly });

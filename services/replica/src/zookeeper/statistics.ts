@@ -27,27 +27,27 @@ export class LatencySummary {
   }
 }
 
-/** What one replica has had from and for all its clients of ZooKeeper's: `stat`, `srvr`, `mntr`. */
+/** Statistics over all ZooKeeper connections of a replica, for `stat`, `srvr` and `mntr`. */
 export class ServerStatistics {
   packetsReceived = 0;
   packetsSent = 0;
   bytesReceived = 0;
   bytesSent = 0;
   readonly latency = new LatencySummary();
-  /** First packets; since the start, as all that follow. */
+  /** Number of connect requests. `reset` clears neither this nor the rejection counts. */
   connectRequests = 0;
   private readonly refusals: Record<ZooKeeperRefusal, number> = { too_many: 0, too_many_of_address: 0, tls_handshake: 0, auth_failed: 0 };
 
-  /** `tell`: of each refusal. */
+  /** `onRejected` is called for each rejection. */
   constructor(private readonly tell: (reason: ZooKeeperRefusal) => void = () => undefined) {}
 
-  /** A connection, or a proof, which ends its connection. */
+  /** Counts a rejected connection or a failed authentication. */
   refused(reason: ZooKeeperRefusal): void {
     this.refusals[reason] += 1;
     this.tell(reason);
   }
 
-  /** Those above a bound. */
+  /** Number of connections rejected because of a connection limit. */
   get connectionsRefused(): number {
     return this.refusals.too_many + this.refusals.too_many_of_address;
   }
@@ -67,7 +67,7 @@ export class ServerStatistics {
   }
 }
 
-/** The same of one connection: `cons`. */
+/** Statistics of one connection, for `cons`. */
 export class ConnectionStatistics {
   packetsReceived = 0;
   packetsSent = 0;
