@@ -24,7 +24,7 @@ import { filesOf, TestAuthority } from './testing/certificates.testkit';
 import { SilentLogger } from './testing/silent-logger.testkit';
 
 /** These tests run a complete single-replica cluster with TLS, a real engine and real storage. */
-describe('who a connection proves to be', () => {
+describe('client authentication', () => {
   const authority = new TestAuthority('CN=Root');
   const server = authority.issue('CN=server');
   const folder = mkdtempSync(join(tmpdir(), 'grove-access-'));
@@ -108,7 +108,7 @@ describe('who a connection proves to be', () => {
   const getData = (path: string) => ({ type: 'getData', path, watch: false }) as const;
   const read = { type: 'getData' };
 
-  test("a certificate's subject decides by the scheme x509, and the superuser's passes", async () => {
+  test('x509 ACLs match the certificate subject, and the superuser bypasses them', async () => {
     expect(await call('alice', create('/x509', [to('x509', 'CN=alice,O=Grove')]))).toMatchObject({ type: 'create' });
     expect(await call('alice', getData('/x509'))).toMatchObject(read);
     expect(await call('bob', getData('/x509'))).toBe('NOAUTH');
@@ -116,7 +116,7 @@ describe('who a connection proves to be', () => {
     expect(await call('root', getData('/x509'))).toMatchObject(read);
   });
 
-  test('the address decides by the scheme ip', async () => {
+  test('ip ACLs match the client address', async () => {
     expect(await call('nobody', create('/ip', [to('ip', '127.0.0.0/8', Right.read)]))).toMatchObject({ type: 'create' });
     expect(await call('bob', getData('/ip'))).toMatchObject(read);
     expect(await call('bob', { type: 'setData', path: '/ip', data: Buffer.alloc(0), version: null })).toBe('NOAUTH');
@@ -124,7 +124,7 @@ describe('who a connection proves to be', () => {
     expect(await call('bob', getData('/elsewhere'))).toBe('NOAUTH');
   });
 
-  test('credentials of a call decide by the scheme digest, for that call alone; the superuser has a password too', async () => {
+  test('digest credentials apply only to their own call, and can authenticate the superuser', async () => {
     const alice = { credentials: [digest(`alice:${passwords[0]}`)] };
     expect(await call('nobody', create('/digest', [to('auth', '')]), alice)).toMatchObject({ type: 'create' });
     expect(await call('nobody', getData('/digest'), alice)).toMatchObject(read);
@@ -134,7 +134,7 @@ describe('who a connection proves to be', () => {
     expect(await call('nobody', getData('/digest'), { credentials: [digest('alice')] })).toBe('AUTHFAILED');
   });
 
-  test('whoAmI lists what the connection and the call prove', async () => {
+  test('whoAmI lists the identities of the connection and the call', async () => {
     const result = await call('alice', { type: 'whoAmI' }, { credentials: [digest(`alice:${passwords[0]}`)] });
     expect(result).toMatchObject({ type: 'whoAmI' });
     const { identities } = result as { identities: { scheme: string; id: string }[] };
@@ -147,7 +147,7 @@ describe('who a connection proves to be', () => {
     expect(identities.find(({ scheme }) => scheme === 'digest')?.id).toMatch(/^alice/);
   });
 
-  test("a session stream is judged by its connection's certificate and by what addAuth proves", async () => {
+  test('a session is authorized by its client certificate and its addAuth credentials', async () => {
     const builder = new SessionRequestBuilder();
     builder.open(6_000);
     builder.request(1, 0, 0, 0, encodeOperation(getData('/x509')));
@@ -184,7 +184,7 @@ describe('who a connection proves to be', () => {
     expect(await call('bob', getData('/carol'))).toBe('NOAUTH');
   });
 
-  test('no password is on the disk or in a line of the log', () => {
+  test('passwords never appear on disk or in the log', () => {
     const stored = Buffer.concat(
       readdirSync(folder, { recursive: true, withFileTypes: true })
         .filter((entry) => entry.isFile())

@@ -6,7 +6,7 @@ import { AskedThread, QuestionTooLarge } from './asked-thread';
 const folder = mkdtempSync(join(tmpdir(), 'grove-asked-thread-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test('who asks too much of its memory fails alone, and it is told why', async () => {
+test("only the request that exhausts the worker's memory fails, with the reason", async () => {
   const file = join(folder, 'hoards.js');
   writeFileSync(
     file,

@@ -22,7 +22,7 @@ function emptyPackage(name: string): string {
   return path;
 }
 
-test('the binaries for ARM64 are unpacked once, whole, and are for ARM64', () => {
+test('unpacks intact ARM64 binaries, only once', () => {
   const target = emptyPackage('rocksdb');
   expect(unpackBinary(target, 'linux-arm64')).toBe(true);
   const unpacked = join(target, 'prebuilds', 'linux-arm64');
@@ -48,7 +48,7 @@ test.each(['glibc', 'musl'])('the package finds its binary for %s', (library) =>
   expect(found).toBe(join(target, 'prebuilds', 'linux-arm64', `node.napi.${library}.node`));
 });
 
-test('a file that is there stays, and a missing one is added', () => {
+test('keeps an existing binary and adds a missing one', () => {
   const target = emptyPackage('half');
   const unpacked = join(target, 'prebuilds', 'linux-arm64');
   mkdirSync(unpacked, { recursive: true });
@@ -67,7 +67,7 @@ test.each(['linux-x64', 'darwin-arm64', 'win32-x64', '../linux-arm64'])('nothing
 test.each([
   ['cut short', (bytes: Buffer) => bytes.subarray(0, bytes.length / 2)],
   ['of another build', () => Buffer.from([0x0b, 0x02, 0x80, 0x68, 0x65, 0x6c, 0x6c, 0x6f, 0x03])],
-])('a bundled file that is %s is named, and nothing is left of it', (name, damage) => {
+])('reports a bundled file that is %s and leaves no partial output', (name, damage) => {
   const copy = emptyPackage(name);
   cpSync(native, copy, { recursive: true });
   const file = join(copy, 'linux-arm64', 'node.napi.glibc.node.br');

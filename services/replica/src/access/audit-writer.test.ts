@@ -28,7 +28,7 @@ const parsed = (text: string) =>
     .split('\n')
     .map((line) => JSON.parse(line) as Record<string, unknown>);
 
-test('whatever a caller sends stays text in one line, on standard output too', async () => {
+test('client input is escaped so that each record stays on one line, including on stdout', async () => {
   const logger = new SilentLogger();
   const audit = await AuditWriter.open({ file: null, bytesMax: 0 }, logger, () => undefined);
   const cases = [
@@ -50,7 +50,7 @@ test('whatever a caller sends stays text in one line, on standard output too', a
   expect(parsed(logger.lines[0]?.message ?? '')).toEqual(cases.map(([, path, zxid]) => ({ ...common, path, zxid })));
 });
 
-test('what a failing or slow disk loses is counted, in the metric and in the log itself', async () => {
+test('records lost to a failing or slow disk are counted in the metric and in the audit log', async () => {
   const written: string[] = [];
   let lost = 0;
   const sink = {
@@ -67,7 +67,7 @@ test('what a failing or slow disk loses is counted, in the metric and in the log
   expect(lines.length + lost).toBe(5_000);
 });
 
-test('a flood of refusals is counted, and costs neither a write nor another address its line', async () => {
+test('a flood of denials is counted and does not displace writes or other addresses', async () => {
   const logger = new SilentLogger();
   const audit = await AuditWriter.open({ file: null, bytesMax: 0 }, logger, () => undefined);
   const refusal = { ...write('x'.repeat(4_000)), code: -102 };
@@ -82,7 +82,7 @@ test('a flood of refusals is counted, and costs neither a write nor another addr
   ]);
 });
 
-test('the file rotates among ten, and a start finds its last whole line', async () => {
+test('the log rotates through ten files, and startup finds the last complete record', async () => {
   const files = filesOf({ audit: '' });
   const path = files.file('audit');
   const file = new AuditFile(path, 250);

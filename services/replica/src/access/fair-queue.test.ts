@@ -1,6 +1,6 @@
 import { FairQueue } from './fair-queue';
 
-test('a flood from one address is bounded, and delays another address by one piece of work', async () => {
+test('a flood from one address is bounded and delays another address by only one task', async () => {
   const queue = new FairQueue(3, 100);
   const order: string[] = [];
   const results = ['a', 'a', 'a', 'a', 'a', 'b'].map((address) => queue.run(address, () => Promise.resolve(order.push(address))));

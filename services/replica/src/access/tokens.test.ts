@@ -30,11 +30,11 @@ test.each([
   ['public-key algorithm', signer.token({ email }, { alg: 'none' }).replace(/[^.]*$/, '')],
   ['public-key algorithm', signer.token({ email }, { alg: 'HS256' })],
   ['at most', 'x'.repeat(40_000)],
-])('a token is refused: %s', async (words, token) => {
+])('rejects a token with the reason: %s', async (words, token) => {
   expect(await check(token)).toEqual({ type: 'refused', reason: expect.stringContaining(words) as string });
 });
 
-test('a new key counts with its first token, the withdrawn one no longer, and a broken file changes nothing', async () => {
+test('accepts a new key on first use, rejects a revoked key, and ignores an invalid key file', async () => {
   const old = signer.token({ email, groups: 'dev' });
   expect(await check(old)).toMatchObject({ proved: { identities: [`oidc:${email}`, 'group:dev'] } });
   const next = new TestSigner(signer.issuer, signer.kid);
@@ -46,7 +46,7 @@ test('a new key counts with its first token, the withdrawn one no longer, and a 
   expect((await check(next.token({ email }))).type).toBe('valid');
 }, 20_000);
 
-test('keys are public, and come by TLS or from this machine', () => {
+test('accepts only public keys, fetched over HTTPS or from loopback', () => {
   expect(() => keysIn(Buffer.from('{"keys":[{"kty":"oct","k":"c2VjcmV0"}]}'))).toThrow('only public keys');
   expect(['https://a.example', 'http://127.0.0.1:1', 'http://a.example', 'http://127.0.0.1.example'].map(isSafeSource)).toEqual([
     true,

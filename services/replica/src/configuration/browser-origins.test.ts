@@ -1,12 +1,12 @@
 import { parseOrigins } from './browser-origins';
 
-test('a list of origins', () => {
+test('parses a list of origins', () => {
   expect([...parseOrigins(' https://a.example,http://localhost:3000 ')]).toEqual(['https://a.example', 'http://localhost:3000']);
   expect(parseOrigins('').size).toBe(0);
 });
 
 test.each(['*', 'null', 'a.example', 'https://a.example/', 'https://A.example', 'https://a.example:443', 'file:///a'])(
-  'what no browser sends is a mistake: %s',
+  'rejects the invalid origin %s',
   (text) => {
     expect(() => parseOrigins(text)).toThrow(`--browser-origins: '${text}'`);
   },

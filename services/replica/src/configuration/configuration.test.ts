@@ -16,7 +16,7 @@ function accepted(args: readonly string[], environment: Record<string, string> =
 }
 
 describe('configuration', () => {
-  test("what is not set has the engine's defaults", () => {
+  test("unset settings use the engine's defaults", () => {
     const { replica, initialMembers, ...rest } = accepted(enough).engine;
     expect(replica).toBe(2);
     expect(initialMembers).toHaveLength(3);
@@ -24,7 +24,7 @@ describe('configuration', () => {
     expect(rest.memoryMaxBytes).toBeGreaterThan(0);
   });
 
-  test('every setting can be given by a variable of the same name, and a flag wins', () => {
+  test('settings can be set by environment variables, and flags take precedence', () => {
     const environment = {
       GROVE_REPLICA: '2',
       GROVE_MEMBERS: members,
@@ -47,13 +47,13 @@ describe('configuration', () => {
       ['--replica', '1', '--members', '1=h1:7420,2=h2:7420', '--data-dir', '/d', '--join', '--form'],
       'exclude each other',
     ],
-  ])('%s is a mistake that says what to do', (_what, args, words) => {
+  ])('reports an error with a remedy for %s', (_what, args, words) => {
     const result = read(args);
     expect(result).toMatchObject({ type: 'mistake' });
     expect(result.type === 'mistake' ? result.message : '').toContain(words);
   });
 
-  test('a replica alone is told to form at once by --form, which is no mistake elsewhere: its list may have grown', () => {
+  test('accepts --form with one member or several', () => {
     expect(accepted([...enough, '--form']).engine.mayFormAlone).toBe(true);
     const alone = ['--replica', '1', '--members', '1=h1:7420', '--data-dir', '/d'];
     expect(accepted(alone).engine.mayFormAlone).toBe(false);
@@ -85,7 +85,7 @@ describe('configuration', () => {
     }
   });
 
-  test('help names every flag, its default and the environment', () => {
+  test('--help lists every flag with its default and explains environment variables', () => {
     const result = read(['--help']);
     if (result.type !== 'text') throw new Error('no help');
     for (const flag of Object.values(settingGroups).flatMap((group) => Object.keys(group))) expect(result.text).toContain(`--${flag} `);
@@ -94,7 +94,7 @@ describe('configuration', () => {
     expect(result.text.split('\n').every((line) => line.length <= 110)).toBe(true);
   });
 
-  test('version is told', () => {
+  test('--version prints the version', () => {
     expect(read(['--version'])).toEqual({ type: 'text', text: '1.2.3\n' });
   });
 
@@ -103,13 +103,13 @@ describe('configuration', () => {
     ['1=localhost:7421', [{ id: 1, peerAddress: 'localhost:7421', clientAddress: 'localhost:7411' }], '127.0.0.1'],
     ['1=grove-0.grove:7420/lb.example:443', [{ id: 1, peerAddress: 'grove-0.grove:7420', clientAddress: 'lb.example:443' }], '::'],
     ['1=[fd00::7]:7420', [{ id: 1, peerAddress: '[fd00::7]:7420', clientAddress: '[fd00::7]:7410' }], '::'],
-  ])('members %s are understood, and decide where to listen', (list, expected, listenHost) => {
+  ])('parses the members %s and derives the listen address', (list, expected, listenHost) => {
     const configuration = accepted(['--replica', '1', '--members', list, '--data-dir', 'd']);
     expect(configuration.engine.initialMembers).toEqual(expected);
     expect(configuration.listenHost).toBe(listenHost);
   });
 
-  test("ZooKeeper's clients are served where that is switched on, and of its commands those that are named", () => {
+  test('enables the ZooKeeper protocol and the listed four-letter words', () => {
     expect(accepted(enough).zooKeeper).toEqual({
       isOn: false,
       port: 2181,
@@ -127,7 +127,7 @@ describe('configuration', () => {
     expect(accepted([...enough, '--http-port', '2181']).httpPort).toBe(2181);
   });
 
-  test("a pod's number is the end of its name plus one", () => {
+  test('the replica ID of a pod is its ordinal plus one', () => {
     expect(accepted(['--replica', 'hostname', '--members', members, '--data-dir', 'd'], {}, 'grove-2').engine.replica).toBe(3);
   });
 
@@ -163,7 +163,7 @@ describe('configuration', () => {
       ['--replica', 'hostname', '--members', members, '--data-dir', 'd'],
       /does not end in a dash and a number/,
     ],
-  ])('%s is one clear line', (_case, args, expected) => {
+  ])('reports a one-line error for %s', (_case, args, expected) => {
     const result = read(args, {}, 'laptop');
     expect(result.type).toBe('mistake');
     if (result.type !== 'mistake') return;
@@ -171,17 +171,17 @@ describe('configuration', () => {
     expect(result.message).not.toContain('\n');
   });
 
-  test('a mistake in a variable names the variable', () => {
+  test('an error in an environment variable names the variable', () => {
     const result = read(enough, { GROVE_HTTP_PORT: 'x' });
     expect(result).toMatchObject({ type: 'mistake', message: expect.stringMatching(/^GROVE_HTTP_PORT='x' is invalid\./) as unknown });
   });
 
-  test('variables are named as flags', () => {
+  test('environment variable names are derived from flag names', () => {
     expect(environmentName('data-dir')).toBe('GROVE_DATA_DIR');
   });
 });
 
-describe('a pod of a StatefulSet', () => {
+describe('a StatefulSet pod', () => {
   const pod = {
     GROVE_KUBERNETES_SERVICE: 'grove-peers',
     GROVE_DATA_DIR: '/data',
@@ -193,7 +193,7 @@ describe('a pod of a StatefulSet', () => {
     return result.type === 'configuration' ? result.configuration : result;
   };
 
-  it('has its number, its members and the way to the API from its name and its environment', () => {
+  it('derives its ID, members and API address from its hostname and environment', () => {
     expect(of('grove-4')).toMatchObject({
       engine: {
         replica: 5,
@@ -226,7 +226,7 @@ describe('a pod of a StatefulSet', () => {
     ['grove-0', { GROVE_PEER_PORT: '0' }, 'ports'],
     ['laptop', {}, "'laptop'"],
     ['grove-0', { GROVE_SHUTDOWN_PAUSE_MS: '6000' }, '--shutdown-timeout-ms'],
-  ])('%s is told what is wrong with %j', (hostname, more, word) => {
+  ])('reports an error for the hostname %s with %j', (hostname, more, word) => {
     expect(of(hostname, more)).toMatchObject({ type: 'mistake', message: expect.stringContaining(word) as string });
   });
 });

@@ -7,12 +7,12 @@ const hasIpv6 = (): Promise<boolean> =>
     server.listen(0, '::', () => server.close(() => resolve(true)));
   });
 
-test('every address is listened on by IPv6 and IPv4 in one socket where there is IPv6', async () => {
+test('the wildcard address is dual-stack if IPv6 is available', async () => {
   expect(await usableHost('::')).toBe((await hasIpv6()) ? '::' : '0.0.0.0');
   expect(await usableHost('[::]')).toBe(await usableHost('::'));
 });
 
-test('without IPv6 every address is every one of IPv4; an address that is named stays what it is', async () => {
+test('without IPv6, the wildcard falls back to IPv4 and explicit addresses are unchanged', async () => {
   const listen = jest.spyOn(Server.prototype, 'listen').mockImplementation(function (this: Server) {
     process.nextTick(() => this.emit('error', new Error('listen EAFNOSUPPORT: address family not supported :::0')));
     return this;

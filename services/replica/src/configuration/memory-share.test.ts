@@ -10,20 +10,20 @@ function boundsOf(memoryBytes: number, ...flags: readonly string[]) {
   return result.configuration.engine;
 }
 
-test.each([256, 512, 1024, 2048, 16_384])('in %i MiB the data and the buffers at their bounds leave room', (mib) => {
+test.each([256, 512, 1024, 2048, 16_384])('the data and buffer limits leave headroom in %i MiB', (mib) => {
   const { memoryMaxBytes, maxPendingBytes, maxWaitingBytes, snapshotEveryBytes } = boundsOf(mib * MIB);
   expect(memoryMaxBytes).toBeGreaterThanOrEqual(16 * MIB);
   expect(memoryMaxBytes + maxPendingBytes + maxWaitingBytes + snapshotEveryBytes).toBeLessThan(0.85 * mib * MIB);
 });
 
-test('what is set counts, whatever memory there is', () => {
+test('explicit limits apply regardless of available memory', () => {
   expect(boundsOf(512 * MIB, '--memory-max-bytes', '1000000000', '--pending-max-bytes', '500000000')).toMatchObject({
     memoryMaxBytes: 1_000_000_000,
     maxPendingBytes: 500_000_000,
   });
 });
 
-test('the memory of this process is known', () => {
+test('detects the memory available to this process', () => {
   expect(processMemoryBytes()).toBeGreaterThan(64 * MIB);
   expect(processMemoryBytes()).toBeLessThan(Number.MAX_SAFE_INTEGER);
 });

@@ -5,7 +5,7 @@ const pem = Buffer.concat([new TestAuthority('CN=One').cert, new TestAuthority('
 const text = pem.toString();
 const wide = Buffer.from(`\ufeff${text}`, 'utf16le');
 
-describe('PEM as people save it', () => {
+describe('PEM normalization', () => {
   test.each<[string, Buffer | string]>([
     ['as OpenSSL writes it', pem],
     ['with a byte-order mark', `\ufeff${text}`],
@@ -19,22 +19,22 @@ describe('PEM as people save it', () => {
     ['with spaces behind each line', text.replaceAll('\n', ' \t\n')],
     ['in lines of 76 letters', text.replace(/([^-])\n(?!-)/g, '$1').replace(/[^-\n]{76}/g, '$&\n')],
     ['without a last line end', text.trimEnd()],
-  ])('%s: OpenSSL gets every block', (_how, file) => {
+  ])('preserves every block: %s', (_how, file) => {
     expect(pemOf(Buffer.from(file)).toString()).toBe(text);
   });
 
-  test('text between the blocks, and blocks that are commented out, stay what they are', () => {
+  test('leaves text between blocks and commented-out blocks unchanged', () => {
     const file = `subject=CN = One\n${text}${text.replace(/^(?=.)/gm, '# ')}`;
     expect(pemOf(Buffer.from(file)).toString()).toBe(file);
   });
 
-  test('a key with header lines stays as it is', () => {
+  test('leaves a key with header lines unchanged', () => {
     const file = '-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\n\nAAAA\n-----END RSA PRIVATE KEY-----\n';
     expect(pemOf(Buffer.from(file)).toString()).toBe(file);
   });
 });
 
-test('a file that ends anywhere within a block is known to be cut off', () => {
+test('detects a file truncated anywhere inside a block', () => {
   expect([isCutOff(pem), certificatesIn(pem).length]).toEqual([false, 2]);
   const second = text.lastIndexOf('-----BEGIN');
   for (const length of [second + 12, second + 40, text.length - 20, text.length - 3]) {

@@ -45,12 +45,12 @@ function accepted(args: readonly string[], environment: Record<string, string> =
   return result.configuration;
 }
 
-describe('certificates in the configuration', () => {
-  test('without them everything is plain text', () => {
+describe('TLS settings', () => {
+  test('default to plaintext', () => {
     expect(accepted([])).toMatchObject({ client: { tls: null, tlsRequire: false }, peer: { tls: null } });
   });
 
-  test('flags and variables name the files, which are read', () => {
+  test('read the files named by flags and environment variables', () => {
     const both = accepted([...clientTls, ...clientCa, ...peerTls], { GROVE_CLIENT_TLS_REQUIRE: 'true' });
     expect(both.client).toMatchObject({ tls: { cert: serverTls.cert, key: serverTls.key, ca: clients.cert }, tlsRequire: true });
     expect(both.peer.tls).toMatchObject(replicaTls);
@@ -76,14 +76,14 @@ describe('certificates in the configuration', () => {
     ['a broken certificate', ['--client-tls-cert', file('broken.pem'), ...clientTls.slice(2)], /holds a broken certificate/],
     ['roots that are none', [...clientTls, '--client-tls-ca', file('server.key')], /--client-tls-ca: .* holds no certificate in PEM/],
     ['a password as superuser', ['--superuser-digest', 'super:hunter2'], /^--superuser-digest must be USER:HASH/],
-  ])('%s is one clear line without secrets', (_case, args, expected) => {
+  ])('report a one-line error without secrets for %s', (_case, args, expected) => {
     const result = readConfiguration([...enough, ...args], {}, '', '0');
     if (result.type !== 'mistake') throw new Error(result.type);
     expect(result.message).toMatch(expected);
     expect(result.message).not.toMatch(/\n|hunter2|BEGIN/);
   });
 
-  test('a switch as a variable is true or false', () => {
+  test('require a boolean environment variable to be true or false', () => {
     expect(readConfiguration(enough, { GROVE_CLIENT_TLS_REQUIRE: 'yes' }, '', '0')).toMatchObject({
       type: 'mistake',
       message: expect.stringMatching(/^GROVE_CLIENT_TLS_REQUIRE='yes' is invalid\. true or false/) as unknown,
@@ -91,7 +91,7 @@ describe('certificates in the configuration', () => {
   });
 });
 
-describe('clients over TLS', () => {
+describe('client TLS', () => {
   const alice = clients.issue('C=DE,O=Example Org,CN=alice', peers.cert);
   let engine: FakeEngine;
   let metrics: Metrics;
@@ -127,7 +127,7 @@ describe('clients over TLS', () => {
   const withCertificate = (tls: Tls): ChannelCredentials => credentials.createSsl(peers.cert, tls.key, tls.cert);
   const unavailable = 14;
 
-  test('a certificate of the CA gives the identity x509 with its subject; none, or a foreign one, gives none', async () => {
+  test('only a certificate signed by the client CA yields an x509 identity', async () => {
     await listen([...clientTls, ...clientCa]);
     expect(await call(withCertificate(alice))).toEqual(['ip:127.0.0.1', 'x509:CN=alice,O=Example Org,C=DE']);
     expect(await call(credentials.createSsl(peers.cert))).toEqual(['ip:127.0.0.1']);
@@ -136,7 +136,7 @@ describe('clients over TLS', () => {
     expect(await call(withCertificate(alice))).toEqual(['ip:127.0.0.1', 'x509:CN=alice,O=Example Org,C=DE']);
   });
 
-  test('where a certificate is demanded, a client without one or with a foreign one does not come in', async () => {
+  test('--client-tls-require rejects a missing or untrusted certificate', async () => {
     await listen([...clientTls, ...clientCa, '--client-tls-require']);
     expect(await call(withCertificate(alice))).toContain('x509:CN=alice,O=Example Org,C=DE');
     expect(await call(credentials.createSsl(peers.cert))).toBe(unavailable);
@@ -144,12 +144,12 @@ describe('clients over TLS', () => {
     expect(engine.calls).toHaveLength(1);
   });
 
-  test('where no CA is given, a certificate is not asked for and gives no identity', async () => {
+  test('without a client CA, certificates are not requested and yield no identity', async () => {
     await listen(clientTls);
     expect(await call(withCertificate(alice))).toEqual(['ip:127.0.0.1']);
   });
 
-  test('plain text is refused, and a client that does not know the CA refuses the replica', async () => {
+  test('plaintext clients are rejected, and clients that do not trust the CA cannot connect', async () => {
     await listen(clientTls);
     expect(await call(credentials.createInsecure())).toBe(unavailable);
     expect(await call(credentials.createSsl(foreign.cert))).toBe(unavailable);
@@ -157,7 +157,7 @@ describe('clients over TLS', () => {
   });
 });
 
-describe('replicas over TLS', () => {
+describe('peer TLS', () => {
   const open: { close(): void }[] = [];
   afterEach(() => {
     for (const each of open.splice(0)) each.close();
@@ -190,7 +190,7 @@ describe('replicas over TLS', () => {
     return { a, b };
   }
 
-  test('those whose certificates one CA signed talk to each other', async () => {
+  test('replicas with certificates from the same CA connect', async () => {
     const { a, b } = await dialled(peers.issue('CN=replica-1'), peers.issue('CN=replica-2'));
     await a.engine.until(() => a.engine.connected.length === 3);
     a.transport.send(2, 'append', Uint8Array.of(1, 2));
@@ -203,7 +203,7 @@ describe('replicas over TLS', () => {
     ['a listener of a foreign CA', peers.issue('CN=replica-1'), foreign.issue('CN=replica-2', peers.cert)],
     ['a dialler without a certificate', null, peers.issue('CN=replica-2')],
     ['a listener without a certificate', peers.issue('CN=replica-1'), null],
-  ])('%s is refused, again and again', async (_case, dialler, listener) => {
+  ])('rejects %s on every attempt', async (_case, dialler, listener) => {
     const { a, b } = await dialled(dialler, listener);
     await a.engine.until(() => a.engine.resets.length >= 4);
     expect(a.engine.connected).toEqual([]);

@@ -8,7 +8,7 @@ test.each([
   ['::FFFF:10.0.0.7', '10.0.0.7'],
   ['fe80::1%eth0', 'fe80::1'],
   ['unknown', null],
-])('the other end %s is the address %s', (peer, address) => {
+])('normalizes the remote address %s to %s', (peer, address) => {
   expect(plainAddress(peer)).toBe(address);
 });
 
@@ -16,13 +16,13 @@ test.each([
   ['10.0.0.7', '10.0.0.7:90'],
   ['::ffff:10.0.0.7', '10.0.0.7:90'],
   ['::1', '[::1]:90'],
-])('a connection from %s is printed as from %s', (remoteAddress, printed) => {
+])('formats the remote address %s as %s', (remoteAddress, printed) => {
   expect(remoteEnd(Object.defineProperties(new Socket(), { remoteAddress: { value: remoteAddress }, remotePort: { value: 90 } }))).toBe(
     printed,
   );
 });
 
-test('a connection that is gone proves nothing', () => {
+test('a closed connection has no identities', () => {
   expect(callerOf(new Socket())).toEqual({ identities: [] });
 });
 
@@ -33,6 +33,6 @@ test.each([
   ['O=Example\nCN=alice + UID=7', 'CN=alice+UID=7,O=Example'],
   ['', null],
   [`CN=${'x'.repeat(2_000)}`, null],
-])('the subject %j is the identity %j', (subject, name) => {
+])('formats the subject %j as %j', (subject, name) => {
   expect(distinguishedName(subject)).toBe(name);
 });

@@ -23,7 +23,7 @@ afterEach(() => {
   for (const socket of dialled.splice(0)) socket.destroy();
 });
 
-test('a crowd that comes at once is handed on some in each turn, and nothing that it said meanwhile is lost', async () => {
+test('sets up a burst of connections in batches without losing early data', async () => {
   const CROWD = 300;
   const said = new Set<string>();
   let inTurn = 0;
@@ -42,7 +42,7 @@ test('a crowd that comes at once is handed on some in each turn, and nothing tha
   await closed;
 });
 
-test('connections above the bound are closed, and there is room again when others are gone', async () => {
+test('closes connections above the limit, and accepts new ones after others close', async () => {
   let handedOn = 0;
   const acceptor = new ConnectionAcceptor({ connectionsMax: 2, tls: null }, () => {
     handedOn += 1;
@@ -60,7 +60,7 @@ test('connections above the bound are closed, and there is room again when other
   await done;
 });
 
-test('a port that is taken is said with its name', async () => {
+test('a listen error names the address', async () => {
   const one = new ConnectionAcceptor({ connectionsMax: 2, tls: null }, () => undefined);
   const port = await one.listen('127.0.0.1', 0);
   const other = new ConnectionAcceptor({ connectionsMax: 2, tls: null }, () => undefined);

@@ -14,11 +14,11 @@ test.each([
   ['\0\0\x12\x04', false],
   ['\x16\x03\x01', false],
   ['get / ', false],
-])('a connection that begins with %j speaks HTTP/1.1: %s', (first, is) => {
+])('detects whether %j is HTTP/1.1: %s', (first, is) => {
   expect(isHttp1(Buffer.from(first, 'latin1'))).toBe(is);
 });
 
-test('a connection that breaks before it has said anything breaks nothing else', async () => {
+test('a connection error before the first byte is harmless', async () => {
   const socket = new Socket();
   awaitFirstBytes(socket, 60_000, new ReadingTurns(), () => undefined);
   const closed = new Promise((resolve) => socket.once('close', resolve));

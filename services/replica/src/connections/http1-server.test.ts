@@ -4,7 +4,7 @@ import { Http1Server } from './http1-server';
 const options = { messageBytesMax: 1_000, promisedBytesMax: 1_000, unfinished: { bytes: 0, bytesMax: 5_000 } };
 const times = { headersTimeout: 100, requestTimeout: 200, keepAliveTimeout: 100, connectionsCheckingInterval: 20 };
 
-describe('a server of HTTP/1.1', () => {
+describe('HTTP/1.1 server', () => {
   let http1: Http1Server;
   let listener: Server;
   const sockets: Socket[] = [];
@@ -56,17 +56,17 @@ describe('a server of HTTP/1.1', () => {
   test.each([
     ['a head', 'POST / HTTP/1.1\r\nHost: a\r\n', []],
     ['a body', 'POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nabc', ['/', 'lost']],
-  ])('%s that never comes whole ends the connection', async (_what, text, told) => {
+  ])('closes the connection if %s never completes', async (_what, text, told) => {
     expect(await say(text)).toContain('408 Request Timeout');
     expect(taken).toEqual(told);
     expect(options.unfinished.bytes).toBe(0);
   });
 
-  test('a connection that has no more to say ends after a while', async () => {
+  test('closes an idle connection after the keep-alive timeout', async () => {
     expect(await say('POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\nabc')).toMatch(/200 OK[^]*got 3/);
   });
 
-  test('what is longer than is taken is told, and memory for what has not come is bounded', async () => {
+  test('reports oversized bodies and bounds the memory for incomplete ones', async () => {
     const head = 'POST / HTTP/1.1\r\nHost: a\r\nConnection: close\r\nTransfer-Encoding: chunked\r\n\r\n';
     const chunk = `1f4\r\n${'x'.repeat(500)}\r\n`;
     expect(await say(`${head}${chunk}${chunk}${chunk}0\r\n\r\n`)).toContain('too long');
@@ -75,7 +75,7 @@ describe('a server of HTTP/1.1', () => {
     options.unfinished.bytes = 0;
   });
 
-  test('while it drains, who asks is answered and told that the connection ends; its end closes those that ask nothing', async () => {
+  test('responds with Connection: close while draining, and closes idle connections on close', async () => {
     http1.close();
     // Use the production timeouts.
     http1 = new Http1Server(options);
@@ -97,7 +97,7 @@ describe('a server of HTTP/1.1', () => {
     expect(await idle.closed).not.toContain('Connection: close');
   });
 
-  test('nothing is done behind an answer that was the last of its connection', async () => {
+  test('ignores pipelined requests after a Connection: close response', async () => {
     http1.leave();
     const request = (path: string): string => `POST ${path} HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n`;
     expect(await say(request('/first') + request('/second'))).toContain('got 0');

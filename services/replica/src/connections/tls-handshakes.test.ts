@@ -6,7 +6,7 @@ import { ConnectionAcceptor } from './connection-acceptor';
 const [first, second] = [new TestAuthority('CN=First'), new TestAuthority('CN=Second')];
 const trusted = Buffer.concat([first.cert, second.cert]);
 
-describe('a listener whose certificates are renewed', () => {
+describe('certificate reload on a listener', () => {
   const own = { current: first.issue('CN=old') };
   const tls: Tls = {
     get cert() {
@@ -56,7 +56,7 @@ describe('a listener whose certificates are renewed', () => {
     });
   }
 
-  test.each(['TLSv1.2', 'TLSv1.3'] as const)('%s: those that stand go on, new ones get and are verified by the new', async (maxVersion) => {
+  test.each(['TLSv1.2', 'TLSv1.3'] as const)('%s: existing connections continue, and new ones use the new certificates', async (maxVersion) => {
     own.current = first.issue('CN=old');
     accepted.length = 0;
     const [alice, bob] = [first.issue('CN=alice'), second.issue('CN=bob')];

@@ -51,7 +51,7 @@ function found({ status = {}, ...changes }: Changes): string[] {
   return findingsOf({ ...merged, readiness: readinessChecks(merged.status) }).map(({ severity, name }) => `${severity} ${name}`);
 }
 
-test('a healthy replica under load gives no finding', () => {
+test('a healthy replica under load has no findings', () => {
   expect(found({})).toEqual([]);
   expect(found({ status: { role: 'follower', leader: 2 } })).toEqual([]);
 });
@@ -80,11 +80,11 @@ test.each<[string, Changes]>([
   expect(found(changes)).toEqual([expected]);
 });
 
-test('few slow syncs are a hiccup, however few there were', () => {
+test('a few slow fsyncs are not reported, even if the total is small', () => {
   expect(found({ recent: { ...healthy.recent, syncs: 20, slowSyncs: 4 } })).toEqual([]);
 });
 
-test('quotas are named, fullest first, and more than ten counted', () => {
+test('lists the ten fullest quotas and counts the rest', () => {
   const quota = { countHard: 100, countSoft: -1, bytesHard: 1_000, bytesSoft: 10 };
   const use = { path: '/a', quota, count: 81, bytes: 1_000 };
   const problems = (quotas: Facts['quotas']): string[] => findingsOf({ ...healthy, quotas }).map(({ problem }) => problem);
@@ -96,20 +96,20 @@ test('quotas are named, fullest first, and more than ten counted', () => {
   expect(problems(Array.from({ length: 6 }, () => use))).toHaveLength(11);
 });
 
-test('what goes for the whole cluster is told by the leader, or by all where there is none', () => {
+test('cluster-wide findings come from the leader, or from every replica if there is no leader', () => {
   const status = { sessions: 90_000, role: 'follower' } as const;
   expect(found({ status: { ...status, leader: 2 } })).toEqual([]);
   expect(found({ status: { ...status, leader: 0 } })).toEqual(['warning sessions-near-limit']);
 });
 
-test('figures are whole numbers', () => {
+test('figures are integers', () => {
   const figures = figuresOf({ ...healthy, loopLateMs: 1.23456 });
   expect(figures).toMatchObject({ 'event-loop-late-p99-us': 1_235, 'client-certificate-left-s': 60 * 86_400, 'fsync-p99-us': 20_000 });
   expect(figures).toMatchObject({ 'uptime-ms': 5_000, 'reads-total-count': 70, 'writes-within-500-us-count': 10 });
   expect(Object.values(figures).every((value) => Number.isSafeInteger(value))).toBe(true);
 });
 
-test('what is recent is counted since a while ago, not for the whole life of the process', () => {
+test('recent counts are differences between samples, not totals since startup', () => {
   const counts = (leaderChanges: number, sessionsExpired: number, ...syncs: number[]): Counts => ({
     syncs: [0.01, 0.1, 1, '+Inf'].map((le, at) => ({ labels: { le }, value: syncs[at] ?? 0 })),
     leaderChanges,

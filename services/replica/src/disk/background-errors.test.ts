@@ -34,7 +34,7 @@ function flip(file: string, at: number): void {
   closeSync(descriptor);
 }
 
-test('S63 a compaction that reads a flipped byte fails the store by name, also for writes that would wait', async () => {
+test('S63 a compaction that reads a corrupted byte fails the store and any blocked writes', async () => {
   const folder = join(root, 'flipped');
   let failure: Error | null = null;
   const store = await open(folder, (error) => (failure = error));
@@ -55,7 +55,7 @@ test('S63 a compaction that reads a flipped byte fails the store by name, also f
   await expect(run((done) => store.batch([put(1)], true, done))).rejects.toBe(failure);
 }, 30_000);
 
-test('without a reason in the log the count alone is an error, told once', async () => {
+test('reports a background error once, even if the info log has no cause', async () => {
   const told: Error[] = [];
   const watch = new BackgroundErrors({ getProperty: () => '2' }, join(root, 'nowhere'), (error) => told.push(error));
   while (told.length === 0) await new Promise((resolve) => setTimeout(resolve, 50));
@@ -64,7 +64,7 @@ test('without a reason in the log the count alone is an error, told once', async
   expect(told.map(({ message }) => message)).toEqual([expect.stringContaining('does not tell why')]);
 });
 
-test('a database has one log of its own, however often it was opened', async () => {
+test('reopening a database keeps only one info log', async () => {
   const folder = join(root, 'opened');
   for (let times = 0; times < 3; times++) {
     const store = await open(folder, () => undefined);

@@ -60,7 +60,7 @@ test.each([
   30_000,
 );
 
-test('an interrupted start does not set an intact store aside', async () => {
+test('an interrupted startup does not set an intact store aside', async () => {
   const dataDir = interrupted('killed');
   const stores = await openStores(dataDir, fail, Infinity, { onSetAside: ({ reason }) => fail(new Error(reason)) });
   expect(existsSync(join(dataDir, 'log', 'OPENING'))).toBe(true);
@@ -69,7 +69,7 @@ test('an interrupted start does not set an intact store aside', async () => {
   await close(stores);
 }, 30_000);
 
-test('a store is not blamed if an empty database crashes too', async () => {
+test('a store is not treated as corrupted if an empty database also crashes', async () => {
   const binding = join(root, 'aborting-binding.cjs');
   writeFileSync(binding, 'process.abort();');
   const environment = jest.replaceProperty(process, 'env', { ...process.env, GROVE_ROCKSDB_MODULE: binding });

@@ -40,7 +40,7 @@ type WriteCall = (
 /** Replaces `fs.write` until the end of the test. */
 const writeBy = (call: WriteCall): jest.SpyInstance => jest.spyOn(fs, 'write').mockImplementation(call as never);
 
-test('a new journal is zeros of the full size, each of them written, for its owner alone', async () => {
+test('a new journal is fully allocated, zero-filled and readable only by its owner', async () => {
   const path = newPath();
   const file = await open(path, JOURNAL_PAGES);
   expect(file.byteLength).toBe(4 * 1024 * 1024);
@@ -53,7 +53,7 @@ test('a new journal is zeros of the full size, each of them written, for its own
   expect(mode & 0o777).toBe(0o600);
 });
 
-test('what was written is there when it is opened again, and pages beside it are as they were', async () => {
+test('written pages persist after reopening, and other pages are unchanged', async () => {
   const path = newPath();
   const expected = Buffer.alloc(BYTES);
   let file = await open(path);
@@ -73,7 +73,7 @@ test('what was written is there when it is opened again, and pages beside it are
   await close(file);
 });
 
-test('a file that was cut short is filled up with zeros; what is left of it stays, but for the header, which no longer speaks for all', async () => {
+test('a truncated file is padded with zeros and keeps its content except for the header', async () => {
   for (const length of [0, 1, JOURNAL_PAGE_BYTES, 2 * JOURNAL_PAGE_BYTES + 100, BYTES - 1]) {
     const path = newPath();
     writeFileSync(path, filled(BYTES));
@@ -89,7 +89,7 @@ test('a file that was cut short is filled up with zeros; what is left of it stay
   }
 });
 
-test('S12 whenever the filling up ends early, the file is still short or its header is gone', async () => {
+test('S12 interrupted padding leaves the file short or its header cleared', async () => {
   const real = fs.write as unknown as WriteCall;
   for (let pieces = 0; ; pieces++) {
     const path = newPath();
@@ -114,7 +114,7 @@ test('S12 whenever the filling up ends early, the file is still short or its hea
   }
 });
 
-test('it is made durable, with its name, before it is given out', async () => {
+test('a new journal and its directory are synced before it is returned', async () => {
   const synced: number[] = [];
   const order: string[] = [];
   const path = newPath();
@@ -130,7 +130,7 @@ test('it is made durable, with its name, before it is given out', async () => {
   await close(file);
 });
 
-test('S12 a write is answered after the disk has it: the file is open for synced writes', async () => {
+test('S12 the file is opened for synchronous writes', async () => {
   const opened = jest.spyOn(fs, 'open');
   const path = newPath();
   for (let start = 0; start < 2; start++) {
@@ -142,7 +142,7 @@ test('S12 a write is answered after the disk has it: the file is open for synced
   }
 });
 
-test('what the system takes in pieces is written to its end', async () => {
+test('short writes are continued until complete', async () => {
   const path = newPath();
   let file = await open(path);
   const real = fs.write as unknown as WriteCall;
@@ -166,14 +166,14 @@ test('what the system takes in pieces is written to its end', async () => {
   await close(file);
 });
 
-test('a system that writes nothing and calls it no error is one', async () => {
+test('a write that makes no progress is an error', async () => {
   const file = await open(newPath());
   const calls = writeBy((_fd, _bytes, _at, _length, _offset, done) => process.nextTick(done, null, 0));
   await expect(write(file, filled(JOURNAL_PAGE_BYTES), 0)).rejects.toThrow('nothing of the journal was written');
   expect(calls.mock.calls.length).toBeLessThanOrEqual(2);
 });
 
-(JOURNAL_IS_SUPPORTED ? describe : describe.skip)('writes past the page cache', () => {
+(JOURNAL_IS_SUPPORTED ? describe : describe.skip)('direct writes', () => {
   const invalid = (): Error => Object.assign(new Error('EINVAL: invalid argument'), { code: 'EINVAL' });
   const pages = filled(2 * JOURNAL_PAGE_BYTES);
 
@@ -191,7 +191,7 @@ test('a system that writes nothing and calls it no error is one', async () => {
     return [await open(path), direct];
   }
 
-  test('are the only ones where they succeed', async () => {
+  test('replace buffered writes if they succeed', async () => {
     const path = newPath();
     const [file, direct] = await openWhere(false, path);
     const calls = jest.spyOn(fs, 'write');
@@ -201,7 +201,7 @@ test('a system that writes nothing and calls it no error is one', async () => {
     expect(readFileSync(path).subarray(0, pages.length).equals(pages)).toBe(true);
   });
 
-  test('are done without where the file cannot be opened for them', async () => {
+  test('are skipped if the file cannot be opened with O_DIRECT', async () => {
     const path = newPath();
     const [file] = await openWhere(true, path);
     await write(file, pages, 0);
@@ -209,7 +209,7 @@ test('a system that writes nothing and calls it no error is one', async () => {
     expect(readFileSync(path).subarray(0, pages.length).equals(pages)).toBe(true);
   });
 
-  test('are tried once where the device refuses them, and that write is not lost', async () => {
+  test('fall back permanently after the device rejects one, without losing that write', async () => {
     const path = newPath();
     const [file, direct] = await openWhere(false, path);
     const real = fs.write as unknown as WriteCall;
@@ -228,7 +228,7 @@ test('a system that writes nothing and calls it no error is one', async () => {
   });
 });
 
-test('S54 the first error is final: nothing is written any more, and every call gets it', async () => {
+test('S54 after the first error, nothing is written and every call fails with it', async () => {
   const path = newPath();
   const file = await open(path);
   const before = readFileSync(path);
@@ -245,7 +245,7 @@ test('S54 the first error is final: nothing is written any more, and every call 
   expect(readFileSync(path).equals(before)).toBe(true);
 });
 
-test('S54 an error in the second piece of a write is an error of the write', async () => {
+test('S54 an error after a short write fails the write', async () => {
   const file = await open(newPath());
   const real = fs.write as unknown as WriteCall;
   writeBy((fd, bytes, at, length, offset, done) => {
@@ -255,7 +255,7 @@ test('S54 an error in the second piece of a write is an error of the write', asy
   await expect(write(file, filled(2 * JOURNAL_PAGE_BYTES), 0)).rejects.toThrow('EIO');
 });
 
-test('S54 a journal that could not be made is not given out, and its descriptor is closed', async () => {
+test('S54 a failure during creation is reported and closes the descriptor', async () => {
   for (const call of ['write', 'fsync', 'read'] as const) {
     const opened = jest.spyOn(fs, 'open');
     const closed = jest.spyOn(fs, 'close');
@@ -270,14 +270,14 @@ test('S54 a journal that could not be made is not given out, and its descriptor 
   }
 });
 
-test('the content is given out once', async () => {
+test('the content can be read only once', async () => {
   const file = await open(newPath());
   await read(file);
   await expect(read(file)).rejects.toThrow('read already');
   await close(file);
 });
 
-test('after it is closed every call fails, and the descriptor, which may be another file by now, is left alone', async () => {
+test('after close, every call fails without touching the descriptor', async () => {
   const file = await open(newPath());
   await close(file);
   const [wrote, closed] = [jest.spyOn(fs, 'write'), jest.spyOn(fs, 'close')];
@@ -288,6 +288,6 @@ test('after it is closed every call fails, and the descriptor, which may be anot
   expect(closed).not.toHaveBeenCalled();
 });
 
-test('a folder that is not there is an error', async () => {
+test('a missing directory is an error', async () => {
   await expect(open(join(folder, 'missing', 'journal'))).rejects.toThrow('ENOENT');
 });

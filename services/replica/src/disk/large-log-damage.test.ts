@@ -218,7 +218,7 @@ async function damagedEverywhere(files: readonly string[]): Promise<Map<Verdict,
   return seen;
 }
 
-test('S23 thousands of blocks in several tables come back whole', async () => {
+test('S23 thousands of blocks in several tables are read back intact', async () => {
   const tables = readdirSync(join(intact.dataDir, 'log')).filter((name) => name.endsWith('.sst'));
   expect(tables.length).toBeGreaterThan(2);
   expect(await restarted(copyOf(intact.dataDir), 'untouched')).toBe('whole');
@@ -233,7 +233,7 @@ test.each([
   ['the write-ahead log of the snapshots', 'snapshots', /\.log$/],
   ['the witness', '.', /^witness$/],
 ] as const)(
-  'S23 a flipped byte in %s: the log whole, or damage that is known, or a new member; never silently shorter',
+  'S23 a flipped byte in %s never silently shortens the log',
   async (_, use, pattern) => {
     const files = filesOf(use, pattern);
     expect(files.length).toBeGreaterThan(0);
