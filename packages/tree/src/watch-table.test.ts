@@ -14,7 +14,7 @@ function events(table: WatchTable<string>, kind: ChangeKind, path: string): stri
 }
 
 describe('watch table, cell by cell', () => {
-  // [change of /p/n, kind of watch, its path, event or null, still there afterwards]
+  // [change to /p/n, watch kind, watch path, expected event or null, whether the watch remains]
   const CELLS: readonly [ChangeKind, WatchKind, string, string | null, boolean][] = [
     ['created', 'exists', '/p/n', 'created /p/n', false],
     ['created', 'data', '/p/n', null, true],

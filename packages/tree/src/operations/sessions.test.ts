@@ -35,7 +35,7 @@ describe('opening and attaching', () => {
   it('nothing of the message or the chunk that brought a session is kept', () => {
     const driver = new TreeDriver();
     const id = driver.open(1);
-    // The driver spoils what it gave, as a loader's test does.
+    // The driver has overwritten the input buffer by now.
     expect(driver.tree.sessionSecretMatches(id, secretHashOf(1))).toBe(true);
     expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
     const loaded = loadSnapshot(driver.tree.beginSnapshot());
@@ -100,7 +100,7 @@ describe('exactly once', () => {
     expect(driver.tree.session(sessionId)?.storedAnswerBytes).toBeLessThan(bytes / 10);
     expect(driver.create('/n49', {}, { sessionId, generation: 1, sequence: 49 })).toMatchObject({ repeated: true, answer: null });
     expect(driver.create('/n50', {}, { sessionId, generation: 1, sequence: 50 }).answer?.result).toMatchObject({ path: '/n50' });
-    // An acknowledgement of what was never done forgets no more than there is.
+    // An acknowledgement beyond the last sequence number discards only the existing responses.
     driver.create('/x', {}, { sessionId, generation: 1, sequence: 52, acknowledgedSequence: 1000 });
     expect(driver.tree.session(sessionId)).toMatchObject({ lastSequence: 52, storedAnswerCount: 1 });
     expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
@@ -144,7 +144,7 @@ describe('exactly once', () => {
     driver.raiseFeatureLevel(level);
     const sessionId = driver.open();
     expect(driver.attach(sessionId, 1, [], undefined, 1).code).toBe(0);
-    // Asked for at generation 1 as well.
+    // This attach was also requested at generation 1.
     expect(driver.attach(sessionId, 1, [], undefined, 1).code).toBe(code);
     expect(driver.tree.session(sessionId)?.generation).toBe(generation);
     expect(driver.attach(sessionId, 1, [], undefined, generation).code).toBe(0);
@@ -376,7 +376,7 @@ describe('answers that nobody acknowledges', () => {
     expect(codes.filter((code) => code === 0)).toHaveLength(9);
     expect(new Set(codes.slice(9))).toEqual(new Set([ErrorCode.THROTTLEDOP]));
     expect(driver.tree.session(sessionId)?.storedAnswerBytes).toBeLessThan(10_000_000);
-    // Each has its number and its answer.
+    // A throttled write also consumes its sequence number and stores a response.
     expect(read(20)).toMatchObject({ code: ErrorCode.THROTTLEDOP, repeated: true });
     const loaded = new TreeDriver(loadSnapshot(driver.tree.beginSnapshot(), [], { ...TEST_LIMITS, maxDataBytes: 1 << 20 }));
     expect(read(31).code).toBe(ErrorCode.THROTTLEDOP);

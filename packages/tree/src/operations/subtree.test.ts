@@ -20,7 +20,7 @@ const removeAll = (path: string, version: number | null = null): Extract<Operati
   version,
   subtree: true,
 });
-/** Everybody may do `everybody`, the caller OWNER everything. */
+/** `acl` grants the given permissions to everyone and all permissions to OWNER. */
 const OWNER = 'ip:10.0.0.1';
 const acl = (everybody: number): readonly Acl[] => [
   { rights: 31, identity: { scheme: 'ip', id: '10.0.0.1' } },
@@ -95,7 +95,7 @@ describe('create with parents', () => {
   });
 });
 
-/** /t with two branches, an ephemeral of `session`, a container and a TTL znode among them. */
+/** Returns a tree in which /t has two branches that include an ephemeral znode of `session`, a container and a TTL znode. */
 function planted(): { driver: TreeDriver; session: number } {
   const driver = new TreeDriver();
   const session = driver.open();
@@ -157,7 +157,7 @@ describe('delete of a subtree', () => {
     const before = driver.changes();
     expect(driver.write(operation).code).toBe(code);
     expect(driver.changes()).toEqual(before);
-    // With the right, what comes next decides.
+    // With the permission, the next check determines the result.
     const next = code !== ErrorCode.NOAUTH ? code : 'path' in operation && operation.path === '/open' ? 0 : ErrorCode.NONODE;
     expect(driver.write(operation, { caller: [OWNER] }).code).toBe(next);
     expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
@@ -240,7 +240,7 @@ describe('a multi rolls all of it back', () => {
 });
 
 describe('many deletions in one entry', () => {
-  /** Calls of `endChange`, which hashes a row, while `act` runs. */
+  /** Counts the calls to `endChange`, which hashes a row, while `act` runs. */
   function hashed(act: () => void): number {
     const spy = jest.spyOn(ZnodeStore.prototype, 'endChange');
     act();

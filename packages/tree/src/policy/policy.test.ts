@@ -148,7 +148,7 @@ test.each(Array.from({ length: 25 }, (_, seed) => seed))(
     const mayRead = (path: string): boolean =>
       rules.some((rule) => covers(rule.path, path)) && !rules.some((rule) => rule.deny && covers(rule.path, path));
     const isVisible = (path: string): boolean => PATHS.some((below) => covers(path, below) && mayRead(below));
-    // The same zxids and times in both, but the second has nothing hidden.
+    // Both trees have the same zxids and times, but the second has no hidden znodes.
     const [full, bare] = [true, false].map((hasHidden) => {
       const built = ruled(rules);
       for (const path of PATHS) {

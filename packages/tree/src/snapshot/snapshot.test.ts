@@ -49,7 +49,7 @@ describe('snapshots', () => {
     expect(loaded.tree.recomputeDigest()).toBe(frozen);
     expect(loaded.read({ type: 'exists', path: '/lock', watch: false }).result).toMatchObject({ stat: { ownerSessionId: old } });
     expect(loaded.tree.session(newer)).toBeUndefined();
-    // The same entries lead it to the same end.
+    // Replaying the same entries produces the same final state.
     loaded.timeMs = driver.timeMs - 3;
     end(loaded, old);
     loaded.open(8);
@@ -77,7 +77,7 @@ describe('snapshots', () => {
     };
     driver.create('/q');
     for (let n = 0; n < 30; n += 1) driver.create(`/q/${n}`);
-    // Freed rows are used again, last freed first: rows are in another order than creations from here on.
+    // Freed rows are reused in LIFO order, so row order now differs from creation order.
     for (let n = 0; n < 30; n += 2) driver.write({ type: 'delete', path: `/q/${n}`, version: null });
     const part = (n: number) =>
       ({ type: 'create', path: `/q/m${n}`, data: utf8Bytes('x'), kind: 'persistent', sequential: false }) as const;
@@ -85,7 +85,7 @@ describe('snapshots', () => {
     for (let n = 30; n < 40; n += 1) driver.create(`/q/${n}`);
     const cursor = driver.tree.beginSnapshot();
     const first = [cursor.next(50), cursor.next(50)].filter((chunk) => chunk !== null);
-    // Copied aside: these records come before others.
+    // These rows are copied on write, so their records come first.
     for (const n of [33, 7, 21]) driver.write({ type: 'setData', path: `/q/${n}`, data: utf8Bytes('y'), version: null });
     const loaded = new TreeDriver(loadSnapshot(cursor, first));
     const newestFirst = [39, 38, 37, 36, 35, 34, 33, 32, 31, 30, 'm2', 'm1', 'm0', ...Array.from({ length: 15 }, (_, n) => 29 - 2 * n)];
@@ -138,7 +138,7 @@ describe('snapshots', () => {
           { type: 'setData', path: `/n${n}`, data, version: 0 },
           { type: 'setData', path: `/n${39 - n}`, data, version: null },
           { type: 'delete', path: `/n${n}/e`, version: null },
-          // Every second one fails here.
+          // Every second multi fails here.
           { type: 'check', path: '/n0', version: n % 2 === 0 ? null : 99 },
         ],
       });
@@ -211,7 +211,7 @@ describe('snapshots', () => {
     driver.write({ type: 'setData', path: '/n39', data: utf8Bytes('y'), version: null });
     driver.create('/new');
     driver.write({ type: 'setData', path: '/new', data: utf8Bytes('y'), version: null });
-    // The root was copied for /new; /n39 a second time and /new itself were not.
+    // The root was copied for /new. Neither /new nor the second change to /n39 caused a copy.
     expect(cursor.copiedAsideBytes).toBeLessThan(once + 40);
     cursor.release();
     expect(cursor.copiedAsideBytes).toBe(0);
@@ -238,7 +238,7 @@ describe('snapshots', () => {
     expect(loadWith((all) => all.splice(all.length - 3, 1))).toThrow('snapshot differs');
     expect(loadWith((all) => all.splice(all.length - 3, 0, all[all.length - 3] ?? new Uint8Array(0)))).toThrow('znodes');
     expect(loadWith((all) => all.splice(2, 1, (all[2] ?? new Uint8Array(0)).slice(0, -1)))).toThrow('ends');
-    // Any one flipped byte: an error of some kind, never another state.
+    // Any flipped byte must cause an error and never a different state.
     for (let chunk = 1; chunk < chunks.length; chunk += 3) {
       const length = chunks[chunk]?.length ?? 0;
       for (let at = 0; at < length; at += 17) {
@@ -252,7 +252,7 @@ describe('snapshots', () => {
           expect(error).toBeInstanceOf(Error);
           continue;
         }
-        // The history is not in the digest: the storage's checksum covers it.
+        // The history is not in the digest. The storage checksum protects it.
         expect(chunk).toBeLessThan(20);
       }
     }
@@ -270,7 +270,7 @@ describe('snapshots', () => {
 });
 
 describe('S51 overflow', () => {
-  /** A tree with /n whose counters are set from within. */
+  /** Returns a tree in which the counters of /n are set directly. */
   function withCounters(version: number, creations: number): TreeDriver {
     const state = new TreeState(TEST_LIMITS);
     const driver = new TreeDriver(new Tree(TEST_LIMITS, state));
@@ -379,7 +379,7 @@ describe('history', () => {
       // A segment has 4,096 records of 40 bytes.
       expect((end - start) * 40).toBeGreaterThanOrEqual(Math.min(maxBytes, (end % 4096) * 40));
       expect((end - start) * 40).toBeLessThan(maxBytes + 2 * 4096 * 40);
-      // All records of a zxid, or it is not among those that are whole.
+      // A zxid counts as complete only if the tail has all of its records.
       expect(history.at(start - 1).zxid).toBe(firstZxid - 1);
       expect(start).toBeLessThanOrEqual(history.positionAfter(firstZxid - 1, Number.MAX_SAFE_INTEGER));
     }

@@ -68,7 +68,7 @@ describe('identities in access control lists', () => {
     ['2001:db8::/127', '2001:db8::1', true],
     ['2001:db8::/127', '2001:db8::2', false],
     ['2001:DB8::1', '2001:0db8:0000:0000:0000:0000:0000:0001', true],
-    // A client of IPv4 at a socket of IPv6 is the same client.
+    // An IPv4 client on an IPv6 socket matches its IPv4 address.
     ['10.0.0.0/8', '::ffff:10.1.2.3', true],
     ['::ffff:10.0.0.0/104', '10.1.2.3', true],
     ['::ffff:10.0.0.0/104', '11.1.2.3', false],

@@ -30,6 +30,6 @@ test('a question costs the length of its path, not a look at all quotas: one ent
   let found = 0;
   for (let n = 0; n < 50_000; n += 1) found += paths.hasAboveOrBelow(`/services/${n}`) ? 1 : 0;
   expect(found).toBe(10_000);
-  // A look at all of them for each took some 10 s.
+  // A linear search per lookup would take about 10 s.
   expect(process.cpuUsage(before).user / 1000).toBeLessThan(2_000);
 });

@@ -26,7 +26,7 @@ const setQuota = (path: string, limits: Partial<Quota>): Operation => ({ type: '
 const removeQuota = (path: string): Operation => ({ type: 'removeQuota', path });
 const hard = (count: number): string => `count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=${count}`;
 
-/** /a with a child, and 5 bytes in it. */
+/** Returns a tree with /a, one child and 5 bytes of data. */
 function planted(): TreeDriver {
   const driver = new TreeDriver();
   for (const operation of [create('/a'), create('/a/b', '12345')]) expect(driver.write(operation).code).toBe(0);
@@ -37,7 +37,7 @@ function audit(driver: TreeDriver): void {
   expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
 }
 
-/** Path, hard count, znodes used, of each quota. */
+/** Returns the path, hard count limit and znode count of each quota. */
 function quotas(driver: TreeDriver): [string, number, number][] {
   const { result } = driver.read({ type: 'listQuotas', path: '/' });
   return result?.type === 'listQuotas' ? result.quotas.map(({ path, quota, count }) => [path, quota.countHard, count]) : [];
@@ -117,7 +117,7 @@ describe('the znodes of a quota', () => {
     const long = `/zookeeper/quota/${'x'.repeat(300_000)}${'/zookeeper_stats'.repeat(99)}/y`;
     const startMs = performance.now();
     expect(driver.write(withParents(long)).code).toBe(0);
-    // Reading the whole path for each of its components took seconds.
+    // Decoding the entire path for each component would take seconds.
     expect(performance.now() - startMs).toBeLessThan(1_000);
     const name = 'n'.repeat(4096);
     driver.write(create(`/${name}`));
@@ -298,7 +298,7 @@ describe('setQuota and removeQuota', () => {
   });
 });
 
-/** Anything that is done to quotas, by whichever face. */
+/** Returns a random quota operation or a direct write to a quota znode. */
 function operation(random: SeededRandom): Operation {
   const top = (): string => random.of(['/a', '/a/b', '/c', '/']);
   const znode = (): string =>

@@ -10,7 +10,7 @@ function audit(driver: TreeDriver): void {
   expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
 }
 
-/** Applied again: the same answer, and nothing else changed. */
+/** Asserts that a retry returned the original response. */
 function expectRepeat(again: Applied, first: Applied): void {
   expect(again.repeated).toBe(true);
   expect([again.code, again.bytes]).toEqual([first.code, first.bytes]);
@@ -62,7 +62,7 @@ describe('request ids', () => {
       const answer = driver.write(multi, { requestId: idOf(1), caller });
       expect([answer.code, answer.repeated, answer.answer?.result]).toEqual([ErrorCode.BADARGUMENTS, false, null]);
     }
-    // Another address, by another way to another replica.
+    // A retry through another replica may come from a different address.
     expectRepeat(driver.write(multi, { requestId: idOf(1), caller: ['ip:192.168.0.7', 'digest:alice:aGFzaA=='] }), first);
     audit(driver);
   });
