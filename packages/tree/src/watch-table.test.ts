@@ -13,7 +13,7 @@ function events(table: WatchTable<string>, kind: ChangeKind, path: string): stri
   return seen;
 }
 
-describe('watch table, cell by cell', () => {
+describe('each combination of change and watch kind', () => {
   // [change to /p/n, watch kind, watch path, expected event or null, whether the watch remains]
   const CELLS: readonly [ChangeKind, WatchKind, string, string | null, boolean][] = [
     ['created', 'exists', '/p/n', 'created /p/n', false],
@@ -67,7 +67,7 @@ describe('a watcher with several watches', () => {
     expect(table.size).toBe(0);
   });
 
-  it('gets one event for a persistent watch on the znode and recursive ones on it and above', () => {
+  it('gets one event for a persistent watch on the znode plus recursive watches on it and its ancestors', () => {
     const table = new WatchTable<string>();
     for (const [kind, path] of [
       ['persistent', '/a/b'],
@@ -83,21 +83,21 @@ describe('a watcher with several watches', () => {
     expect(table.size).toBe(5);
   });
 
-  it("gets the child's event and the parent's, in this order", () => {
+  it("gets the child's event before the parent's", () => {
     const table = new WatchTable<string>();
     table.add('child', '/', 'w');
     table.add('exists', '/n', 'w');
     expect(events(table, 'created', '/n')).toEqual(['w created /n', 'w childrenChanged /']);
   });
 
-  it('is not told of a change of children by a recursive watch', () => {
+  it('gets no children-changed event from a recursive watch', () => {
     const table = new WatchTable<string>();
     table.add('persistentRecursive', '/', 'w');
     expect(events(table, 'created', '/n')).toEqual(['w created /n']);
   });
 });
 
-describe('options of watches that stay', () => {
+describe('persistent watch options', () => {
   const wanted = (table: WatchTable<string>, kind: ChangeKind, path: string): string[] => {
     const seen: string[] = [];
     table.onChange({ zxid: 1, ordinal: 0, kind, path, acl: 0, parentAcl: 0 }, (watcher, type, at, bits) =>
@@ -111,7 +111,7 @@ describe('options of watches that stay', () => {
     withPreviousData: false,
   });
 
-  it.each(['persistent', 'persistentRecursive'] as const)('a %s watch reports the types it names alone', (kind) => {
+  it.each(['persistent', 'persistentRecursive'] as const)('a %s watch reports only the requested event types', (kind) => {
     const table = new WatchTable<string>();
     table.add(kind, '/n', 'w', only(EventType.deleted));
     expect(events(table, 'created', '/n')).toEqual([]);
@@ -124,7 +124,7 @@ describe('options of watches that stay', () => {
     expect(events(table, 'dataChanged', '/n')).toEqual(['w dataChanged /n']);
   });
 
-  it('a filter holds back nothing that another watch of the same watcher reports', () => {
+  it('a filter does not suppress events from other watches of the same watcher', () => {
     const table = new WatchTable<string>();
     table.add('persistentRecursive', '/', 'w', only(EventType.deleted));
     table.add('data', '/n', 'w');
@@ -132,7 +132,7 @@ describe('options of watches that stay', () => {
     expect(events(table, 'dataChanged', '/n')).toEqual([]);
   });
 
-  it('an event carries what any of the watches that it fires wants', () => {
+  it('an event carries the values requested by any of the triggered watches', () => {
     const table = new WatchTable<string>();
     table.add('persistent', '/a/b', 'w', { types: 0, withData: false, withPreviousData: true });
     table.add('persistentRecursive', '/a', 'w', { types: 0, withData: true, withPreviousData: false });
@@ -145,7 +145,7 @@ describe('options of watches that stay', () => {
 });
 
 describe('adding and removing', () => {
-  it('counts a watch that is set twice once', () => {
+  it('counts a duplicate watch once', () => {
     const table = new WatchTable<string>();
     table.add('data', '/n', 'w');
     table.add('data', '/n', 'w');
@@ -154,7 +154,7 @@ describe('adding and removing', () => {
     expect(events(table, 'dataChanged', '/n')).toEqual([]);
   });
 
-  it('removes all kinds on a path and says whether there were any', () => {
+  it('removes all kinds on a path and returns whether there were any', () => {
     const table = new WatchTable<string>();
     KINDS.forEach((kind) => table.add(kind, '/n', 'w'));
     table.add('data', '/n', 'other');
@@ -166,7 +166,7 @@ describe('adding and removing', () => {
     expect(table.size).toBe(0);
   });
 
-  it.each(KINDS)('removes the %s watch alone', (kind) => {
+  it.each(KINDS)('removes only the %s watch', (kind) => {
     const table = new WatchTable<string>();
     KINDS.forEach((each) => table.add(each, '/n', 'w'));
     expect(table.countOf('w')).toBe(5);
@@ -176,7 +176,7 @@ describe('adding and removing', () => {
     expect(table.countOf('w')).toBe(4);
   });
 
-  it('lets a watcher leave while an event is being emitted', () => {
+  it('allows removing a watcher while an event is being emitted', () => {
     const table = new WatchTable<string>();
     table.add('persistent', '/n', 'first');
     table.add('persistent', '/n', 'second');
@@ -189,7 +189,7 @@ describe('adding and removing', () => {
     expect(table.size).toBe(1);
   });
 
-  it('S41 holds 100,000 watches of one watcher beside those of others, and lets it leave alone', () => {
+  it("S41 holds 100,000 watches of one watcher and removes them without affecting other watchers", () => {
     const table = new WatchTable<number>();
     for (let n = 0; n < 100_000; n += 1) table.add(n % 2 === 0 ? 'data' : 'persistent', `/n${n}`, 1);
     table.add('data', '/n7', 2);
@@ -201,10 +201,10 @@ describe('adding and removing', () => {
   });
 });
 
-describe('a change that many watch', () => {
+describe('a change with many watchers', () => {
   const change = { zxid: 1, ordinal: 0, kind: 'created', path: '/p/n', acl: 0, parentAcl: 0 } as const;
 
-  it('is told piece by piece: each watcher once, what it is told together, and not who left meanwhile', () => {
+  it("is delivered in batches, once per watcher, keeping a watcher's events together and skipping removed watchers", () => {
     const table = new WatchTable<number>();
     for (let watcher = 0; watcher < 10; watcher += 1) table.add('exists', '/p/n', watcher);
     for (let watcher = 5; watcher < 15; watcher += 1) table.add('child', '/p', watcher);
@@ -238,7 +238,7 @@ describe('a change that many watch', () => {
     expect(pieces[3]).toHaveLength(1);
   });
 
-  it('is told to nobody more once it is forgotten', () => {
+  it('is not delivered further after delivery is cancelled', () => {
     const table = new WatchTable<number>();
     for (let watcher = 0; watcher < 3; watcher += 1) table.add('persistent', '/p/n', watcher);
     const seen: number[] = [];

@@ -6,7 +6,7 @@ import { Tree } from '../tree';
 const ephemeral = { kind: 'ephemeral' } as const;
 
 describe('opening and attaching', () => {
-  it('a session is the zxid of its entry, with generation 1', () => {
+  it('a new session has the zxid of its entry as ID, and generation 1', () => {
     const driver = new TreeDriver();
     const id = driver.open(1, 4000);
     expect(driver.tree.session(id)).toMatchObject({ id, timeoutMs: 4000, generation: 1, lastSequence: 0 });
@@ -15,7 +15,7 @@ describe('opening and attaching', () => {
     expect(driver.tree.takeSessionChanges()).toEqual([]);
   });
 
-  it('an attach raises the generation where the secret is right', () => {
+  it('an attach with the correct secret increments the generation', () => {
     const driver = new TreeDriver();
     const id = driver.open(1);
     driver.tree.takeSessionChanges();
@@ -32,7 +32,7 @@ describe('opening and attaching', () => {
     expect(driver.tree.sessionSecretMatches(99, secretHashOf(1))).toBe(false);
   });
 
-  it('nothing of the message or the chunk that brought a session is kept', () => {
+  it('a session keeps no view of the message or chunk that it came from', () => {
     const driver = new TreeDriver();
     const id = driver.open(1);
     // The driver has overwritten the input buffer by now.
@@ -52,13 +52,13 @@ describe('opening and attaching', () => {
     },
   );
 
-  it('an entry of a later kind is UNIMPLEMENTED', () => {
+  it('an entry of an unknown kind is UNIMPLEMENTED', () => {
     expect(new TreeDriver().entry(77, new Uint8Array(0)).code).toBe(ErrorCode.UNIMPLEMENTED);
   });
 });
 
-describe('exactly once', () => {
-  it('a repeated write gets its first answer and changes nothing', () => {
+describe('exactly-once writes', () => {
+  it('a retried write gets its original response and changes nothing', () => {
     const driver = new TreeDriver();
     const sessionId = driver.open();
     const fields = { sessionId, generation: 1, sequence: 1 };
@@ -70,7 +70,7 @@ describe('exactly once', () => {
     expect(driver.tree.session(sessionId)?.lastSequence).toBe(1);
   });
 
-  it('failed and refused writes consume their number and are repeated with their code', () => {
+  it('failed and rejected writes consume their sequence number, and retries get the same code', () => {
     const driver = new TreeDriver();
     const sessionId = driver.open();
     const failed = driver.write({ type: 'delete', path: '/none', version: null }, { sessionId, generation: 1, sequence: 1 });
@@ -82,7 +82,7 @@ describe('exactly once', () => {
     expect(repeats.map(({ code }) => code)).toEqual([ErrorCode.NONODE, -127]);
   });
 
-  it('a number too high is a GAP and is not consumed', () => {
+  it('a skipped sequence number returns GAP and consumes nothing', () => {
     const driver = new TreeDriver();
     const sessionId = driver.open();
     expect(driver.create('/b', {}, { sessionId, generation: 1, sequence: 2 }).code).toBe(ErrorCode.GAP);
@@ -90,7 +90,7 @@ describe('exactly once', () => {
     expect(driver.create('/b', {}, { sessionId, generation: 1, sequence: 2 }).code).toBe(0);
   });
 
-  it('acknowledged answers are forgotten; a repeat of one is told nothing', () => {
+  it('acknowledged responses are discarded, so a retry gets an empty response', () => {
     const driver = new TreeDriver();
     const sessionId = driver.open();
     for (let sequence = 1; sequence <= 50; sequence += 1) driver.create(`/n${sequence}`, {}, { sessionId, generation: 1, sequence });
@@ -106,7 +106,7 @@ describe('exactly once', () => {
     expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
   });
 
-  it('a write without a number is done each time it comes', () => {
+  it('a write without a sequence number is applied every time', () => {
     const driver = new TreeDriver();
     const sessionId = driver.open();
     const paths = [1, 2].map(() => driver.create('/s', { sequential: true }, { sessionId }).answer?.result);
@@ -114,7 +114,7 @@ describe('exactly once', () => {
     expect(driver.tree.session(sessionId)?.lastSequence).toBe(0);
   });
 
-  it.each([false, true])('S60 the same write by the old replica and by the new one, old first, snapshot between: %s', (between) => {
+  it.each([false, true])('S60 a write sent through the old replica and then the new one is applied once (snapshot in between: %s)', (between) => {
     let driver = new TreeDriver();
     const sessionId = driver.open();
     const old = driver.create('/s', { sequential: true }, { sessionId, generation: 1, sequence: 1 });
@@ -125,7 +125,7 @@ describe('exactly once', () => {
     expect(driver.tree.znodeCount).toBe(5);
   });
 
-  it.each([false, true])('S60 the same write by the new replica first, snapshot between: %s', (between) => {
+  it.each([false, true])('S60 a write sent through the new replica and then the old one is applied once (snapshot in between: %s)', (between) => {
     let driver = new TreeDriver();
     const sessionId = driver.open();
     driver.attach(sessionId);
@@ -139,7 +139,7 @@ describe('exactly once', () => {
   it.each([
     [1, 0, 3],
     [2, ErrorCode.SESSIONMOVED, 2],
-  ])('an attach that another one has overtaken, at feature level %i: code %i, generation %i', (level, code, generation) => {
+  ])('an attach overtaken by another attach at feature level %i: code %i, generation %i', (level, code, generation) => {
     const driver = new TreeDriver();
     driver.raiseFeatureLevel(level);
     const sessionId = driver.open();
@@ -151,7 +151,7 @@ describe('exactly once', () => {
     expect(driver.attach(sessionId).code).toBe(0);
   });
 
-  it('S34 a write of an older generation is SESSIONMOVED and consumes nothing', () => {
+  it('S34 a write from an older generation returns SESSIONMOVED and consumes nothing', () => {
     const driver = new TreeDriver();
     const sessionId = driver.open();
     driver.attach(sessionId);
@@ -161,8 +161,8 @@ describe('exactly once', () => {
   });
 });
 
-describe('the end of a session', () => {
-  it('a close deletes its ephemerals in the order of creation, under its own zxid', () => {
+describe('closing and expiring sessions', () => {
+  it("a close deletes the session's ephemeral znodes in creation order, under the zxid of the close", () => {
     const driver = new TreeDriver();
     const [sessionId, other] = [driver.open(1), driver.open(2)];
     driver.create('/p');
@@ -182,7 +182,7 @@ describe('the end of a session', () => {
     expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
   });
 
-  it('an expiry ends several sessions whole, one after the other, and passes over those that are gone', () => {
+  it('an expiry ends several sessions one by one and skips those that have already ended', () => {
     const driver = new TreeDriver();
     const [a, b] = [driver.open(1), driver.open(2)];
     driver.create('/b1', ephemeral, { sessionId: b });
@@ -200,7 +200,7 @@ describe('the end of a session', () => {
     expect(driver.tree.sessionCount).toBe(0);
   });
 
-  it('S33 a session that was attached after the decision to expire it lives on, with its ephemerals', () => {
+  it('S33 a session that attached after the expiry decision survives with its ephemeral znodes', () => {
     const driver = new TreeDriver();
     const sessionId = driver.open();
     driver.create('/e', ephemeral, { sessionId });
@@ -214,7 +214,7 @@ describe('the end of a session', () => {
     expect(driver.tree.lookup('/e')).toBeNull();
   });
 
-  it('S32 writes behind the close of their session fail alike on a replica and on one that replays from a snapshot', () => {
+  it('S32 writes after a close fail identically on a live replica and on one replaying from a snapshot', () => {
     const driver = new TreeDriver();
     const sessionId = driver.open();
     driver.create('/e', ephemeral, { sessionId, generation: 1, sequence: 1 });
@@ -231,7 +231,7 @@ describe('the end of a session', () => {
     expect(replica.tree.digest()).toBe(driver.tree.digest());
   });
 
-  it('S34 an attach to a session that has ended is refused, by whichever end and with the right secret (etcd 20615)', () => {
+  it('S34 an attach to a closed or expired session is rejected even with the correct secret (etcd 20615)', () => {
     const driver = new TreeDriver();
     const [closed, expired] = [driver.open(1), driver.open(2)];
     driver.write({ type: 'close' }, { sessionId: closed, generation: 1, sequence: 1 });
@@ -243,7 +243,7 @@ describe('the end of a session', () => {
     expect(driver.tree.sessionCount).toBe(0);
   });
 
-  it('S35 a create by a session that has expired fails, also when it arrives late or as a part', () => {
+  it('S35 a create by an expired session fails, even if it arrives late or in a multi', () => {
     const driver = new TreeDriver();
     const sessionId = driver.open();
     driver.expire(sessionId);
@@ -255,7 +255,7 @@ describe('the end of a session', () => {
     expect(driver.create('/lock', ephemeral, { sessionId: newer, generation: 1, sequence: 1 }).code).toBe(0);
   });
 
-  it('S36 a session with 100,000 ephemerals ends in one entry and leaves none', () => {
+  it('S36 one entry ends a session and deletes all of its 100,000 ephemeral znodes', () => {
     const driver = new TreeDriver(new Tree({ ...TEST_LIMITS, historyMaxBytes: 64 << 20 }));
     const sessionId = driver.open();
     const empty = driver.tree.znodeCount;
@@ -298,7 +298,7 @@ describe('origins', () => {
     return disposition;
   };
 
-  it('each number once and in order, each epoch from 1, an older epoch never', () => {
+  it('entries are applied once and in order, starting at 1 in each epoch, and never from an older epoch', () => {
     const driver = new TreeDriver();
     const steps: readonly [number, number, number, string][] = [
       [1, 5, 2, 'gap'],
@@ -323,7 +323,7 @@ describe('origins', () => {
     expect(driver.tree.znodeCount).toBe(4 + 8);
   });
 
-  it('an origin that is no member any more stays: a late copy has no second effect, and it goes on when it is taken in again', () => {
+  it("a removed member's position is kept, so late duplicates are ignored and it can resume after rejoining", () => {
     const driver = new TreeDriver();
     at(driver, 1, 1, 1);
     at(driver, 2, 1, 1);
@@ -335,7 +335,7 @@ describe('origins', () => {
 });
 
 describe('feature level and clock', () => {
-  it('the level only rises; a clock entry changes the time alone', () => {
+  it('the level never decreases, and a clock entry changes only the time', () => {
     const driver = new TreeDriver();
     driver.raiseFeatureLevel(3);
     driver.raiseFeatureLevel(2);
@@ -348,7 +348,7 @@ describe('feature level and clock', () => {
     expect(driver.tree.lastTimeMs).toBe(driver.timeMs + 8999);
   });
 
-  it('S51 a zxid that does not grow, or is past 2^53, is a broken invariant', () => {
+  it('S51 throws for a zxid that does not increase or exceeds 2^53', () => {
     const driver = new TreeDriver();
     driver.tree.applyNoop(5);
     expect(() => driver.tree.applyNoop(5)).toThrow('cannot follow');
@@ -358,7 +358,7 @@ describe('feature level and clock', () => {
   });
 });
 
-describe('answers that nobody acknowledges', () => {
+describe('unacknowledged responses', () => {
   const path = '/large';
   const readPart = { type: 'getData', path } as const;
 
@@ -368,7 +368,7 @@ describe('answers that nobody acknowledges', () => {
     return { driver, sessionId: driver.open() };
   }
 
-  it('small requests with large answers are refused before they fill the memory, and go on when the client has acknowledged', () => {
+  it('small requests with large responses are throttled until the client acknowledges', () => {
     const { driver, sessionId } = reading();
     const read = (sequence: number, acknowledgedSequence = 0) =>
       driver.write({ type: 'multi', parts: [readPart] }, { sessionId, sequence, acknowledgedSequence });
@@ -385,7 +385,7 @@ describe('answers that nobody acknowledges', () => {
     expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
   });
 
-  it('of all sessions together they are bounded too', () => {
+  it('are also limited across all sessions', () => {
     const { driver, sessionId } = reading(3_500_000);
     const others = Array.from({ length: 4 }, () => driver.open());
     for (const id of others) expect(driver.write({ type: 'multi', parts: [readPart] }, { sessionId: id, sequence: 1 }).code).toBe(0);

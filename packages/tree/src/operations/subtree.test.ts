@@ -43,7 +43,7 @@ function recentPaths(driver: TreeDriver, zxid: number): string[] {
 }
 
 describe('create with parents', () => {
-  it('makes what is missing from the top down, in one zxid: persistent, empty, with the same list; only the last is what was asked for', () => {
+  it('creates missing parents top-down under one zxid, as empty persistent znodes with the same ACL', () => {
     const driver = new TreeDriver();
     driver.create('/a');
     const session = driver.open();
@@ -58,13 +58,13 @@ describe('create with parents', () => {
     expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
   });
 
-  it('begins the numbers of a sequential znode at 0 below a parent that it makes, and goes on below one that exists', () => {
+  it('starts sequence numbers at 0 under a new parent and continues them under an existing one', () => {
     const driver = new TreeDriver();
     const paths = [1, 2].map(() => driver.write(create('/q/r/', { parents: true, sequential: true })).answer?.result);
     expect(paths).toMatchObject([{ path: '/q/r/0000000000' }, { path: '/q/r/0000000001' }]);
   });
 
-  it('takes paths with characters of several bytes', () => {
+  it('accepts paths with multi-byte characters', () => {
     const driver = new TreeDriver();
     expect(driver.write(create('/é/日本/x', { parents: true })).code).toBe(0);
     expect(driver.tree.lookup('/é/日本')).not.toBeNull();
@@ -109,8 +109,8 @@ function planted(): { driver: TreeDriver; session: number } {
   return { driver, session };
 }
 
-describe('delete of a subtree', () => {
-  it('removes from the leaves up, siblings newest first, in one zxid, ephemerals of others too, and says how many', () => {
+describe('subtree deletion', () => {
+  it("deletes leaves first and newest siblings first under one zxid, including other sessions' ephemerals, and returns the count", () => {
     const { driver, session } = planted();
     const applied = driver.write(removeAll('/t', 0));
     expect(applied.answer?.result).toEqual({ type: 'delete', deleted: 6 });
@@ -124,7 +124,7 @@ describe('delete of a subtree', () => {
     expect(driver.write(removeAll('/e2')).answer?.result).toEqual({ type: 'delete', deleted: 1 });
   });
 
-  it('has the same order on a replica that came by snapshot', () => {
+  it('uses the same order on a replica loaded from a snapshot', () => {
     const { driver } = planted();
     for (const path of ['/t/a/1', '/t/b/e']) driver.write({ type: 'delete', path, version: null });
     ['/t/a/7', '/t/x', '/t/a/8'].forEach((path) => driver.create(path));
@@ -163,14 +163,14 @@ describe('delete of a subtree', () => {
     expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
   });
 
-  it('asks no right of a znode without children that goes itself', () => {
+  it('does not check the ACL of a leaf', () => {
     const driver = new TreeDriver();
     driver.create('/d', { acl: acl(DELETE | CREATE) }, { caller: [OWNER] });
     driver.create('/d/leaf', { acl: acl(0) }, { caller: [OWNER] });
     expect(driver.write(removeAll('/d')).code).toBe(0);
   });
 
-  it(`takes ${SUBTREE_DELETIONS_MAX} znodes of one entry, and not one more; BADARGUMENTS says how many there are`, () => {
+  it(`deletes at most ${SUBTREE_DELETIONS_MAX} znodes per entry, and otherwise returns BADARGUMENTS with the count`, () => {
     const driver = new TreeDriver(new Tree({ ...TEST_LIMITS, historyMaxBytes: 1 << 22 }));
     for (const root of ['/x', '/y']) {
       driver.create(root);
@@ -188,8 +188,8 @@ describe('delete of a subtree', () => {
   });
 });
 
-describe('a multi rolls all of it back', () => {
-  it('parents, subtrees, containers, TTL znodes and reads leave nothing, and the order of siblings is back', () => {
+describe('subtree operations in a multi', () => {
+  it('a rollback undoes parents, subtrees, containers and TTL znodes, and restores the sibling order', () => {
     const { driver, session } = planted();
     const twin = planted();
     const changes = driver.changes();
@@ -220,7 +220,7 @@ describe('a multi rolls all of it back', () => {
     expect(driver.changes()).toEqual(twin.driver.changes());
   });
 
-  it('what all parts did is in one zxid, in order', () => {
+  it('the changes of all parts are recorded in order under one zxid', () => {
     const { driver } = planted();
     const applied = driver.write({ type: 'multi', parts: [removeAll('/t/a'), create('/t/a/z', { parents: true }), removeAll('/t/b')] });
     expect(applied.answer?.result).toMatchObject({
@@ -249,7 +249,7 @@ describe('many deletions in one entry', () => {
     return length;
   }
 
-  it('hash a parent once, however many of its children go with their session or their subtree', () => {
+  it('hash the parent once, however many children are deleted with a session or subtree', () => {
     const driver = new TreeDriver();
     const session = driver.open();
     for (const parent of ['/p', '/q']) {

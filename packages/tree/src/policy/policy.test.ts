@@ -29,14 +29,14 @@ const setPolicy = (change: object) =>
   ({ type: 'setData', path: POLICY_PATH, data: encodeUtf8(JSON.stringify({ ...BASE, ...change })), version: null }) as const;
 const reloaded = ({ tree }: TreeDriver): TreeDriver => new TreeDriver(loadSnapshot(tree.beginSnapshot(), [], LIMITS));
 
-describe('the znode of the policy', () => {
-  test('is made by a superuser alone, from feature level 3 on', () => {
+describe('the policy znode', () => {
+  test('can be created only by a superuser, from feature level 3 on', () => {
     expect(atLevel(2).create(POLICY_PATH, FIRST, ROOT).code).toBe(ErrorCode.INVALIDACL);
     expect(atLevel(3).create(POLICY_PATH, FIRST, ANN).code).toBe(ErrorCode.NOAUTH);
     expect(atLevel(3).create(POLICY_PATH, { ...FIRST, kind: 'container' }, ROOT).code).toBe(ErrorCode.BADARGUMENTS);
   });
 
-  test('cannot be planted: not before an upgrade, by a later list, or as a missing parent', () => {
+  test('cannot be forged by creating it before an upgrade, by a later setACL, or as a missing parent', () => {
     const early = atLevel(2);
     early.create(POLICY_PATH, { data: FIRST.data });
     early.raiseFeatureLevel(3);
@@ -51,7 +51,7 @@ describe('the znode of the policy', () => {
     { type: 'multi', parts: [{ type: 'delete', path: POLICY_PATH, version: 0 }] },
     { type: 'delete', path: POLICY_PATH, version: null },
     { type: 'setAcl', path: POLICY_PATH, acl: [{ rights: 31, identity: { scheme: 'world', id: 'anyone' } }], aversion: null },
-  ])('is not changed by the way: $type', (operation) => {
+  ])('cannot be changed indirectly: $type', (operation) => {
     expect(ruled([]).write(operation, ROOT).code).toBe(ErrorCode.BADARGUMENTS);
   });
 
@@ -65,12 +65,12 @@ describe('the znode of the policy', () => {
     [{ rules: [{ path: '/a', who, allow: ['read'], denny: ['read'] }] }, 'no other fields'],
     [{ users: [{ name: 'a', id: '0'.repeat(16), password: 'plain' }] }, 'a hash is wanted'],
     [{ rules: Array(10_001).fill({ path: '/a', who, allow: [] }) }, 'at most 10000'],
-  ])('refuses mistake %#, and names it', (change, words) => {
+  ])('rejects invalid policy %# with a specific message', (change, words) => {
     expect(ruled([]).write(setPolicy(change), ROOT).answer?.message).toContain(words);
   });
 });
 
-test('a grant on a path reaches neither its parents nor names that begin like it', () => {
+test('a grant on a path covers neither its ancestors nor siblings with the same prefix', () => {
   const driver = ruled([{ path: '/teams/a', who, allow: rightNames }]);
   expect(driver.create('/teams/a/x', { parents: true }, ANN).code).toBe(ErrorCode.NOAUTH);
   driver.create('/teams', {}, ROOT);
@@ -82,7 +82,7 @@ test('a grant on a path reaches neither its parents nor names that begin like it
   expect(made.map(({ code }) => errorName(code))).toEqual(['OK', 'NOAUTH', 'NOAUTH']);
 });
 
-test('a kept answer is not given again after the right to read it was taken away, nor to another bearer', () => {
+test('a stored response is not replayed after read permission is revoked, or to the holder of another token', () => {
   const driver = ruled([{ path: '/', who: 'auth:', allow: ['read'] }]);
   const read: Operation = { type: 'multi', parts: [{ type: 'getData', path: '/' }] };
   const as = (name: string, expiresAtMs: number) => ({
@@ -99,7 +99,7 @@ test('a kept answer is not given again after the right to read it was taken away
     expect(driver.write(read, again).answer).toMatchObject({ code: ErrorCode.OUTCOMEUNKNOWN, result: null });
 });
 
-test('a row that gets another path, and a path under another policy, are judged anew', () => {
+test('cached results are invalidated when a row is reused or the policy changes', () => {
   const driver = ruled([{ path: '/a', who, allow: ['read'] }]);
   const read = (path: string): string => errorName(driver.read({ type: 'getData', path, watch: false }, READER).code);
   driver.create('/a', {}, ROOT);
@@ -111,7 +111,7 @@ test('a row that gets another path, and a path under another policy, are judged 
   expect(read('/b')).toBe('OK');
 });
 
-test('a denial admits no digest, and a rule for another caller takes no right away', () => {
+test("a deny rule does not admit a digest identity, and another caller's rule removes no permission", () => {
   const driver = ruled([
     { path: '/c', who: 'auth:', allow: ['delete'] },
     { path: '/c/z', who: 'digest:bob:HASH', deny: ['read'] },
@@ -121,7 +121,7 @@ test('a denial admits no digest, and a rule for another caller takes no right aw
   expect(codes).toEqual([ErrorCode.NOAUTH, 0]);
 });
 
-test('hiding is bounded work: hidden children are not walked, and a multi ends where rules cost too much', () => {
+test('filtering is bounded: hidden children are not scanned, and a multi fails if its rules cost too much', () => {
   const many = ruled([3, 250, 251].map((n) => ({ path: `/t/${n}`, who, allow: ['read'] })));
   for (let n = 0; n < 500; n += 1) many.create(`/t/${n}`, { parents: true }, ROOT);
   const { result, rows } = many.read({ type: 'getChildren', path: '/t', watch: false, pageSize: 9 }, READER);
@@ -137,7 +137,7 @@ const PATHS = NAMES.flatMap((top) => [top, ...NAMES.flatMap((middle) => [top + m
 const covers = (above: string, path: string): boolean => above === '/' || `${path}/`.startsWith(`${above}/`);
 
 test.each(Array.from({ length: 25 }, (_, seed) => seed))(
-  'S47 random rules %i: a caller reads what they allow, and nothing that it is told depends on the rest',
+  'S47 random rules %i: a caller reads exactly what they allow, and no response depends on hidden znodes',
   (seed) => {
     const random = new SeededRandom(seed);
     const rules: AccessRule[] = [

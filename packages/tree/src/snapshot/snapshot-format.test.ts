@@ -1,6 +1,6 @@
 import { RecordReader, RecordWriter } from '../memory/record-codec';
 
-test('numbers of every length are read as they were written, and the end of the bytes inside one is said', () => {
+test('varints of every length round-trip, and truncated input is reported', () => {
   const numbers = [0, 1, 127];
   for (let power = 7; power <= 52; power += 1) numbers.push(2 ** power - 1, 2 ** power, 2 ** power + 1);
   numbers.push(2 ** 53 - 1);

@@ -33,7 +33,7 @@ describe('snapshots', () => {
   it.each([
     ['closes', (each: TreeDriver, old: number) => each.write({ type: 'close' }, { sessionId: old, generation: 1, sequence: 2 })],
     ['expires', (each: TreeDriver, old: number) => each.expire(old)],
-  ])('S31 a session %s and a new one makes the same path while the snapshot is being taken', (_, end) => {
+  ])('S31 a session %s and a new one creates the same path during the snapshot', (_, end) => {
     const driver = populated();
     const old = driver.open(7);
     driver.create('/lock', ephemeral, { sessionId: old, generation: 1, sequence: 1 });
@@ -57,7 +57,7 @@ describe('snapshots', () => {
     expect(loaded.tree.digest()).toBe(driver.tree.digest());
   });
 
-  it('loads where less history is kept than where it was taken, with lists that only dropped records and later znodes name', () => {
+  it('load with a smaller history limit, keeping ACLs shared by evicted records and later znodes', () => {
     const driver = new TreeDriver();
     const acl = [{ rights: 31, identity: { scheme: 'ip', id: '10.0.0.0/8' } }];
     driver.create('/kept', { acl });
@@ -69,7 +69,7 @@ describe('snapshots', () => {
     expect(loaded.recomputeDigest()).toBe(driver.tree.digest());
   });
 
-  it('a replica that came by snapshot lists siblings in the same order, newest first', () => {
+  it('preserve the sibling order, newest first', () => {
     const driver = new TreeDriver();
     const listOf = (from: TreeDriver, path: string): readonly string[] | null => {
       const { result } = from.read({ type: 'getChildren', path, watch: false });
@@ -95,7 +95,7 @@ describe('snapshots', () => {
     expect(loaded.tree.recomputeDigest()).toBe(loaded.tree.digest());
   });
 
-  it('loads in small parts as it does at once: chunks a record at a time, then the order of siblings', () => {
+  it('load incrementally, one record at a time, with the same result as loading at once', () => {
     const driver = populated();
     for (let n = 0; n < 40; n += 3) driver.write({ type: 'delete', path: `/n${n}/e`, version: null });
     for (let n = 0; n < 20; n += 1) driver.create(`/n${n}/later`);
@@ -113,7 +113,7 @@ describe('snapshots', () => {
     expect(loaded.read(list).result).toEqual(driver.read(list).result);
   });
 
-  it('siblings are in order however far apart their zxids are', () => {
+  it('order siblings correctly however far apart their zxids are', () => {
     const driver = new TreeDriver();
     ['/a', '/b', '/c', '/d'].forEach((path) => driver.create(path));
     ['/b', '/a', '/c'].forEach((path) => driver.write({ type: 'delete', path, version: null }));
@@ -126,7 +126,7 @@ describe('snapshots', () => {
     expect(result).toMatchObject({ children: ['g', 'f', 'e', 'd', 'zookeeper'] });
   });
 
-  it('S49 a multi between two chunks is in the snapshot whole or not at all', () => {
+  it('S49 never contain part of a multi that is applied between two chunks', () => {
     const driver = populated();
     const cursor = driver.tree.beginSnapshot();
     const chunks: Uint8Array[] = [];
@@ -154,7 +154,7 @@ describe('snapshots', () => {
     }
   });
 
-  it('S50 no record needs another one: chunks load in any order', () => {
+  it('S50 load with chunks in any order', () => {
     const driver = new TreeDriver(new Tree({ ...TEST_LIMITS, historyMaxBytes: 0 }));
     driver.create('/a');
     driver.create('/a/b');
@@ -172,7 +172,7 @@ describe('snapshots', () => {
   });
 
   it.each([1, 2, 3, 4, 5, 6])(
-    'S50 records load in any order within a chunk too, and what is below each znode is counted: order %d',
+    'S50 load with records in any order within a chunk, with correct descendant counts: order %d',
     (seed) => {
       const options = { ...TEST_LIMITS, historyMaxBytes: 0 };
       const driver = new TreeDriver(new Tree(options));
@@ -200,7 +200,7 @@ describe('snapshots', () => {
     },
   );
 
-  it('what is copied aside is counted, and a release ends it', () => {
+  it('report their copy-on-write bytes, and free them on release', () => {
     const driver = populated();
     const cursor = driver.tree.beginSnapshot();
     expect(() => driver.tree.beginSnapshot()).toThrow('being written');
@@ -220,7 +220,7 @@ describe('snapshots', () => {
     expect(again.digest).toBe(driver.tree.digest());
   });
 
-  it('a damaged snapshot does not load', () => {
+  it('fail to load if corrupted', () => {
     const { chunks, zxid, digest } = takeAll(populated().tree);
     const loadWith = (change: (chunks: Uint8Array[]) => void, at = zxid): (() => void) => {
       return () => {
@@ -258,7 +258,7 @@ describe('snapshots', () => {
     }
   });
 
-  it('checkpoints of the last indexes divisible by 1,024 go along', () => {
+  it('include the most recent digest checkpoints', () => {
     const driver = new TreeDriver();
     for (let zxid = 1; zxid <= 1024 * 70; zxid += 1) driver.tree.applyNoop(zxid);
     const checkpoints = driver.tree.checkpoints();
@@ -297,7 +297,7 @@ describe('S51 overflow', () => {
     expect(loadSnapshot(negative.tree.beginSnapshot()).digest()).toBe(negative.tree.digest());
   });
 
-  it('the sequence wraps as %010d of an int32 does, and so does cversion', () => {
+  it('sequence numbers and cversion wrap like an int32', () => {
     const driver = withCounters(0, 2147483646);
     const names = [0, 1, 2, 3].map(() => driver.create('/n/', { sequential: true }).answer?.result);
     expect(names).toMatchObject([
@@ -311,7 +311,7 @@ describe('S51 overflow', () => {
     expect(withCounters(0, -5).create('/n/', { sequential: true }).answer?.result).toMatchObject({ path: '/n/-000000005' });
   });
 
-  it('zxids near 2^53 keep every bit, in answers, history and snapshots', () => {
+  it('zxids near 2^53 stay exact in responses, history and snapshots', () => {
     const driver = new TreeDriver();
     driver.zxid = Number.MAX_SAFE_INTEGER - 5;
     driver.timeMs = Number.MAX_SAFE_INTEGER - 5;
@@ -335,7 +335,7 @@ describe('history', () => {
     history.record(zxid, ordinal, 0, 0, 0, 0, bytes, 0, bytes.length);
   };
 
-  it('finds the first change after any cursor, over many segments', () => {
+  it('finds the first change after any cursor, across many segments', () => {
     const history = new ChangeHistory(1 << 24, new AclTable(new ByteArena()));
     const expected: [number, number][] = [];
     for (let zxid = 10; zxid < 30_000; zxid += 3) {
@@ -354,7 +354,7 @@ describe('history', () => {
     }
   });
 
-  it('is bounded by bytes, and says from which zxid on it is whole', () => {
+  it('is limited in size and reports the first zxid from which it is complete', () => {
     const history = new ChangeHistory(10_000, new AclTable(new ByteArena()));
     expect(history.firstZxid).toBe(1);
     for (let zxid = 1; zxid <= 20_000; zxid += 1) record(history, zxid, 0, '/0123456');
@@ -367,7 +367,7 @@ describe('history', () => {
     expect(() => history.at(history.nextPosition)).toThrow('not there');
   });
 
-  it('has a tail of about so many bytes, which is whole from the zxid on that it names', () => {
+  it('returns a tail of about the requested size that is complete from its first zxid', () => {
     const history = new ChangeHistory(2_000_000, new AclTable(new ByteArena()));
     expect(history.tail(1_000)).toEqual({ segments: [], start: 0, end: 0, firstZxid: 1 });
     for (let zxid = 1; zxid <= 100_000; zxid += 1) record(history, zxid >> 1, zxid & 1, '/0123456');
@@ -385,7 +385,7 @@ describe('history', () => {
     }
   });
 
-  it('is in a snapshot by its tail alone, and goes on from there when it is loaded', () => {
+  it('stores only its tail in a snapshot and continues from there after loading', () => {
     const limits = { ...TEST_LIMITS, historyMaxBytes: 64 * 1024 * 1024 };
     const driver = new TreeDriver(new Tree(limits));
     const path = `/${'a'.repeat(1_000)}`;
@@ -401,7 +401,7 @@ describe('history', () => {
     for (let at = loaded.oldestPosition; at < loaded.nextPosition; at += 101) expect(loaded.at(at)).toEqual(history.at(at));
   });
 
-  it('S42 tells of a znode that came and went between two looks', () => {
+  it('S42 reports a znode that was created and deleted between two reads', () => {
     const driver = new TreeDriver();
     const seen = driver.zxid;
     const { zxid } = driver.create('/blink');

@@ -15,7 +15,7 @@ function thinned(): TreeDriver {
   return driver;
 }
 
-test('what deletions left among other data is free for any length, while the tree is written and a snapshot taken', () => {
+test('compaction frees fragmented space for any length, during writes and a snapshot', () => {
   const driver = thinned();
   const { tree } = driver;
   const before = tree.memory();
@@ -36,7 +36,7 @@ test('what deletions left among other data is free for any length, while the tre
   expect(loadSnapshot(cursor, chunks, LIMITS, 64 * 1024).digest()).toBe(atSnapshot);
 }, 60_000);
 
-test('nothing is moved where little is free', () => {
+test('compaction moves nothing if there is little free space', () => {
   const driver = new TreeDriver(new Tree(LIMITS));
   for (let n = 0; n < 500; n += 1) driver.create(`/n${n}`, { data: dataOf(n) });
   const before = driver.tree.memory();

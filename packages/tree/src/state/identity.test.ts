@@ -1,7 +1,7 @@
 import { contains, parseBlock } from './address-block';
 import { IdentitySet, parseIdentity } from './identity';
 
-describe('identities in access control lists', () => {
+describe('ACL identities', () => {
   it.each([
     ['world:anyone', true],
     ['world:other', false],
@@ -43,7 +43,7 @@ describe('identities in access control lists', () => {
     ['auth:', false],
     ['nothing', false],
     ['', false],
-  ])('%s is of a known form: %s', (identity, valid) => {
+  ])('%s is valid: %s', (identity, valid) => {
     expect(parseIdentity(identity) !== null).toBe(valid);
   });
 
@@ -72,7 +72,7 @@ describe('identities in access control lists', () => {
     ['10.0.0.0/8', '::ffff:10.1.2.3', true],
     ['::ffff:10.0.0.0/104', '10.1.2.3', true],
     ['::ffff:10.0.0.0/104', '11.1.2.3', false],
-  ])('%s has %s: %s', (block, address, expected) => {
+  ])('%s contains %s: %s', (block, address, expected) => {
     const [outer, inner] = [parseBlock(block), parseBlock(address)];
     if (outer === null || inner === null) throw new Error('malformed');
     expect(contains(outer, inner)).toBe(expected);
@@ -80,7 +80,7 @@ describe('identities in access control lists', () => {
     expect(new IdentitySet([`x509:${address}`]).matches({ identity: `ip:${block}`, block: outer })).toBe(false);
   });
 
-  it('a block is not in a smaller one', () => {
+  it('a CIDR block is not contained in a smaller one', () => {
     const [outer, inner] = [parseBlock('10.0.0.0/16'), parseBlock('10.0.0.0/8')];
     expect(outer !== null && inner !== null && contains(outer, inner)).toBe(false);
   });

@@ -2,7 +2,7 @@ import { SeededRandom } from '../testing/tree-driver';
 import { QuotaPaths } from './quota-paths';
 import { isWithin } from './quota-znodes';
 
-test('what stands above or below is told as a look at each of the paths would tell it', () => {
+test('hasAboveOrBelow agrees with a linear search of all paths', () => {
   const random = new SeededRandom(7);
   const all = ['/', '/a', '/a/b', '/a/bc', '/a/b/c', '/b', '/ab', '/a/b/c/d', '/b/a'];
   const [paths, known] = [new QuotaPaths(), new Set<string>()];
@@ -23,7 +23,7 @@ test('what stands above or below is told as a look at each of the paths would te
   expect(above).toBeGreaterThan(1_000);
 });
 
-test('a question costs the length of its path, not a look at all quotas: one entry of the log may ask ten thousand', () => {
+test('the cost of a lookup depends on the path length, not on the number of quotas', () => {
   const paths = new QuotaPaths();
   for (let n = 0; n < 10_000; n += 1) paths.add(`/services/${n}/data`);
   const before = process.cpuUsage();

@@ -60,12 +60,12 @@ test.each([
   ['/zookeeper/quota/azookeeper_limits', null],
   ['/zookeeper/quota/a/zookeeper_limits/b', null],
   ['/a/zookeeper/quota/a/zookeeper_limits', null],
-])('%s is the znode of a quota, or not', (path, znode) => {
+])('classifies the path %s', (path, znode) => {
   const bytes = utf8Bytes(`.${path}.`);
   expect(quotaZnodeOf(bytes, 1, bytes.length - 1)).toEqual(znode);
 });
 
-test('limits in more than a kilobyte are none', () => {
+test('limits data above 1 KiB sets no limits', () => {
   const bytes = utf8Bytes(`count=1,${' '.repeat(1024)}`);
   expect(limitsOf(bytes, 0, bytes.length)).toEqual(NONE);
 });
@@ -78,15 +78,15 @@ test.each([
   ['', NONE],
   ['count=many', NONE],
   ['count=9223372036854775807,bytes=9007199254740991', { ...NONE, bytesSoft: Number.MAX_SAFE_INTEGER }],
-])('what %s says becomes the limits, and what it does not say is none', (data, limits) => {
+])('parses the limits %s and treats missing values as unlimited', (data, limits) => {
   const bytes = utf8Bytes(data);
   expect(limitsOf(bytes, 0, bytes.length)).toEqual(limits);
   const text = utf8Bytes(limitsText(limits));
   expect(limitsOf(text, 0, text.length)).toEqual(limits);
 });
 
-describe('the znodes of a quota', () => {
-  it('set it, change it and remove it, in the entry that makes, changes and deletes them', () => {
+describe('quota znodes', () => {
+  it('set, change and remove the quota in the same entry that creates, changes or deletes them', () => {
     const driver = planted();
     driver.write(withParents(LIMITS, hard(2)));
     expect(quotas(driver)).toEqual([['/a', 2, 2]]);
@@ -100,7 +100,7 @@ describe('the znodes of a quota', () => {
     audit(driver);
   });
 
-  it('leave somebody’s own stats as they were where the multi that made the limits fails behind a read', () => {
+  it("restore client-written stats data if the multi that created the limits fails after a read", () => {
     const driver = planted();
     driver.write(withParents(STATS, 'my own'));
     const failed = multi(create(LIMITS, hard(9)), { type: 'getData', path: STATS }, remove('/none'));
@@ -112,7 +112,7 @@ describe('the znodes of a quota', () => {
     audit(driver);
   });
 
-  it('are none where their path is longer than 4,096 bytes, however often it is looked at', () => {
+  it('are ordinary znodes if their path exceeds 4,096 bytes, which is cheap to check', () => {
     const driver = planted();
     const long = `/zookeeper/quota/${'x'.repeat(300_000)}${'/zookeeper_stats'.repeat(99)}/y`;
     const startMs = performance.now();
@@ -127,7 +127,7 @@ describe('the znodes of a quota', () => {
     audit(driver);
   });
 
-  it('change nothing where the write of the znode fails', () => {
+  it('do not change the quota if the write fails', () => {
     const driver = planted();
     driver.write(withParents(LIMITS, hard(2)));
     expect(driver.write(setData(LIMITS, hard(9), 7)).code).toBe(ErrorCode.BADVERSION);
@@ -136,7 +136,7 @@ describe('the znodes of a quota', () => {
     expect(quotas(driver)).toEqual([['/a', 2, 2]]);
   });
 
-  it('are parts of a multi as others are: the parts behind see the quota, and what fails is undone', () => {
+  it('take effect for later parts of a multi and are rolled back with it', () => {
     const driver = planted();
     expect(driver.write(multi(withParents(LIMITS, hard(3)), create('/a/c'), create('/a/d'))).code).toBe(ErrorCode.QUOTAEXCEEDED);
     expect(quotas(driver)).toEqual([]);
@@ -158,7 +158,7 @@ describe('the znodes of a quota', () => {
     audit(driver);
   });
 
-  it('go with whatever deletes them: a subtree, the end of a session, a time to live', () => {
+  it('remove the quota when deleted with a subtree, with a session or by TTL', () => {
     const driver = planted();
     const sessionId = driver.open();
     driver.write(withParents(LIMITS, hard(2)));
@@ -177,7 +177,7 @@ describe('the znodes of a quota', () => {
     audit(driver);
   });
 
-  it('say what is used at any time, by the data of the stats alone: no version, time or watch tells of it', () => {
+  it('keep the stats data current without changing a version or timestamp or triggering a watch', () => {
     const driver = planted();
     driver.write(withParents(LIMITS, hard(9)));
     driver.write(create(STATS, 'count=0,bytes=0'));
@@ -208,7 +208,7 @@ describe('the znodes of a quota', () => {
     audit(driver);
   });
 
-  it('none is made above or below another quota, nor as a parent on the way', () => {
+  it('cannot be created above or below another quota, or as an implicit parent', () => {
     const driver = planted();
     driver.write(withParents('/zookeeper/quota/a/b/zookeeper_limits', hard(9)));
     const limitsOn = (path: string): string => `/zookeeper/quota${path}/zookeeper_limits`;
@@ -221,7 +221,7 @@ describe('the znodes of a quota', () => {
     audit(driver);
   });
 
-  it('may be there before the subtree, and those below /zookeeper are znodes like any other', () => {
+  it('may exist before their subtree, and have no effect for paths under /zookeeper', () => {
     const driver = planted();
     expect(driver.write(withParents('/zookeeper/quota/later/zookeeper_limits', hard(1))).code).toBe(0);
     expect(driver.write(withParents('/zookeeper/quota/zookeeper/quota/zookeeper_limits', hard(1))).code).toBe(0);
@@ -232,7 +232,7 @@ describe('the znodes of a quota', () => {
 });
 
 describe('setQuota and removeQuota', () => {
-  it('make, change and delete the same znodes, so that neither face says anything else than the other', () => {
+  it('create, change and delete the same quota znodes as direct writes', () => {
     const driver = planted();
     const before = driver.tree.znodeCount;
     expect(driver.write(setQuota('/a/b', { countHard: 3, bytesSoft: 7 })).code).toBe(0);
@@ -260,7 +260,7 @@ describe('setQuota and removeQuota', () => {
     audit(driver);
   });
 
-  it('leave what others have made on the way', () => {
+  it('leave znodes created by clients in place', () => {
     const driver = planted();
     driver.write(setQuota('/a', { countHard: 3 }));
     driver.write(create('/zookeeper/quota/a/mine'));
@@ -272,7 +272,7 @@ describe('setQuota and removeQuota', () => {
     audit(driver);
   });
 
-  it('are refused where the znodes cannot be', () => {
+  it('are rejected if the quota znodes cannot be created', () => {
     const driver = planted();
     const sessionId = driver.open();
     driver.write(create('/zookeeper/quota/a', '', { kind: 'ephemeral' }), { sessionId });
@@ -287,7 +287,7 @@ describe('setQuota and removeQuota', () => {
     audit(driver);
   });
 
-  it('make znodes with the list of /zookeeper/quota, and need no right on what is below it', () => {
+  it('create znodes with the ACL of /zookeeper/quota, and need no permission on its descendants', () => {
     const driver = planted();
     const acl = [{ rights: 16 + 4, identity: { scheme: 'world', id: 'anyone' } }];
     driver.write({ type: 'setAcl', path: '/zookeeper/quota', acl, aversion: null });
@@ -323,7 +323,7 @@ function operation(random: SeededRandom): Operation {
   return alone.type === 'create' || alone.type === 'setData' || alone.type === 'delete' ? alone : multi(alone);
 }
 
-test('S60 answers, changes, quotas and znodes are those of the plain reference, whoever sets them, and a snapshot goes on alike', () => {
+test('S60 responses, changes, quotas and znodes match the reference model, including after a snapshot', () => {
   const codes = new Set<number>();
   for (let seed = 0; seed < 12; seed += 1) {
     const random = new SeededRandom(seed);

@@ -16,8 +16,8 @@ function expectRepeat(again: Applied, first: Applied): void {
   expect([again.code, again.bytes]).toEqual([first.code, first.bytes]);
 }
 
-describe('request ids', () => {
-  it('a write that is sent again is done once and gets its first answer, with and without a session', () => {
+describe('request IDs', () => {
+  it('make a retried write idempotent, with and without a session', () => {
     const driver = new TreeDriver();
     const sessionId = driver.open();
     for (const [n, fields] of [{}, { sessionId }].entries()) {
@@ -32,7 +32,7 @@ describe('request ids', () => {
     audit(driver);
   });
 
-  it('a failed write too, a multi, and a close after its session is gone', () => {
+  it('also cover a failed write, a multi, and a close whose session no longer exists', () => {
     const driver = new TreeDriver();
     const remove: Operation = { type: 'delete', path: '/late', version: null };
     const failed = driver.write(remove, { requestId: idOf(1) });
@@ -51,7 +51,7 @@ describe('request ids', () => {
     audit(driver);
   });
 
-  it('an answer is for the caller who asked: not for one who proves something else, or nothing', () => {
+  it('do not return a stored response to a caller with different or no credentials', () => {
     const driver = new TreeDriver();
     const alice = ['ip:10.0.0.1', 'digest:alice:aGFzaA=='];
     driver.create('/secret', { data: new Uint8Array(5), acl: [{ rights: 31, identity: { scheme: 'digest', id: 'alice:aGFzaA==' } }] });
@@ -67,7 +67,7 @@ describe('request ids', () => {
     audit(driver);
   });
 
-  it('the same id for another operation or in another session is BADARGUMENTS, and stays what it was', () => {
+  it('return BADARGUMENTS if reused for another operation or session, and keep the original record', () => {
     const driver = new TreeDriver();
     const sessionId = driver.open();
     const first = driver.write(sequential, { requestId: idOf(1) });
@@ -80,7 +80,7 @@ describe('request ids', () => {
     audit(driver);
   });
 
-  it('a write that was refused before the log is not remembered', () => {
+  it('are not recorded for a write rejected at admission', () => {
     const driver = new TreeDriver();
     const operation = encodeOperation(sequential);
     const refused = driver.entry(EntryKind.noop, operation, { requestId: idOf(1), refusalCode: -127 });
@@ -88,7 +88,7 @@ describe('request ids', () => {
     expect(driver.write(sequential, { requestId: idOf(1) }).code).toBe(0);
   });
 
-  it('are forgotten by the age of the log, to the millisecond', () => {
+  it('expire by log time, to the millisecond', () => {
     const driver = new TreeDriver();
     const first = driver.write(sequential, { requestId: idOf(1) });
     const { timeMs } = driver;
@@ -103,7 +103,7 @@ describe('request ids', () => {
     audit(driver);
   });
 
-  it('are bounded by number and by bytes, the oldest first', () => {
+  it('are limited by count and size, evicting the oldest first', () => {
     const sum = new DigestSum();
     const ids = new RequestIds(sum, new ItemHasher());
     const hash = { low: 1, high: 2 };
@@ -123,7 +123,7 @@ describe('request ids', () => {
     expect([ids.count, ids.heldBytes, sum.low, sum.high]).toEqual([0, 0, 0, 0]);
   });
 
-  it('S50 are in the digest and in a snapshot, while more come and old ones go', () => {
+  it('S50 are part of the digest and of a snapshot taken during insertions and evictions', () => {
     const driver = new TreeDriver();
     const firsts = Array.from({ length: 1500 }, (_, n) => driver.write(sequential, { requestId: idOf(n) }));
     const cursor = driver.tree.beginSnapshot();

@@ -1,7 +1,7 @@
 import { DigestSum, ItemHasher } from './digest';
 import { AnswerMemory, StoredAnswers } from './stored-answers';
 
-test('sessions that pass their arrays on to each other keep their own answers', () => {
+test('sessions that reuse pooled arrays keep their own responses', () => {
   const [memory, hasher, sum] = [new AnswerMemory(), new ItemHasher(), new DigestSum()];
   const sessions = [0, 1, 2].map(() => new StoredAnswers(memory));
   for (let round = 1; round <= 20; round++) {
