@@ -10,24 +10,24 @@ export interface Claim {
 const VIOLATIONS_MAX = 5;
 
 /**
- * Checks guarantee P12 for one exclusive lock. All clients run in one process, so their beliefs are compared at the same instant.
+ * Checks mutual exclusion (P12) for one exclusive lock. All clients run in one process, so their claims are compared at the same instant.
  *
- * A client whose lock node an operator deletes may overlap with the next holder, but only until its next renewal.
+ * If an operator deletes a client's lock node, that client may overlap with the next holder, but only until its next renewal.
  */
 export class ExclusionMonitor {
   readonly violations: string[] = [];
   /** Aborted at the first violation. */
   readonly violated = new AbortController();
   private readonly claims = new Set<Claim>();
-  /** Lock nodes that an operator began to delete, with the time of the acknowledgement; Infinity before it. */
+  /** Lock nodes that an operator has started to delete, mapped to the time of the acknowledgement (Infinity until then). */
   private readonly evictions = new Map<string, number>();
-  /** Users whose revocation is acknowledged and not being undone. */
+  /** Users whose access is currently revoked, mapped to the time of the acknowledgement. */
   private readonly revocations = new Map<string, number>();
   private newestToken = 0;
 
   constructor(
     private readonly nowMs: () => number,
-    /** The longest time for which a client that is cut off may miss an eviction: its session timeout. */
+    /** The longest time that a partitioned client may take to notice an eviction. Equals its session timeout. */
     private readonly noticeMs: number,
   ) {}
 
@@ -45,7 +45,7 @@ export class ExclusionMonitor {
     this.claims.delete(claim);
   }
 
-  /** A Hold call that `user` sent at `sentMs` returned HELD. */
+  /** Records that a Hold call, sent by `user` at `sentMs`, returned HELD. */
   onRenewal(claim: Claim, user: string, sentMs: number): void {
     if (sentMs > (this.evictions.get(claim.znode) ?? Infinity)) this.report(`${claim.client} got HELD after its lock node was deleted`);
     if (sentMs > (this.revocations.get(user) ?? Infinity)) this.report(`${claim.client} got HELD after its access was revoked`);
@@ -67,7 +67,7 @@ export class ExclusionMonitor {
     this.revocations.delete(user);
   }
 
-  /** Clients call this before each step of their work. */
+  /** Checks that the lock has at most one holder. Clients call this before each step of their work. */
   check(): void {
     const believed = [...this.claims].filter((claim) => claim.isBelieved());
     const holders = believed.filter(({ znode }) => !this.evictions.has(znode));

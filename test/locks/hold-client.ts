@@ -17,7 +17,7 @@ export class HoldClient {
     private readonly user: string,
   ) {}
 
-  /** Queues, works and releases once. Resolves with whether it held the lock. */
+  /** Waits for the lock, works while holding it, and releases it. Resolves to true if the lock was acquired. */
   async takeTurn(isStopping: () => boolean): Promise<boolean> {
     const { environment, monitor, user } = this;
     this.attempts += 1;
@@ -52,7 +52,7 @@ export class HoldClient {
     const credentials = [{ scheme: 'password', credential: encodeUtf8(`${user}:${user}`) }];
     const request = { path: LOCK_PATH, id, kind: 'exclusive', permits: 0, timeoutMs: LOCK_TIMEOUT_MS, data: null, waitMs: 0 } as const;
     const response = await environment.hold(this.replica, { ...request, token, release, credentials });
-    // Mostly the same replica, which has cached the lock node.
+    // Usually stay on the same replica, to exercise its cache of the lock node.
     if (response === null || environment.random() < 0.1) this.replica = (this.replica + 1) % environment.replicaCount;
     return response;
   }

@@ -4,21 +4,21 @@ import type { AccessUser, HoldRequest, HoldResponse } from '@grove/wire';
 export const LOCK_PATH = '/locks/shared';
 export const LOCK_TIMEOUT_MS = 2_000;
 
-/** The cluster and the clock of the lock workload: simulated or real. */
+/** The cluster and clock, either simulated or real, that the lock workload runs against. */
 export interface LockEnvironment {
   nowMs(): number;
   sleep(ms: number): Promise<void>;
   /** Returns a number in [0, 1). */
   random(): number;
-  /** Calls RecipeService.Hold at one replica. Resolves with null if the call fails. */
+  /** Calls RecipeService.Hold on one replica. Resolves to null if the call fails. */
   hold(replica: number, request: HoldRequest): Promise<HoldResponse | null>;
   readonly replicaCount: number;
-  /** Users of the TypeScript recipes, whose sessions time out after LOCK_TIMEOUT_MS. */
+  /** Clients of the TypeScript recipes. Their session timeout is LOCK_TIMEOUT_MS. */
   readonly recipeClients: readonly Recipes[];
-  /** A superuser. */
+  /** A client with superuser privileges. */
   readonly operator: Recipes;
   terminateSession(sessionId: number): Promise<void>;
-  /** The users that call Hold. Each has its name as its password. */
+  /** The users that call Hold. Each user's password equals its name. */
   readonly users: readonly AccessUser[];
 }
 

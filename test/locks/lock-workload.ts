@@ -5,7 +5,7 @@ import { ExclusionMonitor } from './exclusion-monitor';
 import { HoldClient } from './hold-client';
 import { LOCK_PATH, LOCK_TIMEOUT_MS, pick, type LockEnvironment } from './lock-environment';
 
-/** What a run has exercised. */
+/** Counts of the operations performed during a run. */
 export interface LockCounts {
   holdTurns: number;
   recipeTurns: number;
@@ -48,7 +48,7 @@ export class LockWorkload {
     ];
   }
 
-  /** Ends the operator's interference, and resolves once both kinds of client have held the lock again. */
+  /** Stops evictions and revocations, then waits until both kinds of client have acquired the lock again. */
   async awaitProgress(withinMs: number): Promise<void> {
     const { environment, counts } = this;
     this.isOperatorActive = false;
@@ -90,7 +90,7 @@ export class LockWorkload {
         const claim = { client, znode: hold.znode, token: hold.token, isBelieved: () => hold.isHeld };
         this.counts.recipeTurns += 1;
         monitor.onClaim(claim);
-        // Some turns outlast the time in which an eviction must be noticed.
+        // Sometimes hold the lock beyond the deadline for noticing an eviction.
         const workMs = environment.random() * (environment.random() < 0.1 ? 2 * LOCK_TIMEOUT_MS : 300);
         for (const endMs = environment.nowMs() + workMs; hold.isHeld && environment.nowMs() < endMs; monitor.check()) {
           await environment.sleep(WORK_STEP_MS);
@@ -111,7 +111,8 @@ export class LockWorkload {
     const znode = `${LOCK_PATH}/${pick(environment, environment.random() < 0.7 ? names.slice(0, 1) : names)}`;
     const { stat } = await client.getData(znode);
     const closesSession = environment.random() < 0.3;
-    // A session that is closed late may own its client's next lock node, so only sessions of Hold, which own one node each, are closed.
+    // Close only Hold sessions, which own one lock node each. By the time a delayed close is applied, a recipe client's session may own a
+    // different lock node.
     const isOfHold = environment.recipeClients.every((recipes) => recipes.client.sessionId !== stat.ownerSessionId);
     monitor.beginEviction(znode);
     await (closesSession && isOfHold ? environment.terminateSession(stat.ownerSessionId) : client.delete(znode));
@@ -119,7 +120,7 @@ export class LockWorkload {
     this.counts.evictions += 1;
   }
 
-  /** Removes a user, or denies it the lock path, for a while. */
+  /** Temporarily removes a user or denies the user access to the lock path. */
   private async revoke(): Promise<void> {
     const { environment, monitor } = this;
     const { name } = pick(environment, environment.users);
@@ -136,7 +137,7 @@ export class LockWorkload {
     await this.apply(policy);
   }
 
-  /** Repeats the write until its outcome is known: the operator's session may expire. */
+  /** Writes the access policy. Retries until the outcome is known, because the operator's session may expire. */
   private async apply(policy: AccessPolicy): Promise<void> {
     while (!this.stopping.signal.aborted) {
       try {

@@ -5,7 +5,7 @@ interface HoldCallSteps {
   confirm(): void;
 }
 
-/** Makes Hold confirm the session while it still reads the lock node, so that a recent confirmation answers HELD for a deleted node. */
+/** Planted fault: Hold confirms the session concurrently with reading the lock node, so it can return HELD for a deleted lock node. */
 export function plantRenewalFault(): void {
   const steps = HoldCall.prototype as unknown as HoldCallSteps;
   const { verify } = steps;

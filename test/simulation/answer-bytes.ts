@@ -1,7 +1,7 @@
 import { SessionResponseBuilder, decodeResult, operationTypeOf, visitSessionResponse } from '@grove/wire';
 import type { OperationResult } from '@grove/wire';
 
-/** An answer as unary calls get it from the engine: fields of grove.v1.Answer without its id. */
+/** Decodes the engine's response to a unary call, which is a grove.v1.Answer without the `id` field. */
 export function decodeAnswer(bytes: Uint8Array): { readonly zxid: number; readonly code: number; readonly result: OperationResult | null } {
   const builder = new SessionResponseBuilder();
   builder.answer(1, bytes);

@@ -1,12 +1,15 @@
 import { TreeState } from '@grove/tree/dist/state/tree-state';
 
-/** Entries between two digests that replicas compare. The product's interval is longer than a run. */
+/** Number of log entries between digest checkpoints. The production interval is longer than an entire run. */
 const INTERVAL = 64;
 const KEPT = 64;
 
 let isShort = false;
 
-/** For the rest of the process's life, put over the tree from outside: the interval must be the same everywhere, so it is no setting. */
+/**
+ * Patches the tree to use the short checkpoint interval for the rest of this process. The interval is not a setting, because it must be the
+ * same on all replicas.
+ */
 export function shortenCheckpoints(): void {
   if (isShort) return;
   isShort = true;

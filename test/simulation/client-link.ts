@@ -4,15 +4,15 @@ import { Phase, type EventOwner, type EventQueue } from './event-queue';
 import type { SeededRandom } from './random';
 import type { ReplicaProcess, SimulatedReplica } from './simulated-replica';
 
-/** Sees every frame of a client's connection at the moment when its receiver gets it, or its sender lets go of it. */
+/** Observes each frame on a client connection when it is sent or received. */
 export interface LinkObserver {
   onServerSends(replica: SimulatedReplica, process: ReplicaProcess, frame: Uint8Array): void;
   onServerReceives(replica: SimulatedReplica, frame: Uint8Array): void;
-  /** `backlogBytes`: what the replica has given out and the client has not read. */
+  /** `backlogBytes` is the amount that the replica has sent and the client has not yet read. */
   onBacklog(replica: SimulatedReplica, backlogBytes: number, frameBytes: number): void;
 }
 
-/** A client's connection to one life of one replica: ordered both ways, until either end or the network closes it. */
+/** A client's connection to one replica process. It preserves order in both directions until either side or the network closes it. */
 export class ClientLink implements ClientConnection {
   private readonly process: ReplicaProcess | null;
   private stream: SessionStream | null = null;
@@ -20,7 +20,7 @@ export class ClientLink implements ClientConnection {
   private lastToServerMs = 0;
   private lastToClientMs = 0;
   private bytesOnTheWay = 0;
-  /** A black hole: nothing sent before this time arrives before it. */
+  /** Frames sent before this time are delayed until this time. */
   private toServerHeldUntilMs = 0;
   private toClientHeldUntilMs = 0;
 
@@ -45,7 +45,7 @@ export class ClientLink implements ClientConnection {
     });
   }
 
-  /** The replica's process is gone. */
+  /** Whether the replica process has exited. */
   get dead(): boolean {
     return this.process === null || !this.process.alive;
   }
@@ -61,21 +61,21 @@ export class ClientLink implements ClientConnection {
     });
   }
 
-  /** The client ends it: the server learns it soon. */
+  /** Closes the connection from the client side. The server notices after a delay. */
   close(): void {
     if (this.closed) return;
     this.closed = true;
     this.toServer(() => this.stream?.disconnected(), true);
   }
 
-  /** The network resets it: the client knows at once, the server soon. */
+  /** Resets the connection. The client notices immediately, the server after a delay. */
   cut(): void {
     if (this.closed) return;
     this.close();
     this.events.onClosed('reset');
   }
 
-  /** What is sent from now on arrives when this is over, late and in order: nobody is told. */
+  /** Silently stalls the connection for `durationMs`. Frames sent in the meantime arrive afterwards, in order. */
   hold(toServer: boolean, toClient: boolean, durationMs: number): void {
     const untilMs = this.queue.nowMs + durationMs;
     if (toServer) this.toServerHeldUntilMs = Math.max(this.toServerHeldUntilMs, untilMs);
@@ -86,7 +86,7 @@ export class ClientLink implements ClientConnection {
     return Math.max(this.toServerHeldUntilMs, this.toClientHeldUntilMs) > this.queue.nowMs;
   }
 
-  /** The process ended: its kernel tells the client. */
+  /** Notifies the client that the replica process has exited, as the kernel would. */
   serverGone(): void {
     this.toClient(() => this.closeAtClient('the replica is gone'));
   }

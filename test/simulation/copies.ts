@@ -14,8 +14,9 @@ const AT_ONCE_MAX = 2;
 const FIRST_PORT = 8_000;
 
 /**
- * Copies of a replica's folder, as somebody starts them who tries out a backup: at once or later, when the right one has gone on; once or twice; while that one runs,
- * is down or is cut off, which does not concern the machine of the copy. None may serve anybody, and each ends itself once the right one is found at its address.
+ * Starts replicas from copies of a live replica's data directory, as an operator testing a backup might. A copy starts immediately or after
+ * a delay, once or twice, while the original is running, down or partitioned. Faults on the original do not affect the copy. A copy must
+ * never serve clients, and must exit once it finds the original at its registered address.
  */
 export class Copies implements ReplicaListener {
   started = 0;
@@ -54,7 +55,7 @@ export class Copies implements ReplicaListener {
     return true;
   }
 
-  /** One that runs beside the replica whose folder it has a copy of; null: none. */
+  /** Describes a copy that is still running alongside its original, or null if there is none. */
   get lingering(): string | null {
     for (const copy of this.running) {
       const incarnation = copy.process?.incarnation ?? '';
@@ -64,7 +65,7 @@ export class Copies implements ReplicaListener {
     return null;
   }
 
-  /** Where all others have moved since its folder was copied, nobody can say to it what it is. */
+  /** Whether the copy knows the current address of any peer. If all peers have moved, it cannot learn that it is a copy. */
   private knowsAnybody({ id, status }: SimulatedReplica): boolean {
     return (
       status?.config.members.some((member) => member.id !== id && this.replicas[member.id - 1]?.peerAddress === member.peerAddress) === true

@@ -2,7 +2,7 @@ import type { BlockType } from '@grove/raft';
 import { decodeLogBase } from '@grove/storage/dist/record-codec';
 import { keyOf, type DurableObserver, type StoreName } from './simulated-disk';
 
-/** A block's header, read from the bytes that lie on a disk (packages/storage, block format). */
+/** The header of a log block, parsed from the bytes on disk. The format is defined in packages/storage. */
 export interface DurableBlock {
   readonly key: string;
   readonly type: BlockType;
@@ -18,10 +18,10 @@ const HEADER_BYTES = 40;
 const MAGIC = 0x42565247;
 const TYPES: readonly (BlockType | undefined)[] = [undefined, 'entries', 'noop', 'config', 'level'];
 
-/** The row that says after which index the log begins. */
+/** Key of the row that stores the index after which the log starts. */
 const BASE_KEY = 'm/base';
 
-/** Null where the value is something else. */
+/** Parses a block header. Returns null if the value is not a block. */
 export function readBlockHeader(key: string, bytes: Uint8Array): DurableBlock | null {
   if (bytes.length < HEADER_BYTES) return null;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -44,7 +44,7 @@ export function bodyOfBlock(block: DurableBlock): Uint8Array {
   return block.bytes.subarray(HEADER_BYTES);
 }
 
-/** The feature level that a block of the type `level` raises to. */
+/** Returns the feature level that a block of type `level` sets. */
 export function levelOfBlock(block: DurableBlock): number {
   const body = bodyOfBlock(block);
   return new DataView(body.buffer, body.byteOffset, body.length).getUint32(0, true);
@@ -52,16 +52,16 @@ export function levelOfBlock(block: DurableBlock): number {
 
 export interface LogListener {
   onDurableLogChanged(replica: number, log: DurableLog, added: readonly DurableBlock[]): void;
-  /** Blocks at the end were dropped. */
+  /** Called after blocks were removed from the end of the log. */
   onTruncated(replica: number, fromIndex: number): void;
 }
 
-/** The log of one replica as a loss of power at this moment would leave it. */
+/** A replica's log as it would be after a power loss at this moment. */
 export class DurableLog implements DurableObserver {
-  /** In order of index, without gaps unless the storage made one. */
+  /** Sorted by index. Contiguous unless the storage layer left a gap. */
   readonly blocks: DurableBlock[] = [];
   private readonly byKey = new Map<string, DurableBlock>();
-  /** Blocks up to here are of no use any more, whether they lie there yet or not: the next start deletes them. */
+  /** Blocks up to this index count as deleted even if they are still on disk, because the next startup deletes them. */
   startIndex = 0;
   private added: DurableBlock[] = [];
   private truncatedFrom: number | null = null;
@@ -75,7 +75,7 @@ export class DurableLog implements DurableObserver {
     return this.blocks[this.blocks.length - 1]?.lastIndex ?? 0;
   }
 
-  /** The block that holds this index. */
+  /** Returns the block that contains this index. */
   blockAt(index: number): DurableBlock | undefined {
     const { blocks } = this;
     let low = 0;
@@ -117,7 +117,7 @@ export class DurableLog implements DurableObserver {
     if (added.length > 0) this.listener.onDurableLogChanged(this.replica, this, added);
   }
 
-  /** What lies in the journal has been told as rows of the log (`journal-overlay.ts`). */
+  /** Nothing to do: `journal-overlay.ts` reports journal records as log rows. */
   onDurableJournal(): void {}
 
   onWiped(): void {
@@ -134,7 +134,7 @@ export class DurableLog implements DurableObserver {
     this.byKey.delete(key);
     const at = this.blocks.indexOf(block);
     this.blocks.splice(at, 1);
-    // From the front: the log was compacted. Anywhere else: blocks that others replaced are dropped.
+    // Deleting the first block is compaction. Deleting any other block truncates a conflicting suffix.
     if (at > 0) this.truncatedFrom = Math.min(this.truncatedFrom ?? Infinity, block.firstIndex);
   }
 }

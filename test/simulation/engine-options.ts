@@ -2,10 +2,10 @@ import { defaultEngineOptions, type EngineOptions } from '@grove/engine';
 import { SUPERUSER } from './invariants/final-state';
 import type { SimulationPlan } from './plan';
 
-/** Often enough that container and TTL znodes go during a run. */
+/** Short enough that container and TTL znodes are deleted during a run. */
 const REAP_INTERVAL_MS = 1_500;
 
-/** Small enough to run full. */
+/** Limits small enough that queues fill up. */
 const SMALL_BOUNDS = {
   maxClientBacklogBytes: 20_000,
   maxPendingBytes: 20_000,
@@ -14,7 +14,7 @@ const SMALL_BOUNDS = {
   maxOutstandingRequests: 100,
 };
 
-/** A replica's settings, as the seed wants them. */
+/** Builds a replica's engine options from the seed's plan. */
 export function engineOptionsOf(plan: SimulationPlan, id: number, members: EngineOptions['initialMembers']): EngineOptions {
   return {
     ...defaultEngineOptions,

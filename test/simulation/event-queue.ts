@@ -1,19 +1,19 @@
-/** What runs first among events of one instant: Node's loop does timers, then sockets and disk, then setImmediate. */
+/** Order of events at the same instant. As in Node's event loop, timers run first, then socket and disk I/O, then setImmediate. */
 export const Phase = { timer: 0, io: 1, check: 2 } as const;
 export type PhaseNumber = (typeof Phase)[keyof typeof Phase];
 
-/** Whoever events happen to. Events of one that is gone are dropped; events of one that is paused wait. */
+/** The process that an event belongs to. Its events are dropped after it exits and deferred while it is paused. */
 export interface EventOwner {
   readonly alive: boolean;
-  /** Simulated milliseconds until which its event loop stands still. */
+  /** Simulated time, in milliseconds, until which the event loop is paused. */
   readonly pausedUntilMs: number;
-  /** Carries out one event: the place where a process may end in the middle of a turn. */
+  /** Runs one event. The process may crash partway through it. */
   run(action: () => void): void;
 }
 
 export interface SimulatedEvent {
   atMs: number;
-  /** When it was due before a pause moved it. */
+  /** The original due time, before any pause deferred the event. */
   readonly dueMs: number;
   readonly phase: PhaseNumber;
   readonly sequence: number;
@@ -26,13 +26,13 @@ export function isSimulatedEvent(timer: unknown): timer is SimulatedEvent {
   return typeof timer === 'object' && timer !== null && 'cancelled' in timer;
 }
 
-/** All times are rounded up to this, so that things coincide as they do in a busy process, and batches form. */
+/** All times are rounded up to a multiple of this, so that events coincide and form batches as in a busy process. */
 const TICK_MS = 0.25;
 
-/** Events at one instant before the run is called stuck. */
+/** A run fails as livelocked if more events than this occur at one instant. */
 const EVENTS_PER_INSTANT_MAX = 100_000;
 
-/** The one queue of a run: everything that will happen, ordered by time, then phase, then the order of scheduling. */
+/** The single event queue of a run, ordered by time, then phase, then scheduling order. */
 export class EventQueue {
   private readonly heap: SimulatedEvent[] = [];
   private nextSequence = 0;
@@ -63,7 +63,7 @@ export class EventQueue {
     return event;
   }
 
-  /** Runs the next event; false where there is none or it lies after `untilMs`. */
+  /** Runs the next event. Returns false if no event is due by `untilMs`. */
   step(untilMs: number): boolean {
     for (;;) {
       const event = this.heap[0];
@@ -72,7 +72,7 @@ export class EventQueue {
       const { owner } = event;
       if (event.cancelled || (owner !== null && !owner.alive)) continue;
       if (owner !== null && owner.pausedUntilMs > event.atMs) {
-        // Keeps its phase and due time: after the pause overdue timers run first, then what arrived, each in order, as in Node.
+        // Keep the phase and due time, so that after the pause overdue timers run before I/O, each in order, as in Node.
         event.atMs = owner.pausedUntilMs;
         this.push(event);
         continue;

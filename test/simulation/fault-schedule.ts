@@ -13,13 +13,13 @@ import type { Trace } from './trace';
 
 const CHANNELS = ['control', 'append', 'snapshot'] as const;
 
-/** First keys of blocks and last: everything a log store holds may be hit by damage. */
+/** A key range that covers the entire log store, so that any row can be corrupted. */
 const ANY_KEY = '';
 const PAST_ANY_KEY = '\uffff';
 
 /**
- * Does what goes wrong, at random times, until it is told to stop; then everything heals. It breaks no promise of the
- * disks of a majority: at most one volume is wiped or damaged at a time, and the next only when the first is whole again.
+ * Injects faults at random times until it is stopped, then heals them. It stays within Grove's fault model: at most one data directory is
+ * wiped or corrupted at a time, and the next only after that replica has recovered.
  */
 export class FaultSchedule {
   readonly counts: Record<Fault, number> = {
@@ -60,7 +60,7 @@ export class FaultSchedule {
     folderCopied: 0,
     membersSwapped: 0,
   };
-  /** The replica whose volume was wiped or damaged and is not known to be whole again. */
+  /** The replica whose data directory was wiped or corrupted and that has not yet recovered. */
   recovering: number | null = null;
   private readonly backAtOnce = new Set<SimulatedReplica>();
   private readonly heals = new Set<() => void>();
@@ -77,15 +77,15 @@ export class FaultSchedule {
     private readonly strays: Strays,
     private readonly copies: Copies,
     private readonly trace: Trace,
-    /** Whether the replica that lost its volume is a voter again with everything that was committed. */
+    /** Whether a replica that lost its data is a voter again and has all committed entries. */
     private readonly isWholeAgain: (replica: number) => boolean,
-    /** What the disk of this replica says of how far its journal was taken into the log. */
+    /** Returns the durable marker of how much of a replica's journal has been merged into its log store. */
     private readonly journalMark: (replica: number) => JournalMark | null,
-    /** These replicas do not work as they should until then. */
+    /** Reports that these replicas are impaired until `untilMs`. */
     private readonly disturbed: (replicas: readonly number[], untilMs: number) => void,
   ) {}
 
-  /** Replicas whose disks hold, or gave out, bytes that were not written to them. */
+  /** Number of faults that corrupted stored data or returned wrong data from a read. */
   get damages(): number {
     const { corruptLog, corruptSnapshot, corruptWitness, corruptJournal, loseJournal, tornBlock, misdirectedRead } = this.counts;
     return corruptLog + corruptSnapshot + corruptWitness + corruptJournal + loseJournal + tornBlock + misdirectedRead;
@@ -106,7 +106,7 @@ export class FaultSchedule {
     });
   }
 
-  /** No more faults: what is cut off or down comes back; pauses come to their ends. */
+  /** Stops injecting faults, heals partitions and restarts stopped replicas. Current pauses run to completion. */
   stop(): void {
     this.stopped = true;
     for (const heal of [...this.heals]) heal();
@@ -125,7 +125,7 @@ export class FaultSchedule {
     }
   }
 
-  /** Called when a replica has voted: a good moment to end it. */
+  /** Called after a replica has voted. A crash at this point tests whether the vote is durable. */
   onVoted(replica: SimulatedReplica): void {
     const { process } = replica;
     if (this.stopped || process === null || !this.random.chance(this.plan.crashAfterVoteChance)) return;
@@ -133,7 +133,7 @@ export class FaultSchedule {
     this.backAtOnce.add(replica);
   }
 
-  /** Called when a replica's process ended, for whatever reason: it is started again some time later. */
+  /** Called after a replica's process has exited for any reason. Schedules a restart. */
   onEnded(replica: SimulatedReplica): void {
     const downMs =
       this.stopped || this.backAtOnce.delete(replica)
@@ -205,7 +205,7 @@ export class FaultSchedule {
         return this.block([[replica.id, other.id]], `nothing passes from r${replica.id} to r${other.id}`);
       }
       case 'bridge': {
-        // Everybody sees one replica, nobody else sees anybody.
+        // Every replica can reach the bridge replica, but no other.
         const pairs: [number, number][] = [];
         for (const a of this.replicas) {
           for (const b of this.replicas) {
@@ -318,7 +318,7 @@ export class FaultSchedule {
     }
   }
 
-  /** The leader half of the time: most mistakes are made around it. */
+  /** Returns the leader half of the time, because most bugs involve the leader. Otherwise returns `replica`. */
   private chooseOften(replica: SimulatedReplica): SimulatedReplica {
     return this.random.chance(0.5) ? (this.leader() ?? replica) : replica;
   }
@@ -351,7 +351,7 @@ export class FaultSchedule {
   }
 
   private loseVolume(replica: SimulatedReplica, harm: () => boolean): boolean {
-    // Its loss must leave a majority that is known to be whole, and goes on being one.
+    // A majority must remain intact, so all replicas must be intact and no membership change may be in progress.
     if (!this.allWhole() || this.membership.isBusy) return false;
     this.recovering = replica.id;
     replica.crash('crash before the loss of its volume', true);

@@ -8,30 +8,33 @@ export interface SeenAnswer {
   readonly atMs: number;
 }
 
-/** One request of a session, or one unary call, and what came back. */
+/** One session request or unary call, with its response. */
 export interface RequestRecord {
   readonly client: string;
-  /** 0: none. Known when it is answered: a read-only start may come before the session. */
+  /** 0 for none. Set when the response arrives, because a read-only connection may precede the session. */
   sessionId: number;
-  /** Of a session's numbered writes, else 0. Told by the order of the answers: a write that is refused for want of a leader takes none. */
+  /**
+   * Sequence number of a session write, otherwise 0. Derived from the order of responses, because a write rejected for lack of a leader
+   * uses no number.
+   */
   sequence: number;
-  /** As text; empty for none. */
+  /** The request ID as text, or empty for none. */
   readonly requestId: string;
   readonly isWrite: boolean;
   readonly operation: Operation;
-  /** What connection and call prove of the caller. */
+  /** Identities authenticated by the connection and the call. */
   readonly identities: readonly string[];
   readonly linearizable: boolean;
   readonly minZxid: number;
   readonly sentMs: number;
-  /** The highest zxid of a write that any client had the answer of when this was first sent. */
+  /** The highest zxid of any write that had been acknowledged to any client when this request was first sent. */
   readonly floorZxid: number;
-  /** Of a page of children that goes on from another one's token. */
+  /** For a paginated listing, the request whose page token this request uses. */
   readonly previousPage: RequestRecord | null;
   answer: SeenAnswer | null;
-  /** What later attempts under the same request id were answered. */
+  /** Responses to later attempts with the same request ID. */
   readonly repeats: SeenAnswer[];
-  /** Its session ended, or its caller gave up, before the answer came: it happened or it did not. */
+  /** True if the session ended or the caller gave up before a response arrived. The outcome is then unknown. */
   abandoned: boolean;
 }
 
@@ -41,7 +44,7 @@ export interface SeenEvent {
   readonly eventType: WatchEventType;
   readonly path: string;
   readonly zxid: number;
-  /** Null where it was told to be absent; undefined where the event says nothing of it. */
+  /** Null if the event marks the data as unavailable. Undefined if the event does not include the field. */
   readonly data?: string | null | undefined;
   readonly previousData?: string | null | undefined;
 }
@@ -49,51 +52,51 @@ export interface SeenEvent {
 export type SessionEntry =
   | { readonly type: 'answer'; readonly request: RequestRecord; readonly answer: SeenAnswer }
   | ({ readonly type: 'event'; readonly watch: WatchName } & SeenEvent)
-  /** A connection began. */
+  /** A connection was established. */
   | { readonly type: 'started'; readonly replica: number; readonly generation: number; readonly zxid: number }
-  /** The recursive watch, or the persistent one, was lost with the history. */
+  /** A persistent or recursive watch was lost because the history was compacted. */
   | { readonly type: 'lost'; readonly watch: WatchName };
 
-/** All that a session's user was told, in the order it was told, over all its connections. */
+/** Everything that a session's client received, in order, across all of its connections. */
 export interface SessionRecord {
   readonly client: string;
-  /** 0: not opened yet. */
+  /** 0 until the session is open. */
   id: number;
   readonly timeoutMs: number;
   readonly identities: readonly string[];
   readonly entries: SessionEntry[];
 }
 
-/** All that a reader of Watch streams was told; one stream after the other, by cursors. */
+/** Everything that a Watch client received, across streams resumed by cursor. */
 export interface WatcherRecord {
   readonly name: string;
   readonly path: string;
   readonly recursive: boolean;
   readonly withData: boolean;
   readonly withPreviousData: boolean;
-  /** Empty for all. */
+  /** Event types to report. Empty means all types. */
   readonly types: readonly WatchEventType[];
   readonly identities: readonly string[];
-  /** A run without a gap: from a start, or a loss of the history, to the next. */
+  /** Gap-free sequences of events. A new one begins at the initial start and after each loss of history. */
   readonly runs: { readonly startZxid: number; readonly events: SeenEvent[]; endZxid: number }[];
 }
 
-/** What somebody was told who asked for a session's end. */
+/** The response to a request to close a session. */
 export interface CloseRecord {
   readonly client: string;
   readonly sessionId: number;
   readonly code: number;
-  /** 0: not told. */
+  /** 0 if the response had no zxid. */
   readonly zxid: number;
 }
 
-/** What all clients saw during a run. */
+/** Everything that the clients observed during a run. */
 export class History {
   readonly requests: RequestRecord[] = [];
   readonly sessions: SessionRecord[] = [];
   readonly watchers: WatcherRecord[] = [];
   readonly closes: CloseRecord[] = [];
-  /** The highest zxid of a write that some client has the answer of. */
+  /** The highest zxid of any write that has been acknowledged to a client. */
   answeredWriteZxidMax = 0;
   writesAnswered = 0;
   readsAnswered = 0;
@@ -125,7 +128,7 @@ export class History {
   }
 }
 
-/** The values that an event carries. */
+/** Returns the data fields of an event. */
 export function valuesOf(event: EventDetails): Pick<SeenEvent, 'data' | 'previousData'> {
   const { data, noData, previousData, noPreviousData, dataAbsent, previousDataAbsent } = event;
   return {
@@ -134,7 +137,7 @@ export function valuesOf(event: EventDetails): Pick<SeenEvent, 'data' | 'previou
   };
 }
 
-/** As the reference tree has it: a znode without data is not one with empty data. */
+/** Encodes data as the reference tree does, which distinguishes a znode without data from one with empty data. */
 export function textOrNone(data: Uint8Array, noData: boolean | undefined): string {
   return noData === true ? NO_DATA + textOf(data) : textOf(data);
 }

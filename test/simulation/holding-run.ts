@@ -22,16 +22,19 @@ const PATH = '/locks/one';
 export interface HoldingSeen {
   readonly kind: string;
   readonly turns: number;
-  /** Turns that ended because the caller was silent for too long, or its time ran out. */
+  /** Number of acquisitions that were lost because the caller did not renew in time or its validity expired. */
   readonly lost: number;
   readonly crashes: number;
-  /** Steps of work, before each of which a caller looked at its clock. */
+  /** Number of work steps. A caller checks its validity before each step. */
   readonly steps: number;
 }
 
 /**
- * Callers that want the same lock from replicas that crash, hang and are cut off, while callers are stopped for longer than their places last, or vanish. By the rule that
- * the protocol gives to callers no two of them may hold what excludes each other; tokens grow; whoever goes on has its turn; and at the end nothing is left.
+ * Simulates callers of RecipeService.Hold that compete for one lock. Replicas crash, hang and are partitioned, and callers disappear or
+ * pause until their lock nodes expire.
+ *
+ * Checks that conflicting holds never overlap under the protocol's validity rule, that fencing tokens increase, that every live caller
+ * acquires the lock, and that no state is left at the end.
  */
 export class HoldingRun implements ReplicaListener, LockJudge {
   private readonly queue = new EventQueue();
@@ -49,7 +52,7 @@ export class HoldingRun implements ReplicaListener, LockJudge {
 
   constructor(
     private readonly seed: number,
-    /** Callers believe so many times longer than they may: a planted fault, by which the judge is judged. */
+    /** Planted fault for testing the checker: callers multiply their validity period by this factor. */
     private readonly credulity = 1,
   ) {
     this.plan = { ...planOf(seed), replicas: 3, smallBounds: false };
@@ -70,14 +73,14 @@ export class HoldingRun implements ReplicaListener, LockJudge {
     this.advance(FAULTS_MS + 5_000);
     for (const replica of this.replicas) replica.start();
 
-    // All is well again: everybody has a turn, and another one.
+    // After the faults have healed, every live caller must acquire the lock twice more.
     const before = new Map(this.callers.map((caller) => [caller, caller.turns]));
     this.advance(HEALED_MS);
     for (const [caller, turns] of before) if (caller.alive && caller.turns < turns + 2) this.fail(`${caller.name} waits for its turn`);
     for (const caller of this.callers) caller.finish();
     this.await('all have ended', () => this.callers.every(({ isIdle }) => isIdle));
     this.await('no session is left', () => this.replicas.every(({ status }) => status?.sessions === 0));
-    // The path may be left, made by a first call that came late: as a container that nobody has used, it goes after ten minutes.
+    // The lock path itself may remain if a delayed first call created it. An unused container is deleted only after ten minutes.
     this.await('no znode is left', () => this.childrenOf(PATH).length === 0);
     this.await('no replica keeps anything', () =>
       this.replicas.every(({ process }) => {

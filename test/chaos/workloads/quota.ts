@@ -3,7 +3,7 @@ import { plain, type Workload } from '../workload';
 const NONE = { countHard: -1, countSoft: -1, bytesHard: -1, bytesSoft: -1 } as const;
 const SHARED = '/quota/shared';
 
-/** A quota that all run into, set once; and each session's own, which it sets and removes. */
+/** Exercises one fixed quota that all clients share, and one quota per session that the session sets and removes. */
 export const quota: Workload = {
   name: 'quota',
   root: '/quota',
@@ -34,7 +34,7 @@ export const quota: Workload = {
         await user.call({ type: 'listQuotas', path: top }, { linearizable: random.chance(0.5) });
         break;
       case 6: {
-        // A limit of 0 is none.
+        // A limit of 0 means unlimited.
         const limits = random.chance(0.5) ? { countHard: 1 + random.below(5) } : { bytesHard: 1 + random.below(39), countSoft: 1 };
         await user.call({ type: 'setQuota', path: own, quota: { ...NONE, ...limits } });
         break;

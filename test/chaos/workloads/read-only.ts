@@ -1,7 +1,7 @@
 import type { Workload } from '../workload';
 import { REGISTERS } from './register';
 
-/** Users who would rather read what a replica without a leader has than nothing. */
+/** Clients that allow stale reads from a replica that has no leader. */
 export const readOnly: Workload = {
   name: 'read-only',
   root: '/read-only',

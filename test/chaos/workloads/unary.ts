@@ -3,7 +3,7 @@ import { plain, sequential, type Workload } from '../workload';
 import { readPages } from './pages';
 import { REGISTERS } from './register';
 
-/** The same work by calls without a stream, with request ids and without. */
+/** Runs the usual operations as unary calls, with and without request IDs. */
 export const unary: Workload = {
   name: 'unary',
   root: '/unary',
@@ -57,7 +57,7 @@ export const unary: Workload = {
         await user.call({ type: 'whoAmI' }, random.chance(0.5) ? { as: random.pick(USERS) } : {});
         break;
       case 8:
-        // Without the right to it, or with it: the users' znodes are the workload `access`'s.
+        // Writes to znodes of the `access` workload, with or without the required permission.
         await user.call(
           { type: 'setData', path: `/access/secret-${random.below(20)}`, data: user.data(), version: null },
           { once, as: random.pick(USERS) },
@@ -75,7 +75,7 @@ export const unary: Workload = {
   },
 };
 
-/** Calls of a session that no stream belongs to. */
+/** Unary calls within a session that has no stream. */
 export const unarySession: Workload = {
   ...unary,
   name: 'unary-session',
