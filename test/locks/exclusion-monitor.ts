@@ -35,7 +35,7 @@ export class ExclusionMonitor {
     if (!claim.isBelieved()) return;
     this.claims.add(claim);
     if (!this.evictions.has(claim.znode) && claim.token < this.newestToken) {
-      this.report(`fencing token ${claim.token} of ${claim.client} follows token ${this.newestToken}`);
+      this.report(`fencing token ${claim.token} of ${claim.client} is not greater than the previous token ${this.newestToken}`);
     }
     this.newestToken = Math.max(this.newestToken, claim.token);
     this.check();

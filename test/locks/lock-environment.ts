@@ -24,6 +24,6 @@ export interface LockEnvironment {
 
 export function pick<T>(environment: LockEnvironment, items: readonly T[]): T {
   const item = items[Math.floor(environment.random() * items.length)];
-  if (item === undefined) throw new RangeError('nothing to pick from');
+  if (item === undefined) throw new RangeError('cannot pick from an empty array');
   return item;
 }

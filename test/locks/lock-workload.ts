@@ -56,7 +56,7 @@ export class LockWorkload {
     const endMs = environment.nowMs() + withinMs;
     while (counts.holdTurns === before.holdTurns || counts.recipeTurns === before.recipeTurns) {
       if (environment.nowMs() > endMs) {
-        this.monitor.report(`the lock was not passed on within ${withinMs} ms without faults`);
+        this.monitor.report(`the lock did not change holders within ${withinMs} ms after the faults stopped`);
         return;
       }
       await environment.sleep(100);

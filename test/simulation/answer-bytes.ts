@@ -18,6 +18,6 @@ export function decodeAnswer(bytes: Uint8Array): { readonly zxid: number; readon
     onBookmark: nothing,
     onEnded: nothing,
   });
-  if (!read || answer === null) throw new Error('an answer cannot be read');
+  if (!read || answer === null) throw new Error('cannot decode the response');
   return answer;
 }

@@ -88,7 +88,7 @@ export class ClientLink implements ClientConnection {
 
   /** Notifies the client that the replica process has exited, as the kernel would. */
   serverGone(): void {
-    this.toClient(() => this.closeAtClient('the replica is gone'));
+    this.toClient(() => this.closeAtClient('the replica exited'));
   }
 
   private closeAtClient(reason: string): void {
@@ -123,7 +123,7 @@ export class ClientLink implements ClientConnection {
       backlogBytes: () => this.bytesOnTheWay,
       end: () => {
         process.effect();
-        this.toClient(() => this.closeAtClient('ended by the replica'));
+        this.toClient(() => this.closeAtClient('closed by the replica'));
       },
     };
   }

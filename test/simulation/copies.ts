@@ -75,17 +75,17 @@ export class Copies implements ReplicaListener {
   onStarted(): void {}
 
   onEnded(copy: SimulatedReplica, reason: string): void {
-    if (this.trace.enabled) this.trace.add(nameOf(copy), `ends: ${reason}`);
+    if (this.trace.enabled) this.trace.add(nameOf(copy), `exited: ${reason}`);
     this.running.delete(copy);
   }
 
   onStatus(copy: SimulatedReplica, status: EngineStatus): void {
-    if (status.ready || status.role === 'leader') this.report('copies', `${nameOf(copy)} serves: ${status.role} of term ${status.term}`);
+    if (status.ready || status.role === 'leader') this.report('copies', `${nameOf(copy)} is serving as ${status.role} in term ${status.term}`);
   }
 
   onFatal(copy: SimulatedReplica, reason: string, error: Error | null): void {
     if (reason.startsWith('this is a copy of the folder') || reason.startsWith('this folder is older')) this.endedThemselves++;
-    else this.report('fatal', `${nameOf(copy)} ended itself: ${reason} ${error?.stack ?? ''}`);
+    else this.report('fatal', `${nameOf(copy)} exited with a fatal error: ${reason} ${error?.stack ?? ''}`);
   }
 
   onThrown(copy: SimulatedReplica, error: unknown): void {
@@ -99,7 +99,7 @@ export class Copies implements ReplicaListener {
   private run(copy: SimulatedReplica): void {
     this.started++;
     this.running.add(copy);
-    if (this.trace.enabled) this.trace.add('operator', `starts a copy of the folder of replica ${copy.id}, at ${copy.peerAddress}`);
+    if (this.trace.enabled) this.trace.add('operator', `starts a copy of the data directory of replica ${copy.id} at ${copy.peerAddress}`);
     copy.start();
   }
 

@@ -81,7 +81,7 @@ export class EventQueue {
         this.nowMs = event.atMs;
         this.eventsThisInstant = 0;
       }
-      if (++this.eventsThisInstant > EVENTS_PER_INSTANT_MAX) throw new Error(`time stands still at ${this.nowMs} ms`);
+      if (++this.eventsThisInstant > EVENTS_PER_INSTANT_MAX) throw new Error(`livelock: simulated time is stuck at ${this.nowMs} ms`);
       this.eventsRun++;
       if (owner === null) event.action();
       else owner.run(event.action);

@@ -178,7 +178,7 @@ export class FaultSchedule {
       case 'crashInTurn': {
         if (replica.process === null) return false;
         replica.process.endsAfterEffects = random.below(40);
-        this.note(replica, `ends after ${replica.process.endsAfterEffects} more effects`);
+        this.note(replica, `will crash after ${replica.process.endsAfterEffects} more effects`);
         return true;
       }
       case 'crashLeader': {
@@ -190,7 +190,7 @@ export class FaultSchedule {
         return true;
       case 'restartGracefully':
         if (replica.process === null || replica.process.engine === null) return false;
-        this.note(replica, 'is asked to stop');
+        this.note(replica, 'graceful shutdown requested');
         replica.stopGracefully(() => {});
         return true;
       case 'pauseShort':
@@ -198,11 +198,11 @@ export class FaultSchedule {
       case 'pauseLong':
         return this.pause(this.chooseOften(replica), random.chance(0.5) ? 2_000 : random.between(500, 3_000));
       case 'isolate':
-        return this.block(this.pairsOf(this.chooseOften(replica).id), `r${replica.id} is cut off`);
+        return this.block(this.pairsOf(this.chooseOften(replica).id), `r${replica.id} is isolated`);
       case 'blockOneWay': {
         const other = random.pick(this.replicas);
         if (other === replica) return false;
-        return this.block([[replica.id, other.id]], `nothing passes from r${replica.id} to r${other.id}`);
+        return this.block([[replica.id, other.id]], `traffic from r${replica.id} to r${other.id} is blocked`);
       }
       case 'bridge': {
         // Every replica can reach the bridge replica, but no other.
@@ -218,7 +218,7 @@ export class FaultSchedule {
         const other = random.pick(this.replicas);
         if (other === replica) return false;
         const channel = random.pick(CHANNELS);
-        this.note(replica, `its ${channel} connections with r${other.id} are reset`);
+        this.note(replica, `${channel} connections to r${other.id} are reset`);
         this.disturbed([replica.id, other.id], queue.nowMs);
         this.network.resetBetween(replica.id, other.id, channel);
         return true;
@@ -232,17 +232,17 @@ export class FaultSchedule {
         const durationMs = random.chance(0.3) ? random.between(2_000, 6_000) : random.between(100, 1_500);
         target.disk.hangsUntilMs = queue.nowMs + durationMs;
         this.disturbed([target.id], queue.nowMs + durationMs);
-        this.note(target, `its disk hangs for ${durationMs.toFixed(0)} ms`);
+        this.note(target, `disk hangs for ${durationMs.toFixed(0)} ms`);
         return true;
       }
       case 'diskError':
         if (replica.process === null) return false;
-        this.note(replica, 'its next write fails');
+        this.note(replica, 'next disk write will fail');
         replica.disk.failNextWrite = true;
         return true;
       case 'diskFull': {
         const durationMs = random.between(200, 4_000);
-        this.note(replica, `its disk is full for ${durationMs.toFixed(0)} ms`);
+        this.note(replica, `disk is full for ${durationMs.toFixed(0)} ms`);
         replica.disk.fullUntilMs = queue.nowMs + durationMs;
         this.disturbed([replica.id], queue.nowMs + durationMs);
         return true;
@@ -250,7 +250,7 @@ export class FaultSchedule {
       case 'diskSlow': {
         const target = this.chooseOften(replica);
         const durationMs = random.between(500, 5_000);
-        this.note(target, `its disk is slow for ${durationMs.toFixed(0)} ms`);
+        this.note(target, `disk is slow for ${durationMs.toFixed(0)} ms`);
         target.disk.slowUntilMs = queue.nowMs + durationMs;
         this.disturbed([target.id], queue.nowMs + durationMs);
         return true;
@@ -338,13 +338,13 @@ export class FaultSchedule {
 
   private crash(replica: SimulatedReplica, powerLoss: boolean): boolean {
     if (replica.process === null) return false;
-    replica.crash(powerLoss ? 'loss of power' : 'crash', powerLoss);
+    replica.crash(powerLoss ? 'power loss' : 'crash', powerLoss);
     return true;
   }
 
   private pause(replica: SimulatedReplica, durationMs: number): boolean {
     if (replica.process === null) return false;
-    this.note(replica, `stands still for ${durationMs.toFixed(0)} ms`);
+    this.note(replica, `paused for ${durationMs.toFixed(0)} ms`);
     replica.pause(durationMs);
     this.disturbed([replica.id], this.queue.nowMs + durationMs);
     return true;
@@ -354,9 +354,9 @@ export class FaultSchedule {
     // A majority must remain intact, so all replicas must be intact and no membership change may be in progress.
     if (!this.allWhole() || this.membership.isBusy) return false;
     this.recovering = replica.id;
-    replica.crash('crash before the loss of its volume', true);
+    replica.crash('crash before data loss', true);
     const harmed = harm();
-    this.note(replica, harmed ? 'its volume is wiped or damaged' : 'its volume had nothing to damage');
+    this.note(replica, harmed ? 'data directory wiped or corrupted' : 'data directory had nothing to corrupt');
     return harmed;
   }
 
@@ -392,7 +392,7 @@ export class FaultSchedule {
   private swallow(replica: SimulatedReplica, others: readonly SimulatedReplica[]): boolean {
     const far = others.filter((other) => other !== replica);
     const durationMs = this.random.between(300, 6_000);
-    this.note(replica, `what it and ${far.map(({ id }) => `r${id}`).join(', ')} send one another vanishes for ${durationMs.toFixed(0)} ms`);
+    this.note(replica, `traffic to and from ${far.map(({ id }) => `r${id}`).join(', ')} is silently dropped for ${durationMs.toFixed(0)} ms`);
     this.disturbed([replica.id, ...far.map(({ id }) => id)], this.queue.nowMs + durationMs);
     for (const { id } of far) this.network.swallow(replica.id, id);
     const heal = (): void => {

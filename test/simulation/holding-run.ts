@@ -76,13 +76,13 @@ export class HoldingRun implements ReplicaListener, LockJudge {
     // After the faults have healed, every live caller must acquire the lock twice more.
     const before = new Map(this.callers.map((caller) => [caller, caller.turns]));
     this.advance(HEALED_MS);
-    for (const [caller, turns] of before) if (caller.alive && caller.turns < turns + 2) this.fail(`${caller.name} waits for its turn`);
+    for (const [caller, turns] of before) if (caller.alive && caller.turns < turns + 2) this.fail(`${caller.name} is still waiting for the lock`);
     for (const caller of this.callers) caller.finish();
-    this.await('all have ended', () => this.callers.every(({ isIdle }) => isIdle));
-    this.await('no session is left', () => this.replicas.every(({ status }) => status?.sessions === 0));
+    this.await('all callers are idle', () => this.callers.every(({ isIdle }) => isIdle));
+    this.await('no sessions remain', () => this.replicas.every(({ status }) => status?.sessions === 0));
     // The lock path itself may remain if a delayed first call created it. An unused container is deleted only after ten minutes.
-    this.await('no znode is left', () => this.childrenOf(PATH).length === 0);
-    this.await('no replica keeps anything', () =>
+    this.await('no lock nodes remain', () => this.childrenOf(PATH).length === 0);
+    this.await('no replica retains lock state', () =>
       this.replicas.every(({ process }) => {
         const engine = process?.engine ?? null;
         return engine !== null && this.holdings.get(engine)?.pathsInUse === 0;
@@ -103,7 +103,7 @@ export class HoldingRun implements ReplicaListener, LockJudge {
     if (!this.beliefs.has(belief)) {
       this.beliefs.add(belief);
       if (caller.wish.kind === 'exclusive') {
-        if (token <= this.newestToken) this.fail(`${caller.name} holds by ${token}, after somebody did by ${this.newestToken}`);
+        if (token <= this.newestToken) this.fail(`fencing token ${token} of ${caller.name} is not greater than the previous token ${this.newestToken}`);
         this.newestToken = token;
       }
     }
@@ -124,8 +124,8 @@ export class HoldingRun implements ReplicaListener, LockJudge {
     const isFine =
       kind === 'semaphore' ? holding.length <= permits : holding.length === 1 || holding.every(({ caller }) => caller.wish.kind === 'read');
     if (isFine) return;
-    const all = holding.map(({ caller, token, untilMs }) => `${caller.name} (${caller.wish.kind}) by ${token} until ${untilMs.toFixed(1)}`);
-    this.fail(`hold at once: ${all.join(', ')}`);
+    const all = holding.map(({ caller, token, untilMs }) => `${caller.name} (${caller.wish.kind}) with token ${token} until ${untilMs.toFixed(1)}`);
+    this.fail(`conflicting holders: ${all.join(', ')}`);
   }
 
   private add(number: number): void {
@@ -204,7 +204,7 @@ export class HoldingRun implements ReplicaListener, LockJudge {
       const { result } = decodeAnswer(bytes);
       children = result?.type === 'getChildren' ? result.children : [];
     });
-    this.await('an answer', () => children !== null);
+    this.await('a response arrives', () => children !== null);
     return children ?? [];
   }
 
@@ -235,7 +235,7 @@ export class HoldingRun implements ReplicaListener, LockJudge {
     const untilMs = this.queue.nowMs + SETTLED_MS_MAX;
     while (!isSo()) {
       if (this.queue.nowMs >= untilMs)
-        this.fail(`waited in vain: ${what}; ${this.replicas.map(({ status }) => JSON.stringify(status)).join(' ')}`);
+        this.fail(`timed out waiting until ${what}; ${this.replicas.map(({ status }) => JSON.stringify(status)).join(' ')}`);
       this.advance(20);
     }
   }
@@ -250,7 +250,7 @@ export class HoldingRun implements ReplicaListener, LockJudge {
   onLog(): void {}
 
   onFatal(replica: SimulatedReplica, reason: string, error: Error | null): void {
-    this.fail(`replica ${replica.id} ended itself: ${reason} ${error?.stack ?? ''}`);
+    this.fail(`replica ${replica.id} exited with a fatal error: ${reason} ${error?.stack ?? ''}`);
   }
 
   onThrown(replica: SimulatedReplica, error: unknown): void {
