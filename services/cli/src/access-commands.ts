@@ -1,5 +1,5 @@
 import { Argument, type Command } from 'commander';
-import type { Context } from './context';
+import type { Handler, ToAction } from './commands/declaration';
 import { applyPolicy, closeAccess, initAccess, removePolicy, setAnonymous, showPolicy } from './verbs/access-policy';
 import { addToRole, deny, grant, removeFromRole, revoke } from './verbs/access-rules';
 import { addUser, removeUser, setPassword } from './verbs/access-users';
@@ -55,16 +55,13 @@ const passwordFile = [
 ] as const;
 const SASL = 'also allow SASL DIGEST-MD5 on the ZooKeeper port; stores an additional, weaker password hash';
 
-export function addAccessCommands(
-  parent: Command,
-  verb: (work: (context: Context, ...args: never[]) => Promise<unknown>) => (...args: unknown[]) => Promise<void>,
-): void {
+export function addAccessCommands(parent: Command, toAction: ToAction): void {
   const access = parent
     .command('access')
     .description('manage the access policy: users, roles and path rules')
     .addHelpText('after', accessForm);
-  const add = (to: Command, form: string, description: string, work: Parameters<typeof verb>[0]): Command =>
-    to.command(form).description(description).action(verb(work));
+  const add = (to: Command, form: string, description: string, work: Handler): Command =>
+    to.command(form).description(description).action(toAction(work));
   add(access, 'init [administrator]', 'create the access policy and its first administrator: a new user (default: admin) or any WHO', initAccess)
     .option('--closed', 'deny access to everyone except the administrator')
     .option(...passwordFile)

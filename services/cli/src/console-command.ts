@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { ConsoleError, startConsole } from '@grove/console';
 import { InvalidArgumentError, type Command } from 'commander';
+import type { ToAction } from './commands/declaration';
 import type { Context } from './context';
 import { Failure } from './failure';
 
@@ -26,17 +27,14 @@ interface ConsoleCommandOptions {
 }
 
 /** Declares `grove console`. */
-export function addConsoleCommand(
-  program: Command,
-  verb: (work: (context: Context, ...args: never[]) => Promise<unknown>) => (...args: unknown[]) => Promise<void>,
-): void {
+export function addConsoleCommand(program: Command, toAction: ToAction): void {
   program
     .command('console')
     .description('serve the web console until Ctrl-C')
     .option('-p, --port <number>', 'loopback port to listen on; 0 selects a free port', portOf, portDefault)
     .option('--open', 'open the console in the default browser')
     .addHelpText('after', consoleForm)
-    .action(verb(serveConsole));
+    .action(toAction(serveConsole));
 }
 
 async function serveConsole({ endpoints, auth, connection, terminal }: Context, { port, open }: ConsoleCommandOptions): Promise<void> {

@@ -1,12 +1,13 @@
 import { InvalidArgumentError, type Command } from 'commander';
-import type { Context } from './context';
+import type { ToAction } from './commands/declaration';
 import { check } from './verbs/check';
 import { leader, transferLeader } from './verbs/leader';
 import { FENCING_WARNING, closeSession } from './verbs/session-close';
 import { sessions } from './verbs/sessions';
+import { status } from './verbs/status';
 import { top } from './verbs/top';
 
-/** Declares `grove check`, `sessions`, `session`, `leader` and `top`. */
+/** Declares `grove status`, `check`, `sessions`, `session`, `leader` and `top`. */
 
 const superuserForm = `
 If the cluster has a superuser, this command requires its credentials (--auth digest:USER:PASSWORD) or certificate.`;
@@ -94,20 +95,21 @@ Examples:
   grove leader                      show the leader
   grove leader transfer 2           make replica 2 the leader`;
 
-export function addDiagnosisCommands(
-  program: Command,
-  verb: (work: (context: Context, ...args: never[]) => Promise<unknown>) => (...args: unknown[]) => Promise<void>,
-): void {
+export function addDiagnosisCommands(program: Command, toAction: ToAction): void {
+  program
+    .command('status')
+    .description("show each endpoint's role, log indexes and digest; exit code 1 if any is unreachable")
+    .action(toAction(status));
   program
     .command('check')
     .description('check cluster health and suggest remedies')
     .addHelpText('after', checkForm)
-    .action(verb(check));
+    .action(toAction(check));
   program
     .command('sessions [path]')
     .description('list client sessions, or only those with ephemeral znodes under a path')
     .addHelpText('after', sessionsForm)
-    .action(verb(sessions));
+    .action(toAction(sessions));
   program
     .command('session')
     .description("manage other clients' sessions")
@@ -115,20 +117,20 @@ export function addDiagnosisCommands(
     .argument('<id>', 'session ID', sessionIdOf)
     .description('close a session, which releases its locks and deletes its ephemeral znodes')
     .addHelpText('after', sessionCloseForm)
-    .action(verb(closeSession));
-  const leading = program.command('leader').description('show the leader or transfer leadership').action(verb(leader));
+    .action(toAction(closeSession));
+  const leading = program.command('leader').description('show the leader or transfer leadership').action(toAction(leader));
   leading
     .command('transfer')
     .argument('[replica]', 'ID of the new leader', replicaOf)
     .description('transfer leadership to another replica')
     .addHelpText('after', leaderForm)
-    .action(verb(transferLeader));
+    .action(toAction(transferLeader));
   program
     .command('top')
     .description('show the busiest clients and paths')
     .option('-n, --count <number>', 'number of clients and of paths to show', countOf, 10)
     .addHelpText('after', topForm)
-    .action(verb(top));
+    .action(toAction(top));
 }
 
 function replicaOf(text: string): number {

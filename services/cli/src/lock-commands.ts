@@ -1,6 +1,7 @@
 import { InvalidArgumentError } from 'commander';
 import type { Command } from 'commander';
-import type { Context } from './context';
+import { parsePositiveInteger } from './commands/declaration';
+import type { ToAction } from './commands/declaration';
 import { holders } from './verbs/holders';
 import { elect, lock } from './verbs/lock';
 
@@ -76,11 +77,7 @@ function seconds(text: string): number {
   return number;
 }
 
-export function addLockCommands(
-  program: Command,
-  verb: (work: (context: Context, ...args: never[]) => Promise<unknown>) => (...args: unknown[]) => Promise<void>,
-  positiveWholeNumber: (text: string) => number,
-): void {
+export function addLockCommands(program: Command, toAction: ToAction): void {
   const running = (name: string, description: string): Command =>
     program
       .command(`${name} <path> <command...>`)
@@ -90,17 +87,17 @@ export function addLockCommands(
       .option('--name <text>', 'name shown to other clients (default: user@host:pid)');
   running('lock', 'run a command while holding a lock')
     .option('--shared', 'acquire a shared (read) lock')
-    .option('--permits <number>', 'allow this many concurrent holders (semaphore)', positiveWholeNumber)
+    .option('--permits <number>', 'allow this many concurrent holders (semaphore)', parsePositiveInteger)
     .addHelpText('after', lockForm)
-    .action(verb(lock));
+    .action(toAction(lock));
   running('elect', 'run a command while elected leader, and rejoin the election if leadership is lost')
     .option('--once', 'exit with code 1 if leadership is lost')
     .addHelpText('after', electForm)
-    .action(verb(elect));
+    .action(toAction(elect));
   program
     .command('holders <path>')
     .description('list the holders and waiters of a lock, semaphore or election')
     .option('-f, --follow', 'print the list again after every change, until Ctrl-C')
     .addHelpText('after', holdersForm)
-    .action(verb(holders));
+    .action(toAction(holders));
 }

@@ -1,11 +1,14 @@
 import { ErrorCode, GroveError, status } from '@grove/client';
-import type { Context } from './context';
+import type { TlsOptions } from '@grove/client';
 import { Failure } from './failure';
 
 const ASKED_MS_MAX = 1_000;
 
 /** Replaces a connection error with a more specific one if a replica is reachable but has no leader. */
-export async function explainNoSession(context: Context, error: unknown): Promise<unknown> {
+export async function explainNoSession(
+  context: { readonly endpoints: readonly string[]; readonly connection: { readonly tls?: TlsOptions } },
+  error: unknown,
+): Promise<unknown> {
   if (!(error instanceof GroveError) || error.code !== ErrorCode.CONNECTIONLOSS) return error;
   const { endpoints, connection } = context;
   const answers = await Promise.all(

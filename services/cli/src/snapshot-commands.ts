@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
-import type { Context } from './context';
+import { parsePositiveInteger } from './commands/declaration';
+import type { ToAction } from './commands/declaration';
 import { inspectBackup, verifyBackup } from './verbs/snapshot-inspect';
 import { restoreBackup } from './verbs/snapshot-restore';
 import { saveBackup } from './verbs/snapshot-save';
@@ -58,31 +59,27 @@ Examples:
   grove snapshot restore FILE /app
   grove snapshot restore FILE /app /app-yesterday  restore to another path, for comparison`;
 
-export function addSnapshotCommands(
-  parent: Command,
-  verb: (work: (context: Context, ...args: never[]) => Promise<unknown>) => (...args: unknown[]) => Promise<void>,
-  positiveWholeNumber: (text: string) => number,
-): void {
+export function addSnapshotCommands(parent: Command, toAction: ToAction): void {
   const snapshot = parent.command('snapshot').description('save, inspect, verify and restore backups');
   snapshot
     .command('save [file]')
     .description('save a backup of the running cluster')
     .option('--force', 'overwrite the file if it exists')
-    .option('--dir <folder>', 'save into this directory under a generated name')
-    .option('--keep <number>', 'with --dir: keep this many backups of the cluster and delete older ones', positiveWholeNumber)
+    .option('--dir <dir>', 'save into this directory under a generated name')
+    .option('--keep <number>', 'with --dir: keep this many backups of the cluster and delete older ones', parsePositiveInteger)
     .addHelpText('after', saveForm)
-    .action(verb(saveBackup));
+    .action(toAction(saveBackup));
   snapshot
     .command('inspect <file> [path]')
     .description('summarize a backup or show one of its znodes')
     .option('-R, --recursive', 'list the paths of all descendants')
     .option('-d, --data', "print only the znode's data")
     .addHelpText('after', inspectForm)
-    .action(verb(inspectBackup));
+    .action(toAction(inspectBackup));
   snapshot
     .command('verify <file>')
     .description("verify a backup's checksums and state digest; exit code 1 if it is corrupted")
-    .action(verb(verifyBackup));
+    .action(toAction(verifyBackup));
   snapshot
     .command('restore <file> [path] [target]')
     .description('restore a subtree from a backup into the running cluster')
@@ -90,5 +87,5 @@ export function addSnapshotCommands(
     .option('--missing-only', 'create missing znodes and leave existing ones unchanged')
     .option('--force', 'create missing znodes and overwrite data and ACLs that differ')
     .addHelpText('after', restoreForm)
-    .action(verb(restoreBackup));
+    .action(toAction(restoreBackup));
 }

@@ -1,0 +1,36 @@
+import type { Command } from 'commander';
+import { getAcl, setAcl, whoAmI } from '../verbs/acl';
+import { parseInteger } from './declaration';
+import type { ToAction } from './declaration';
+
+export const aclHelp = `
+An ACL is a comma-separated list of SCHEME:ID:RIGHTS entries, such as world:anyone:r,auth::cdrwa.
+
+RIGHTS is any combination of c (create children), d (delete children), r (read), w (write data) and
+a (admin: change the ACL).
+
+SCHEME:ID is one of:
+  world:anyone                any client
+  auth:                       the identities that you authenticated as with --auth
+  digest:USER:HASH            a ZooKeeper digest identity
+  ip:ADDRESS, ip:BLOCK/BITS   clients at an IP address or in a range
+  x509:SUBJECT                a client certificate
+The schemes user, sasl, role, oidc, group, k8s and spiffe are also supported; see grove access --help.`;
+
+export function addAclCommands(program: Command, toAction: ToAction): void {
+  program
+    .command('getAcl <path>')
+    .description("print a znode's ACL in the format that setAcl accepts")
+    .option('-s, --stat', "also print the znode's metadata")
+    .addHelpText('after', `${aclHelp}\n\nDigest hashes are shown as x unless you have the admin permission.`)
+    .action(toAction(getAcl));
+  program
+    .command('setAcl <path> <list>')
+    .description("replace a znode's ACL")
+    .option('-v, --version <number>', 'fail unless the ACL has this version (aversion)', parseInteger)
+    .option('-R, --recursive', 'also replace the ACLs of all descendants')
+    .option('-s, --stat', "print the znode's metadata afterwards")
+    .addHelpText('after', aclHelp)
+    .action(toAction(setAcl));
+  program.command('whoami').description('print the identities that this client is authenticated as').action(toAction(whoAmI));
+}

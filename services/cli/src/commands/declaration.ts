@@ -1,0 +1,31 @@
+import { InvalidArgumentError } from 'commander';
+import type { Context } from '../context';
+
+/**
+ * The implementation of a subcommand. Commander does not type its arguments, so a handler receives whatever its declaration specifies. A
+ * numeric result becomes the exit code.
+ */
+export type Handler = (context: Context, ...args: never[]) => Promise<unknown>;
+
+/** Adapts a handler to commander's `action`. */
+export type ToAction = (handler: Handler) => (...args: unknown[]) => Promise<void>;
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+export function parseInteger(text: string): number {
+  const number = Number(text);
+  if (!/^-?\d+$/.test(text) || !Number.isSafeInteger(number)) throw new InvalidArgumentError('Expected an integer.');
+  return number;
+}
+
+export function parsePositiveNumber(text: string): number {
+  const number = Number(text);
+  if (!(number > 0) || !Number.isFinite(number)) throw new InvalidArgumentError('Expected a positive number.');
+  return number;
+}
+
+export function parsePositiveInteger(text: string): number {
+  const number = parseInteger(text);
+  if (number < 1) throw new InvalidArgumentError('Expected a positive integer.');
+  return number;
+}

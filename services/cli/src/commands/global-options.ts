@@ -1,0 +1,50 @@
+import { Option } from 'commander';
+import type { Command } from 'commander';
+import { defaultEndpoints } from '../context';
+import { parsePositiveNumber } from './declaration';
+import type { Environment } from './declaration';
+
+/** A repeatable option that defaults to the space-separated credentials in an environment variable. Help never shows their values. */
+export function credentialsOption(flags: string, description: string, variable: string, environment: Environment): Option {
+  return new Option(flags, `${description}; repeatable (env: ${variable}, space-separated)`)
+    .argParser((text: string, before: readonly string[] | undefined) => [...(before ?? []), text])
+    .default(
+      (environment[variable] ?? '').split(' ').filter((each) => each !== ''),
+      'none',
+    );
+}
+
+export function addGlobalOptions(program: Command, environment: Environment): void {
+  const fromEnvironment = (flags: string, description: string, variable: string): Option => {
+    const value = environment[variable];
+    const option = new Option(flags, `${description} (env: ${variable})`);
+    return value === undefined || value === '' ? option : option.default(value);
+  };
+  const options = [
+    new Option('--endpoints <host:port,...>', 'replica addresses, tried in order (env: GROVE_ENDPOINTS)').default(
+      environment['GROVE_ENDPOINTS'] || defaultEndpoints,
+    ),
+    new Option('--output <format>', 'output format').choices(['table', 'json']).default('table'),
+    new Option('--json', 'shorthand for --output json'),
+    new Option('--timeout <seconds>', 'fail if no replica is available for this many seconds').argParser(parsePositiveNumber).default(30),
+    credentialsOption(
+      '--auth <scheme:credential>',
+      'authenticate with password:USER:PASSWORD, bearer:TOKEN or digest:USER:PASSWORD',
+      'GROVE_AUTH',
+      environment,
+    ),
+    fromEnvironment('--token-file <file>', 'read a bearer token from a file, and reread it before the token expires', 'GROVE_TOKEN_FILE'),
+    fromEnvironment('--auth-file <file>', 'read credentials from a file, one SCHEME:CREDENTIAL per line', 'GROVE_AUTH_FILE'),
+    new Option('--read-only', 'allow stale reads from a replica that has no leader'),
+    new Option('--tls', 'connect with TLS; implied by any --tls-* option'),
+    fromEnvironment('--tls-ca <file>', "PEM CA bundle for verifying replicas, instead of Node.js's built-in CAs", 'GROVE_TLS_CA'),
+    fromEnvironment('--tls-cert <file>', 'PEM client certificate; requires --tls-key', 'GROVE_TLS_CERT'),
+    fromEnvironment('--tls-key <file>', 'PEM private key of the client certificate', 'GROVE_TLS_KEY'),
+    fromEnvironment(
+      '--tls-server-name <name>',
+      "name to verify in the replicas' certificates, instead of the endpoint's host",
+      'GROVE_TLS_SERVER_NAME',
+    ),
+  ];
+  for (const option of options) program.addOption(option);
+}

@@ -1,0 +1,21 @@
+import type { Command } from 'commander';
+import { listQuotas, removeQuota, setQuota } from '../verbs/quota';
+import { parsePositiveInteger } from './declaration';
+import type { ToAction } from './declaration';
+
+export function addQuotaCommands(program: Command, toAction: ToAction): void {
+  const quota = program.command('quota').description('limit the number of znodes and bytes in a subtree');
+  quota
+    .command('set <path>')
+    .description('set the quota of a subtree, including its root; replaces all existing limits')
+    .option('-N, --count <number>', 'hard limit on znodes; creates beyond it fail with QUOTAEXCEEDED', parsePositiveInteger)
+    .option('-n, --count-soft <number>', 'soft limit on znodes; exceeding it triggers a warning and a metric', parsePositiveInteger)
+    .option('-B, --bytes <number>', 'hard limit on data bytes; writes beyond it fail with QUOTAEXCEEDED', parsePositiveInteger)
+    .option('-b, --bytes-soft <number>', 'soft limit on data bytes; exceeding it triggers a warning and a metric', parsePositiveInteger)
+    .action(toAction(setQuota));
+  quota.command('del <path>').description('remove the quota of a subtree').action(toAction(removeQuota));
+  quota
+    .command('list [path]')
+    .description('list quotas and usage for a path, its ancestors and its descendants (default: all)')
+    .action(toAction(listQuotas));
+}

@@ -1,0 +1,85 @@
+import type { Command } from 'commander';
+import type { Context } from '../context';
+import { list } from '../verbs/list';
+import { multi } from '../verbs/multi';
+import { deleteAll, getAllChildrenNumber, getEphemerals } from '../verbs/subtree';
+import { watch } from '../verbs/watch';
+import { create, exists, get, remove, set, stat, sync } from '../verbs/znode';
+import { aclHelp } from './acl-commands';
+import { parseInteger, parsePositiveInteger } from './declaration';
+import type { ToAction } from './declaration';
+
+const listHelp = `
+Children are sorted by name. With -l, a listing that spans several pages is printed as it arrives, newest first.`;
+
+const ephemeralsHelp = `
+Unlike ZooKeeper's getEphemerals, this lists the znodes of all sessions. Each grove command opens a new session,
+which owns none.`;
+
+const multiHelp = `
+The file contains a JSON array of operations:
+  [{"op": "create", "path": "/a", "data": "text"}, {"op": "check", "path": "/b", "version": 3}]
+
+Only "op" and "path" are required. The operations and their optional fields are:
+  create            data, sequential, acl (a string), parents, and one of ephemeral, container or ttlMs
+  set               data, version
+  delete            version, subtree
+  check             version; without it, checks that the znode exists
+  checkNotExists    checks that the znode does not exist
+  get, ls, exists   read the znode, including the effects of earlier operations
+
+Add "encoding": "base64" for binary data. Other fields are errors, except annotations ("comment", "description",
+"id", "x-...") and values that have no effect ("version": -1, false, null).`;
+
+export function addZnodeReadCommands(program: Command, toAction: ToAction): void {
+  const add = (name: string, description: string): Command => program.command(name).description(description);
+  add('ls <path>', "list a znode's children")
+    .option('-R, --recursive', 'list the paths of all descendants')
+    .option('-l, --long', 'show the version, size, number of children, kind, owning session and modification time')
+    .option('-s, --stat', "also print the znode's metadata")
+    .addHelpText('after', listHelp)
+    .action(toAction(list));
+  add('get <path>', "print a znode's data").option('-s, --stat', "also print the znode's metadata").action(toAction(get));
+  add('stat <path>', "print a znode's metadata: zxids, timestamps, versions and sizes").action(toAction(stat));
+  add('exists <path>', 'print true (exit code 0) if a znode exists, or false (exit code 1)').action(toAction(exists));
+  add('watch <path>', 'print changes to a znode until Ctrl-C, across replica failures')
+    .option('-r, --recursive', 'also watch all descendants')
+    .option('-n, --count <number>', 'exit after this many events', parsePositiveInteger)
+    .option('-d, --data', 'include the new data')
+    .option('-p, --previous', 'include the previous data')
+    .option('-t, --time', 'include the time at which the event was received (always shown at a terminal)')
+    .action(toAction(watch));
+  add('getAllChildrenNumber <path>', "count a znode's descendants").action(toAction(getAllChildrenNumber));
+  add('getEphemerals [path]', 'list the ephemeral znodes in a subtree, with their sessions')
+    .option('--session <id>', 'list only the znodes of this session', parseInteger)
+    .addHelpText('after', ephemeralsHelp)
+    .action(toAction(getEphemerals));
+  add('sync [path]', 'wait until the replica has applied all acknowledged writes, and print its zxid').action(
+    toAction(async (context: Context, path: string | undefined) => sync(context, path ?? '/')),
+  );
+}
+
+export function addZnodeWriteCommands(program: Command, toAction: ToAction): void {
+  const add = (name: string, description: string): Command => program.command(name).description(description);
+  add('create <path> [data]', 'create a znode and print its path; "-" reads the data from stdin')
+    .option('-e, --ephemeral', 'create an ephemeral znode, and keep its session open until Ctrl-C')
+    .option('-s, --sequential', 'append a 10-digit sequence number to the name')
+    .option('-c, --container', 'create a container, which is deleted some time after its last child')
+    .option('-t, --ttl <ms>', 'delete the znode if it has no children and is unmodified for this many milliseconds', parsePositiveInteger)
+    .option('-a, --acl <list>', 'ACL of the new znode (default: world:anyone:cdrwa)')
+    .option('-p, --parents', 'create missing parents')
+    .option('-f, --file <file>', 'read the data from a file')
+    .addHelpText('after', aclHelp)
+    .action(toAction(create));
+  add('set <path> [data]', `replace a znode's data (default: empty); "-" reads the data from stdin`)
+    .option('-v, --version <number>', 'fail unless the znode has this version', parseInteger)
+    .option('-f, --file <file>', 'read the data from a file')
+    .action(toAction(set));
+  add('delete <path>', 'delete a znode that has no children')
+    .option('-v, --version <number>', 'fail unless the znode has this version', parseInteger)
+    .action(toAction(remove));
+  add('deleteall <path>', "delete a subtree; atomic unless it exceeds the server's limit for one write").action(toAction(deleteAll));
+  add('multi <file>', 'run an atomic transaction from a JSON file, or "-" for stdin')
+    .addHelpText('after', multiHelp)
+    .action(toAction(multi));
+}
