@@ -89,7 +89,7 @@ describeInBrowser('the console in a browser', () => {
       await page.getByRole('region', { name: 'Their version' }).getByText('theirs', { exact: true }).waitFor();
       await page.getByRole('region', { name: 'Your version' }).getByText('mine').waitFor();
       expect((await other.getData('/edited')).data.toString()).toBe('theirs');
-      await page.getByRole('button', { name: 'Replace theirs with yours' }).click();
+      await page.getByRole('button', { name: 'Overwrite with yours' }).click();
       await value().getByText('mine').waitFor();
       await other.sync();
       expect((await other.getData('/edited')).data.toString()).toBe('mine');
@@ -115,9 +115,9 @@ describeInBrowser('the console in a browser', () => {
       await open('/');
       await page.getByRole('heading', { name: '/', exact: true }).waitFor();
       await open('/remade');
-      await page.getByRole('region', { name: 'What you typed' }).getByText('mine').waitFor();
-      await page.getByRole('button', { name: 'Forget it' }).click();
-      await page.getByRole('region', { name: 'What you typed' }).waitFor({ state: 'detached' });
+      await page.getByRole('region', { name: 'Unsaved changes' }).getByText('mine').waitFor();
+      await page.getByRole('button', { name: 'Discard' }).click();
+      await page.getByRole('region', { name: 'Unsaved changes' }).waitFor({ state: 'detached' });
     },
     minutes,
   );
@@ -133,7 +133,7 @@ describeInBrowser('the console in a browser', () => {
       await yes.and(page.locator(':enabled')).waitFor();
       await other.create('/grown/late');
       await yes.click();
-      await question.getByText('It has changed since you were asked').waitFor();
+      await question.getByText('changed after the dialog opened').waitFor();
       await other.sync();
       await other.exists('/grown/late');
       await question.getByRole('button', { name: 'Delete 2 znodes' }).click();
@@ -150,7 +150,7 @@ describeInBrowser('the console in a browser', () => {
       await other.create('/numbered');
       await open('/numbered');
       await page.getByRole('button', { name: 'New child' }).click();
-      await page.getByLabel('Append the next number of the parent').check();
+      await page.getByLabel('Sequential').check();
       await page.getByRole('button', { name: 'Create' }).dblclick();
       await page.getByRole('heading', { name: '0000000000' }).waitFor();
       await other.sync();
@@ -253,7 +253,7 @@ describeInBrowser('the console in a browser', () => {
       const used = (await status.textContent()) ?? '';
       const id = cluster.ids.find((each) => cluster.endpoint(each) === used) ?? 0;
       await cluster.kill(id);
-      await status.getByText(`${used} was lost`).waitFor();
+      await status.getByText(`Failed over from ${used}`).waitFor();
       const client = id === 3 ? new UnaryClient(cluster.endpoint(1)) : other;
       await until('a write', 20_000, () => client.setData('/followed', Buffer.from('after')));
       await value().getByText('after').waitFor();

@@ -47,19 +47,19 @@ describeInBrowser('the Locks, Sessions and Cluster views in a browser', () => {
       await open('Locks');
       // Active locks are listed, so the user need not know the path.
       await page.getByRole('link', { name: '/locks/report' }).first().click();
-      await page.getByRole('heading', { name: 'host-a holds it, 1 waits' }).waitFor();
+      await page.getByRole('heading', { name: 'Held by host-a, 1 waiter' }).waitFor();
       const last = three.lock('/locks/report', { data: 'host-c' });
-      await page.getByRole('heading', { name: 'host-a holds it, 2 wait' }).waitFor();
-      await rows(/holds.*host-a.*127\.0\.0\.1:\d+/).waitFor();
-      await rows(/waits.*<b>host-b<\/b>.*127\.0\.0\.1:\d+/).waitFor();
+      await page.getByRole('heading', { name: 'Held by host-a, 2 waiters' }).waitFor();
+      await rows(/holding.*host-a.*127\.0\.0\.1:\d+/).waitFor();
+      await rows(/waiting.*<b>host-b<\/b>.*127\.0\.0\.1:\d+/).waitFor();
       await first.release();
-      await page.getByRole('heading', { name: '<b>host-b</b> holds it, 1 waits' }).waitFor();
-      await rows(/holds.*host-b/)
+      await page.getByRole('heading', { name: 'Held by <b>host-b</b>, 1 waiter' }).waitFor();
+      await rows(/holding.*host-b/)
         .getByRole('link', { name: String(two.client.sessionId), exact: true })
         .click();
       await page.getByRole('heading', { name: `Session ${two.client.sessionId}` }).waitFor();
       for (const hold of [next, last]) await (await hold).release();
-      await page.getByRole('heading', { name: 'It owns nothing' }).waitFor();
+      await page.getByRole('heading', { name: 'No ephemeral znodes' }).waitFor();
     },
     minutes,
   );
@@ -79,7 +79,7 @@ describeInBrowser('the Locks, Sessions and Cluster views in a browser', () => {
       await search.fill('/registered');
       await page.getByText('1 session', { exact: true }).waitFor();
       await rows(address).getByRole('link').click();
-      await page.getByRole('heading', { name: 'It owns 1 znode' }).waitFor();
+      await page.getByRole('heading', { name: '1 ephemeral znode' }).waitFor();
       await page.getByRole('link', { name: '/registered' }).waitFor();
     },
     minutes,
@@ -112,15 +112,15 @@ describeInBrowser('the Locks, Sessions and Cluster views in a browser', () => {
     async () => {
       await open('Cluster');
       const verdict = page.getByRole('heading', { level: 1 });
-      await verdict.getByText(/^The cluster works: 3 of 3 replicas answer, replica \d leads$/).waitFor();
+      await verdict.getByText(/^The cluster is healthy: 3 of 3 replicas are up, replica \d is the leader$/).waitFor();
       const [lost = 0] = cluster.ids.filter((id) => id !== 1);
       await cluster.kill(lost);
-      await verdict.getByText(/^The cluster has a problem: 2 of 3 replicas answer, replica \d leads$/).waitFor();
-      const finding = page.getByRole('listitem').filter({ hasText: `Replica ${lost}: its clients' port` });
-      await finding.getByText('start it again').waitFor();
-      await rows(/lost: no answer/).waitFor();
+      await verdict.getByText(/^The cluster has a problem: 2 of 3 replicas are up, replica \d is the leader$/).waitFor();
+      const finding = page.getByRole('listitem').filter({ hasText: `Replica ${lost}: the client port` });
+      await finding.getByText('restart the replica').waitFor();
+      await rows(/down/).waitFor();
       cluster.startReplica(lost);
-      await verdict.getByText(/^The cluster works: 3 of 3 replicas answer/).waitFor();
+      await verdict.getByText(/^The cluster is healthy: 3 of 3 replicas are up/).waitFor();
       await finding.waitFor({ state: 'detached' });
     },
     minutes,
@@ -138,7 +138,7 @@ describeInBrowser('the Locks, Sessions and Cluster views in a browser', () => {
       while (!isSeen) await client?.setData('/load', 'x');
       await seen;
       await page
-        .getByRole('img', { name: /^A write takes in the last minute: now half within [\d.]+ m?s, 99 % within [\d.]+ m?s/ })
+        .getByRole('img', { name: /^Write latency in the last minute: now p50 [\d.]+ m?s, p99 [\d.]+ m?s/ })
         .waitFor();
     },
     minutes,

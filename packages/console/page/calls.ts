@@ -37,7 +37,7 @@ export async function call<T>(method: string, request: object = {}, options: Cal
  * Calls a server-streaming RPC. Invokes `onMessage` for each message, then `onEnd` once with the error or null. Returns a function that
  * cancels the stream; no callback runs after cancellation.
  */
-// eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- who calls knows what is answered
+// eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- the caller knows the message type
 export function stream<T>(
   method: string,
   request: object,

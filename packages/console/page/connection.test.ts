@@ -27,9 +27,9 @@ test('a canceled watch does not keep the connection in the error state', () => {
 });
 
 test('reports the console server as the cause until it responds again', () => {
-  troubled('the console does not answer', true);
-  watchBroke(watch, 'the answer broke off');
-  expect(connection.get()).toMatchObject({ trouble: 'the console does not answer', isConsoleGone: true });
+  troubled('cannot reach the console server', true);
+  watchBroke(watch, 'the response was interrupted');
+  expect(connection.get()).toMatchObject({ trouble: 'cannot reach the console server', isConsoleGone: true });
   answeredBy('a:1');
   expect(connection.get().isConsoleGone).toBe(false);
   watchBegan(watch);

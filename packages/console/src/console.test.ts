@@ -76,9 +76,9 @@ describe('request authentication', () => {
     ['from another origin', { origin: 'http://evil.example' }, 403],
     ['from another port of this machine', { origin: 'http://127.0.0.1:1' }, 403],
     ['from a sandboxed frame', { origin: 'null' }, 403],
-    ['that names no origin', { origin: '' }, 403],
-    ['as a form sends it', { 'content-type': 'text/plain' }, 415],
-    ['for a name that somebody pointed to this machine', { host: 'evil.example:7480', origin: 'http://evil.example:7480' }, 421],
+    ['without an Origin header', { origin: '' }, 403],
+    ['with the content type of a form', { 'content-type': 'text/plain' }, 415],
+    ['through DNS rebinding', { host: 'evil.example:7480', origin: 'http://evil.example:7480' }, 421],
   ])('rejects a call %s without contacting a replica', async (_, changed, status) => {
     const replica = await standIn(value);
     const console = await consoleFor([replica]);

@@ -32,7 +32,7 @@ describe('ACL syntax', () => {
   test.each(['', 'world:anyone', 'world:anyone:', 'world:anyone:x', 'anyone:r', 'world:anyone:r,', 'world:anyone:r,,world:anyone:r'])(
     'rejects "%s"',
     (text) => {
-      expect(() => parseAcl(text)).toThrow('is no access control list');
+      expect(() => parseAcl(text)).toThrow('invalid ACL');
     },
   );
 });
@@ -68,11 +68,11 @@ describe('ACLs and authentication', () => {
   });
 
   test.each([
-    [['--auth', 'digest:nobody', 'whoami'], 2, 'grove: --auth digest: needs USER:PASSWORD'],
-    [['--auth', 'bob', 'whoami'], 2, 'grove: --auth needs a scheme'],
+    [['--auth', 'digest:nobody', 'whoami'], 2, 'grove: --auth digest: must be followed by USER:PASSWORD'],
+    [['--auth', 'bob', 'whoami'], 2, 'grove: --auth requires SCHEME:CREDENTIAL'],
     [['--auth', 'kerberos:secret', 'whoami'], 1, 'grove: AUTHFAILED ('],
-    [['setAcl', '/', 'nonsense'], 2, 'grove: "nonsense" is no access control list'],
-    [['--tls-cert', 'x', 'ls', '/'], 2, 'grove: --tls-cert and --tls-key belong together'],
+    [['setAcl', '/', 'nonsense'], 2, 'grove: invalid ACL "nonsense"'],
+    [['--tls-cert', 'x', 'ls', '/'], 2, 'grove: --tls-cert and --tls-key must be used together'],
     [['--tls-ca', '/none/such', 'ls', '/'], 2, 'grove: --tls-ca: ENOENT'],
   ] as const)('%j prints a one-line error without the secret and exits with %d', async (args, code, line) => {
     const ran = await grove(...args);
@@ -104,7 +104,7 @@ describe('quotas', () => {
   });
 
   test.each([
-    [['quota', 'set', '/q'], 'grove: at least one limit is needed'],
+    [['quota', 'set', '/q'], 'grove: specify at least one limit'],
     [['quota', 'set', '/q', '-N', '1.5'], 'error: option'],
     [['quota', 'set', '/q', '-N', '0'], 'error: option'],
     [['quota', 'frobnicate'], "error: unknown command 'frobnicate'"],
@@ -173,10 +173,10 @@ describe('znode kinds and subtrees', () => {
   });
 
   test.each([
-    [{ op: 'create', path: '/a', ttlMs: 'long' }, '"ttlMs" must be a whole number'],
+    [{ op: 'create', path: '/a', ttlMs: 'long' }, '"ttlMs" must be an integer'],
     [{ op: 'create', path: '/a', ttlMs: 5, container: true }, 'only one of'],
-    [{ op: 'create', path: '/a', acl: 'anyone' }, 'is no access control list'],
-    [{ op: 'create', path: '/a', acl: [] }, '"acl" must be a text'],
+    [{ op: 'create', path: '/a', acl: 'anyone' }, 'invalid ACL'],
+    [{ op: 'create', path: '/a', acl: [] }, '"acl" must be a string'],
     [{ op: 'frobnicate', path: '/a' }, '"op" must be create'],
   ])('multi rejects the part %j', async (part, line) => {
     const ran = await made.run(['multi', '-'], { stdin: JSON.stringify([part]) });

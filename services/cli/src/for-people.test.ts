@@ -17,7 +17,7 @@ test('binary data is escaped at a terminal and unchanged in a pipe', async () =>
 });
 
 test('errors are red if colors are enabled', async () => {
-  const missing = 'NONODE: /a (it, or its parent, does not exist; `grove ls` shows what does)\n';
+  const missing = 'NONODE: /a (the znode or its parent does not exist; list znodes with `grove ls`)\n';
   expect((await grove(['get', '/a'])).err).toBe(`grove: ${missing}`);
   expect((await grove(['get', '/a'], { person: 'plain' })).err).toBe(`grove: ${missing}`);
   expect((await grove(['get', '/a'], { person: 'colors' })).err).toBe(`\x1b[31mgrove:\x1b[0m ${missing}`);

@@ -8,23 +8,23 @@ const utf16 = Buffer.from(text, 'utf16le');
 test.each<[string, Buffer]>([
   ['UTF-8', Buffer.from(text)],
   ['UTF-8 with a byte-order mark', Buffer.from(`\ufeff${text}`)],
-  ['UTF-16 as Windows writes it', Buffer.from(`\ufeff${text}`, 'utf16le')],
-  ['UTF-16 without a mark', utf16],
-  ['UTF-16 with the other byte order', bigEndian(Buffer.from(`\ufeff${text}`, 'utf16le'))],
-  ['UTF-16 with the other byte order, without a mark', bigEndian(utf16)],
+  ['UTF-16LE with a byte-order mark', Buffer.from(`\ufeff${text}`, 'utf16le')],
+  ['UTF-16LE without a byte-order mark', utf16],
+  ['UTF-16BE with a byte-order mark', bigEndian(Buffer.from(`\ufeff${text}`, 'utf16le'))],
+  ['UTF-16BE without a byte-order mark', bigEndian(utf16)],
 ])('parses %s', (_, bytes) => {
   expect(jsonOfFile(bytes, 'parts.json')).toEqual(value);
 });
 
 test.each<[string, Buffer, string]>([
-  ['a comma too many', Buffer.from('[\n  {"op": "create"},\n]\n'), 'parts.json is no JSON: line 3, column 1, in "]"'],
-  ['a colon that is missing', Buffer.from('[{"op" "create"}]'), 'parts.json is no JSON: line 1, column 8, in "[{\\"op\\" \\"create\\"}]"'],
+  ['a trailing comma', Buffer.from('[\n  {"op": "create"},\n]\n'), 'parts.json is not valid JSON: line 3, column 1, in "]"'],
+  ['a missing colon', Buffer.from('[{"op" "create"}]'), 'parts.json is not valid JSON: line 1, column 8, in "[{\\"op\\" \\"create\\"}]"'],
   ['a duplicate key', Buffer.from('[{"version": 3,\n"\\u0076ersion": -1}]'), 'parts.json, line 2: the key "version" appears twice'],
-  ['nothing', Buffer.from('\ufeff\r\n'), 'parts.json is empty'],
+  ['an empty file', Buffer.from('\ufeff\r\n'), 'parts.json is empty'],
   [
-    'a text of an old code page',
+    'Latin-1 text',
     Buffer.from('[{"path": "/\xe4"}]', 'latin1'),
-    'parts.json is no text in UTF-8 or UTF-16: save it as UTF-8',
+    'parts.json is not UTF-8 or UTF-16 text; save it as UTF-8',
   ],
 ])('%s: the error gives the position or a remedy', (_, bytes, message) => {
   expect(() => jsonOfFile(bytes, 'parts.json')).toThrow(message);

@@ -65,10 +65,10 @@ test('at a terminal, add waits until the replica has caught up, and Ctrl-C stops
   const adding = add(4, {});
   while (server.changes.length < 2) await new Promise((resolve) => setTimeout(resolve, 5));
   server.membership = { ...server.membership, members: server.membership.members.map((member) => ({ ...member, voter: true })) };
-  expect(await adding).toMatchObject({ code: 0, err: expect.stringMatching(/\nreplica 4 is in step\n$/) as string });
+  expect(await adding).toMatchObject({ code: 0, err: expect.stringMatching(/\nreplica 4 is caught up\n$/) as string });
   expect(server.changes[1]).toMatchObject({ dryRun: true, joining: [], leaving: [] });
   const interrupted = await add(5, { interrupted: Promise.resolve() });
-  expect(interrupted).toMatchObject({ code: 0, err: expect.stringContaining('by themselves') as string });
+  expect(interrupted).toMatchObject({ code: 0, err: expect.stringContaining('continue to join in the background') as string });
 });
 
 test('a dry run prints the outcome and the lag, and exits with 1 if the change would be rejected', async () => {
@@ -82,16 +82,16 @@ test('a dry run prints the outcome and the lag, and exits with 1 if the change w
       '2        voter  h2:7420  h2:7410  yes      0\n',
       '3        voter  h3:7420  h3:7410  no       40\n',
     ].join(''),
-    err: 'it would be done: then 3 vote, 2 are a majority, and 2 answer\nCAREFUL: none of those may fail\nnothing was changed (--dry-run)\n',
+    err: 'the change would be accepted: 3 voters, a quorum of 2, and 2 up\nWARNING: the cluster could not tolerate another failure\nnothing was changed (--dry-run)\n',
   });
   made.server.dryRun = { code: ErrorCode.NEWCONFIGNOQUORUM, message: 'only 1 is heard', members: states };
   expect(await grove('remove', '1', '--dry-run')).toMatchObject({
     code: 1,
-    err: 'it would be refused: NEWCONFIGNOQUORUM: only 1 is heard\nnothing was changed (--dry-run)\n',
+    err: 'the change would be rejected: NEWCONFIGNOQUORUM: only 1 is heard\nnothing was changed (--dry-run)\n',
   });
   // A server that predates dry runs treats the request as an empty change.
   made.server.dryRun = null;
-  expect((await grove('remove', '1', '--dry-run')).err).toContain('knows no dry run: nothing was done');
+  expect((await grove('remove', '1', '--dry-run')).err).toContain('does not support dry runs; nothing was changed');
   expect(made.server.membership.version).toBe(7);
 });
 
@@ -118,9 +118,9 @@ test('fails over if a replica is unreachable', async () => {
 });
 
 test.each([
-  ['says that it serves nobody', ErrorCode.CONNECTIONLOSS],
-  ['says that it took too long, and did nothing', ErrorCode.OPERATIONTIMEOUT],
-  ['says nothing', null],
+  ['returns CONNECTIONLOSS', ErrorCode.CONNECTIONLOSS],
+  ['returns OPERATIONTIMEOUT', ErrorCode.OPERATIONTIMEOUT],
+  ['does not respond', null],
 ])(
   'fails over for both listing and changing members if the first replica %s',
   async (_what, code) => {

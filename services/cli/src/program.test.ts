@@ -32,7 +32,7 @@ describe('data from standard input', () => {
     await grove(['create', '/a', 'kept']);
     const refused = await grove(['set', '/a'], { stdin: 'x\n' });
     expect(refused.code).toBe(2);
-    expect(refused.err).toContain(`"-" reads the data from it, '' makes the znode empty`);
+    expect(refused.err).toContain(`pass "-" to read the data from it, or '' to set empty data`);
     expect(await grove(['get', '/a'])).toEqual(ok('kept'));
     expect(await grove(['set', '/a', 'given'], { stdin: 'x' })).toEqual(ok(''));
     expect(await grove(['get', '/a'])).toEqual(ok('given'));
@@ -89,7 +89,7 @@ describe('subcommands', () => {
     ).toEqual({
       code: 1,
       out: '',
-      err: 'grove: NONODE: /none: part 2 of 2 failed, nothing was done\n',
+      err: 'grove: NONODE: /none: part 2 of 2 failed; nothing was changed\n',
     });
     expect(Buffer.from(server.znodes.get('/m')?.data ?? []).toString()).toBe('x');
   });
@@ -140,16 +140,16 @@ describe('subcommands', () => {
 describe('errors', () => {
   test.each([
     [['get', '/none'], 1, 'grove: NONODE: /none ('],
-    [['get', 'none'], 2, 'grove: "none" is no path'],
+    [['get', 'none'], 2, 'grove: invalid path "none"'],
     [['get'], 2, "error: missing required argument 'path'"],
     [['frobnicate'], 2, "error: unknown command 'frobnicate'"],
     [['set', '/', 'x', '-v', 'one'], 2, 'error: option'],
     [['--output', 'xml', 'ls', '/'], 2, 'error: option'],
     [['deleteall', '/'], 2, 'grove: the root cannot be deleted'],
-    [['deleteall', '/zookeeper/quota'], 2, 'grove: /zookeeper/quota belongs to the cluster and cannot be deleted'],
-    [['--endpoints', 'nowhere', 'ls', '/'], 2, 'grove: "nowhere" is no host:port'],
+    [['deleteall', '/zookeeper/quota'], 2, 'grove: /zookeeper/quota is reserved by Grove and cannot be deleted'],
+    [['--endpoints', 'nowhere', 'ls', '/'], 2, 'grove: invalid endpoint "nowhere"'],
     [['multi', '/none/such'], 1, 'grove: ENOENT'],
-    [['start', '--replicas', 'many'], 2, "grove: --replicas 'many' is not a whole number from 1 to 9."],
+    [['start', '--replicas', 'many'], 2, "grove: --replicas 'many' is not an integer from 1 to 9."],
     [['start', 'three'], 2, "grove: Unexpected argument 'three'."],
   ] as const)('%j prints a one-line error and exits with %d', async (args, code, line) => {
     const ran = await grove(args);
@@ -199,10 +199,10 @@ describe('import and export', () => {
   test('round-trips empty files, empty directories and binary data, even if the connection breaks midway', async () => {
     const source = makeSource();
     server.breakAfterWrites = 20;
-    expect(await grove(['import', source, '/in/here'])).toEqual(ok('42 files and 4 folders, 824 bytes, are now below /in/here\n'));
+    expect(await grove(['import', source, '/in/here'])).toEqual(ok('imported 42 files and 4 directories (824 bytes) into /in/here\n'));
     expect(server.breaks).toBe(1);
     const target = join(folder, 'target');
-    expect(await grove(['export', '/in/here', target])).toEqual(ok(`42 files and 4 folders, 824 bytes, are now in ${target}\n`));
+    expect(await grove(['export', '/in/here', target])).toEqual(ok(`exported 42 files and 4 directories (824 bytes) to ${target}\n`));
     expect(contents(target)).toEqual(contents(source));
   });
 
@@ -224,7 +224,7 @@ describe('import and export', () => {
     server.maxDataBytes = 30;
     expect(await grove(['import', source, '/s'])).toMatchObject({
       code: 1,
-      err: expect.stringMatching(/f30 has 31 bytes; a znode holds 30 at most/) as string,
+      err: expect.stringMatching(/f30 is 31 bytes, but the znode size limit is 30/) as string,
     });
     writeFileSync(join(source, 'bell\u0007'), '');
     expect(await grove(['import', source, '/s'])).toMatchObject({ code: 1, err: expect.stringContaining('U+0007') as string });
@@ -269,7 +269,7 @@ describe('import and export', () => {
     };
     expect(contents(target)).toEqual(written);
 
-    expect(await grove(['import', target, '/again'])).toEqual(ok('4 files and 3 folders, 14 bytes, are now below /again\n'));
+    expect(await grove(['import', target, '/again'])).toEqual(ok('imported 4 files and 3 directories (14 bytes) into /again\n'));
     for (const path of ['', '/in', '/in/leaf', '/data', '/plain']) {
       expect(server.znodes.get(`/again${path}`)?.data.toString()).toBe(server.znodes.get(`/both${path}`)?.data.toString());
     }
@@ -289,12 +289,12 @@ describe('import and export', () => {
   test.each([
     [['import', '/a'], 'missing argument: import DIR PATH, or import --from'],
     [['export', '/a'], 'missing argument: export PATH DIR, or export --to'],
-    [['import', 'dir', '/a', '--once'], '--once, --delete and --acl are for copies of a ZooKeeper'],
-    [['import', '/a', '/b', '--from', 'zookeeper://127.0.0.1:9/a'], 'there is one path more at most'],
-    [['import', '--force', '--from', 'zookeeper://127.0.0.1:9/a'], '--force is for folders'],
-    [['import', '--from', 'zookeeper://127.0.0.1:9/a', '/zookeeper/a'], 'belongs to Grove itself'],
-    [['import', '--from', 'zookeeper://127.0.0.1:9/a', '--from-auth', 'secret'], '--from-auth needs a scheme and its credential'],
-    [['export', '--to', 'zookeeper://127.0.0.1:9/zookeeper'], 'never copied'],
+    [['import', 'dir', '/a', '--once'], '--once, --delete and --acl require --from or --to'],
+    [['import', '/a', '/b', '--from', 'zookeeper://127.0.0.1:9/a'], 'specify at most one path'],
+    [['import', '--force', '--from', 'zookeeper://127.0.0.1:9/a'], '--force applies only to directories'],
+    [['import', '--from', 'zookeeper://127.0.0.1:9/a', '/zookeeper/a'], 'is reserved by Grove'],
+    [['import', '--from', 'zookeeper://127.0.0.1:9/a', '--from-auth', 'secret'], '--from-auth requires SCHEME:CREDENTIAL'],
+    [['export', '--to', 'zookeeper://127.0.0.1:9/zookeeper'], 'is reserved by ZooKeeper'],
   ])('%p is a usage error', async (args, why) => {
     expect(await grove(args)).toMatchObject({ code: 2, out: '', err: expect.stringContaining(why) as string });
   });
@@ -302,6 +302,6 @@ describe('import and export', () => {
   test('the error names the unreachable ZooKeeper servers and a remedy', async () => {
     const ran = await grove(['--timeout', '0.1', 'import', '--once', '--from', 'zookeeper://127.0.0.1:9,127.0.0.1:10/a']);
     expect(ran).toMatchObject({ code: 1, out: '' });
-    expect(ran.err).toMatch(/^grove: no ZooKeeper could be used for 0.1 s \(.*127.0.0.1:9: .*\)\. Does it run there\?.*\n$/);
+    expect(ran.err).toMatch(/^grove: could not connect to ZooKeeper within 0.1 s \(.*127.0.0.1:9: .*\)\. Check that it is running.*\n$/);
   });
 });

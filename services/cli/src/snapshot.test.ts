@@ -68,18 +68,18 @@ describe('grove snapshot save', () => {
     const ran = await made.run(['--auth', 'digest:super:secret', 'snapshot', 'save', file]);
     expect(ran).toEqual(
       ok(
-        expect.stringMatching(/saved: 13 znodes and 1 sessions of the cluster grove at zxid 17, \d+ bytes, in [\d.]+ s from 127/) as string,
+        expect.stringMatching(/saved: 13 znodes and 1 sessions of cluster grove at zxid 17, \d+ bytes, in [\d.]+ s from 127/) as string,
       ),
     );
     expect(made.server.snapshotUsers).toEqual(['super:secret']);
     expect(statSync(file).mode & 0o777).toBe(0o600);
-    expect((await snapshot(['verify', file])).out).toContain('saved is whole');
+    expect((await snapshot(['verify', file])).out).toContain('saved is intact');
     expect(readFileSync(file, 'latin1').slice(0, 12)).toBe('Grove backup');
   });
 
   test('refuses to overwrite without --force', async () => {
     writeFileSync(file, 'mine');
-    expect(await snapshot(['save', file])).toEqual({ code: 1, out: '', err: `grove: ${file} exists already (--force replaces it)\n` });
+    expect(await snapshot(['save', file])).toEqual({ code: 1, out: '', err: `grove: ${file} already exists (use --force to overwrite it)\n` });
     expect(readFileSync(file, 'utf8')).toBe('mine');
     expect((await snapshot(['save', '--force', file])).code).toBe(0);
   });
@@ -91,7 +91,7 @@ describe('grove snapshot save', () => {
       follower.server.snapshot = { ...snapshotOf(sample()), breaksAfter: 2 };
       const ran = await snapshot(['save', file], { endpoints: `127.0.0.1:1,${made.endpoint},${follower.endpoint}` });
       expect(ran).toMatchObject({ code: 0, out: expect.stringContaining(`from ${made.endpoint}`) as string });
-      expect(ran.err).toBe(`asked before: ${follower.endpoint}: CONNECTIONLOSS: broken on purpose\n`);
+      expect(ran.err).toBe(`earlier attempts failed: ${follower.endpoint}: CONNECTIONLOSS: broken on purpose\n`);
       expect(readdirSync(made.folder)).toEqual(['saved']);
     } finally {
       follower.stop();
@@ -99,15 +99,15 @@ describe('grove snapshot save', () => {
   });
 
   test.each([
-    ['that saves none', null, 'UNIMPLEMENTED'],
-    ['that ends too early', { breaksAfter: 1 }, 'CONNECTIONLOSS'],
+    ['that does not support snapshots', null, 'UNIMPLEMENTED'],
+    ['that fails midway', { breaksAfter: 1 }, 'CONNECTIONLOSS'],
   ])('leaves nothing behind if there is only a replica %s', async (_what, how, name) => {
     made.server.snapshot = how === null ? null : { ...snapshotOf(sample()), ...how };
     const ran = await snapshot(['save', file]);
     expect(ran).toMatchObject({
       code: 1,
       out: '',
-      err: expect.stringContaining('no replica gave a snapshot, and nothing was written') as string,
+      err: expect.stringContaining('no replica delivered a snapshot, so nothing was written') as string,
     });
     expect(ran.err).toContain(name);
     expect(readdirSync(made.folder)).toEqual([]);
@@ -195,21 +195,21 @@ describe('grove snapshot inspect', () => {
     const { out } = await snapshot(['inspect', file, '/app']);
     expect(out).toMatch(/\nacl +world:anyone:cdrwa\ndata +"top"\n\nZNODES +BYTES +KIND +PATH\n1 +0 +ephemeral +\/app\/alive\n/);
     expect(await snapshot(['inspect', file, '/app/config', '--data'])).toEqual(ok('{"port":80}'));
-    expect((await snapshot(['inspect', file, '/app/none'])).out).toContain('none at all');
+    expect((await snapshot(['inspect', file, '/app/none'])).out).toContain('(null)');
     expect(await snapshot(['inspect', '-R', file, '/queue'])).toEqual(ok('/queue\n/queue/job-0000000003\n/queue/job-0000000004\n'));
   });
 
   test.each([
     [['inspect', '/nowhere'], 1, 'ENOENT'],
-    [['inspect', 'FILE', '/nowhere/x'], 1, '/nowhere/x is not in FILE; grove snapshot inspect FILE /nowhere lists'],
-    [['inspect', 'FILE', 'app'], 2, '"app" is no path'],
-    [['verify', __filename], 1, 'is no backup of a Grove cluster'],
-    [['save', __dirname], 2, 'is a folder: grove snapshot save --dir'],
-    [['save'], 2, 'name a file, or a folder with --dir'],
-    [['save', 'FILE', '--keep', '3'], 2, '--keep goes with --dir'],
+    [['inspect', 'FILE', '/nowhere/x'], 1, '/nowhere/x is not in FILE; list its parent with grove snapshot inspect FILE /nowhere'],
+    [['inspect', 'FILE', 'app'], 2, 'invalid path "app"'],
+    [['verify', __filename], 1, 'is not a Grove backup'],
+    [['save', __dirname], 2, 'is a directory; to save into it, use grove snapshot save --dir'],
+    [['save'], 2, 'or a directory with --dir'],
+    [['save', 'FILE', '--keep', '3'], 2, '--keep requires --dir'],
     [['restore', 'FILE'], 2, 'grove-replica recover --from FILE'],
-    [['restore', 'FILE', '/zookeeper/quota'], 2, 'belongs to Grove itself'],
-    [['restore', 'FILE', '/app', '--force', '--missing-only'], 2, 'exclude one another'],
+    [['restore', 'FILE', '/zookeeper/quota'], 2, 'is reserved by Grove'],
+    [['restore', 'FILE', '/app', '--force', '--missing-only'], 2, 'cannot be used together'],
     [['restore', 'FILE', '/nowhere'], 1, '/nowhere is not in FILE'],
     [['restore', 'FILE', '/app/alive'], 1, 'is ephemeral'],
   ])('%j prints a one-line error and exits with %d', async (args, code, line) => {
@@ -232,12 +232,12 @@ describe('grove snapshot restore', () => {
   test('--dry-run prints the plan and changes nothing', async () => {
     const ran = await snapshot(['restore', file, '/app', '--dry-run']);
     expect(ran).toMatchObject({ code: 0, out: 'nothing was changed (--dry-run)\n' });
-    expect(ran.err).toMatch(/^\/app, as it was at 2023-.*: 5 znodes with 14 bytes of data are made; 1 ephemeral ones are left out/);
+    expect(ran.err).toMatch(/^plan for \/app, as of 2023-.*: create 5 znodes with 14 bytes of data; skip 1 ephemeral znodes/);
     expect(made.server.znodes.size).toBe(1);
   });
 
   test('restores data, null data, ACLs and kinds, at the original path or another', async () => {
-    expect(await snapshot(['restore', file, '/app'])).toMatchObject({ code: 0, out: '/app is restored\n' });
+    expect(await snapshot(['restore', file, '/app'])).toMatchObject({ code: 0, out: 'restored /app\n' });
     expect(saved('/app')).toMatchObject({ data: 'top', kind: 'persistent' });
     expect(saved('/app/config')).toMatchObject({ data: '{"port":80}', acl: bob });
     expect(saved('/app/none')).toMatchObject({ noData: true });
@@ -253,7 +253,7 @@ describe('grove snapshot restore', () => {
   });
 
   test('restores missing ancestors', async () => {
-    expect(await snapshot(['restore', file, '/app/config'])).toMatchObject({ code: 0, out: '/app/config is restored\n' });
+    expect(await snapshot(['restore', file, '/app/config'])).toMatchObject({ code: 0, out: 'restored /app/config\n' });
     expect([...made.server.znodes.keys()]).toEqual(['/', '/app', '/app/config']);
     expect(saved('/app')).toMatchObject({ data: 'top' });
   });
@@ -265,15 +265,15 @@ describe('grove snapshot restore', () => {
     expect(await snapshot(['restore', file, '/app'])).toMatchObject({
       code: 1,
       out: '',
-      err: expect.stringContaining('/app exists already') as string,
+      err: expect.stringContaining('/app already exists') as string,
     });
 
     const completed = await snapshot(['restore', file, '/app', '--missing-only']);
-    expect(completed.err).toContain('3 znodes with 0 bytes of data are made; 2 that are there stay as they are');
+    expect(completed.err).toContain('create 3 znodes with 0 bytes of data; keep 2 existing znodes');
     expect(saved('/app/config')).toMatchObject({ data: 'mine' });
 
     const forced = await snapshot(['restore', file, '/app', '--force']);
-    expect(forced.err).toMatch(/Z: 2 znodes that differ are overwritten; 3 that are there stay/);
+    expect(forced.err).toMatch(/Z: overwrite 2 znodes that differ; keep 3 existing/);
     expect(saved('/app/config')).toMatchObject({ data: '{"port":80}', acl: bob });
     expect(saved('/app/new')).toMatchObject({ data: 'mine' });
   });
@@ -285,7 +285,7 @@ describe('grove snapshot restore', () => {
     const forced = await snapshot(['restore', file, '/app', '--force']);
     expect(forced).toMatchObject({ code: 1, err: expect.stringContaining('/app/config is of kind ephemeral') as string });
     expect([saved('/app')['data'], saved('/app/config')['data']]).toEqual(['mine', 'alive']);
-    expect((await snapshot(['restore', file, '/app', '--missing-only'])).err).toContain('/app/config is not restored');
+    expect((await snapshot(['restore', file, '/app', '--missing-only'])).err).toContain('/app/config is skipped');
     await client.close();
   });
 
@@ -294,7 +294,7 @@ describe('grove snapshot restore', () => {
     await client.create('/app', 'alive', { ephemeral: true });
     const completed = await snapshot(['restore', file, '/app', '--missing-only']);
     expect(completed.code).toBe(0);
-    expect(completed.err).toContain('/app is not restored');
+    expect(completed.err).toContain('/app is skipped');
     expect(made.server.znodes.has('/app/config')).toBe(false);
     await client.close();
   });
@@ -324,7 +324,7 @@ describe('grove snapshot restore', () => {
     driver.create('/jobs/job-', { sequential: true });
     made.server.snapshot = snapshotOf(driver);
     await snapshot(['save', '--force', file]);
-    expect((await snapshot(['restore', file, '/hosts'])).err).toContain('sequential names begin anew below 1 of them');
+    expect((await snapshot(['restore', file, '/hosts'])).err).toContain('skip the large sequence counters of 1 znodes');
     expect((await snapshot(['restore', file, '/jobs'])).err).not.toContain('anew');
   }, 30_000);
 

@@ -4,19 +4,19 @@ const pem = '-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n';
 const wide = Buffer.from(`\ufeff${pem}`, 'utf16le');
 
 test.each([
-  ['as it is', Buffer.from(pem)],
+  ['in plain ASCII', Buffer.from(pem)],
   ['with a byte-order mark', Buffer.from(`\ufeff${pem}`)],
   ['in UTF-16', wide],
-  ['in UTF-16, the other way round', Buffer.from(wide).swap16()],
-  ['in UTF-16 without a mark', wide.subarray(2)],
+  ['in UTF-16BE', Buffer.from(wide).swap16()],
+  ['in UTF-16 without a byte-order mark', wide.subarray(2)],
   ['indented, as in YAML', Buffer.from(pem.replace(/^(?=.)/gm, '    '))],
-  ['with the line ends of Windows', Buffer.from(pem.replaceAll('\n', '\r\n'))],
-  ['with the line ends of old Macs', Buffer.from(pem.replaceAll('\n', '\r'))],
-  ['behind a comment in Latin-1', Buffer.from(`M\xfcller\n${pem}`, 'latin1')],
+  ['with CRLF line endings', Buffer.from(pem.replaceAll('\n', '\r\n'))],
+  ['with CR line endings', Buffer.from(pem.replaceAll('\n', '\r'))],
+  ['after a comment in Latin-1', Buffer.from(`M\xfcller\n${pem}`, 'latin1')],
 ])('reads PEM %s', (_how, bytes) => {
   expect(Buffer.from(pemOfFile(bytes, 'it')).toString()).toBe(pem);
 });
 
 test('rejects a file that is not PEM', () => {
-  expect(() => pemOfFile(Uint8Array.of(0x30, 0x82, 1), 'ca.der')).toThrow(/^ca\.der is no PEM/);
+  expect(() => pemOfFile(Uint8Array.of(0x30, 0x82, 1), 'ca.der')).toThrow(/^ca\.der is not a PEM file/);
 });

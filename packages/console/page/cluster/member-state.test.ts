@@ -17,14 +17,14 @@ function silent(kind: Silence['kind']): AskedReplica {
 }
 
 test.each<[string, AskedReplica, Partial<ClusterMember>]>([
-  ['good: leads', leader, {}],
-  ['plain: follows', answers({}), {}],
-  ['problem: has no leader', answers({ leader: 0, role: 'candidate' }), {}],
-  ['plain: joins: catching up before it votes', answers({ role: 'learner' }), {}],
-  ['plain: observes, without a vote', answers({ role: 'learner', observer: true }), {}],
-  ['problem: hangs: no answer for 5 s', silent('hangs'), {}],
-  ['problem: lost: no answer for 5 s', silent('down'), {}],
-  ['warning: has never come', silent('down'), { voter: false, incarnation: '' }],
+  ['good: leader', leader, {}],
+  ['plain: follower', answers({}), {}],
+  ['problem: no leader', answers({ leader: 0, role: 'candidate' }), {}],
+  ['plain: learner (catching up)', answers({ role: 'learner' }), {}],
+  ['plain: observer (non-voting)', answers({ role: 'learner', observer: true }), {}],
+  ['problem: not responding for 5 s', silent('hangs'), {}],
+  ['problem: down for 5 s', silent('down'), {}],
+  ['warning: never joined', silent('down'), { voter: false, incarnation: '' }],
 ])('%s', (expected, asked, changes) => {
   const look = { atMs: 9_000, cluster: wholeOf([leader, asked]), missedSinceMs: new Map([[2, 4_000]]) };
   const { tone, text } = memberState(asked, { ...member, ...changes }, look);
@@ -37,5 +37,5 @@ test('shows a replica as up if the leader reaches it but the console does not', 
     cluster: wholeOf([answers({ replica: 1, role: 'leader' }, [2]), silent('down')]),
     missedSinceMs: new Map([[2, null]]),
   };
-  expect(memberState(silent('down'), member, look)).toEqual({ tone: 'warning', text: 'works, but cannot be reached from here' });
+  expect(memberState(silent('down'), member, look)).toEqual({ tone: 'warning', text: 'up, but unreachable from the console' });
 });

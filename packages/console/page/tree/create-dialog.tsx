@@ -65,7 +65,7 @@ export function CreateDialog({ parent, onClose }: { readonly parent: string; rea
             checked={form.isSequential}
             onChange={({ currentTarget }) => change({ isSequential: currentTarget.checked })}
           />{' '}
-          Sequential: append a sequence number to the name
+          Sequential (append a sequence number)
         </label>
         <label class="field">
           Data

@@ -13,8 +13,8 @@ test.each([
   ['{"a":[1,{}]}', 'JSON', '{\n  "a": [\n    1,\n    {}\n  ]\n}', ''],
   ['{"a":', 'text', '{"a":', ''],
   ['42', 'number', '42', ''],
-  ['1766400000', 'number', '1766400000', 'as a time: 2025-12-22T10:40:00.000Z'],
-  ['1766400000000', 'number', '1766400000000', 'as a time: 2025-12-22T10:40:00.000Z'],
+  ['1766400000', 'number', '1766400000', 'as a timestamp: 2025-12-22T10:40:00.000Z'],
+  ['1766400000000', 'number', '1766400000000', 'as a timestamp: 2025-12-22T10:40:00.000Z'],
 ])('displays %j as %s', (data, kind, text, remark) => {
   expect(readingOf(utf8(data))).toEqual({ kind, text, remark });
 });
@@ -23,9 +23,9 @@ test('displays binary data as hex, with its integer value', () => {
   expect(readingOf(Uint8Array.of(0, 0, 0, 42))).toEqual({
     kind: 'binary',
     text: `000000  00 00 00 2a${' '.repeat(39)}···*`,
-    remark: 'as a whole number: 42',
+    remark: 'as an integer: 42',
   });
-  expect(readingOf(Uint8Array.of(255, 255, 255, 255, 255, 255, 255, 254)).remark).toBe('as a whole number: -2');
+  expect(readingOf(Uint8Array.of(255, 255, 255, 255, 255, 255, 255, 254)).remark).toBe('as an integer: -2');
 });
 
 test('formatting JSON changes only whitespace', () => {
@@ -68,7 +68,7 @@ test('bytes round-trip through base64 and hex', () => {
 test('describes ACL entries in words', () => {
   const words = (rights: number, scheme: string, id: string): string =>
     `${identityInWords({ identity: { scheme, id } })}: ${rightsInWords({ rights })}`;
-  expect(words(31, 'world', 'anyone')).toBe('Everybody: everything');
+  expect(words(31, 'world', 'anyone')).toBe('Anyone (world:anyone): all permissions');
   expect(words(5, 'digest', 'bob:x')).toBe('User bob: read, create children');
-  expect(words(0, 'ip', '10.0.0.0/8')).toBe('Callers from 10.0.0.0/8: nothing');
+  expect(words(0, 'ip', '10.0.0.0/8')).toBe('Clients from 10.0.0.0/8: no permissions');
 });

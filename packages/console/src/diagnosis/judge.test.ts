@@ -78,23 +78,23 @@ test('a healthy cluster has no findings', () => {
 const withoutThird = (): AskedReplica[] => [answers(1, { examination: { inStep: [2] } }), answers(2)];
 
 test.each<[string, readonly AskedReplica[], readonly string[]]>([
-  ['one is down', [...withoutThird(), silent(3)], ['problem replica-down 3', 'warning no-spare']],
-  ['one hangs', [...withoutThird(), silent(3, 'hangs')], ['problem replica-hangs 3', 'warning no-spare']],
-  ['one is not reached from here', [answers(1), answers(2), silent(3, 'hangs')], ['warning not-reached 3']],
-  ['an endpoint leads nowhere', [answers(1), answers(2), answers(3), silent(null)], ['warning endpoint-dead']],
-  ['the leader is not reached from here', [silent(1), answers(2), answers(3)], ['problem replica-down 1', 'warning no-spare']],
-  ['nobody answers', [silent(null), silent(null, 'hangs')], ['problem nobody-answers', 'problem replica-down', 'problem replica-hangs']],
+  ['a replica is down', [...withoutThird(), silent(3)], ['problem replica-down 3', 'warning no-spare']],
+  ['a replica hangs', [...withoutThird(), silent(3, 'hangs')], ['problem replica-hangs 3', 'warning no-spare']],
+  ['a replica is unreachable from the client', [answers(1), answers(2), silent(3, 'hangs')], ['warning not-reached 3']],
+  ['an endpoint is dead', [answers(1), answers(2), answers(3), silent(null)], ['warning endpoint-dead']],
+  ['the leader is unreachable from the client', [silent(1), answers(2), answers(3)], ['problem replica-down 1', 'warning no-spare']],
+  ['no replica responds', [silent(null), silent(null, 'hangs')], ['problem nobody-answers', 'problem replica-down', 'problem replica-hangs']],
   [
     'no quorum',
     [answers(1, { role: 'candidate', leader: 0, examination: { inStep: [] } }), silent(2), silent(3, 'hangs')],
     ['problem no-leader', 'problem replica-down 2', 'problem replica-hangs 3'],
   ],
-  ['one is cut off', [...withoutThird(), answers(3, { leader: 0 })], ['problem cut-off 3', 'warning no-spare']],
-  ['one is no member', [answers(1), answers(2), answers(3), answers(4, { leader: 0 })], ['warning no-member 4']],
-  ['clocks', [answers(1), answers(2, { aheadMs: 5_000 }), answers(3)], ['warning clocks-apart 1 2']],
-  ['versions', [answers(1), answers(2, { version: '2.0.0' }), answers(3)], ['note versions-mixed']],
-  ['one of a version that cannot be asked', [answers(1), answers(2), silent(3, 'old', { ...status, replica: 3 })], ['note not-examined 3']],
-  ['another superuser', [answers(1), answers(2), silent(3, 'refuses', { ...status, replica: 3 })], ['warning superuser-differs 3']],
+  ['a replica is partitioned', [...withoutThird(), answers(3, { leader: 0 })], ['problem cut-off 3', 'warning no-spare']],
+  ['a replica is not a member', [answers(1), answers(2), answers(3), answers(4, { leader: 0 })], ['warning no-member 4']],
+  ['clock skew', [answers(1), answers(2, { aheadMs: 5_000 }), answers(3)], ['warning clocks-apart 1 2']],
+  ['mixed versions', [answers(1), answers(2, { version: '2.0.0' }), answers(3)], ['note versions-mixed']],
+  ['a replica has no health checks', [answers(1), answers(2), silent(3, 'old', { ...status, replica: 3 })], ['note not-examined 3']],
+  ['a replica has a different superuser', [answers(1), answers(2), silent(3, 'refuses', { ...status, replica: 3 })], ['warning superuser-differs 3']],
 ])('%s', (_, asked, expected) => {
   expect(found(asked)).toEqual(expected);
 });

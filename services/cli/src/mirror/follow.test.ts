@@ -108,7 +108,7 @@ describe('sequence counters', () => {
     target.raisesAtOnce = 0;
     source.counts.set('/a', 9);
     await follow(options());
-    expect(notes).toEqual([expect.stringContaining('names of /a of the copy stays 6 behind')]);
+    expect(notes).toEqual([expect.stringContaining('sequence counter of /a in the target remains 6 behind')]);
   });
 });
 
@@ -213,7 +213,7 @@ describe('mirroring', () => {
     source.create('/d', 'new');
     await copy.inStep();
     expect(target.contents).toEqual(source.contents);
-    expect(notes).toEqual(['lost; connecting again, then everything is compared once more']);
+    expect(notes).toEqual(['lost; reconnecting and comparing all znodes again']);
     target.lose();
     source.delete('/a');
     await copy.inStep();
@@ -253,26 +253,26 @@ describe('mirroring', () => {
     target.beforeWrite = (path) => {
       if (path === '/a/b') target.znodes.delete('/a');
     };
-    await expect(follow(options())).rejects.toThrow('changed by somebody else again and again');
+    await expect(follow(options())).rejects.toThrow('keeps being modified by another client');
   });
 
   test('fails without deleting anything if the source znode does not exist', async () => {
     await follow(options());
     source.delete('');
-    await expect(follow(options({ deletes: true }))).rejects.toThrow('is not there in the tree; the copy stays as it is');
+    await expect(follow(options({ deletes: true }))).rejects.toThrow('does not exist in the tree; the target was not changed');
     expect(Object.keys(target.contents)).toHaveLength(4);
   });
 
   test('rejects an ACL with a masked hash unless a replacement ACL is given', async () => {
     source.setAcl('/c', [{ rights: 31, identity: { scheme: 'digest', id: 'bob:x' } }]);
-    await expect(follow(options())).rejects.toThrow('needs the right a there (--auth digest:USER:PASSWORD)');
+    await expect(follow(options())).rejects.toThrow('requires the admin permission (--auth digest:USER:PASSWORD)');
     await follow(options({ acl: everybody }));
     expect(target.contents['/c']).toBe('');
   });
 
   test('without recursive watches, copies once by comparing until nothing differs', async () => {
     source.hasWatches = false;
-    await expect(follow(options({ once: false }))).rejects.toThrow('following needs ZooKeeper 3.6 or newer');
+    await expect(follow(options({ once: false }))).rejects.toThrow('requires recursive watches (ZooKeeper 3.6 or later)');
     let reads = 0;
     source.beforeRead = () => {
       if (++reads === 5) source.set('', 'late');
@@ -291,7 +291,7 @@ describe('mirroring', () => {
     const zxid = source.zxid;
     source.lose();
     other.interrupt();
-    await expect(other.ended).rejects.toThrow(`in step at zxid ${zxid}, what changed since is not known`);
+    await expect(other.ended).rejects.toThrow(`in sync at zxid ${zxid}, and later changes may be missing`);
   });
 
   test('gives up after repeated session losses before catching up', async () => {

@@ -10,11 +10,11 @@ _grove() {
 }
 complete -o nospace -F _grove grove
 `,
-  zsh: `# eval "$(grove completion zsh)", in ~/.zshrc, behind compinit
+  zsh: `# eval "$(grove completion zsh)", in ~/.zshrc, after compinit
 _grove() {
   local -a found
   found=("\${(@f)$(\${(Q)words[1]} complete -- "\${(@Q)words[2,CURRENT-1]}" "\${(Q)PREFIX}" 2>/dev/null)}")
-  # Below a path or a folder it goes on.
+  # Add no trailing space after a znode path or a directory.
   compadd -S '' -- \${(M)found:#(/*|*/)}
   compadd -- \${found:#(/*|*/|)}
 }

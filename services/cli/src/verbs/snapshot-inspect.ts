@@ -106,14 +106,14 @@ function summary(header: BackupHeader, kinds: Readonly<Record<string, number>>, 
   const byKind = Object.entries(kinds).map(([kind, count]) => `${count} ${kind}`);
   return [
     ['cluster', clusterId === '' ? cluster : `${cluster}, recovered as ${clusterId}`],
-    ['state of', `${new Date(header.timeMs).toISOString()}, zxid ${header.zxid}`],
+    ['state as of', `${new Date(header.timeMs).toISOString()}, zxid ${header.zxid}`],
     ['saved', `${new Date(header.savedMs).toISOString()}, by Grove ${header.version}, feature level ${header.featureLevel}`],
     ['members', members.map(({ replica, clientAddress }) => `${replica}=${clientAddress}`).join(' ')],
     ['znodes', `${znodes}: ${byKind.join(', ')}`],
     ['data', megabytes(bytes)],
     ['sessions', String(sessions)],
     ['file', megabytes(fileBytes)],
-    ['digest', `${header.digest}, proved`],
+    ['digest', `${header.digest}, verified`],
   ];
 }
 

@@ -18,14 +18,14 @@ test.each([
 });
 
 test.each([
-  ['h1:2181/a', 'is no zookeeper://'],
-  ['zookeeper:///a', 'is no zookeeper://'],
-  ['zookeeper://h1:0', 'is no HOST:PORT'],
-  ['zookeeper://h1:70000/a', 'is no HOST:PORT'],
-  ['zookeeper://h1,,h2/a', 'is no HOST:PORT'],
-  ['zookeeper://bob:secret@h1/a', 'a credential does not stand in the address'],
-  ['zookeeper://h1/a/', 'ends with /'],
-  ['zookeeper://h1/zookeeper/quota', 'never copied'],
+  ['h1:2181/a', 'expected zookeeper://'],
+  ['zookeeper:///a', 'expected zookeeper://'],
+  ['zookeeper://h1:0', 'expected HOST:PORT'],
+  ['zookeeper://h1:70000/a', 'expected HOST:PORT'],
+  ['zookeeper://h1,,h2/a', 'expected HOST:PORT'],
+  ['zookeeper://bob:secret@h1/a', 'must not contain credentials'],
+  ['zookeeper://h1/a/', 'must not end with /'],
+  ['zookeeper://h1/zookeeper/quota', 'is reserved by ZooKeeper'],
 ])('rejects %s', (text, why) => {
   expect(() => parseZooKeeperAddress(text)).toThrow(why);
 });
