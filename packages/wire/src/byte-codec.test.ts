@@ -24,7 +24,7 @@ const integers = [
   Number.MAX_SAFE_INTEGER,
 ];
 
-/** The bytes of a 64-bit varint, by BigInt. */
+/** A reference 64-bit varint encoder that uses BigInt. */
 function referenceVarint(value: bigint): number[] {
   const bytes: number[] = [];
   let rest = BigInt.asUintN(64, value);

@@ -11,7 +11,7 @@ const log = grove.peer.v1;
 const seeds = Array.from({ length: 12 }, (_, index) => index + 1);
 const isUnary = (type: OperationType): type is UnaryKind => (wire.unaryKinds as readonly string[]).includes(type);
 
-/** What the generated code makes of the same bytes, written again by it: the same meaning in its own hand. */
+/** Decodes and re-encodes the bytes with the generated code. */
 function through(
   type: { decode(bytes: Uint8Array): unknown; encode(message: never): { finish(): Uint8Array } },
   bytes: Uint8Array,
@@ -19,7 +19,7 @@ function through(
   return type.encode(type.decode(bytes) as never).finish();
 }
 
-/** Byte fields as plain arrays of their own, so that a Buffer equals a Uint8Array. */
+/** Converts byte fields to plain arrays, so that a Buffer compares equal to a Uint8Array. */
 function plain(value: unknown): unknown {
   if (value instanceof Uint8Array) return [...value];
   if (Array.isArray(value)) return value.map(plain);
@@ -50,7 +50,7 @@ test('every operation of the protocol is among those that the seeds try, with it
       .map(({ type }) => type)
       .sort(),
   ).toEqual(types);
-  // And the protocol itself has no more.
+  // The generated code has a request field and a result field for each type.
   const members = (message: { fieldsArray?: unknown; prototype: object }) => Object.keys(message.prototype);
   for (const type of types) expect([...members(v1.Request), ...members(v1.Answer)].filter((name) => name === type)).toHaveLength(2);
 });
@@ -70,7 +70,7 @@ test('a Stat with what is unusual in it is read as the generated code reads it, 
     const expected = { ...usual, ...more };
     const read = readStat(new ByteReader(bytes));
     expect(read).toMatchObject('kind' in expected ? { ...expected, kind: 'unknown' } : expected);
-    // A field of a later version, before and behind the others.
+    // A field from a later version, placed before and after the known fields.
     const later = Uint8Array.of(((20 << 3) & 0x7f) | 0x80, 1, 7);
     expect(readStat(new ByteReader(Buffer.concat([later, bytes, later])))).toEqual(read);
     const cut = new ByteReader(Buffer.concat([bytes, Uint8Array.of(13 << 3, 0x80)]));
@@ -85,7 +85,7 @@ test('writes take a number, reads and what changes watches take none', () => {
 });
 
 test('a kind, a type of watcher or a part that this version does not know is refused, or shown as unknown in a Stat', () => {
-  /** A message with one field in it. */
+  /** Builds a message with one nested field. */
   const nested = (field: number, write: (writer: wire.ByteWriter) => void): Uint8Array => {
     const writer = new wire.ByteWriter();
     const begin = writer.beginMessage(field);
@@ -367,7 +367,7 @@ describe('block bodies', () => {
       onEntry: (_origin, { caller }) => (seen = caller.length),
     });
     expect(seen).toBe(callers.length);
-    // Some 20 ms; copied once for each caller it is many seconds.
+    // This takes about 20 ms. Quadratic copying would take many seconds.
     expect(process.cpuUsage(before).user / 1000).toBeLessThan(2_000);
   });
 
@@ -449,7 +449,7 @@ describe('block bodies', () => {
     const intact = walk(body, 3).entries;
     expect(intact.map(({ origin }) => origin[2])).toEqual([5, 6, 7]);
     const damaged = body.slice();
-    // The sequence's varint of the first entry now says that it goes on.
+    // Set the continuation bit in the first entry's sequence number.
     damaged[damaged.indexOf(0x2a) + 3] = 0x80;
     const walked = walk(damaged, 3).entries;
     expect(walked[0]?.entry[0]).toBe(wire.EntryKind.noop);

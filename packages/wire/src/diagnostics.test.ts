@@ -4,7 +4,7 @@ import type { Examination, SessionsPage } from './index';
 
 const v1 = grove.v1;
 
-/** What the generated code makes of the same bytes, written again by it. */
+/** Decodes and re-encodes the bytes with the generated code. */
 function through(
   type: { decode(bytes: Uint8Array): unknown; encode(message: never): { finish(): Uint8Array } },
   encoded: Uint8Array,

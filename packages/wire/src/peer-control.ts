@@ -4,7 +4,7 @@ import { readRepeatedInteger, writePackedIntegers } from './log-payload';
 import { FORMED_LINEAGE } from './peer-message';
 import type { ControlMessage, Lineage, MessageOf, PeerHello, VolumeAge } from './peer-message';
 
-/** Messages of the Control stream. Each is small; heartbeats and session reports are the frequent ones. */
+/** Codecs for the Control stream. All messages are small; heartbeats and session reports are the most frequent. */
 
 /** Field numbers of the oneof of ControlRequest. */
 const controlField: Readonly<Record<ControlMessage['type'], number>> = {
@@ -29,7 +29,7 @@ const NONE = new Uint8Array(0);
 export function writeHello(writer: ByteWriter, hello: PeerHello): void {
   writer.integerField(1, hello.replica);
   const { clusterId } = hello.lineage ?? FORMED_LINEAGE;
-  // A version that knows no ids takes it for another cluster, as it is.
+  // Append the cluster ID to the name, so that versions without cluster IDs also see a different cluster.
   writer.stringField(2, clusterId === '' ? hello.cluster : `${hello.cluster}#${clusterId}`);
   writer.stringField(3, hello.incarnation);
   writer.integerField(4, hello.featureLevel);
@@ -46,7 +46,7 @@ export function writeHello(writer: ByteWriter, hello: PeerHello): void {
   writer.booleanField(9, hello.joins ?? false);
 }
 
-/** In this field and the next one. */
+/** Writes the lineage into fields `field` and `field + 1`. */
 function writeLineage(writer: ByteWriter, field: number, { clusterId, earlierClusterIds }: Lineage): void {
   writer.stringField(field, clusterId);
   for (const id of earlierClusterIds) writer.presentStringField(field + 1, id);
@@ -274,7 +274,7 @@ function readHeartbeatReply(reader: ByteReader): MessageOf<ControlMessage, 'hear
   return { type: 'heartbeatReply', term, round, digestZxid, digest, wallMs };
 }
 
-/** Messages of up to three unsigned integers. */
+/** Reads a message of up to three unsigned integer fields. */
 function readIntegers(reader: ByteReader): [number, number, number] {
   const values: [number, number, number] = [0, 0, 0];
   while (reader.next()) {
@@ -445,12 +445,12 @@ function readMember(reader: ByteReader): ControlMessage | null {
   }
 }
 
-/** Null where the bytes are malformed, a number is out of range, or the message is of a kind that this version does not know. */
+/** Returns null if the input is malformed, a number is out of range, or the message type is unknown. */
 export function decodeControl(bytes: Uint8Array): ControlMessage | null {
   return decodeOneof(bytes, 14, readMember);
 }
 
-/** Decodes a message that is nothing but a oneof of messages with the field numbers 1 to `lastField`. */
+/** Decodes a message that consists only of a oneof of messages, with field numbers 1 to `lastField`. */
 export function decodeOneof<T>(bytes: Uint8Array, lastField: number, readMemberAtKey: (reader: ByteReader) => T | null): T | null {
   const reader = new ByteReader(bytes);
   let message: T | null = null;
@@ -459,7 +459,7 @@ export function decodeOneof<T>(bytes: Uint8Array, lastField: number, readMemberA
       reader.skip();
       continue;
     }
-    // `enter` moves on to the member's fields, which overwrite the key: the member is chosen by a reader of its own.
+    // Give the member its own reader, with `key` set so that the callback can select the member type.
     const length = reader.length();
     const member = new ByteReader(bytes, reader.position, reader.position + length);
     member.key = reader.key;

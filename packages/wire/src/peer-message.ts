@@ -1,9 +1,9 @@
 /**
- * What replicas say to one another, as the code sees it; the meaning and unit of each field is in
- * proto/grove/peer/v1/peer.proto. Byte fields of decoded messages are views of the received bytes.
+ * The types of peer messages. See proto/grove/peer/v1/peer.proto for the meaning and unit of each field. Byte fields of decoded messages
+ * are views of the received bytes.
  */
 
-/** How far a volume has come. */
+/** The progress of a data directory, used to detect a rollback. */
 export interface VolumeAge {
   readonly starts: number;
   readonly term: number;
@@ -16,28 +16,28 @@ export interface PeerHello {
   readonly cluster: string;
   readonly incarnation: string;
   readonly featureLevel: number;
-  /** Left out: empty, of a version that says none. */
+  /** A random ID per process start. Absent or empty in older versions. */
   readonly process?: string;
-  /** Left out or null: it is not known. */
+  /** Absent or null if unknown. */
   readonly volumeAge?: VolumeAge | null;
-  /** Left out: as one that was formed, by a version that knows no ids. */
+  /** If absent, the lineage of a bootstrapped cluster is assumed. */
   readonly lineage?: Lineage;
-  /** The volume belongs to no cluster yet. */
+  /** True if the data directory does not belong to a cluster yet. */
   readonly joins?: boolean;
 }
 
-/** Which of the clusters of one name it is. */
+/** Distinguishes clusters of the same name across recoveries and restores. */
 export interface Lineage {
-  /** Random, given when the cluster was recovered or restored; empty for one that was formed. */
+  /** The random ID assigned when the cluster was recovered or restored; empty for a bootstrapped cluster. */
   readonly clusterId: string;
-  /** Of the clusters whose data it went on from, the empty one included. */
+  /** The IDs of the clusters that this one was recovered or restored from, including the empty ID. */
   readonly earlierClusterIds: readonly string[];
 }
 
-/** Of a cluster that was formed. */
+/** The lineage of a bootstrapped cluster. */
 export const FORMED_LINEAGE: Lineage = { clusterId: '', earlierClusterIds: [] };
 
-/** Bits of what a replica is short of. */
+/** Bit flags for the kinds of resource pressure. */
 export const Shortage = { memory: 1, disk: 2 } as const;
 
 export type ControlMessage =
@@ -78,13 +78,13 @@ export type ControlMessage =
       readonly term: number;
       readonly round: number;
       readonly sessionIds: readonly number[];
-      /** A watch somewhere wants values of changes. */
+      /** True if some watch in the cluster needs znode data in its events. */
       readonly valuesWanted: boolean;
-      /** Nobody at the reporter watches anything: word of commits may come a little later. */
+      /** True if the reporter has no watches, so commit notifications may be delayed slightly. */
       readonly commitsUnhurried: boolean;
-      /** The highest that the reporter supports; 0 of a version that knows none. */
+      /** The highest level that the reporter supports; 0 in versions without feature levels. */
       readonly featureLevel: number;
-      /** Bits of `Shortage`: what the reporter is short of. */
+      /** The reporter's resource pressure, as bit flags. */
       readonly shortage: number;
     }
   | {
@@ -93,9 +93,9 @@ export type ControlMessage =
       readonly round: number;
       readonly refusedSessionIds: readonly number[];
       readonly valuesWanted: boolean;
-      /** Bits of `Shortage`: for want of it writes that grow the tree are refused everywhere. */
+      /** Cluster-wide resource pressure, as bit flags. While it is set, all replicas reject writes that grow the tree. */
       readonly shortage: number;
-      /** The members that are short of it. */
+      /** The members under resource pressure. */
       readonly shortReplicas: readonly number[];
     }
   | {
@@ -104,9 +104,9 @@ export type ControlMessage =
       readonly incarnation: string;
       readonly peerAddress: string;
       readonly clientAddress: string;
-      /** The challenge that came last from whom it is sent to; 0: none. */
+      /** The last challenge received from the recipient; 0 for none. */
       readonly proof: number;
-      /** The highest that the sender supports; 0 of a version that knows none. */
+      /** The highest level that the sender supports; 0 in versions without feature levels. */
       readonly featureLevel: number;
     }
   | {
@@ -116,18 +116,18 @@ export type ControlMessage =
       readonly formed: boolean;
       readonly initialConfig: Uint8Array;
       readonly version: number;
-      /** Of a leader: who knows it is where the members have the receiver; 0: none. */
+      /** Set by a leader; 0 for none. By echoing it, the recipient shows that it listens on its configured address. */
       readonly challenge: number;
-      /** The highest that all support who formed the cluster; 0: not known. */
+      /** The highest level that all initial members support; 0 if unknown. */
       readonly featureLevel: number;
-      /** Who joins takes it over. */
+      /** Adopted by a joining replica. */
       readonly lineage: Lineage;
     }
   | {
       readonly type: 'membershipChange';
       readonly term: number;
       readonly token: number;
-      /** As `encodeMembershipChange` gives it. */
+      /** Encoded by `encodeMembershipChange`. */
       readonly change: Uint8Array;
     }
   | {
@@ -138,7 +138,7 @@ export type ControlMessage =
       readonly message: string;
       readonly index: number;
       readonly entryTerm: number;
-      /** A Membership with its dry run, where that was asked for. */
+      /** For a dry run: the encoded Membership. */
       readonly dryRun?: Uint8Array;
     };
 
@@ -186,5 +186,5 @@ export type SnapshotMessage =
       readonly refused: boolean;
     };
 
-/** The name of one kind of peer message in a union of them. */
+/** Selects one message type from a union of peer messages. */
 export type MessageOf<Union extends { readonly type: string }, Type extends Union['type']> = Extract<Union, { readonly type: Type }>;

@@ -147,7 +147,7 @@ describe.each(streams)('messages of the $name stream', ({ messages, encode, deco
       const read: unknown = generated.decode(encode(message as never));
       const member = (read as Record<string, unknown>)[type];
       expect(member).toBeDefined();
-      // What the generated code writes, in its own order of fields, means the same.
+      // The generated code's field order decodes to the same message.
       expect(decode(generated.encode(read as never).finish())).toEqual(message);
     },
   );

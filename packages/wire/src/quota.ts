@@ -1,25 +1,27 @@
 import type { ByteReader } from './byte-reader';
 import type { ByteWriter } from './byte-writer';
 
-/** Limits of a subtree, its root included; −1 for none. A hard one refuses writes, a soft one is only told. */
+/**
+ * The limits of a subtree, including its root; −1 means unlimited. A hard limit rejects writes, while a soft limit only produces a warning.
+ */
 export interface Quota {
-  /** Znodes. */
+  /** Hard limit on the number of znodes. */
   readonly countHard: number;
-  /** Znodes. */
+  /** Soft limit on the number of znodes. */
   readonly countSoft: number;
-  /** Bytes of data. */
+  /** Hard limit on the total data size, in bytes. */
   readonly bytesHard: number;
-  /** Bytes of data. */
+  /** Soft limit on the total data size, in bytes. */
   readonly bytesSoft: number;
 }
 
-/** A quota and what the subtree has used of it. */
+/** A quota and its current usage. */
 export interface QuotaUse {
   readonly path: string;
   readonly quota: Quota;
-  /** Znodes. */
+  /** The current number of znodes. */
   readonly count: number;
-  /** Bytes of data. */
+  /** The current data size, in bytes. */
   readonly bytes: number;
 }
 
@@ -32,7 +34,7 @@ export function writeQuota(writer: ByteWriter, field: number, quota: Quota): voi
   writer.endMessage(begin);
 }
 
-/** Enters the nested message at the reader's key. */
+/** Reads the Quota message at the reader's current field. */
 export function readQuota(reader: ByteReader): Quota {
   let countHard = 0;
   let countSoft = 0;
@@ -59,7 +61,7 @@ export function writeQuotaUse(writer: ByteWriter, field: number, use: QuotaUse):
   writer.endMessage(begin);
 }
 
-/** Enters the nested message at the reader's key. */
+/** Reads the QuotaUse message at the reader's current field. */
 export function readQuotaUse(reader: ByteReader): QuotaUse {
   let path = '';
   let quota: Quota = { countHard: 0, countSoft: 0, bytesHard: 0, bytesSoft: 0 };

@@ -5,7 +5,7 @@ import type { HoldRequest, HoldResponse } from './index';
 const v1 = grove.v1;
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values);
 
-/** What the generated code makes of the same bytes, written again by it. */
+/** Decodes and re-encodes the bytes with the generated code. */
 function through(
   type: { decode(bytes: Uint8Array): unknown; encode(message: never): { finish(): Uint8Array } },
   encoded: Uint8Array,
@@ -47,7 +47,7 @@ test('requests of Hold come back, also through the generated code', () => {
     expect(wire.decodeHoldRequest(wire.encodeHoldRequest({ ...request, kind }))?.kind).toBe(kind);
     expect(v1.HoldKind[`HOLD_KIND_${kind.toUpperCase()}` as keyof typeof v1.HoldKind]).toBe(wire.HoldKindNumber[kind]);
   }
-  // Nothing said is a lock; a kind of a later version is told apart.
+  // The default kind is exclusive. An unknown kind decodes as null.
   expect(wire.decodeHoldRequest(bytes())?.kind).toBe('exclusive');
   expect(wire.decodeHoldRequest(bytes(3 << 3, 99))?.kind).toBeNull();
   expect(wire.decodeHoldRequest(bytes(0x0a, 9))).toBeNull();

@@ -3,9 +3,9 @@ import { ByteReader } from './byte-reader';
 import { ByteWriter } from './byte-writer';
 import { readCallOptions, writeCallOptions } from './unary';
 
-/** Messages of proto/grove/v1/recipe.proto. */
+/** Codecs for proto/grove/v1/recipe.proto. */
 
-/** Numbers of `HoldKind` in the protocol; 0 means exclusive too. */
+/** The protocol values of `HoldKind`. 0 also means exclusive. */
 export const HoldKindNumber = { exclusive: 1, read: 2, write: 3, semaphore: 4, instance: 5 } as const;
 export type HoldKind = keyof typeof HoldKindNumber;
 
@@ -14,34 +14,34 @@ const holdKinds: readonly (HoldKind | undefined)[] = ['exclusive', 'exclusive', 
 export interface HoldRequest {
   readonly path: string;
   readonly id: string;
-  /** Null: one that this version does not know. */
+  /** Null for a kind that this version does not know. */
   readonly kind: HoldKind | null;
   readonly permits: number;
-  /** 0: the server's default. */
+  /** 0 selects the server's default. */
   readonly timeoutMs: number;
-  /** Null: none was named. */
+  /** Null if the field was not set. */
   readonly data: Uint8Array | null;
-  /** 0: the caller knows of no place. */
+  /** The fencing token from the previous response; 0 in the first call. */
   readonly token: number;
-  /** 0: a quarter of the timeout. */
+  /** 0 selects the default of one second. */
   readonly waitMs: number;
   readonly release: boolean;
   readonly credentials: readonly Credential[];
 }
 
-/** Numbers of `HoldState` in the protocol. */
+/** The protocol values of `HoldState`. */
 const HoldStateNumber = { queued: 1, held: 2, lost: 3 } as const;
 
 export type HoldResponse =
-  /** `ahead`: who must go before it holds. `holder`: the first holder's data. */
+  /** `ahead` is the number of callers that must leave first. `holder` is the first holder's data. */
   | { readonly state: 'queued'; readonly token: number; readonly ahead: number; readonly holder: Uint8Array; readonly znode: string }
-  /** `validMs` from when the request was sent. */
+  /** `validMs` counts from when the request was sent. */
   | { readonly state: 'held'; readonly token: number; readonly validMs: number; readonly znode: string }
   | { readonly state: 'lost'; readonly reason: string };
 
 export interface FollowHoldersRequest {
   readonly path: string;
-  /** 0: all. */
+  /** 0 means no limit. */
   readonly limit: number;
   readonly minZxid: number;
   readonly credentials: readonly Credential[];
@@ -65,7 +65,6 @@ export interface HoldersList {
 const CALL_FIELD = 15;
 const NO_BYTES = new Uint8Array(0);
 
-/** For a client. */
 export function encodeHoldRequest(request: HoldRequest): Uint8Array {
   const writer = new ByteWriter(256);
   writer.stringField(1, request.path);
@@ -81,7 +80,7 @@ export function encodeHoldRequest(request: HoldRequest): Uint8Array {
   return writer.take();
 }
 
-/** Null where the bytes are malformed. */
+/** Returns null if the input is malformed. */
 export function decodeHoldRequest(bytes: Uint8Array): HoldRequest | null {
   let path = '';
   let id = '';
@@ -128,7 +127,7 @@ export function encodeHoldResponse(response: HoldResponse): Uint8Array {
   return writer.take();
 }
 
-/** For a client. Null where the bytes are malformed, or the state is none that this version knows. */
+/** Returns null if the input is malformed or the state is unknown. */
 export function decodeHoldResponse(bytes: Uint8Array): HoldResponse | null {
   let state = 0;
   let token = 0;
@@ -154,7 +153,6 @@ export function decodeHoldResponse(bytes: Uint8Array): HoldResponse | null {
   return state === HoldStateNumber.lost ? { state: 'lost', reason } : null;
 }
 
-/** For a client. */
 export function encodeFollowHoldersRequest(request: FollowHoldersRequest): Uint8Array {
   const writer = new ByteWriter(128);
   writer.stringField(1, request.path);
@@ -163,7 +161,7 @@ export function encodeFollowHoldersRequest(request: FollowHoldersRequest): Uint8
   return writer.take();
 }
 
-/** Null where the bytes are malformed. */
+/** Returns null if the input is malformed. */
 export function decodeFollowHoldersRequest(bytes: Uint8Array): FollowHoldersRequest | null {
   let path = '';
   let limit = 0;
@@ -196,7 +194,7 @@ export function encodeHoldersList({ holders, count, zxid }: HoldersList): Uint8A
   return writer.take();
 }
 
-/** For a client. Null where the bytes are malformed. */
+/** Returns null if the input is malformed. */
 export function decodeHoldersList(bytes: Uint8Array): HoldersList | null {
   const holders: Holder[] = [];
   let count = 0;

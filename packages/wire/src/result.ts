@@ -9,57 +9,57 @@ import { readQuotaUse, writeQuotaUse } from './quota';
 import { readStat, writeStat } from './stat';
 import type { Stat } from './stat';
 
-/** What operations answer, as domain types and as the fields of an Answer. */
+/** Operation result types and their encoding as fields of an Answer. */
 
-/** A child with what was asked for. */
+/** A child of a znode, with its data and Stat if they were requested. */
 export interface Child {
-  /** Its name (not its path). */
+  /** The child's name, without the parent path. */
   readonly name: string;
-  /** Null where it was not asked for, or READ on the child is missing. */
+  /** The child's Stat. Null if it was not requested or the caller lacks READ on the child. */
   readonly stat: Stat | null;
-  /** Empty where it was not asked for, or READ on the child is missing. */
+  /** The child's data. Empty if it was not requested or the caller lacks READ on the child. */
   readonly data: Uint8Array;
-  /** It has no data at all, which is not the same as empty data. */
+  /** True if the child's data is null rather than empty. */
   readonly noData?: true;
 }
 
 export interface GetChildrenResult {
   readonly type: 'getChildren';
-  /** Names; empty where there are entries. */
+  /** The names of the children. Empty if `entries` is present. */
   readonly children: readonly string[];
   readonly stat: Stat;
-  /** Where data or Stat was asked for and there are children. */
+  /** Present if data or Stats were requested and there are children. */
   readonly entries?: readonly Child[];
-  /** Absent after the last page. */
+  /** Absent on the last page. */
   readonly nextPageToken?: Uint8Array;
 }
 
 export type ReadPartSuccess =
   | { readonly type: 'exists'; readonly stat: Stat }
-  /** `noData`: the znode has none at all, which is not the same as empty data. */
+  /** `noData` is true if the znode's data is null rather than empty. */
   | { readonly type: 'getData'; readonly data: Uint8Array; readonly stat: Stat; readonly noData?: true }
   | GetChildrenResult;
 
 export type MultiPartSuccess =
   | { readonly type: 'create'; readonly path: string; readonly stat: Stat }
-  /** `deleted`: znodes; absent where the server did not tell. */
+  /** `deleted` is the number of znodes deleted, if the server reported it. */
   | { readonly type: 'delete'; readonly deleted?: number }
   | { readonly type: 'setData'; readonly stat: Stat }
   | ReadPartSuccess;
 
 export interface MultiPartResult {
   readonly code: number;
-  /** Null for a check, and where the multi failed. */
+  /** The part's result. Null for a check, or if the multi failed. */
   readonly result: MultiPartSuccess | null;
 }
 
 export interface MultiReadPartResult {
   readonly code: number;
-  /** Null where the part failed. */
+  /** The read's result; null if it failed. */
   readonly result: ReadPartSuccess | null;
 }
 
-/** Operations that answer that they were done, and nothing else. */
+/** Operations whose result has no fields. */
 export type EmptyResultType =
   'close' | 'setQuota' | 'removeQuota' | 'addAuth' | 'sync' | 'addWatch' | 'removeWatches' | 'setWatches' | 'checkWatches';
 
@@ -81,7 +81,7 @@ const typeByField: readonly (OperationType | undefined)[] = Array.from({ length:
   (Object.keys(OperationField) as OperationType[]).find((type) => OperationField[type] === field),
 );
 
-/** The operation of a field number of the oneofs `operation` and `result`. */
+/** Returns the operation type for a field number of Request.operation or Answer.result. */
 export function operationTypeOf(field: number): OperationType | undefined {
   return typeByField[field];
 }
@@ -127,7 +127,7 @@ function readDeleteResult(reader: ByteReader): ResultOf<'delete'> {
 }
 
 function readDataResult(reader: ByteReader): ResultOf<'getData'> {
-  // Views cost more than all the rest: none is made that is not needed.
+  // Creating a view dominates the cost here, so create the empty one only if it is needed.
   let data: Uint8Array | null = null;
   let stat: Stat | null = null;
   let noData = false;
@@ -191,9 +191,9 @@ function readAclResult(reader: ByteReader): ResultOf<'getAcl'> {
   return { type: 'getAcl', acl, stat: stat ?? emptyStat(reader) };
 }
 
-/** By member of the oneof of MultiPartResult, from field 2 on. */
+/** Indexed by MultiPartResult field number minus 2. */
 const multiPartTypes = ['create', 'delete', 'setData', 'getData', 'getChildren', 'exists'] as const;
-/** By member of the oneof of MultiReadPartResult, from field 2 on. */
+/** Indexed by MultiReadPartResult field number minus 2. */
 const multiReadPartTypes = ['getData', 'getChildren', 'exists'] as const;
 
 function readPartResult<Type extends (typeof multiPartTypes)[number]>(
@@ -219,7 +219,7 @@ function readPartResult<Type extends (typeof multiPartTypes)[number]>(
   return { code, result };
 }
 
-/** The elements of field 1. */
+/** Reads the repeated elements of field 1. */
 function readList<Element>(reader: ByteReader, read: (reader: ByteReader) => Element): Element[] {
   const list: Element[] = [];
   while (reader.next()) {
@@ -238,7 +238,7 @@ function readCount(reader: ByteReader): number {
   return count;
 }
 
-/** Reads the message that answers an operation, to the reader's end. A `zxid` of unary answers is passed over. */
+/** Reads an operation's result message up to the reader's end. Skips the `zxid` field of unary responses. */
 export function readResult(type: OperationType, reader: ByteReader): OperationResult {
   switch (type) {
     case 'create':
@@ -281,15 +281,15 @@ export function readResult(type: OperationType, reader: ByteReader): OperationRe
   }
 }
 
-/** For all results: while one is read, nothing else runs. */
+/** Shared by all calls, which is safe because decoding is synchronous and not re-entrant. */
 const resultReader = new ByteReader();
 const noBytes = new Uint8Array(0);
 
-/** The result whose message is buffer[start, end); null where it is malformed. Byte fields are views. */
+/** Decodes the result message in buffer[start, end). Returns null if it is malformed. Byte fields are views of the input. */
 export function decodeResult(type: OperationType, buffer: Uint8Array, start = 0, end: number = buffer.length): OperationResult | null {
   const reader = resultReader.reset(buffer, start, end);
   const result = readResult(type, reader);
-  // Bytes that nobody else holds are not kept alive.
+  // Do not retain the input in the shared reader.
   reader.buffer = noBytes;
   return reader.failed ? null : result;
 }
@@ -365,7 +365,7 @@ function writePartResult(writer: ByteWriter, part: MultiPartResult, types: reado
 
 const answerWriter = new ByteWriter(1024);
 
-/** The fields of an Answer without its id, as the tree and the engine hand them on. */
+/** Encodes the fields of an Answer except its ID, which is the form that the tree and the engine pass around. */
 export function encodeAnswer(answer: {
   readonly zxid: number;
   readonly code: number;
@@ -383,16 +383,16 @@ export function encodeAnswer(answer: {
   return writer.take();
 }
 
-/** An Answer, walked as far as its result. Reused: the visitor copies what it keeps. */
+/** An Answer whose result is not decoded yet. The object is reused, so visitors must copy what they keep. */
 export interface AnswerView {
   id: number;
   zxid: number;
   code: number;
   message: string;
   retryAfterMs: number;
-  /** One of OperationField, or 0 where there is no result. */
+  /** An OperationField value; 0 if there is no result. */
   resultField: number;
-  /** The result's message, without its tag. */
+  /** The range of the result message, excluding its tag. */
   resultStart: number;
   resultEnd: number;
 }
@@ -401,7 +401,7 @@ export function newAnswerView(): AnswerView {
   return { id: 0, zxid: 0, code: 0, message: '', retryAfterMs: 0, resultField: 0, resultStart: 0, resultEnd: 0 };
 }
 
-/** Reads an Answer to the reader's end; a failure is the reader's. */
+/** Reads an Answer up to the reader's end. Errors set `reader.failed`. */
 export function readAnswer(reader: ByteReader, answer: AnswerView): void {
   answer.id = 0;
   answer.zxid = 0;

@@ -4,32 +4,32 @@ import { decodeListMembersRequest, decodeMembership, encodeListMembersRequest, e
 import type { ClusterMember } from './membership';
 import type { CallOptions } from './unary';
 
-/** SaveSnapshotRequest, SaveSnapshotResponse and what it holds, of proto/grove/v1/maintenance.proto. */
+/** Codecs for SaveSnapshot of proto/grove/v1/maintenance.proto. */
 
 export interface SavedSnapshotHeader {
-  /** The last write in it. */
+  /** The zxid of the last write in the snapshot. */
   readonly zxid: number;
-  /** Milliseconds since 1970, by the cluster's clock. */
+  /** The cluster time at that zxid, in milliseconds since the Unix epoch. */
   readonly timeMs: number;
-  /** 16 hexadecimal digits. */
+  /** The digest of the replicated state, as 16 hexadecimal digits. */
   readonly digest: string;
   readonly znodes: number;
   readonly sessions: number;
   readonly cluster: string;
-  /** Empty for a cluster that was formed. */
+  /** The ID of a recovered or restored cluster; empty for a bootstrapped cluster. */
   readonly clusterId: string;
   readonly earlierClusterIds: readonly string[];
   readonly featureLevel: number;
   readonly members: readonly ClusterMember[];
-  /** About so many bytes of chunks follow. */
+  /** The estimated total size of the chunks, in bytes. */
   readonly bytes: number;
-  /** Of the software that wrote it. */
+  /** The version of Grove that produced the snapshot. */
   readonly version: string;
 }
 
 export type SavedSnapshotPart =
   | { readonly type: 'header'; readonly header: SavedSnapshotHeader }
-  /** A view. */
+  /** `chunk` is a view of the input. */
   | { readonly type: 'chunk'; readonly chunk: Uint8Array }
   | { readonly type: 'end'; readonly chunks: number; readonly bytes: number };
 
@@ -49,24 +49,24 @@ const HeaderField = {
   bytes: 11,
   version: 12,
 } as const;
-/** Of ListMembersResponse, whose members are the same messages. */
+/** The field number of ListMembersResponse.members, whose codec is reused here. */
 const LISTED_MEMBERS = 1;
 const INTEGER = 0;
 const BYTES = 2;
 
-/** Tag and length of a chunk. */
+/** Space for a chunk's tag and length. */
 const CHUNK_FRAME_BYTES = 8;
 
 function key(field: number, wireType: number): number {
   return (field << 3) | wireType;
 }
 
-/** The request has the one field of a ListMembersRequest. */
+/** SaveSnapshotRequest has the same encoding as ListMembersRequest. */
 export function encodeSaveSnapshotRequest(call: CallOptions): Uint8Array {
   return encodeListMembersRequest(call);
 }
 
-/** Null where the bytes are malformed. */
+/** Returns null if the input is malformed. */
 export function decodeSaveSnapshotRequest(bytes: Uint8Array): Required<CallOptions> | null {
   return decodeListMembersRequest(bytes);
 }
@@ -81,7 +81,7 @@ export function encodeSavedSnapshotHeader(header: SavedSnapshotHeader): Uint8Arr
   writer.integerField(HeaderField.sessions, header.sessions);
   writer.stringField(HeaderField.cluster, header.cluster);
   writer.stringField(HeaderField.clusterId, header.clusterId);
-  // The id of a cluster that was formed is empty, and counts.
+  // Write empty IDs too: the empty ID denotes the bootstrapped cluster.
   for (const id of header.earlierClusterIds) writer.presentStringField(HeaderField.earlierClusterIds, id);
   writer.integerField(HeaderField.featureLevel, header.featureLevel);
   const listed = new ByteReader(encodeMembership({ members: header.members, version: 0, featureLevel: 0 }));
@@ -92,7 +92,7 @@ export function encodeSavedSnapshotHeader(header: SavedSnapshotHeader): Uint8Arr
   return writer.take();
 }
 
-/** A message of its own memory: the chunk is copied once. */
+/** Copies the chunk once, into a newly allocated message. */
 export function encodeSavedSnapshotChunk(chunk: Uint8Array): Uint8Array {
   const writer = new ByteWriter(chunk.length + CHUNK_FRAME_BYTES);
   writer.presentBytesField(PartField.chunk, chunk);
@@ -108,7 +108,7 @@ export function encodeSavedSnapshotEnd(chunks: number, bytes: number): Uint8Arra
   return writer.take();
 }
 
-/** Null where the bytes are malformed, or a part that this version does not know. */
+/** Returns null if the input is malformed or the part type is unknown. */
 export function decodeSavedSnapshotPart(bytes: Uint8Array): SavedSnapshotPart | null {
   let part: SavedSnapshotPart | null = null;
   const reader = new ByteReader(bytes);
@@ -156,7 +156,7 @@ function readHeader(reader: ByteReader): SavedSnapshotHeader {
   };
 }
 
-/** Fields of later versions may be bytes that are no text. */
+/** Only known string fields are decoded as UTF-8, because later versions may add bytes fields. */
 function isText(fieldKey: number): boolean {
   const { digest, cluster, clusterId, version } = HeaderField;
   return [digest, cluster, clusterId, version].some((field) => fieldKey === key(field, BYTES));

@@ -6,22 +6,25 @@ import { OperationField } from './operation-field';
 import { writeWatchEvent } from './watch';
 import type { EncodedEventDetails } from './watch';
 
-/** The server's side of the session stream: frames of requests are walked, frames of answers are built. */
+/** The server side of the Session stream: decodes request frames and encodes response frames. */
 
-/** One request of a frame. Reused: the visitor copies what it keeps. operation = frame[operationStart, operationEnd), tag included. */
+/**
+ * One request in a frame. The object is reused, so visitors must copy what they keep. The operation, including its tag, is
+ * frame[operationStart, operationEnd).
+ */
 export interface RequestView {
   id: number;
   sequence: number;
   /** 0 or 1 local, 2 linearizable. */
   consistency: number;
   minZxid: number;
-  /** One of OperationField, or 0 where it is missing or unknown. */
+  /** An OperationField value; 0 if the operation is missing or unknown. */
   operationField: number;
   operationStart: number;
   operationEnd: number;
 }
 
-/** What a frame from a client holds; called in this order: start, then acknowledged, then each request in order, then ping. */
+/** Receives the contents of a client frame in this order: open or attach, acknowledgement, requests, ping. */
 export interface SessionRequestVisitor {
   onOpen(timeoutMs: number, allowReadOnly: boolean): void;
   onAttach(sessionId: number, secret: Uint8Array, lastZxidSeen: number, allowReadOnly: boolean): void;
@@ -32,12 +35,12 @@ export interface SessionRequestVisitor {
 
 const EMPTY = new Uint8Array(0);
 
-/** By field number: it is one of OperationField. */
+/** Indexed by field number; true for the values of OperationField. */
 const knownOperation: readonly boolean[] = Array.from({ length: 64 }, (_, field) =>
   (Object.values(OperationField) as number[]).includes(field),
 );
 
-// Shared: JavaScript runs one walk at a time, and a visitor that starts another one gets readers of its own.
+// Shared between calls to avoid allocation. A re-entrant call allocates its own readers.
 const sharedReader = new ByteReader();
 const sharedInner = new ByteReader();
 const sharedRequest: RequestView = {
@@ -90,7 +93,7 @@ function readRequest(reader: ByteReader, request: RequestView): boolean {
 }
 
 function visit(frame: Uint8Array, visitor: SessionRequestVisitor, reader: ByteReader, inner: ByteReader, request: RequestView): boolean {
-  // First pass: what must be told before the requests, wherever it stands in the frame.
+  // First pass: collect the fields other than requests, which may appear anywhere in the frame.
   let start: 'none' | 'open' | 'attach' = 'none';
   let timeoutMs = 0;
   let sessionId = 0;
@@ -170,8 +173,8 @@ function visit(frame: Uint8Array, visitor: SessionRequestVisitor, reader: ByteRe
 }
 
 /**
- * Walks a SessionRequest. An acknowledgement of 0 is the same as none and is not told. Of a field that stands twice,
- * a `start` included, the last counts. False where the bytes are no SessionRequest; the visitor may have seen a part. Never throws.
+ * Visits a SessionRequest. An acknowledgement of 0 is not reported. If a field or the `start` oneof is repeated, the last value wins.
+ * Returns false if the frame is malformed, in which case some parts may already have been visited. Never throws.
  */
 export function visitSessionRequest(frame: Uint8Array, visitor: SessionRequestVisitor): boolean {
   if (sharedInUse) {
@@ -182,18 +185,18 @@ export function visitSessionRequest(frame: Uint8Array, visitor: SessionRequestVi
     return visit(frame, visitor, sharedReader, sharedInner, sharedRequest);
   } finally {
     sharedInUse = false;
-    // No frame is kept alive by the readers.
+    // Do not retain the frame in the shared readers.
     sharedReader.reset(EMPTY);
     sharedInner.reset(EMPTY);
   }
 }
 
-/** Of all builders: JavaScript runs one at a time, but many may have something that gathers. */
+/** Shared by all builders, each of which borrows a writer while it has pending items. */
 const idleWriters = new IdleWriters();
 
 /** Builds frames of ordered items; see SessionResponse in proto/grove/v1/coordination.proto. */
 export class SessionResponseBuilder {
-  /** Only while something gathers: a server has ten thousand builders, of which few have anything at a time. */
+  /** Null while the builder is empty. A server can have 10,000 builders, few of which have pending items at once. */
   private writer: ByteWriter | null = null;
 
   get byteLength(): number {
@@ -225,7 +228,7 @@ export class SessionResponseBuilder {
     writer.endMessage(outer);
   }
 
-  /** `answer`: fields of Answer without id; copied. */
+  /** Appends a response. `answer` holds the encoded Answer fields without the ID, and is copied. */
   answer(id: number, answer: Uint8Array): void {
     const writer = (this.writer ??= idleWriters.take());
     const answerLength = 1 + varintLength(id) + answer.length;
@@ -238,7 +241,7 @@ export class SessionResponseBuilder {
     writer.append(answer);
   }
 
-  /** An answer made of a code alone. */
+  /** Appends an error response without a result. */
   failure(id: number, zxid: number, code: number, message: string, retryAfterMs: number): void {
     const writer = (this.writer ??= idleWriters.take());
     const outer = writer.beginMessage(1);
@@ -252,7 +255,7 @@ export class SessionResponseBuilder {
     writer.endMessage(outer);
   }
 
-  /** `details`: a cursor, values; absent for none. */
+  /** Appends a watch event. `details` holds the optional cursor and data. */
   event(type: number, path: string, zxid: number, details?: EncodedEventDetails): void {
     const writer = (this.writer ??= idleWriters.take());
     const outer = writer.beginMessage(1);
@@ -294,7 +297,7 @@ export class SessionResponseBuilder {
     writer.endMessage(outer);
   }
 
-  /** Hands over the frame (an own buffer) and starts the next. */
+  /** Returns the frame in a new buffer and resets the builder. */
   take(): Uint8Array {
     const { writer } = this;
     if (writer === null) return EMPTY;

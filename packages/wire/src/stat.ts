@@ -3,17 +3,17 @@ import type { ByteWriter } from './byte-writer';
 
 export type NodeKind = 'persistent' | 'ephemeral' | 'container' | 'ttl';
 
-/** Numbers of `NodeKind` in the protocol; 0 means persistent too. */
+/** The protocol values of `NodeKind`. 0 also means persistent. */
 export const NodeKindNumber = { persistent: 1, ephemeral: 2, container: 3, ttl: 4 } as const;
 
 const nodeKinds: readonly (NodeKind | undefined)[] = [undefined, 'persistent', 'ephemeral', 'container', 'ttl'];
 
-/** The kind of a number; null for 0 and for one that this version does not know. */
+/** Returns the kind for a protocol value; null for 0 or an unknown value. */
 export function nodeKindOf(number: number): NodeKind | null {
   return nodeKinds[number] ?? null;
 }
 
-/** What a znode tells about itself; meanings and units in proto/grove/v1/coordination.proto. */
+/** The metadata of a znode. */
 export interface Stat {
   readonly czxid: number;
   readonly mzxid: number;
@@ -23,7 +23,7 @@ export interface Stat {
   readonly version: number;
   readonly cversion: number;
   readonly aversion: number;
-  /** `unknown`: one that this version does not know, from a newer server; it is not to be taken for persistent. */
+  /** The kind of znode. `unknown` is a kind introduced by a newer server, and must not be treated as persistent. */
   readonly kind: NodeKind | 'unknown';
   readonly ownerSessionId: number;
   readonly ttlMs: number;
@@ -31,7 +31,7 @@ export interface Stat {
   readonly numChildren: number;
 }
 
-/** Seven bits each: what an int32 has room for, and what a safe integer has beside it. */
+/** A varint is decoded in two parts of whole 7-bit groups. Each part fits an int32, and together they fit a safe integer. */
 const LOW_BITS = 28;
 const HIGH_BITS = 21;
 const TWO_POW_28 = 0x10000000;
@@ -42,8 +42,8 @@ export function readStat(reader: ByteReader): Stat {
 }
 
 /**
- * A Stat comes with most answers and is most of their decoding: here without a call for each of its numbers. Null, and nothing read, where
- * there is something unusual in it: a negative or very large number, a field that is not known, malformed bytes.
+ * Fast path with inlined varint decoding, because Stats dominate the cost of decoding responses. Returns null without consuming input if it
+ * finds a negative or very large number, an unknown field or malformed bytes.
  */
 function readUsualStat(reader: ByteReader): Stat | null {
   const { buffer, end } = reader;
@@ -76,7 +76,7 @@ function readUsualStat(reader: ByteReader): Stat | null {
         byte = buffer[position++] ?? 0;
         high |= (byte & 0x7f) << bits;
       }
-      // Of an int32 that is so large or negative the low 32 bits count.
+      // Leave large and negative int32 values to the general path, which truncates them to 32 bits.
       if (byte >= 0x80 || (key >= 6 << 3 && key !== 10 << 3 && key !== 11 << 3)) return null;
       value += high * TWO_POW_28;
     }
@@ -190,7 +190,7 @@ function readAnyStat(reader: ByteReader): Stat {
   };
 }
 
-/** Writes a Stat as field `field`. A kind that is not known has no number to be written by: RangeError. */
+/** Writes a Stat as field `field`. Throws a RangeError for kind `unknown`, which has no protocol value. */
 export function writeStat(writer: ByteWriter, field: number, stat: Stat): void {
   if (stat.kind === 'unknown') throw new RangeError('a znode of an unknown kind');
   const begin = writer.beginMessage(field);

@@ -2,8 +2,8 @@ import { ByteReader } from './byte-reader';
 import { ByteWriter } from './byte-writer';
 
 /**
- * `google.rpc.Status` for the trailer `grpc-status-details-bin`, with an ErrorInfo (domain "grove"), a RetryInfo where a client
- * should wait, and the results of a failed multi. Written by hand: three small messages that have not changed for years.
+ * Codec for the `google.rpc.Status` in the `grpc-status-details-bin` trailer. It contains an ErrorInfo (domain "grove") and optionally a
+ * RetryInfo and the results of a failed multi. These messages are small and stable, so they are encoded by hand.
  */
 
 const TYPE_PREFIX = 'type.googleapis.com/google.rpc.';
@@ -18,9 +18,9 @@ export interface StatusDetails {
   readonly path: string;
   readonly zxid: number;
   readonly retryAfterMs: number;
-  /** The failing part of a multi, from 0; null for other calls. */
+  /** The zero-based index of the failing part of a multi; null for other calls. */
   readonly part: number | null;
-  /** The encoded MultiResponse of a failed multi; null for other calls, and where it was too long for a trailer. */
+  /** The encoded MultiResponse of a failed multi. Null for other calls, or if it was too large for a trailer. */
   readonly multiResponse: Uint8Array | null;
 }
 
@@ -128,7 +128,7 @@ function readRetryInfo(reader: ByteReader, details: MutableDetails): void {
   }
 }
 
-/** Null where the bytes are malformed or hold no ErrorInfo. */
+/** Returns null if the input is malformed or has no ErrorInfo. */
 export function decodeStatusDetails(bytes: Uint8Array): StatusDetails | null {
   const details: MutableDetails = {
     grpcCode: 0,

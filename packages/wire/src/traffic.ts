@@ -1,24 +1,24 @@
 import { ByteReader } from './byte-reader';
 import { ByteWriter } from './byte-writer';
 
-/** Who asks for most, and for what: of proto/grove/v1/diagnostics.proto. */
+/** Codecs for ListTraffic of proto/grove/v1/diagnostics.proto. */
 
-/** What one client asked for, or what was asked of one path. Whole numbers. */
+/** The traffic of one client or path. */
 export interface TrafficShare {
   /** The client's address, or the path; empty for the total. */
   readonly name: string;
   readonly reads: number;
   readonly writes: number;
   readonly requestBytes: number;
-  /** By so much the counts of reads and writes together may be too low. */
+  /** The maximum amount by which the sum of `reads` and `writes` may be too low. */
   readonly error: number;
-  /** The first ten of that client; none for a path. */
+  /** The client's first ten sessions. Empty for a path. */
   readonly sessionIds: readonly number[];
 }
 
 export interface Traffic {
   readonly periodMs: number;
-  /** Those with the most requests first. */
+  /** The clients, busiest first. */
   readonly clients: readonly TrafficShare[];
   readonly paths: readonly TrafficShare[];
   readonly total: TrafficShare;
@@ -53,7 +53,7 @@ function writeShare(writer: ByteWriter, field: number, share: TrafficShare): voi
   writer.endMessage(begin);
 }
 
-/** For a client. Null where the bytes are malformed. */
+/** Returns null if the input is malformed. */
 export function decodeTraffic(bytes: Uint8Array): Traffic | null {
   let periodMs = 0;
   const clients: TrafficShare[] = [];

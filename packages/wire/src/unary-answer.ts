@@ -9,11 +9,11 @@ export interface UnaryAnswer<Kind extends UnaryKind> {
   readonly code: number;
   readonly message: string;
   readonly retryAfterMs: number;
-  /** Null where it failed. */
+  /** Null if the operation failed. */
   readonly result: ResultOf<Kind> | null;
 }
 
-/** An encoded Answer without its id, for who made the call in this process. Null where it is malformed or answers another operation. */
+/** Decodes an Answer (without an ID) for an in-process caller. Returns null if it is malformed or belongs to another operation type. */
 export function decodeUnaryAnswer<Kind extends UnaryKind>(kind: Kind, bytes: Uint8Array): UnaryAnswer<Kind> | null {
   const reader = new ByteReader(bytes);
   const { zxid, code, message, retryAfterMs, resultField, resultStart, resultEnd } = viewOf(reader);

@@ -8,9 +8,12 @@ import type { Operation, OperationType } from './operation';
 import { newAnswerView, readAnswer, readResult } from './result';
 import type { OperationResult } from './result';
 
-/** Unary calls: the same operations, with CallOptions inside the request and the zxid inside the answer. */
+/**
+ * Codecs for unary calls. They carry the same operations as the Session stream, with CallOptions in the request and the zxid in the
+ * response.
+ */
 
-/** The operations that are unary RPCs too; the RPC's name is the operation's with a capital letter. */
+/** The operations that are also unary RPCs. The RPC's name is the capitalized operation name. */
 export const unaryKinds = [
   'create',
   'delete',
@@ -33,30 +36,30 @@ export const unaryKinds = [
 
 export type UnaryKind = (typeof unaryKinds)[number];
 
-/** The field of CallOptions in every unary request, and of the zxid in every unary answer. */
+/** The field number of CallOptions in every unary request, and of the zxid in every unary response. */
 const CALL_FIELD = 15;
 const ZXID_FIELD = 15;
 
 export interface CallOptions {
-  /** 0: a call without a session. */
+  /** 0 for a call without a session. */
   readonly sessionId: number;
   readonly sessionSecret: Uint8Array;
   readonly linearizable: boolean;
   readonly minZxid: number;
-  /** Be answered from a state of any age where there is no fresh one. */
+  /** Allow arbitrarily stale reads if the replica has no fresh state. */
   readonly allowReadOnly?: boolean;
-  /** 16 bytes; empty or absent for none. */
+  /** The 16-byte idempotency key; empty or absent for none. */
   readonly requestId?: Uint8Array;
   readonly credentials?: readonly Credential[];
 }
 
 export interface UnaryParts extends Required<CallOptions> {
-  /** The oneof field of Request, tag included, without CallOptions: what is logged and applied. */
+  /** The operation as it is logged and applied: the oneof field of a Request, including its tag and excluding CallOptions. */
   readonly operation: Uint8Array;
 }
 
 const NO_CREDENTIALS: readonly Credential[] = [];
-/** More than any server takes: whoever judges them refuses the call for their number, however many follow. */
+/** Bounds decoding. It exceeds every server limit, so a truncated list is still rejected as too long. */
 const CREDENTIALS_READ_MAX = 1_000;
 
 /** Reads the fields of a CallOptions message to its end. */
@@ -104,7 +107,7 @@ export function writeCallOptions(writer: ByteWriter, field: number, call: CallOp
   writer.endMessage(begin);
 }
 
-/** Takes a unary request apart, without looking into the operation. Null where the bytes are malformed. */
+/** Splits a unary request into its operation and call options, without decoding the operation. Returns null if it is malformed. */
 export function splitUnary(kind: UnaryKind, bytes: Uint8Array): UnaryParts | null {
   const reader = new ByteReader(bytes);
   const writer = new ByteWriter(bytes.length + 16);
@@ -136,8 +139,8 @@ export function splitUnary(kind: UnaryKind, bytes: Uint8Array): UnaryParts | nul
 }
 
 /**
- * Turns an encoded Answer (without id) into what a unary call answers. `response` is the encoded response message with
- * its zxid; it is only to be sent where `code` is 0. Null where the answer is malformed or answers another operation.
+ * Converts an encoded Answer (without an ID) into a unary response. `response` includes the zxid and must be sent only if `code` is 0.
+ * Returns null if the Answer is malformed or belongs to another operation type.
  */
 export function answerToUnaryResponse(
   kind: UnaryKind,
@@ -159,7 +162,7 @@ export function answerToUnaryResponse(
   return { code: answer.code, message: answer.message, retryAfterMs: answer.retryAfterMs, zxid: answer.zxid, response: writer.take() };
 }
 
-/** The failing part of a multi, from its encoded MultiResponse: the first whose code is not 0. Null where there is none. */
+/** Returns the index of the first part with a nonzero code in an encoded MultiResponse, or null if there is none. */
 export function failingPart(multiResponse: Uint8Array): number | null {
   const reader = new ByteReader(multiResponse);
   let part = 0;
@@ -181,7 +184,7 @@ export function failingPart(multiResponse: Uint8Array): number | null {
   return null;
 }
 
-/** The path of a part of an encoded MultiRequest: field 1 of whatever it does. Empty where it has none. */
+/** Returns the path of one part of an encoded MultiRequest; empty if it has none. */
 export function pathOfPart(request: Uint8Array, part: number): string {
   const reader = new ByteReader(request);
   let left = part;
@@ -211,7 +214,6 @@ export function pathOfPart(request: Uint8Array, part: number): string {
   return '';
 }
 
-/** A unary request, for a client. */
 export function encodeUnaryRequest(operation: Extract<Operation, { readonly type: UnaryKind }>, call: CallOptions | null): Uint8Array {
   const encoded = encodeOperation(operation);
   const reader = new ByteReader(encoded);
@@ -223,7 +225,7 @@ export function encodeUnaryRequest(operation: Extract<Operation, { readonly type
   return writer.take();
 }
 
-/** A unary answer, for a client; null where the bytes are malformed. */
+/** Returns null if the input is malformed. */
 export function decodeUnaryResponse(
   kind: UnaryKind,
   bytes: Uint8Array,

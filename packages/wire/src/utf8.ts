@@ -1,6 +1,6 @@
 /**
- * UTF-8 without Buffer. Paths are short and nearly always ASCII, so both directions have a loop for that and
- * leave the rest to the platform's encoder.
+ * UTF-8 encoding without Node's Buffer. Paths are short and almost always ASCII, so there is a fast path for that; other text uses
+ * TextEncoder and TextDecoder.
  */
 
 declare class TextEncoder {
@@ -13,26 +13,26 @@ declare class TextDecoder {
 }
 
 const encoder = new TextEncoder();
-// Fatal: bytes that are no UTF-8 must not become another, valid path. A byte order mark is data.
+// `fatal` prevents invalid UTF-8 from decoding to a different, valid path. A byte order mark is kept as data.
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** Above this length the platform's decoder is faster than the loop over ASCII. */
 const ASCII_LOOP_MAX = 64;
-/** Scratch character codes, by length. A string built with `+=` would stay a chain of 32 bytes per character for as long as it is kept. */
+/** Scratch arrays of character codes, by length. A string built with `+=` would remain a rope that uses 32 bytes per character. */
 const codesByLength = Array.from({ length: ASCII_LOOP_MAX + 1 }, (_, length) => Array.from({ length }, () => 0));
 const { fromCharCode } = String;
 
-/** The bytes of a text; a lone surrogate becomes U+FFFD. */
+/** Encodes a string. A lone surrogate becomes U+FFFD. */
 export function encodeUtf8(text: string): Uint8Array {
   return encoder.encode(text);
 }
 
-/** Writes a text that may hold any character into `target`, which has room for 3 bytes per UTF-16 unit. Returns the bytes written. */
+/** Encodes a string into `target`, which must have 3 bytes of space per UTF-16 code unit. Returns the number of bytes written. */
 export function encodeUtf8Into(text: string, target: Uint8Array, position: number): number {
   return encoder.encodeInto(text, target.subarray(position)).written;
 }
 
-/** The text of bytes[start, end), or null where they are no UTF-8. */
+/** Decodes bytes[start, end). Returns null if they are not valid UTF-8. */
 export function decodeUtf8(bytes: Uint8Array, start = 0, end = bytes.length): string | null {
   const length = end - start;
   if (length === 0) return '';

@@ -3,16 +3,16 @@ import type { ByteWriter } from './byte-writer';
 import { WatchEventTypeNumber, eventTypeName } from './watch';
 import type { WatchEventType } from './watch';
 
-/** The operations that set, remove and ask for a session's watches. */
+/** Codecs for the operations that add, remove, check and restore a session's watches. */
 
 export type WatchMode = 'persistent' | 'persistentRecursive';
 
-/** Numbers of `WatchMode` in the protocol. */
+/** The protocol values of `WatchMode`. */
 export const WatchModeNumber = { persistent: 1, persistentRecursive: 2 } as const;
 
 export type WatcherType = 'children' | 'data' | 'any' | 'persistent' | 'persistentRecursive';
 
-/** Numbers of `WatcherType` in the protocol; 0 means `any` too. */
+/** The protocol values of `WatcherType`. 0 also means `any`. */
 export const WatcherTypeNumber = { children: 1, data: 2, any: 3, persistent: 4, persistentRecursive: 5 } as const;
 
 const watcherTypes: readonly WatcherType[] = ['any', 'children', 'data', 'any', 'persistent', 'persistentRecursive'];
@@ -21,25 +21,25 @@ export interface AddWatchOperation {
   readonly type: 'addWatch';
   readonly path: string;
   readonly mode: WatchMode;
-  /** Only these types of events; absent or empty: all. */
+  /** The event types to report; absent or empty for all. */
   readonly types?: readonly WatchEventType[];
-  /** Events carry the new data and Stat. */
+  /** Include the new data and Stat in events. */
   readonly withData?: boolean;
-  /** Events carry the data before. */
+  /** Include the previous data in events. */
   readonly withPreviousData?: boolean;
 }
 
 export interface RemoveWatchesOperation {
   readonly type: 'removeWatches';
   readonly path: string;
-  /** Which of them; absent: any. */
+  /** Default: `any`. */
   readonly watcherType?: WatcherType;
 }
 
 export interface CheckWatchesOperation {
   readonly type: 'checkWatches';
   readonly path: string;
-  /** Which of them; absent: any. */
+  /** Default: `any`. */
   readonly watcherType?: WatcherType;
 }
 
@@ -51,11 +51,11 @@ export interface SetWatchesOperation {
   readonly childPaths: readonly string[];
   readonly persistentPaths: readonly string[];
   readonly persistentRecursivePaths: readonly string[];
-  /** Goes on within a zxid of which some events were told; absent: after `relativeZxid`. */
+  /** Resume within a partly delivered zxid. If absent, resume after `relativeZxid`. */
   readonly cursor?: Uint8Array;
-  /** Watches that stay and have options, beside those above. */
+  /** Persistent watches with options, in addition to those listed by path. */
   readonly persistentWatches?: readonly AddWatchOperation[];
-  /** By ZooKeeper's rules, for a client that knows no others. */
+  /** Use ZooKeeper's replay semantics, for ZooKeeper clients. */
   readonly asZooKeeper?: boolean;
 }
 
@@ -111,7 +111,7 @@ export function readAddWatch(reader: ByteReader): AddWatchOperation {
   const types: WatchEventType[] = [];
   const addType = (): void => {
     const name = eventTypeName(reader.int32());
-    // Left out it would widen the filter.
+    // Dropping an unknown type could widen the filter.
     if (name === undefined) reader.fail();
     else types.push(name);
   };
@@ -138,7 +138,7 @@ export function readAddWatch(reader: ByteReader): AddWatchOperation {
   };
 }
 
-/** What removeWatches and checkWatches ask for. */
+/** Reads the body of a removeWatches or checkWatches request. */
 export function readWatcher(reader: ByteReader): { path: string; watcherType?: WatcherType } {
   let path = '';
   let number = 0;

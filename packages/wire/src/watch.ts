@@ -4,11 +4,11 @@ import { ByteWriter } from './byte-writer';
 import { readStat, writeStat } from './stat';
 import type { Stat } from './stat';
 
-/** Messages of the Watch stream. */
+/** Codecs for the Watch stream. */
 
 export type WatchEventType = 'created' | 'deleted' | 'dataChanged' | 'childrenChanged';
 
-/** Numbers of `EventType` in the protocol. */
+/** The protocol values of `EventType`. */
 export const WatchEventTypeNumber = { created: 1, deleted: 2, dataChanged: 3, childrenChanged: 4 } as const;
 
 const eventTypeNames: readonly (WatchEventType | undefined)[] = [undefined, 'created', 'deleted', 'dataChanged', 'childrenChanged'];
@@ -17,21 +17,21 @@ export function eventTypeName(number: number): WatchEventType | undefined {
   return eventTypeNames[number];
 }
 
-/** What an event carries beside type, path and zxid: on request, or where the events of one zxid come in several frames. */
+/** The optional fields of a watch event. */
 export interface EventDetails {
-  /** Where to go on after this event; absent for none. */
+  /** The position for resuming after this event. On the Session stream, it is set only if the events of one zxid span several frames. */
   readonly cursor?: Uint8Array;
-  /** The new data; absent where it was not asked for, is not held any more, or the event has none. */
+  /** The new data. Absent if it was not requested, is no longer retained, or does not apply to the event type. */
   readonly data?: Uint8Array;
   readonly stat?: Stat;
-  /** The data before. */
+  /** The previous data, if requested. */
   readonly previousData?: Uint8Array;
-  /** Data was asked for and is not held any more. */
+  /** True if the data was requested but is no longer retained. */
   readonly dataAbsent?: true;
   readonly previousDataAbsent?: true;
-  /** The znode has no data at all, which is not the same as empty data: `data` is there and empty. */
+  /** True if the new data is null rather than empty. `data` is then present and empty. */
   readonly noData?: true;
-  /** The same of the data before. */
+  /** True if the previous data was null rather than empty. */
   readonly noPreviousData?: true;
 }
 
@@ -39,11 +39,11 @@ export interface WatchEvent extends EventDetails {
   readonly type: WatchEventType;
   readonly path: string;
   readonly zxid: number;
-  /** Opaque: where to go on after this event. Empty on a session stream. */
+  /** An opaque position. Pass it as `startCursor` to resume after this event. */
   readonly cursor: Uint8Array;
 }
 
-/** As `EventDetails`, as a replica has it: `stat` is an encoded Stat. */
+/** The server's form of `EventDetails`, in which `stat` is already encoded. */
 export interface EncodedEventDetails extends Omit<EventDetails, 'stat'> {
   readonly stat?: Uint8Array;
 }
@@ -57,22 +57,21 @@ export interface WatchResponse {
 export interface WatchRequest {
   readonly path: string;
   readonly recursive: boolean;
-  /** Empty: from now. */
+  /** If empty, the watch starts now. */
   readonly startCursor: Uint8Array;
-  /** Empty: all. */
+  /** If empty, all event types are reported. */
   readonly types: readonly WatchEventType[];
-  /** Events carry the new data and Stat. */
+  /** Include the new data and Stat in events. */
   readonly withData?: boolean;
-  /** Events carry the data before. */
+  /** Include the previous data in events. */
   readonly withPreviousData?: boolean;
-  /** A response without events comes at least so often; 0 or absent for the server's default. */
+  /** The maximum interval between responses; 0 or absent for the server's default. */
   readonly bookmarkIntervalMs?: number;
-  /** Be served also where the replica has no leader, or has not caught up since its start. */
+  /** Allow a replica that has no leader or has not caught up since it started. */
   readonly allowReadOnly?: boolean;
   readonly sessionId: number;
   readonly sessionSecret: Uint8Array;
   readonly minZxid: number;
-  /** Absent for none. */
   readonly credentials?: readonly Credential[];
 }
 
@@ -89,7 +88,7 @@ export function writeWatchEvent(writer: ByteWriter, type: number, path: string, 
   writer.integerField(3, zxid);
   if (details === undefined) return;
   if (details.cursor !== undefined) writer.bytesField(4, details.cursor);
-  // Also where it is empty: that the znode has no data is an answer too.
+  // Write empty data too, to distinguish it from data that was not requested.
   if (details.data !== undefined) presentBytes(writer, 5, details.data);
   if (details.stat !== undefined) presentBytes(writer, 6, details.stat);
   if (details.previousData !== undefined) presentBytes(writer, 7, details.previousData);
@@ -99,7 +98,7 @@ export function writeWatchEvent(writer: ByteWriter, type: number, path: string, 
   writer.booleanField(11, details.noPreviousData === true);
 }
 
-/** Reads the fields of a WatchEvent to its end; null for a type that this version does not know. */
+/** Reads the fields of a WatchEvent. Returns null for an unknown event type. */
 export function readWatchEvent(reader: ByteReader): WatchEvent | null {
   let type = 0;
   let path = '';
@@ -166,7 +165,7 @@ export function encodeWatchResponse(response: WatchResponse): Uint8Array {
   return writer.take();
 }
 
-/** Null where the bytes are malformed. Events of a type that this version does not know are left out. */
+/** Returns null if the input is malformed. Skips events of unknown types. */
 export function decodeWatchResponse(bytes: Uint8Array): WatchResponse | null {
   const reader = new ByteReader(bytes);
   const empty = bytes.subarray(0, 0);

@@ -2,7 +2,7 @@ import type { Acl, Identity, Operation, OperationResult, ReadPart, ReadPartSucce
 
 const kinds = ['persistent', 'ephemeral', 'container', 'ttl'] as const;
 
-/** Seeded, so that a failure comes back (mulberry32). */
+/** A seeded generator (mulberry32), so that failures are reproducible. */
 function newRandom(seed: number): () => number {
   let state = seed;
   return () => {
@@ -13,7 +13,7 @@ function newRandom(seed: number): () => number {
   };
 }
 
-/** One of each operation and result, and pieces of them, with the corner values of their types. */
+/** Generates one of each operation and result, using boundary values for their fields. */
 export function randomValues(seed: number) {
   const random = newRandom(seed);
   const below = (limit: number): number => Math.floor(random() * limit);
@@ -48,7 +48,7 @@ export function randomValues(seed: number) {
   const quota = () => ({ countHard: limit(), countSoft: limit(), bytesHard: limit(), bytesSoft: limit() });
   const limit = (): number => pick([-1, 0, 1, 2 ** 40, Number.MAX_SAFE_INTEGER], -1);
   const filled = (): Uint8Array => Uint8Array.from({ length: 1 + below(30) }, () => below(256));
-  /** Beside data too: who reads it says that it cannot be. */
+  /** May be combined with non-empty data. The codec preserves that, and validation happens later. */
   const noData = (): { noData?: true } => some({ noData: true as const });
   const create = () => ({
     type: 'create' as const,
