@@ -38,7 +38,7 @@ function referenceVarint(value: bigint): number[] {
 
 describe('integers', () => {
   test.each([...integers, ...integers.filter((value) => value > 0).map((value) => -value)])(
-    '%d is written as protobuf writes it and read back',
+    '%d matches the reference encoding and round-trips',
     (value) => {
       const writer = new ByteWriter(1);
       writer.signed(value);
@@ -49,18 +49,18 @@ describe('integers', () => {
     },
   );
 
-  test.each([2n ** 53n, 2n ** 56n, 2n ** 63n - 1n, -(2n ** 53n), -(2n ** 63n)])('%d is beyond the safe integers and fails', (value) => {
+  test.each([2n ** 53n, 2n ** 56n, 2n ** 63n - 1n, -(2n ** 53n), -(2n ** 63n)])('fails to read the unsafe integer %d', (value) => {
     const reader = new ByteReader(Uint8Array.from(referenceVarint(value)));
     expect(reader.integer()).toBe(0);
     expect(reader.failed).toBe(true);
   });
 
-  test('what is no safe integer is not written', () => {
+  test('throws when writing an unsafe integer', () => {
     const writer = new ByteWriter();
     for (const value of [2 ** 53, -(2 ** 53), Number.NaN, Infinity]) expect(() => writer.signed(value)).toThrow(RangeError);
   });
 
-  test('int32 takes the low 32 bits', () => {
+  test('int32 truncates to the low 32 bits', () => {
     for (const [value, expected] of [
       [-1n, -1],
       [-(2n ** 31n), -(2 ** 31)],
@@ -72,7 +72,7 @@ describe('integers', () => {
     }
   });
 
-  test('zigzag and fixed32 come back', () => {
+  test('zigzag and fixed32 round-trip', () => {
     for (const value of [0, -1, 1, -1005, 2 ** 31 - 1, -(2 ** 31)]) {
       const writer = new ByteWriter();
       writer.zigzagField(1, value);
@@ -84,7 +84,7 @@ describe('integers', () => {
     expect(new ByteReader(writer.take()).fixed32()).toBe(0xfedcba98);
   });
 
-  test('a varint of eleven bytes, or one that ends early, fails', () => {
+  test('fails on an eleven-byte or truncated varint', () => {
     for (const bytes of [new Array<number>(11).fill(0x80), [0x80], [0xff, 0xff], []]) {
       const reader = new ByteReader(Uint8Array.from(bytes));
       expect(reader.integer()).toBe(0);
@@ -93,7 +93,7 @@ describe('integers', () => {
   });
 });
 
-describe('texts', () => {
+describe('strings', () => {
   test.each([
     '',
     '/a',
@@ -105,7 +105,7 @@ describe('texts', () => {
     '/日本/🌳',
     '\ufeffx',
     `${'a'.repeat(126)}é`,
-  ])('comes back (%#)', (text) => {
+  ])('round-trips (%#)', (text) => {
     const writer = new ByteWriter(1);
     writer.presentStringField(3, text);
     writer.integerField(4, 7);
@@ -119,7 +119,7 @@ describe('texts', () => {
     expect(reader.failed).toBe(false);
   });
 
-  test('bytes that are no UTF-8 fail', () => {
+  test('fails on invalid UTF-8', () => {
     const reader = new ByteReader(Uint8Array.of(3, 0x2f, 0xc3, 0x28));
     expect(reader.string()).toBe('');
     expect(reader.failed).toBe(true);
@@ -127,7 +127,7 @@ describe('texts', () => {
 });
 
 describe('messages', () => {
-  test.each([0, 1, 127, 128, 16_383, 16_384, 100_000])('a nested message of %d bytes comes back', (length) => {
+  test.each([0, 1, 127, 128, 16_383, 16_384, 100_000])('a nested message of %d bytes round-trips', (length) => {
     const writer = new ByteWriter(1);
     const outer = writer.beginMessage(1);
     const inner = writer.beginMessage(2);
@@ -166,7 +166,7 @@ describe('messages', () => {
     expect(value).toBe(42);
   });
 
-  test('groups, field number 0 and lengths beyond the end fail', () => {
+  test('fails on groups, field number 0 and out-of-bounds lengths', () => {
     for (const bytes of [[0x0b], [0x00, 0x01], [0x0a, 0x05, 0x01], [0x09, 1, 2], [0x0d, 1]]) {
       const reader = new ByteReader(Uint8Array.from(bytes));
       while (reader.next()) reader.skip();

@@ -28,7 +28,7 @@ function plain(value: unknown): unknown {
   return value;
 }
 
-test.each(seeds)('operations of seed %d come back, also through the generated code', (seed) => {
+test.each(seeds)('operations of seed %d round-trip, including through the generated code', (seed) => {
   for (const operation of randomValues(seed).operations()) {
     const bytes = wire.encodeOperation(operation);
     expect(wire.decodeOperation(bytes)).toEqual(operation);
@@ -37,7 +37,7 @@ test.each(seeds)('operations of seed %d come back, also through the generated co
   }
 });
 
-test('every operation of the protocol is among those that the seeds try, with its result', () => {
+test('the random values cover every operation and result in the protocol', () => {
   const types = Object.keys(wire.OperationField).sort();
   const { operations, results } = randomValues(1);
   expect(
@@ -55,7 +55,7 @@ test('every operation of the protocol is among those that the seeds try, with it
   for (const type of types) expect([...members(v1.Request), ...members(v1.Answer)].filter((name) => name === type)).toHaveLength(2);
 });
 
-test('a Stat with what is unusual in it is read as the generated code reads it, and cut off it is refused', () => {
+test('an unusual Stat decodes as in the generated code, and a truncated one is rejected', () => {
   const usual = { czxid: 2 ** 48 + 5, mtimeMs: 1_700_000_000_000, version: 3, dataLength: 100 };
   const unusual = [
     { czxid: 2 ** 52 + 1 },
@@ -79,12 +79,12 @@ test('a Stat with what is unusual in it is read as the generated code reads it, 
   }
 });
 
-test('writes take a number, reads and what changes watches take none', () => {
+test('only writes take a sequence number', () => {
   const writes = (Object.keys(wire.OperationField) as OperationType[]).filter(wire.isWrite);
   expect(writes).toEqual(['create', 'delete', 'setData', 'multi', 'close', 'setAcl', 'setQuota', 'removeQuota', 'addAuth']);
 });
 
-test('a kind, a type of watcher or a part that this version does not know is refused, or shown as unknown in a Stat', () => {
+test('unknown kinds, watcher types and parts are rejected, except that a Stat reports an unknown kind', () => {
   /** Builds a message with one nested field. */
   const nested = (field: number, write: (writer: wire.ByteWriter) => void): Uint8Array => {
     const writer = new wire.ByteWriter();
@@ -107,7 +107,7 @@ test('a kind, a type of watcher or a part that this version does not know is ref
   expect(wire.decodeResult('exists', v1.ExistsResponse.encode({ stat: {} }).finish())).toMatchObject({ stat: { kind: 'persistent' } });
 });
 
-test.each(seeds)('answers of seed %d come back, also through the generated code', (seed) => {
+test.each(seeds)('responses of seed %d round-trip, including through the generated code', (seed) => {
   const { results, id, int32 } = randomValues(seed);
   for (const result of results()) {
     const zxid = id();
@@ -151,7 +151,7 @@ const silent: wire.SessionResponseVisitor = {
   onEnded: () => {},
 };
 
-describe('frames from a client', () => {
+describe('client frames', () => {
   function walk(frame: Uint8Array): { calls: unknown[][]; whole: boolean } {
     const calls: unknown[][] = [];
     const whole = wire.visitSessionRequest(frame, {
@@ -173,7 +173,7 @@ describe('frames from a client', () => {
     return { calls, whole };
   }
 
-  test.each(seeds)('of seed %d are told in the promised order, whatever the order of the bytes', (seed) => {
+  test.each(seeds)('are visited in the documented order, regardless of field order (seed %d)', (seed) => {
     const { operations, id } = randomValues(seed);
     const builder = new wire.SessionRequestBuilder();
     const expected: unknown[][] = [];
@@ -193,7 +193,7 @@ describe('frames from a client', () => {
     expect(walk(through(v1.SessionRequest, frame))).toEqual({ calls: all, whole: true });
   });
 
-  test.each([true, false])('an opening tells whether reads alone will do: %p', (allowReadOnly) => {
+  test.each([true, false])('an open request carries allowReadOnly: %p', (allowReadOnly) => {
     const builder = new wire.SessionRequestBuilder();
     builder.open(4000, allowReadOnly);
     const frame = builder.take();
@@ -201,7 +201,7 @@ describe('frames from a client', () => {
     expect(walk(through(v1.SessionRequest, frame))).toEqual({ calls: [['open', 4000, allowReadOnly]], whole: true });
   });
 
-  test('an operation that this version does not know has field 0', () => {
+  test('an unknown operation has field 0', () => {
     const request = new wire.ByteWriter();
     request.integerField(1, 4);
     request.presentBytesField(63, Uint8Array.of(1));
@@ -210,11 +210,11 @@ describe('frames from a client', () => {
     expect(walk(frame.take())).toEqual({ calls: [['request', 4, 0, 0, 0, 0, null]], whole: true });
   });
 
-  test('an empty frame is whole and says nothing', () => {
+  test('an empty frame is valid and triggers no callbacks', () => {
     expect(walk(new Uint8Array(0))).toEqual({ calls: [], whole: true });
   });
 
-  test('cut off anywhere or with any bit turned, they never make a throw', () => {
+  test('truncated or bit-flipped frames never throw', () => {
     const { operations, below } = randomValues(99);
     const builder = new wire.SessionRequestBuilder();
     builder.open(4000);
@@ -234,7 +234,7 @@ describe('frames from a client', () => {
 
 const emptyStat = readStat(new ByteReader(new Uint8Array(0)));
 
-test.each([true, false])('frames to a client are read in the order in which they were built (read-only: %p)', (readOnly) => {
+test.each([true, false])('server frames are decoded in the order in which they were built (read-only: %p)', (readOnly) => {
   const builder = new wire.SessionResponseBuilder();
   const session = { sessionId: 3, sessionSecret: Uint8Array.of(1), timeoutMs: 4000, generation: 1 };
   const started = { ...session, lastSequence: 0, zxid: 8, replica: 2, readOnly };
@@ -290,7 +290,7 @@ describe('unary calls', () => {
     allowReadOnly: true,
   };
 
-  test.each(seeds)('of seed %d are split into the operation that the session stream would carry', (seed) => {
+  test.each(seeds)('split into the same operation bytes as on the Session stream (seed %d)', (seed) => {
     for (const operation of randomValues(seed).operations()) {
       if (!isUnary(operation.type)) continue;
       const kind = operation.type;
@@ -300,7 +300,7 @@ describe('unary calls', () => {
     }
   });
 
-  test.each(seeds)('of seed %d are answered with the zxid inside', (seed) => {
+  test.each(seeds)('responses include the zxid (seed %d)', (seed) => {
     for (const result of randomValues(seed).results()) {
       if (!isUnary(result.type)) continue;
       const unary = wire.answerToUnaryResponse(result.type, wire.encodeAnswer({ zxid: 99, code: 0, result }));
@@ -309,7 +309,7 @@ describe('unary calls', () => {
     }
   });
 
-  test('a call without options has none, and of credentials without end a bounded number is read', () => {
+  test('call options default to empty, and the number of decoded credentials is bounded', () => {
     const bare = wire.splitUnary('sync', wire.encodeUnaryRequest({ type: 'sync', path: '/' }, null));
     expect(bare).toMatchObject({ sessionId: 0, linearizable: false, minZxid: 0, requestId: new Uint8Array(0), credentials: [] });
     const many = Array.from({ length: 5_000 }, () => ({ scheme: 'digest', credential: new Uint8Array(0) }));
@@ -317,7 +317,7 @@ describe('unary calls', () => {
     expect(wire.splitUnary('sync', request)?.credentials).toHaveLength(1_000);
   });
 
-  test('an answer to another operation is refused', () => {
+  test('rejects a response to a different operation', () => {
     expect(wire.answerToUnaryResponse('create', wire.encodeAnswer({ zxid: 1, code: 0, result: { type: 'delete' } }))).toBeNull();
     expect(wire.answerToUnaryResponse('create', wire.encodeAnswer({ zxid: 1, code: -110, message: 'there' }))).toMatchObject({
       code: -110,
@@ -355,7 +355,7 @@ describe('block bodies', () => {
     });
     return seen;
   }
-  test('an entry with very many callers takes the time that its bytes take, not their square', () => {
+  test('decodes an entry with many caller identities in linear time', () => {
     const callers = Array.from({ length: 200_000 }, () => 'x');
     const builder = new wire.EntryGroupBuilder();
     const entry = { kind: 0, sessionId: 1, generation: 1, sequence: 1, acknowledgedSequence: 0, refusalCode: 0, caller: callers };
@@ -416,14 +416,14 @@ describe('block bodies', () => {
     return { groups, entries: JSON.parse(JSON.stringify(entries)) as Seen['entries'] };
   }
 
-  test.each(seeds)('of seed %d are walked entry by entry, also as the generated code writes them', (seed) => {
+  test.each(seeds)('are decoded entry by entry, including when written by the generated code (seed %d)', (seed) => {
     const { groups, entries } = sample(seed);
     const body = wire.encodeBlockBody(1234, groups);
     expect(JSON.parse(JSON.stringify(walk(body, entries.length)))).toEqual({ times: [1234], entries });
     expect(JSON.parse(JSON.stringify(walk(through(log.BlockBody, body), entries.length)))).toEqual({ times: [1234], entries });
   });
 
-  test('whatever the bytes, every entry that was counted is told, and those past the damage are no-ops', () => {
+  test('yield every counted entry despite corruption, with NOOPs for unreadable ones', () => {
     const { groups, entries } = sample(7);
     const body = wire.encodeBlockBody(1234, groups);
     const { below } = randomValues(8);
@@ -437,7 +437,7 @@ describe('block bodies', () => {
     expect(walk(new Uint8Array(0), 2).entries.map(({ entry }) => entry[0])).toEqual([wire.EntryKind.noop, wire.EntryKind.noop]);
   });
 
-  test('a damaged entry does not move the numbers of the entries after it', () => {
+  test('a corrupted entry does not shift the numbers of later entries', () => {
     const group = log.EntryGroup.encode({
       originReplica: 2,
       originEpoch: 1,
@@ -468,7 +468,7 @@ describe('block bodies', () => {
 });
 
 describe('log payloads', () => {
-  test('come back, also through the generated code', () => {
+  test('round-trip, including through the generated code', () => {
     const secretHash = new Uint8Array(32).fill(5);
     const identities = ['ip:127.0.0.1', 'x509:CN=a'];
     const opening = { timeoutMs: 4000, secretHash, identities };
@@ -494,14 +494,14 @@ describe('log payloads', () => {
     expect(wire.decodeFeatureLevelRaised(through(log.FeatureLevelRaised, raised))).toEqual({ level: 2 });
   });
 
-  test('are null where cut off', () => {
+  test('decode to null if truncated', () => {
     const expired = wire.encodeSessionsExpired({ sessionIds: [1, 2 ** 50], generations: [1, 7] });
     for (let length = 1; length < expired.length; length++) expect(wire.decodeSessionsExpired(expired.subarray(0, length))).toBeNull();
   });
 });
 
-describe('rare messages', () => {
-  test('come back', () => {
+describe('messages that use the generated code', () => {
+  test('round-trip', () => {
     const grant = { sessionId: 2 ** 52, sessionSecret: Uint8Array.of(4), timeoutMs: 4000, zxid: 9 };
     const credentials = { sessionId: 2 ** 52, sessionSecret: Uint8Array.of(4) };
     const watch: wire.WatchRequest = {
@@ -593,7 +593,7 @@ describe('rare messages', () => {
     expect(wire.decodeServerInfo(wire.encodeServerInfo(info))).toEqual(info);
   });
 
-  test('an id beyond 2^53, an unknown type of event and bytes that are no message are refused', () => {
+  test('reject an ID above 2^53, an unknown event type and malformed bytes', () => {
     expect(wire.decodeKeepAliveRequest(v1.KeepAliveRequest.encode({ sessionId: 2 ** 53 }).finish())).toBeNull();
     expect(wire.decodeWatchRequest(Uint8Array.of(0x22, 1, 9))).toBeNull();
     expect(wire.decodeServerInfo(Uint8Array.of(0xff))).toBeNull();
@@ -603,7 +603,7 @@ describe('rare messages', () => {
 });
 
 describe('errors', () => {
-  test('every code of the protocol has its name, and the other way round', () => {
+  test('the error codes and names match the protocol', () => {
     const inProtocol = Object.entries(v1.ErrorCode)
       .filter((entry): entry is [string, grove.v1.ErrorCode] => typeof entry[1] === 'number')
       .map(([name, code]) => [name === 'ERROR_CODE_UNSPECIFIED' ? 'OK' : name.replace('ERROR_CODE_', ''), code]);
@@ -618,7 +618,7 @@ describe('errors', () => {
     expect(wire.grpcStatusOf(-9999)).toBe(2);
   });
 
-  test('details of a status come back', () => {
+  test('status details round-trip', () => {
     const details = {
       grpcCode: 5,
       message: 'no znode',

@@ -32,7 +32,7 @@ const status = {
   featureLevel: 2,
 } as const;
 
-test('questions for sessions and their answers come back, also through the generated code', () => {
+test('ListSessions messages round-trip, including through the generated code', () => {
   const query = { sessionId: 0, owningBelow: '/locks', limit: 10, afterSessionId: 2 ** 40 };
   const encoded = wire.encodeListSessionsRequest(query, call);
   for (const bytes of [encoded, through(v1.ListSessionsRequest, encoded)]) {
@@ -57,7 +57,7 @@ test('questions for sessions and their answers come back, also through the gener
   expect(wire.decodeSessionsPage(Uint8Array.of(0x0a, 9))).toBeNull();
 });
 
-test('an examination comes back, also through the generated code', () => {
+test('ExamineResponse round-trips, including through the generated code', () => {
   const examination: Examination = {
     status,
     findings: [

@@ -14,12 +14,12 @@ const change: MembershipChange = {
   replacing: [1, 3],
 };
 
-test('a change of the members is what the generated code makes of it, packed numbers too', () => {
+test('a membership change round-trips through the generated code, including packed fields', () => {
   const again = ChangeMembersRequest.encode(ChangeMembersRequest.decode(encodeMembershipChange(change, null))).finish();
   for (const bytes of [encodeMembershipChange(change, null), again]) expect(decodeMembershipChange(bytes)?.change).toEqual(change);
 });
 
-test('a dry run is no change for whoever does not know it, and none holds another', () => {
+test('a dry run looks like an empty change to older versions and cannot be nested', () => {
   const bytes = encodeMembershipChange({ ...change, dryRun: true }, null);
   expect(decodeMembershipChange(bytes)?.change).toEqual({ ...change, dryRun: true });
   const { joining, leaving, members, observing, promoting, replacing, dryRun } = ChangeMembersRequest.decode(bytes);
@@ -27,7 +27,7 @@ test('a dry run is no change for whoever does not know it, and none holds anothe
   expect(decodeMembershipChange(ChangeMembersRequest.encode({ dryRun: { dryRun: dryRun ?? null } }).finish())).toBeNull();
 });
 
-test('the members come back with their marks and what a dry run found', () => {
+test('a membership round-trips with its flags and dry-run result', () => {
   const membership: Membership = {
     members: [
       { ...address(1), voter: true, incarnation: 'a', replaced: true },

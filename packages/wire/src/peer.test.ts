@@ -137,12 +137,12 @@ const streams = [
 ] as const;
 
 describe.each(streams)('messages of the $name stream', ({ messages, encode, decode, generated }) => {
-  test.each(messages.map((message) => [message.type, message] as const))('%s comes back as it was', (_, message) => {
+  test.each(messages.map((message) => [message.type, message] as const))('%s round-trips', (_, message) => {
     expect(decode(encode(message as never))).toEqual(message);
   });
 
   test.each(messages.map((message) => [message.type, message] as const))(
-    '%s is what the generated code reads and writes',
+    '%s is compatible with the generated code',
     (type, message) => {
       const read: unknown = generated.decode(encode(message as never));
       const member = (read as Record<string, unknown>)[type];
@@ -152,7 +152,7 @@ describe.each(streams)('messages of the $name stream', ({ messages, encode, deco
     },
   );
 
-  test('a message cut off anywhere is refused or is another message, never a throw', () => {
+  test('a truncated message is rejected or decodes to another message, and never throws', () => {
     for (const message of messages) {
       const whole = encode(message as never);
       for (let length = 0; length < Math.min(whole.length, 400); length++) {
@@ -163,13 +163,13 @@ describe.each(streams)('messages of the $name stream', ({ messages, encode, deco
   });
 });
 
-test('a hello of a version that names no process is one without', () => {
+test('a hello from a version without process IDs decodes with defaults', () => {
   const { process, volumeAge, ...bare } = hello;
   expect(decodeControl(encodeControl(bare))).toEqual({ ...bare, process: '', volumeAge: null });
   expect(decodeControl(encodeControl({ ...bare, process, volumeAge }))).toEqual(hello);
 });
 
-test('numbers out of range are refused', () => {
+test('rejects out-of-range numbers', () => {
   const { ControlRequest, SnapshotRequest } = grove.peer.v1;
   expect(decodeControl(ControlRequest.encode({ hello: { replica: 0 } }).finish())).toBeNull();
   expect(decodeControl(ControlRequest.encode({ hello: { replica: 10 } }).finish())).toBeNull();
@@ -178,7 +178,7 @@ test('numbers out of range are refused', () => {
   expect(decodeSnapshot(SnapshotRequest.encode({ chunk: { chunk: 2, chunks: 2 } }).finish())).toBeNull();
 });
 
-test('a message of an unknown kind is refused', () => {
+test('rejects a message of an unknown type', () => {
   expect(decodeControl(Uint8Array.of(0xfa, 0x01, 0x00))).toBeNull();
   expect(decodeAppend(new Uint8Array(0))).toBeNull();
 });

@@ -26,7 +26,7 @@ const request: HoldRequest = {
   credentials: [{ scheme: 'digest', credential: bytes(97, 58, 98) }],
 };
 
-test('requests of Hold come back, also through the generated code', () => {
+test('Hold requests round-trip, including through the generated code', () => {
   const few: HoldRequest = {
     ...request,
     kind: 'exclusive',
@@ -53,7 +53,7 @@ test('requests of Hold come back, also through the generated code', () => {
   expect(wire.decodeHoldRequest(bytes(0x0a, 9))).toBeNull();
 });
 
-test('its responses come back, also through the generated code', () => {
+test('Hold responses round-trip, including through the generated code', () => {
   const responses: HoldResponse[] = [
     { state: 'queued', token: 7, ahead: 2, holder: bytes(5), znode: '/locks/one/x' },
     { state: 'held', token: 7, validMs: 6_666, znode: '/locks/one/x' },
@@ -67,7 +67,7 @@ test('its responses come back, also through the generated code', () => {
   expect(wire.decodeHoldResponse(bytes())).toBeNull();
 });
 
-test('who follows the holders, and what is told, come back, also through the generated code', () => {
+test('FollowHolders messages round-trip, including through the generated code', () => {
   const follow = { path: '/locks/one', limit: 5, minZxid: 9, credentials: request.credentials };
   const encoded = wire.encodeFollowHoldersRequest(follow);
   expect(wire.decodeFollowHoldersRequest(encoded)).toEqual(follow);

@@ -192,7 +192,7 @@ function readAnyStat(reader: ByteReader): Stat {
 
 /** Writes a Stat as field `field`. Throws a RangeError for kind `unknown`, which has no protocol value. */
 export function writeStat(writer: ByteWriter, field: number, stat: Stat): void {
-  if (stat.kind === 'unknown') throw new RangeError('a znode of an unknown kind');
+  if (stat.kind === 'unknown') throw new RangeError('cannot encode a znode of unknown kind');
   const begin = writer.beginMessage(field);
   writer.integerField(1, stat.czxid);
   writer.integerField(2, stat.mzxid);

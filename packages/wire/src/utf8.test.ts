@@ -1,6 +1,6 @@
 import { decodeUtf8, encodeUtf8 } from './utf8';
 
-test('UTF-8 is written and read as Node does', () => {
+test("encodes and decodes UTF-8 like Node's Buffer", () => {
   for (const text of ['', 'znode', 'Äpfel', '漢字', '🌳 grove', 'a\ud800b']) {
     expect(Buffer.from(encodeUtf8(text))).toEqual(Buffer.from(text, 'utf8'));
     expect(decodeUtf8(Buffer.from(text, 'utf8'))).toBe(Buffer.from(text, 'utf8').toString('utf8'));
