@@ -27,7 +27,7 @@ describe('the queue for the thread that converts', () => {
     };
     await Promise.all([convert('request', 1_000), convert('response', 10)]);
     expect(order).toHaveLength(1_010);
-    // Behind what the thread had before they came.
+    // Responses wait only for the conversions that were already in flight.
     expect(order.lastIndexOf('response')).toBeLessThan(200);
   });
 

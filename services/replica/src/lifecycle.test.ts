@@ -12,7 +12,7 @@ import { Replica, type Listening } from './lifecycle';
 import { FakeEngine } from './testing/fake-engine.testkit';
 import { SilentLogger } from './testing/silent-logger.testkit';
 
-/** Stores that a fake engine never asks for anything. */
+/** Returns stores that the fake engine never uses. */
 function idleStores(): Stores {
   const disk = { schedule: new CallbackQueue().schedule, random: () => 0 };
   return { log: new MemoryKeyValueStore(disk), snapshots: new MemoryKeyValueStore(disk), witness: new MemoryWitnessFile(disk) };
@@ -196,7 +196,7 @@ describe('lifecycle', () => {
     await stopped;
   });
 
-  /** Reads a znode as a plain client does; answers the status. */
+  /** Reads a znode with a plain gRPC client and returns the status code. */
   function read(port: number): Promise<number> {
     const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
     const bytes = (message: Buffer): Buffer => message;

@@ -35,7 +35,7 @@ const namesAt = 64;
 const tableAt = 256;
 const sectionsAt = 512;
 
-/** An ELF file with a table of symbols for the loader, and nothing else. */
+/** Builds an ELF file that contains only a dynamic symbol table. */
 function elf(): Buffer {
   const bytes = Buffer.alloc(1024);
   bytes.writeUInt32BE(0x7f454c46, 0);
@@ -63,7 +63,7 @@ function elf(): Buffer {
   return bytes;
 }
 
-/** Name, binding, type and visibility of each. */
+/** Returns each symbol's name, binding, type and visibility. */
 function symbolsOf(bytes: Buffer): (string | number)[][] {
   return symbols.map(({ name }, index) => {
     const at = tableAt + (index + 1) * 24;

@@ -30,7 +30,7 @@ const scan = (store: RocksDbStore, gte: number, lt: number, limit: number, rever
   );
 const get = (store: RocksDbStore, key: number): Promise<Uint8Array | null> =>
   new Promise((resolve, reject) => store.get(Uint8Array.of(key), (error, value) => (error === null ? resolve(value) : reject(error))));
-// A view into a larger buffer, as blocks out of a network frame are.
+// Uses a view into a larger buffer, like a block taken from a network frame.
 const put = (key: number, length = 3): KeyValueOp => ({
   type: 'put',
   key: Uint8Array.of(9, key, 9).subarray(1, 2),

@@ -21,7 +21,7 @@ import { openStores as openStoresOf } from './stores';
 const folder = mkdtempSync(join(tmpdir(), 'grove-stores-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** No disk fails here. */
+/** These tests expect no disk failure. */
 const openStores = (dataDir: string): Promise<Stores> =>
   openStoresOf(dataDir, (error) => {
     throw error;
@@ -37,7 +37,7 @@ const openLog = (stores: Stores, log: KeyValueStore = stores.log, options: Parti
     ),
   );
 
-/** Nothing that the journal has goes to the store by the passing of time. */
+/** Disables the timer that moves journaled data to the store. */
 const NEVER: JournaledStoreOptions = {
   later: () => undefined,
   newGeneration: () => randomBytes(8),
@@ -46,7 +46,7 @@ const NEVER: JournaledStoreOptions = {
   },
 };
 
-/** The log above journal and RocksDB, as the engine opens it. */
+/** Opens the log on top of the journal and RocksDB, as the engine does. */
 async function openJournaled(stores: Stores): Promise<OpenedLog> {
   const { journal } = stores;
   if (journal === undefined) throw new Error('no journal');
@@ -55,7 +55,7 @@ async function openJournaled(stores: Stores): Promise<OpenedLog> {
       opened === null ? reject(error ?? new Error('nothing')) : resolve(opened),
     ),
   );
-  // The witness is behind, as that of a killed process is: it does not tell of what is missing.
+  // The tail marker lags behind, as after a kill, so it does not reveal missing blocks.
   return openLog(stores, store, { lost, later: NEVER.later });
 }
 
@@ -68,8 +68,8 @@ async function close(stores: Stores): Promise<void> {
 }
 
 /**
- * A volume with 40 blocks, each synced on its own, closed. RocksDB passes over the rest of 32 KiB of its write-ahead log after a bad record, so
- * the blocks are large enough that others follow: what is lost lies in the middle.
+ * Creates a closed data directory with 40 individually synced blocks. After a bad record, RocksDB skips the rest of a 32 KiB unit of its
+ * write-ahead log, so the blocks are large enough for a loss to fall in the middle.
  */
 async function filled(dataDir: string): Promise<Block[]> {
   const stores = await openStores(dataDir);
@@ -169,14 +169,14 @@ describe('S23 a RocksDB that names a file which is not there', () => {
     let stores = await openStores(dataDir);
     await run((done) => stores.snapshots.batch([{ type: 'put', key, value: key }], true, done));
     await close(stores);
-    // A start writes the table.
+    // Opening the store flushes the data to a table.
     await close(await openStores(dataDir));
     for (const name of readdirSync(join(dataDir, 'snapshots'))) if (name.endsWith('.sst')) rmSync(join(dataDir, 'snapshots', name));
     const onFailure = jest.fn();
     stores = await openStoresOf(dataDir, onFailure);
     await expect(run((done) => stores.snapshots.get(key, done))).rejects.toThrow('No such file');
     expect(onFailure).toHaveBeenCalledTimes(1);
-    // A store that has failed cannot be closed, so its successor gets a copy.
+    // A failed store cannot be closed, so reopen a copy.
     const later = join(folder, 'no table, later');
     cpSync(dataDir, later, { recursive: true });
     await expect(close(stores)).rejects.toThrow('No such file');
@@ -194,7 +194,7 @@ onJournal('the journal beside them', () => {
     return run((done) => from.store.persist(null, null, chain.slice(-1), done));
   };
 
-  /** Acknowledged blocks, none of them in RocksDB; then all of it is left as a killed process leaves it, and copied away. */
+  /** Writes blocks that are acknowledged but not yet in RocksDB, and copies the directory to simulate a killed process. */
   async function abandoned(name: string): Promise<{ readonly dataDir: string; readonly blocks: readonly Block[] }> {
     const stores = await openStores(join(folder, name));
     const opened = await openJournaled(stores);
@@ -204,7 +204,7 @@ onJournal('the journal beside them', () => {
     const blocks: Block[] = [];
     for (let n = 0; n < 40; n++) await sealed(opened, blocks, n);
     const dataDir = join(folder, `${name}-left`);
-    // RocksDB holds its folder's lock until the process ends; a copy is what the next process would find.
+    // RocksDB holds its lock until the process exits, so use a copy.
     cpSync(join(folder, name), dataDir, { recursive: true });
     return { dataDir, blocks };
   }
@@ -226,7 +226,7 @@ onJournal('the journal beside them', () => {
       await run((done) => stores.snapshots.close(done));
       await run((done) => stores.witness.close(done));
     }
-    // After an orderly end RocksDB has it all.
+    // After a graceful shutdown, RocksDB has all the blocks.
     const stores = await openStores(dataDir);
     const opened = await openLog(stores);
     if (opened.kind !== 'formed') throw new Error(opened.kind);
@@ -249,7 +249,7 @@ onJournal('the journal beside them', () => {
       ['gone', (journal) => rmSync(journal), /gone or damaged/],
       ['zeroed', (journal) => writeFileSync(journal, Buffer.alloc(4 * 1024 * 1024)), /gone or damaged/],
       ['empty', (journal) => writeFileSync(journal, ''), /gone or damaged/],
-      // In the middle of its records: without the last of them the others look whole.
+      // Truncate in the middle of the records, where the remaining ones look intact.
       ['cut-short', (journal) => truncateSync(journal, 20 * 4096), /gone or damaged/],
       ['of-other', (journal) => cpSync(join(other.dataDir, 'journal'), journal), /not the one/],
     ];

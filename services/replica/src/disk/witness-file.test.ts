@@ -56,7 +56,7 @@ test('S12 whichever write is torn at whichever byte, the last synced content or 
     const first = after.findIndex((byte, at) => byte !== before[at]);
     for (let torn = first; torn < after.length; torn++) {
       if (after[torn] === before[torn]) continue;
-      // The first bytes of the write are on disk, the rest is not; those before it that were not synced are there, or are not.
+      // Only the first bytes of the write reach the disk. Earlier unsynced writes may or may not be there.
       for (const base of [before, onDisk]) {
         const half = Buffer.from(base);
         after.copy(half, first, first, torn);
@@ -79,7 +79,7 @@ test('S12 what is written after a start is newer than all before it', async () =
   for (let start = 0; start < 5; start++) {
     const file = await open(path);
     expect(await read(file)).toBe(start === 0 ? null : `content ${start - 1}`);
-    // In earlier lives more was written than in later ones.
+    // Earlier runs write more often than later ones.
     for (let n = start; n < 3; n++) await write(file, 'overwritten', true);
     await write(file, `content ${start}`, true);
     await close(file);

@@ -176,7 +176,7 @@ describe('client server', () => {
       [ErrorCode.NOTEMPTY, GrpcStatus.FAILED_PRECONDITION, 'NOTEMPTY'],
       [ErrorCode.BADARGUMENTS, GrpcStatus.INVALID_ARGUMENT, 'BADARGUMENTS'],
       [ErrorCode.OPERATIONTIMEOUT, GrpcStatus.DEADLINE_EXCEEDED, 'OPERATIONTIMEOUT'],
-      // Never UNAVAILABLE, which middleware repeats.
+      // Never UNAVAILABLE, because middleware retries that status.
       [ErrorCode.OUTCOMEUNKNOWN, GrpcStatus.UNKNOWN, 'OUTCOMEUNKNOWN'],
     ])('code %i becomes status %i with an ErrorInfo that names %s, path and zxid', async (code, status, reason) => {
       engine.answer = () => encodeAnswer({ zxid: 9, code, message: 'because', retryAfterMs: 0 });
@@ -275,7 +275,7 @@ describe('client server', () => {
         encodeUnaryRequest({ type: 'getData', path: `/${'ü'.repeat(900_000)}`, watch: false }, null),
       );
       expect(failed.details).toMatchObject({ reason: 'NONODE', path: `/${'ü'.repeat(255)}…` });
-      // Whole characters alone.
+      // The path is truncated at a character boundary.
       expect(failed.message).toBe(`NONODE: /${'ü'.repeat(255)}…`);
     });
 
@@ -353,7 +353,7 @@ describe('client server', () => {
     });
 
     test('what a client does not read is counted, and a stream ended on it is cut off', async () => {
-      // grpc-js as a client reads ahead without bound, so the client is one of plain HTTP/2 that never reads.
+      // A grpc-js client reads ahead without limit, so use a plain HTTP/2 client that never reads.
       const session = connectHttp2(`http://127.0.0.1:${port}`);
       const stream = session.request({ ':method': 'POST', ':path': path('Session'), 'content-type': 'application/grpc', te: 'trailers' });
       stream.on('error', () => undefined);
@@ -363,7 +363,7 @@ describe('client server', () => {
       const frame = Buffer.alloc(100_000);
       for (let i = 0; i < 20; i += 1) sink?.send(frame);
       await new Promise((resolve) => setTimeout(resolve, 100));
-      // The windows of HTTP/2 hold some of it; the rest stays with us.
+      // The HTTP/2 windows absorb some of the data, and the rest stays in the backlog.
       expect(sink?.backlogBytes()).toBeGreaterThan(1_800_000);
       sink?.end();
       await new Promise((resolve) => stream.once('close', resolve));
@@ -375,7 +375,7 @@ describe('client server', () => {
     test('a client is told how many calls it may have at a time on a connection', async () => {
       const session = connectHttp2(`http://127.0.0.1:${port}`);
       session.on('error', () => undefined);
-      // A round trip: what the server said before its answer is here.
+      // After a ping round trip, the server's settings have arrived.
       await new Promise<void>((resolve) => session.once('connect', () => session.ping(() => resolve())));
       expect(session.remoteSettings.maxConcurrentStreams).toBe(5);
       session.destroy();

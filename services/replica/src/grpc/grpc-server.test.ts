@@ -7,7 +7,7 @@ import { GrpcServer } from './grpc-server';
 
 const MESSAGE_BYTES_MAX = 100_000;
 
-/** A message with its prefix. */
+/** Adds the gRPC length prefix to a message. */
 function framed(message: Uint8Array, isCompressed = false): Buffer {
   const prefix = Buffer.alloc(5);
   prefix[0] = isCompressed ? 1 : 0;
@@ -63,7 +63,7 @@ describe('a gRPC server', () => {
     await server.close(0);
   });
 
-  /** A call made by hand: what the answer says, and its bytes. */
+  /** Makes a raw HTTP/2 call and returns the response headers and body. */
   async function call(
     path: string,
     body: Uint8Array,
@@ -195,7 +195,7 @@ describe('a gRPC server', () => {
     const closed = new Promise((resolve) => stream.once('close', resolve));
     stream.end(framed(Buffer.of(1)));
     await until(() => held.length === 1);
-    // More than the window, which opens as it is read.
+    // Write more than the flow control window.
     held[0]?.write(Buffer.alloc(1_000_000));
     await until(() => gone.length === 1);
     stream.resume();

@@ -41,7 +41,7 @@ const header: SavedSnapshotHeader = {
   version: '',
 };
 
-/** Keeps who saves a snapshot. */
+/** Records calls to `saveSnapshot`. */
 class SavingEngine extends FakeEngine {
   readonly savers: { readonly call: MembershipCall; readonly sink: PartSink; isCancelled: boolean }[] = [];
 
@@ -134,7 +134,7 @@ describe('a call that is answered by a stream of parts', () => {
     stream.on('error', () => undefined);
     stream.pause();
     const first = await saver();
-    // More than the two ends and the system between them take in unread.
+    // Send more than the client, server and kernel can buffer.
     for (let n = 0; n < 64; n += 1) first.sink.send(encodeSavedSnapshotChunk(Buffer.alloc(MIB)));
     await new Promise((resolve) => setTimeout(resolve, 100));
     expect(first.sink.backlogBytes()).toBeGreaterThan(MIB);

@@ -17,7 +17,7 @@ const Question = { fileByFilename: 3, fileContainingSymbol: 4, listServices: 7 }
 const question = (field: number, text: string): Buffer => {
   const writer = new ByteWriter();
   writer.stringField(field, text);
-  // An empty text is a choice here, and not the absence of one.
+  // An empty string must be encoded explicitly, because it selects a oneof member.
   return text === '' ? Buffer.from([(field << 3) | 2, 0]) : Buffer.from(writer.take());
 };
 const list = question(Question.listServices, '');
@@ -72,14 +72,14 @@ describe('reflection', () => {
     return next(stream);
   }
 
-  /** A worker of one's own. */
+  /** Writes a custom worker script and returns its path. */
   function workerThat(name: string, does: string): string {
     const file = join(folder, `${name}.js`);
     writeFileSync(file, `const { parentPort } = require('node:worker_threads');\n${does}`);
     return file;
   }
 
-  /** Answers with the question: what is about streams needs no library, which takes a second to load. */
+  /** Echoes the request. Stream tests do not need the reflection library, which takes a second to load. */
   const echo = workerThat('echo', "parentPort.on('message', ({ id, request }) => parentPort.postMessage({ id, response: request }));");
 
   test('both versions list the services, and find files by a symbol and by their name', async () => {
@@ -94,7 +94,7 @@ describe('reflection', () => {
       // The library names a file after its package.
       const byName = await ask(stream, question(Question.fileByFilename, 'grove_v1.proto'));
       expect(byName).toContain('CreateRequest');
-      // With the types of what a status carries, and what those need, a tool shows errors decoded.
+      // Tools need the status detail types and their dependencies to decode errors.
       const details = await ask(stream, question(Question.fileContainingSymbol, 'google.rpc.ErrorInfo'));
       for (const name of ['google/rpc/error_details.proto', 'RetryInfo', 'google/protobuf/duration.proto']) expect(details).toContain(name);
       expect(await ask(stream, question(Question.fileByFilename, 'google/rpc/status.proto'))).toContain('google/protobuf/any.proto');
@@ -213,7 +213,7 @@ describe('reflection', () => {
     );
     const thread = new ReflectionThread(file, 0);
     const first = await thread.ask('', list);
-    // The clock that ends it is older than this one.
+    // The idle timer was set earlier, so it fires before this one.
     await new Promise((resolve) => setTimeout(resolve, 2));
     const second = await thread.ask('', list);
     thread.close();
@@ -264,7 +264,7 @@ describe('reflection', () => {
         stream.on('error', () => undefined);
         stream.write(Buffer.from([58, 0]));
       });`;
-    // Without an end of its own within the 30 s that the thread stays, it is killed and this fails.
+    // The timeout is shorter than the worker's 30 s idle time, so this fails unless the process exits by itself.
     const output = execFileSync(process.execPath, ['-e', script], { cwd: join(__dirname, '..', '..'), encoding: 'utf8', timeout: 20_000 });
     expect(JSON.parse(output)).toEqual({ parsers: [], answered: true });
   });

@@ -23,14 +23,14 @@ interface Answer {
   readonly body: Buffer;
 }
 
-/** A GetDataResponse with these bytes as the data. */
+/** Encodes a GetDataResponse with the given data. */
 function dataResponse(data: Uint8Array): Uint8Array {
   const writer = new ByteWriter();
   writer.bytesField(1, data);
   return writer.take();
 }
 
-/** A WatchResponse of this zxid. */
+/** Encodes a WatchResponse with the given zxid. */
 function watchResponse(zxid: number): Uint8Array {
   const writer = new ByteWriter();
   writer.integerField(2, zxid);
@@ -49,7 +49,7 @@ function framed(message: Uint8Array, flags = 0): Buffer {
   return Buffer.concat([prefix, message]);
 }
 
-/** The messages of a stream, with their flags. */
+/** Splits a stream into messages and their flags. */
 function unframed(body: Buffer): [flags: number, message: Buffer][] {
   const messages: [number, Buffer][] = [];
   for (let at = 0; at < body.length;) {
@@ -121,7 +121,7 @@ describe('JSON over HTTP', () => {
     port = await server.listen('127.0.0.1', 0);
     session = connectHttp2(`http://127.0.0.1:${port}`, { maxSendHeaderBlockLength: 1_000_000 });
     session.on('error', () => undefined);
-    // The thread that converts is loaded for the first one.
+    // Warm up the conversion worker.
     await byHttp1(`${service}/GetData`, Buffer.from('{}'), json, 'POST');
   }, 30_000);
 
@@ -155,7 +155,7 @@ describe('JSON over HTTP', () => {
     return { status: Number(fields[':status']), headers: fields, body: Buffer.concat(parts) };
   }
 
-  /** A connection that is written to by hand. */
+  /** Opens a raw TCP connection. */
   function raw(): { socket: Socket; text: () => string; isClosed: () => boolean } {
     const socket = connect(port, '127.0.0.1');
     let text = '';
@@ -256,7 +256,7 @@ describe('JSON over HTTP', () => {
     test('a method that there is not is told so, and a stream is not sent as one message', async () => {
       expect((await ask('Nothing', '{}')).status).toBe(501);
       const { body } = await ask('Watch', '', { 'content-type': 'application/proto' });
-      // A header that can be copied, and what else there is behind it.
+      // The message shows a header that can be copied, followed by the alternatives.
       expect(body.toString()).toMatch(/send it with \\"Content-Type: application\/json\\" \(.*application\/connect\+proto are/);
     });
 

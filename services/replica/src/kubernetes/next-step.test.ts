@@ -26,7 +26,7 @@ it.each<[string, Partial<Observed>, string]>([
   expect(step(observed)).toBe(expected);
 });
 
-/** Numbers that one seed decides. */
+/** Returns a seeded random number generator. */
 function randomOf(seed: number): (below: number) => number {
   let state = seed;
   return (below) => {
@@ -36,16 +36,16 @@ function randomOf(seed: number): (below: number) => number {
 }
 
 /**
- * Pods as Kubernetes treats them, and a cluster that takes a change only while a majority answers, before it and behind it. A pod that is to go asks to leave until its grace
- * period is over.
+ * A model of Kubernetes pods, and of a cluster that accepts a change only if a majority is reachable before and after it. A terminating pod
+ * tries to leave until its grace period ends.
  */
 class Model {
   wanted = 3;
-  /** For so long it does not answer: less than a pod that goes down waits for it. */
+  /** Remaining duration of an API outage, which is shorter than the time a terminating pod waits. */
   apiAwayTicks = 0;
   members: ObservedMember[] = pods(3);
   readonly byHand: ObservedMember = { replica: 9, votes: false, isPod: false };
-  /** Those that run; how long they still may, where they are being ended. */
+  /** Running pods, with the remaining grace period of those that are terminating. */
   readonly running = new Map<number, number>([1, 2, 3].map((replica) => [replica, Infinity]));
 
   get answering(): ReadonlySet<number> {
@@ -57,7 +57,7 @@ class Model {
     return voters.filter(({ replica }) => this.answering.has(replica)).length * 2 > voters.length;
   }
 
-  /** The kubelets and the controller: what is to go gets its signal and a while, what is missing comes. */
+  /** Simulates the kubelets and the controller: terminates surplus pods and starts missing ones. */
   orchestrate(): void {
     for (const [replica, left] of this.running) {
       if (left <= 0) this.running.delete(replica);
@@ -66,7 +66,7 @@ class Model {
     for (let replica = 1; replica <= this.wanted; replica++) if (!this.running.has(replica)) this.running.set(replica, Infinity);
   }
 
-  /** Answers whether a step was taken. */
+  /** Returns true if a membership change was made. */
   decide(leaving: number | null): boolean {
     const { members, answering } = this;
     const wanted = this.apiAwayTicks === 0 ? this.wanted : null;
@@ -75,7 +75,7 @@ class Model {
     if (found.type === 'remove') {
       if (found.replica <= this.wanted || this.wanted === 0) throw new Error(`removed ${found.replica} of ${this.wanted}`);
       this.members = members.filter(({ replica }) => replica !== found.replica);
-      // It goes as soon as it has left.
+      // The pod exits as soon as it has left the cluster.
       if (leaving !== null) this.running.delete(leaving);
     } else {
       if (!answering.has(found.replica)) throw new Error(`added ${found.replica}, which is not there`);
@@ -106,7 +106,7 @@ it('never loses the quorum or a member that is wanted, and always comes to the p
     model.members.push(model.byHand);
     for (let event = 0; event < 60; event++) {
       const kind = random(10);
-      // Scaled down by no more than the rest can bear: what was stopped with 0 comes back with all its members.
+      // Scale to a random size of at least 1. Scaling to 0 only stops the cluster and keeps its members.
       if (kind < 3) model.wanted = 1 + random(7);
       else if (kind === 9) {
         const before = model.members;
@@ -118,7 +118,7 @@ it('never loses the quorum or a member that is wanted, and always comes to the p
         model.tick();
       } else if (kind === 3) model.apiAwayTicks = random(10);
       else if (kind < 6) {
-        // Of as many as a majority can spare.
+        // Crash a pod only if a majority survives.
         const crashed = [...model.running.keys()][random(model.running.size)];
         if (crashed !== undefined) {
           const left = model.running.get(crashed) ?? 0;

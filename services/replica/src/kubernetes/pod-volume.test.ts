@@ -46,7 +46,7 @@ describe('the volume of a pod', () => {
     volume.expectFounders();
     expect(volume.founders).toBe(0);
     volume.founders = 3;
-    // Started again before there is a cluster.
+    // Simulate a restart before the cluster is bootstrapped.
     fill('begun');
     volume.expectFounders();
     expect(volume.founders).toBe(3);

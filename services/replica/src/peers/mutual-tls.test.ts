@@ -45,7 +45,7 @@ describe('three replicas with mutual TLS', () => {
       [
         ...['--replica', String(id), '--members', members, '--data-dir', 'unused'],
         ...['--client-port', '0', '--http-port', '0', '--peer-port', String(peerPorts[id - 1])],
-        // The machine may be busy.
+        // Use long timeouts in case the machine is busy.
         ...['--election-timeout-min-ms', '600', '--election-timeout-max-ms', '1200'],
         ...['--peer-tls-cert', files.file('cert'), '--peer-tls-key', files.file('key'), '--peer-tls-ca', files.file('ca')],
       ],
@@ -77,7 +77,7 @@ describe('three replicas with mutual TLS', () => {
     const third = await start(3, foreign);
     const first = await start(1, peers);
     const second = await start(2, peers);
-    // A first cluster forms only when all its members have been heard.
+    // Bootstrap requires contact with all initial members.
     await pause(1_500);
     expect(await Promise.all([first, second, third].map(isReady))).toEqual([false, false, false]);
     await running[0]?.stop();

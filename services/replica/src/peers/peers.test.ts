@@ -32,7 +32,7 @@ const settings: PeerSettings = {
 };
 const messageBytesMax = 16 * 1024 * 1024;
 
-/** The peer half of a replica: what it dials with and what it is dialled at. */
+/** The peer transport and peer server of one replica. */
 class Shell {
   readonly engine = new FakeEngine();
   readonly logger = new SilentLogger();
@@ -126,7 +126,7 @@ describe('peers', () => {
   });
 
   describe('who dials is asked for at the address of the peer', () => {
-    /** As an engine does it. */
+    /** Creates a shell that verifies dialers as the engine does. */
     function judging(id: number, process = ''): Shell {
       const made = new Shell(id, 'grove', null, settings, `i${id}`, process);
       open.push(made);
@@ -150,7 +150,7 @@ describe('peers', () => {
       open.push(copy);
       await speaksTo(copy, b, port);
       await copy.engine.until(() => copy.engine.connected.length === 2);
-      // The control channel alone, and again after a second.
+      // The copy gets only the control channel, and redials after a second.
       expect([copy.engine.connected.map(({ channel }) => channel), standings(copy)]).toEqual([
         ['control', 'control'],
         ['copy', 'copy'],
@@ -187,7 +187,7 @@ describe('peers', () => {
       await speaksTo(old, b, own);
       await old.engine.until(() => old.engine.connected.length === 3);
       await b.engine.until(() => b.engine.connected.length === 3);
-      // The name stands for another machine from now on; connections that there are stay.
+      // The address now leads to another machine. Existing connections stay open.
       unread.target = await young.server.listen('127.0.0.1', 0);
       await speaksTo(young, b, own);
       await young.engine.until(() => young.engine.connected.length === 3);
@@ -230,7 +230,7 @@ describe('peers', () => {
     b.close();
     await a.engine.until(() => a.engine.resets.length >= 1);
     expect(performance.now() - killedAt).toBeLessThan(100);
-    // Three streams that it dialled, three that were dialled to it; redials are refused and count again.
+    // Three outgoing and three incoming streams break. Refused redials also count.
     await a.engine.until(() => a.engine.resets.length >= 8);
     a.engine.connected.length = 0;
     const again = shell(2);
@@ -256,7 +256,7 @@ describe('peers', () => {
     const b = shell(2);
     const port = await freePort();
     a.transport.setPeers([{ id: 2, address: `127.0.0.1:${port}` }]);
-    // Long enough for the waits to have grown to their longest.
+    // Wait until the backoff has reached its maximum.
     await a.engine.until(() => a.engine.resets.length >= 7);
     await b.server.listen('127.0.0.1', port);
     const startMs = performance.now();
@@ -268,7 +268,7 @@ describe('peers', () => {
   test('a peer that died is dialled for its control stream alone, also where another stream broke first', async () => {
     const { a, b } = await connected();
     const reset = a.engine.onPeerReset.bind(a.engine);
-    // As consensus does when its leader is lost.
+    // Redial on reset, as consensus does when it loses the leader.
     a.engine.onPeerReset = (peer) => {
       reset(peer);
       a.transport.redial(peer);
@@ -290,7 +290,7 @@ describe('peers', () => {
     await b.server.listen('127.0.0.1', port);
     b.transport.setPeers([{ id: 1, address: `127.0.0.1:${await a.server.listen('127.0.0.1', 0)}` }]);
     await a.engine.until(() => a.engine.connected.length === 3);
-    // It had half a minute or more to wait.
+    // The backoff was at least 30 seconds.
     expect(performance.now() - startMs).toBeLessThan(10_000);
   });
 
@@ -322,7 +322,7 @@ describe('peers', () => {
     open[0]?.close();
     restarted.transport.send(2, 'control', Uint8Array.of(5));
     await b.engine.until(() => b.engine.peerMessages.length === 1);
-    // The end of the old streams says nothing about the peer, which is alive.
+    // Closing the old streams must not be reported as a peer failure.
     expect(b.engine.resets).toEqual([]);
   });
 
@@ -363,10 +363,10 @@ describe('peers', () => {
       a.transport.setPeers([{ id: 2, address: `${name}:${port}` }]);
       await a.engine.until(() => a.engine.resets.length >= 3);
       expect(a.engine.connected).toEqual([]);
-      // The name is known now.
+      // The hostname now resolves.
       address = '127.0.0.1';
       await a.engine.until(() => a.engine.connected.length === 3);
-      // The peer comes up elsewhere, under the same name; what it left behind refuses.
+      // The peer restarts at another address under the same hostname. The old address refuses connections.
       const second = shell(2);
       await second.server.listen('127.0.0.2', port);
       address = '127.0.0.2';
@@ -400,7 +400,7 @@ describe('peers', () => {
     await b.engine.until(() => b.engine.peerMessages.length === 1);
     expect(b.engine.peerMessages[0]?.bytes.length).toBe(3_000_000);
     expect(await dial('other').failure).toMatchObject({ code: status.FAILED_PRECONDITION, details: "cluster 'other' is not 'grove'" });
-    // Cut within a pair of surrogates.
+    // The name is truncated inside a surrogate pair.
     const strange = await dial(`${'a'.repeat(63)}\u{1f600}`).failure;
     expect(strange).toMatchObject({ code: status.FAILED_PRECONDITION, details: `cluster '${'a'.repeat(63)}\ufffd' is not 'grove'` });
     good.stream.cancel();
@@ -434,7 +434,7 @@ describe('peers', () => {
     heard.length = 0;
     isWelcome = true;
     await a.engine.until(() => a.engine.connected.some(({ channel }) => channel === 'control'));
-    // Ten times the window that HTTP/2 begins with.
+    // Ten times HTTP/2's initial window.
     const large = Buffer.alloc(700_000, 3);
     a.transport.send(2, 'control', large);
     a.transport.send(2, 'control', Uint8Array.of(1));
@@ -471,7 +471,7 @@ function freePort(): Promise<number> {
   });
 }
 
-/** Passes bytes on until told to stop reading. */
+/** A TCP proxy that can be told to stop reading. */
 async function unreadingProxy(): Promise<{ server: TcpServer; port: number; unread: { target: number; pause(): void; end(): void } }> {
   const { connect } = await import('node:net');
   const sockets: Socket[] = [];

@@ -10,7 +10,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const onLinux = existsSync(TASKS) ? test : test.skip;
 
-/** Nice values by the threads' names. */
+/** Returns the nice value of each thread, keyed by name. */
 function niceOfThreads(): Map<string, number> {
   return new Map(readdirSync(TASKS).map((task) => [readFileSync(`${TASKS}/${task}/comm`, 'utf8').trim(), getPriority(Number(task))]));
 }
@@ -24,7 +24,7 @@ onLinux('RocksDB flushes behind the event loop, which stays as it was, and compa
   const mine = getPriority();
   const threads = new BackgroundThreads();
   threads.look();
-  // Five write buffers full: flushes, and a compaction of what they leave. Bytes that do not compress.
+  // Fill five write buffers with incompressible data, to trigger flushes and a compaction.
   let state = 1;
   const value = new Uint32Array(256 * 1024).map(() => (state = (Math.imul(state, 1664525) + 1013904223) >>> 0));
   for (let n = 0; n < 100; n += 1) {
@@ -43,7 +43,7 @@ onLinux('RocksDB flushes behind the event loop, which stays as it was, and compa
   expect([...nice.keys()].filter((name) => name.startsWith('rocksdb:')).sort()).toEqual(
     expect.arrayContaining([expect.stringMatching(/^rocksdb:high/), expect.stringMatching(/^rocksdb:low/)]),
   );
-  // A thread begins with the nice value of the one that starts it: here that may be a pool's whose own starter gave way further.
+  // A thread inherits its creator's nice value, which may already be higher than its own target.
   for (const [name, value] of nice) {
     if (name.startsWith('rocksdb:')) expect(value).toBeGreaterThanOrEqual(Math.max(mine, name.startsWith('rocksdb:low') ? 10 : 5));
   }

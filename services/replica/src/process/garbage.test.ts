@@ -41,7 +41,7 @@ test('buffers that have grown are collected, young ones first, and what is in us
 test('this V8 collects when it is asked to', async () => {
   const watch = watchGarbage();
   const before = process.memoryUsage().arrayBuffers;
-  // In a function of its own, so that nothing here holds them.
+  // Allocate in a separate function, so that no reference survives.
   const makeGarbage = (): number => new Uint8Array(128 * MIB).length;
   for (let round = 0; round < 8; round += 1) {
     makeGarbage();
@@ -49,7 +49,7 @@ test('this V8 collects when it is asked to', async () => {
   }
   watch.look();
   watch.stop();
-  // A thread of V8's own frees the buffers, and counts them then.
+  // V8 frees buffers on a background thread, so the counter drops later.
   const leftBytes = (): number => process.memoryUsage().arrayBuffers - before;
   while (leftBytes() >= 300 * MIB) await new Promise((resolve) => setTimeout(resolve, 5));
   expect(leftBytes()).toBeLessThan(300 * MIB);

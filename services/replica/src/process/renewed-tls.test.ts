@@ -9,7 +9,7 @@ import { RenewedTls } from './renewed-tls';
 const authority = new TestAuthority('CN=One');
 const next = new TestAuthority('CN=Two');
 const dayMs = 86_400_000;
-/** A certificate's times are whole seconds. */
+/** Certificate times have one-second precision. */
 const startMs = Math.floor(Date.now() / 1_000) * 1_000;
 const inDays = (days: number): Date => new Date(startMs + days * dayMs);
 const old = authority.issue('CN=old', authority.cert, { until: inDays(30) });
@@ -32,7 +32,7 @@ describe('certificates follow their files', () => {
     const write = (what: Partial<Record<keyof typeof paths, Buffer | string>>): void => {
       for (const [name, content] of Object.entries(what)) writeFileSync(paths[name as keyof typeof paths], content);
     };
-    /** Until nothing changes any more. */
+    /** Polls until the files are stable. */
     const settle = async (nowMs = Date.now()): Promise<void> => {
       while (await tls.look(nowMs));
     };

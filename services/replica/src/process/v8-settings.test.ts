@@ -16,7 +16,7 @@ test('this V8 knows every flag that is set: one that it does not know it would p
   expect(node('--heap-groving-percent=400', '--eval', '').status).not.toBe(0);
 });
 
-/** Sets the flags as a replica does, and tells after how many calls a function is compiled well. */
+/** A script that applies the flags and prints the number of calls before a function is optimized. */
 const CALLS_UNTIL_COMPILED = `
   for (const flag of process.argv.slice(1)) require('node:v8').setFlagsFromString(flag);
   const compiled = new Function('run', 'return %ActiveTierIsTurbofan(run)');
@@ -29,7 +29,7 @@ const CALLS_UNTIL_COMPILED = `
 const countsCalls = Number.parseInt(process.versions.v8, 10) >= 12;
 
 (countsCalls ? test.skip : test)('Node 20: a function is compiled well after far fewer calls', () => {
-  // On one thread, so that the count does not depend on when another one is done compiling.
+  // Run single-threaded, so that the count does not depend on background compilation.
   const calls = (...flags: string[]): number =>
     Number(node('--allow-natives-syntax', '--single-threaded', '--eval', CALLS_UNTIL_COMPILED, '--', ...flags).stdout);
   const [unset, set] = [calls(), calls(...given)];
@@ -38,7 +38,7 @@ const countsCalls = Number.parseInt(process.versions.v8, 10) >= 12;
   expect(set).toBeLessThan(unset / 3);
 });
 
-/** Sets the flags as a replica does, makes many objects of which each tenth lives on for a while, and tells the bytes of the space for new ones. */
+/** A script that applies the flags, allocates many objects, retains every tenth for a while, and prints the young generation's size. */
 const NEW_SPACE_BYTES = `
   const v8 = require('node:v8');
   for (const flag of process.argv.slice(1)) v8.setFlagsFromString(flag);
