@@ -6,7 +6,7 @@ import { JsonThread, type Converted } from './json-thread';
 const folder = mkdtempSync(join(tmpdir(), 'grove-json-thread-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-describe('the queue for the thread that converts', () => {
+describe('JSON conversion queue', () => {
   let thread: JsonThread;
 
   beforeEach(() => {
@@ -19,7 +19,7 @@ describe('the queue for the thread that converts', () => {
   });
   afterEach(() => thread.close());
 
-  test('answers do not wait behind requests', async () => {
+  test('responses have priority over requests', async () => {
     const order: string[] = [];
     const convert = async (task: 'request' | 'response', count: number): Promise<void> => {
       const all = Array.from({ length: count }, () => thread.convert(task, '', Buffer.of(1), () => true).then(() => order.push(task)));
@@ -31,7 +31,7 @@ describe('the queue for the thread that converts', () => {
     expect(order.lastIndexOf('response')).toBeLessThan(200);
   });
 
-  test('what nobody waits for any more is not converted', async () => {
+  test('conversions for ended calls are skipped', async () => {
     let isWanted = true;
     const all: Promise<Converted>[] = [];
     for (let i = 0; i < 200; i += 1) all.push(thread.convert('request', '', Buffer.of(1), () => isWanted));

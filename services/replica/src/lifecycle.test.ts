@@ -78,7 +78,7 @@ describe('lifecycle', () => {
     return { code: response.status, type: response.headers.get('content-type'), text: await response.text() };
   }
 
-  test('status has the fields that tools build on', async () => {
+  test('/status has the fields that tools depend on', async () => {
     const { code, type, text } = await get('/status');
     expect({ code, type }).toEqual({ code: 200, type: 'application/json; charset=utf-8' });
     expect(JSON.parse(text)).toMatchObject({
@@ -100,7 +100,7 @@ describe('lifecycle', () => {
     });
   });
 
-  test('readiness follows the engine and says why not', async () => {
+  test('/readyz follows the engine and reports why it is not ready', async () => {
     expect(await get('/readyz')).toMatchObject({ code: 200, text: 'ok\n' });
     engine.current.state = { ...engine.current.state, ready: false, leader: 0 };
     expect(await get('/readyz')).toMatchObject({ code: 503, text: 'no leader\n' });
@@ -115,7 +115,7 @@ describe('lifecycle', () => {
     expect(await get('/livez')).toMatchObject({ code: 200 });
   });
 
-  test('every check has its line where they are asked for', async () => {
+  test('/readyz?verbose lists every check', async () => {
     const well = ['[+]disk ok', '[+]state ok', '[+]leader ok', '[+]log ok', 'readyz check passed', ''];
     expect(await get('/readyz?verbose')).toMatchObject({ code: 200, text: well.join('\n') });
     engine.current.state = { ...engine.current.state, limitation: 'writes are refused' };
@@ -136,13 +136,13 @@ describe('lifecycle', () => {
     expect(await get('/readyz?verbose')).toMatchObject({ code: 503, text: ill.join('\n') });
   });
 
-  test('other paths and methods are told so', async () => {
+  test('unknown paths and methods are rejected', async () => {
     expect(await get('/')).toMatchObject({ code: 404 });
     expect(await get('/status', 'POST')).toMatchObject({ code: 405 });
     expect(await get('/livez', 'HEAD')).toMatchObject({ code: 200, text: '' });
   });
 
-  test("Prometheus' own linter has nothing to say against the metrics", async () => {
+  test('the metrics pass the Prometheus linter', async () => {
     engine.ports?.host.observe.writesAnswered(10, 3);
     engine.ports?.host.observe.fsync(1.5, 4_096);
     engine.ports?.host.observe.snapshot(800, 1_000_000);
@@ -161,13 +161,13 @@ describe('lifecycle', () => {
     expect({ status: checked.status, output: checked.stdout + checked.stderr }).toEqual({ status: 0, output: '' });
   });
 
-  test('a fatal error is logged and ends the process with 1', () => {
+  test('a fatal error is logged and exits with code 1', () => {
     engine.ports?.host.fatal('fsync failed', new Error('EIO'));
     expect(exits).toEqual([1]);
     expect(logger.lines).toContainEqual({ level: 'error', message: 'fatal: fsync failed', fields: { error: 'EIO' } });
   });
 
-  test('while the engine drains, a client of ZooKeeper’s is served on, and a new one finds the port closed', async () => {
+  test('during shutdown, existing ZooKeeper clients are served and new ones are refused', async () => {
     const { zooKeeperPort } = ports;
     const dial = (): Socket => connect(zooKeeperPort ?? 0, '127.0.0.1');
     const old = dial();
@@ -208,7 +208,7 @@ describe('lifecycle', () => {
     });
   }
 
-  test('a call that is under way when the replica stops is answered, and the engine ends behind it', async () => {
+  test('an active call completes before the engine stops', async () => {
     let answer = (): void => undefined;
     const called = new Promise<void>((resolve) => {
       engine.current.call = (_call, done) => {
@@ -237,7 +237,7 @@ describe('lifecycle', () => {
   test.each([
     ['serves', 2, true],
     ['has had no leader for a while', 0, false],
-  ])('a client that comes early is answered when the replica %s', async (_when, leader, ready) => {
+  ])('an early client is served once the replica %s', async (_when, leader, ready) => {
     await replica.stop();
     const late = new FakeEngine();
     late.state = { ...late.state, ready: false, leader };
@@ -251,14 +251,14 @@ describe('lifecycle', () => {
     expect(await status).toBe(0);
   });
 
-  test('stopping stops the engine, then closes every door', async () => {
+  test('shutdown stops the engine and then closes all listeners', async () => {
     await replica.stop();
     expect(engine.current.stopped).toBe(true);
     await expect(get('/livez')).rejects.toThrow();
     expect(logger.lines.map(({ message }) => message)).toEqual(['starting', 'listening', 'stopping', 'stopped']);
   });
 
-  test('an engine that cannot start is told', async () => {
+  test('startup fails if the engine cannot start', async () => {
     const broken = new FakeEngine();
     broken.startError = new Error('the log is damaged');
     const other = new Replica(

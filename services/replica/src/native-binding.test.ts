@@ -23,7 +23,7 @@ function moduleThat(name: string, does: string): string {
   return path;
 }
 
-test('the binding works here, and the next check is a look at a file', () => {
+test('the binding works, and the result is cached in a file', () => {
   expect(ensureNativeBinding()).toBeNull();
   const kept = readdirSync(join(folder, 'cache'));
   expect(kept).toHaveLength(1);
@@ -35,7 +35,7 @@ test.each([
   ['crashes', 'process.kill(process.pid, "SIGSEGV")', 'died of SIGSEGV'],
   ['throws', 'throw new Error("wrong ELF class")', 'wrong ELF class'],
   ['cannot write', 'module.exports = () => ({ open: (o, done) => done(new Error("IO error: disk"))})', 'IO error: disk'],
-])('S55 a binding that %s is found out without harm, and said in one line', (name, does, expected) => {
+])('S55 a binding that %s is detected safely and reported in one line', (name, does, expected) => {
   process.env['GROVE_ROCKSDB_MODULE'] = moduleThat(name.replace(' ', '-'), does);
   const temporary = join(folder, `tmp-${name}`);
   mkdirSync(temporary);
@@ -47,7 +47,7 @@ test.each([
   expect(message).not.toContain('\n');
 });
 
-test('S55 without a compiler it says what to install, and ends with 1', () => {
+test('S55 without a compiler, the check lists what to install and exits with 1', () => {
   const bin = join(folder, 'bin');
   mkdirSync(bin);
   symlinkSync(process.execPath, join(bin, 'node'));

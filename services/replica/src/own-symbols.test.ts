@@ -72,7 +72,7 @@ function symbolsOf(bytes: Buffer): (string | number)[][] {
   });
 }
 
-test('S55 what a binary defines becomes its own, but for what Node and the loader look up in it', () => {
+test('S55 defined symbols become local, except those that Node.js and the loader look up', () => {
   const bytes = elf();
   expect(markOwnSymbols(bytes)).toBe(true);
   expect(symbolsOf(bytes)).toEqual([
@@ -85,7 +85,7 @@ test('S55 what a binary defines becomes its own, but for what Node and the loade
   expect(markOwnSymbols(bytes)).toBe(false);
 });
 
-test('what is no such file is left as it is', () => {
+test('files in other formats are unchanged', () => {
   for (const bytes of [Buffer.alloc(0), Buffer.from('#!/bin/sh\n'.repeat(20)), Buffer.from('MZ'.repeat(200))]) {
     const before = Buffer.from(bytes);
     expect(markOwnSymbols(bytes)).toBe(false);
@@ -93,7 +93,7 @@ test('what is no such file is left as it is', () => {
   }
 });
 
-test('binaries for Linux are written anew, under another inode, since a process may be running the old one', () => {
+test('Linux binaries are replaced with a new inode instead of modified in place', () => {
   const linux = join(folder, 'prebuilds', 'linux-x64');
   const other = join(folder, 'prebuilds', 'win32-x64');
   for (const platform of [linux, other]) {
@@ -108,7 +108,7 @@ test('binaries for Linux are written anew, under another inode, since a process 
   expect(bindOwnSymbols(folder)).toBe(false);
 });
 
-test('the binary that npm brings keeps its size', () => {
+test('patching the npm binary does not change its size', () => {
   const rocksdb = dirname(load.resolve('rocksdb/package.json'));
   const copy = join(folder, 'rocksdb');
   cpSync(join(rocksdb, 'prebuilds', 'linux-x64'), join(copy, 'prebuilds', 'linux-x64'), { recursive: true });

@@ -38,7 +38,7 @@ const put = (key: number, length = 3): KeyValueOp => ({
 });
 const keys = (rows: readonly KeyValueRow[]): (number | undefined)[] => rows.map((row) => row.key[0]);
 
-test('what is written is read, over a close too', async () => {
+test('written data can be read, also after reopening', async () => {
   const path = join(folder, 'again');
   let store = await open(path);
   await run((done) => store.batch([put(1), put(2), put(3), { type: 'delete', key: Uint8Array.of(2) }], true, done));
@@ -57,7 +57,7 @@ test('what is written is read, over a close too', async () => {
   await run((done) => store.close(done));
 });
 
-test('a scan of large values comes in one piece', async () => {
+test('a scan returns large values in one result', async () => {
   const store = await open();
   await run((done) =>
     store.batch(
@@ -72,7 +72,7 @@ test('a scan of large values comes in one piece', async () => {
   await run((done) => store.close(done));
 });
 
-test('writes are carried out and answered in their order, never within the call', async () => {
+test('writes complete in order and always asynchronously', async () => {
   const store = await open();
   const order: number[] = [];
   const calls = Array.from({ length: 200 }, (_, n) =>
@@ -91,7 +91,7 @@ test('writes are carried out and answered in their order, never within the call'
   await run((done) => store.close(done));
 });
 
-test('a close waits for what is under way and refuses what comes later', async () => {
+test('close waits for pending operations and rejects later ones', async () => {
   const store = await open();
   const reads = [scan(store, 0, 9, 9), scan(store, 0, 9, 9)];
   const write = run((done) => store.batch([put(1)], true, done));
@@ -126,7 +126,7 @@ function failing() {
   return { asked, store };
 }
 
-test('S54 after the first error nothing more is asked of RocksDB, and everyone gets that error', async () => {
+test('S54 after the first error, all calls fail with it without reaching RocksDB', async () => {
   const { asked, store } = failing();
   const results = await Promise.allSettled([
     ...[1, 2, 3].map((n) => run((done) => store.batch([put(n)], true, done))),

@@ -87,7 +87,7 @@ async function filled(dataDir: string): Promise<Block[]> {
   return blocks;
 }
 
-test('a log on RocksDB comes back', async () => {
+test('a log in RocksDB is intact after reopening', async () => {
   const dataDir = join(folder, 'whole');
   const blocks = await filled(dataDir);
   const stores = await openStores(dataDir);
@@ -98,7 +98,7 @@ test('a log on RocksDB comes back', async () => {
   await close(stores);
 });
 
-test('S53 one flipped byte in the write-ahead log: RocksDB opens as if nothing were wrong, the chain sees the hole', async () => {
+test('S53 the checksum chain detects a flipped byte in the write-ahead log that RocksDB ignores', async () => {
   for (const part of [0.2, 0.5, 0.9]) {
     const dataDir = join(folder, `flipped-${part}`);
     const blocks = await filled(dataDir);
@@ -123,7 +123,7 @@ test('S53 one flipped byte in the write-ahead log: RocksDB opens as if nothing w
   }
 });
 
-test('a RocksDB that contradicts itself is set aside, and the volume is not taken for a new one', async () => {
+test('a corrupted RocksDB is set aside, and the data directory is not treated as new', async () => {
   const dataDir = join(folder, 'corrupt');
   await filled(dataDir);
   writeFileSync(join(dataDir, 'log', 'CURRENT'), 'nonsense');
@@ -139,10 +139,10 @@ test('a RocksDB that contradicts itself is set aside, and the volume is not take
   await close(stores);
 });
 
-describe('S23 a RocksDB that names a file which is not there', () => {
+describe('S23 a RocksDB with a missing file', () => {
   const misnameManifest = (database: string): void => writeFileSync(join(database, 'CURRENT'), 'MANIFEST-040003\n');
 
-  test.each(['log', 'snapshots'])('is set aside at its start if that is the manifest of %s', async (use) => {
+  test.each(['log', 'snapshots'])('is set aside at startup if the manifest of %s is missing', async (use) => {
     const dataDir = join(folder, `no manifest of ${use}`);
     await filled(dataDir);
     misnameManifest(join(dataDir, use));
@@ -152,7 +152,7 @@ describe('S23 a RocksDB that names a file which is not there', () => {
     expect(readdirSync(dataDir)).toContain(`${use}.corrupt-1`);
   });
 
-  test('is set aside if that is the manifest of the newest stretch', async () => {
+  test("is set aside if the newest log segment's manifest is missing", async () => {
     const dataDir = join(folder, 'no manifest of a stretch');
     await filled(dataDir);
     cpSync(join(dataDir, 'log'), join(dataDir, 'copy'), { recursive: true });
@@ -163,7 +163,7 @@ describe('S23 a RocksDB that names a file which is not there', () => {
     await close(stores);
   });
 
-  test('is set aside at the next start if that is a table', async () => {
+  test('is set aside at the next startup if a table is missing', async () => {
     const dataDir = join(folder, 'no table');
     const key = Uint8Array.of(1);
     let stores = await openStores(dataDir);
@@ -211,7 +211,7 @@ onJournal('the journal beside them', () => {
 
   const chainsOf = (blocks: readonly Block[]): number[] => blocks.map(({ chain }) => chain);
 
-  test('S01 what was acknowledged by the journal and is not in RocksDB yet comes back, and once more at the start after', async () => {
+  test('S01 blocks that are only in the journal are recovered, also after a second restart', async () => {
     const { dataDir, blocks } = await abandoned('journaled');
     expect(statSync(join(dataDir, 'journal')).size).toBe(4 * 1024 * 1024);
     const all = [...blocks];
@@ -234,7 +234,7 @@ onJournal('the journal beside them', () => {
     await close(stores);
   });
 
-  test('without the journal those blocks are not there: that they come back is its doing', async () => {
+  test('those blocks are missing if the journal is not read', async () => {
     const { dataDir, blocks } = await abandoned('unread');
     const stores = await openStores(dataDir);
     const opened = await openLog(stores);
@@ -243,7 +243,7 @@ onJournal('the journal beside them', () => {
     await close(stores);
   });
 
-  test('S23 a journal that is gone, emptied, cut short or of another volume: the log is damaged, and says so', async () => {
+  test('S23 a missing, emptied, truncated or foreign journal is reported as log damage', async () => {
     const other = await abandoned('of-another');
     const spoilt: readonly (readonly [string, (journal: string) => void, RegExp])[] = [
       ['gone', (journal) => rmSync(journal), /gone or damaged/],
@@ -270,7 +270,7 @@ onJournal('the journal beside them', () => {
   });
 });
 
-describe('a log in stretches', () => {
+describe('a segmented log', () => {
   const intact = join(folder, 'stretched');
   const blocks: Block[] = [];
 
@@ -298,7 +298,7 @@ describe('a log in stretches', () => {
     ['lacks CURRENT', true, remove(/^CURRENT$/)],
     ['lacks its manifest', true, remove(/^MANIFEST/)],
     ['has nonsense in CURRENT', true, (stretch: string) => writeFileSync(join(stretch, 'CURRENT'), 'nonsense')],
-  ])('opens where a closed one %s; damaged: %s', async (name, damaged, harm) => {
+  ])('opens if a closed segment %s; damaged: %s', async (name, damaged, harm) => {
     const dataDir = join(folder, name);
     cpSync(intact, dataDir, { recursive: true });
     harm(join(dataDir, 'log', 'stretch-1'));

@@ -22,7 +22,7 @@ const write = (file: FileWitness, content: string, sync: boolean): Promise<void>
 const close = (file: FileWitness): Promise<void> =>
   new Promise((resolve, reject) => file.close((error) => (error === null ? resolve() : reject(error))));
 
-test('the newest content comes back, synced or not', async () => {
+test('returns the newest content, whether or not it was synced', async () => {
   const path = newPath();
   let file = await open(path);
   expect(await read(file)).toBeNull();
@@ -41,7 +41,7 @@ test('the newest content comes back, synced or not', async () => {
   await expect(write(file, 'late', true)).rejects.toThrow('closed');
 });
 
-test('S12 whichever write is torn at whichever byte, the last synced content or a later one is there', async () => {
+test('S12 a write torn at any byte leaves the last synced content or a later one', async () => {
   const path = newPath();
   const file = await open(path);
   const contents: string[] = [];
@@ -74,7 +74,7 @@ test('S12 whichever write is torn at whichever byte, the last synced content or 
   await close(file);
 });
 
-test('S12 what is written after a start is newer than all before it', async () => {
+test('S12 content written after a restart supersedes all earlier content', async () => {
   const path = newPath();
   for (let start = 0; start < 5; start++) {
     const file = await open(path);
@@ -86,7 +86,7 @@ test('S12 what is written after a start is newer than all before it', async () =
   }
 });
 
-test('S12 a synced write is answered after the disk has it, and only such a one waits for the disk', async () => {
+test('S12 only synced writes wait for the disk', async () => {
   const file = await open(newPath());
   const waiting: (() => void)[] = [];
   const sync = jest.spyOn(fs, 'fdatasync').mockImplementation((_fd: number, done: (error: null) => void) => {
@@ -107,7 +107,7 @@ test('S12 a synced write is answered after the disk has it, and only such a one 
   await close(file);
 });
 
-test('a content that does not fit is refused, one that just fits is not', async () => {
+test('accepts content up to the maximum size and rejects anything larger', async () => {
   const path = newPath();
   const file = await open(path);
   await write(file, 'x'.repeat(WITNESS_CONTENT_BYTES_MAX), true);
@@ -118,7 +118,7 @@ test('a content that does not fit is refused, one that just fits is not', async 
   await close(again);
 });
 
-test('a file that is no witness file holds nothing', async () => {
+test('a file in another format has no content', async () => {
   const path = newPath();
   writeFileSync(path, 'x'.repeat(9000));
   const file = await open(path);
@@ -126,6 +126,6 @@ test('a file that is no witness file holds nothing', async () => {
   await close(file);
 });
 
-test('a folder that is not there is an error', async () => {
+test('a missing directory is an error', async () => {
   await expect(open(join(folder, 'missing', 'witness'))).rejects.toThrow('ENOENT');
 });

@@ -7,7 +7,7 @@ import { maintenanceCalls } from './maintenance';
 import { sessionCalls } from './session-calls';
 import { operationCalls } from './unary-front-end';
 
-test('what is served are the methods of the protocol files, each by its path and with the streams that it has there', () => {
+test('the served methods and their streaming modes match the .proto files', () => {
   const engine = new FakeEngine();
   const options: EngineOptions = { ...defaultEngineOptions, replica: 1, initialMembers: [] };
   const single = {

@@ -119,7 +119,7 @@ describe('client server', () => {
   );
 
   describe('unary calls', () => {
-    test("the operation's bytes and the options go to the engine, the answer comes back with its zxid", async () => {
+    test('pass the operation and options to the engine and return its result with the zxid', async () => {
       engine.answer = () => encodeAnswer({ zxid: 77, code: 0, message: '', retryAfterMs: 0, result: { type: 'sync' } });
       const response = await call(path('Sync'), encodeUnaryRequest({ type: 'sync', path: '/a' }, null));
       expect([...response]).toEqual([15 << 3, 77]);
@@ -132,7 +132,7 @@ describe('client server', () => {
       expect([credential?.scheme, Buffer.from(credential?.credential ?? []).toString()]).toEqual(['digest', 'alice:pw']);
     });
 
-    test("every way in tells the engine the address of the connection's other end", async () => {
+    test("every entry point passes the client's address to the engine", async () => {
       const caller = { identities: ['ip:127.0.0.1'], address: expect.stringMatching(/^127\.0\.0\.1:\d+$/) as string };
       engine.answer = () => encodeAnswer({ zxid: 77, code: 0, result: { type: 'sync' } });
       await call(path('Sync'), encodeUnaryRequest({ type: 'sync', path: '/a' }, null));
@@ -202,7 +202,7 @@ describe('client server', () => {
         },
       });
 
-    test.each([0, 1, 2])('a failed multi tells its failing part %i with its path, and the results of all parts', async (failing) => {
+    test.each([0, 1, 2])('a failed multi reports the failing operation %i, its path and all results', async (failing) => {
       engine.answer = () => failedMulti(3, failing);
       const { details, message } = await failure(path('Multi'), multiOf(3));
       expect(details).toMatchObject({ reason: 'NONODE', part: failing, path: `/part-${failing}`, zxid: 9 });
@@ -214,13 +214,13 @@ describe('client server', () => {
       });
     });
 
-    test('the results of a long failed multi, which no trailer could carry, are left out and its failing part stays', async () => {
+    test('a large failed multi omits its results but reports the failing operation', async () => {
       engine.answer = () => failedMulti(10_000, 4_711);
       const { details } = await failure(path('Multi'), multiOf(10_000));
       expect(details).toMatchObject({ part: 4_711, path: '/part-4711', multiResponse: null });
     });
 
-    test('a throttled call says when to come again', async () => {
+    test('a throttled call includes a retry delay', async () => {
       engine.answer = () => encodeAnswer({ zxid: 9, code: ErrorCode.THROTTLEDOP, message: '', retryAfterMs: 1_250 });
       expect(await failure(path('GetData'), getData)).toMatchObject({
         code: GrpcStatus.RESOURCE_EXHAUSTED,
@@ -251,7 +251,7 @@ describe('client server', () => {
       'CloseSession',
       'GetServerInfo',
       'Watch',
-    ])('a message that is no protobuf is INVALID_ARGUMENT from %s, and the server stays up', async (method) => {
+    ])('a malformed request to %s fails with INVALID_ARGUMENT, and the server stays up', async (method) => {
       expect(await failure(path(method), Buffer.from([0xff, 0xff, 0xff]))).toMatchObject({
         code: GrpcStatus.INVALID_ARGUMENT,
         details: { reason: 'MARSHALLINGERROR' },
@@ -279,7 +279,7 @@ describe('client server', () => {
       expect(failed.message).toBe(`NONODE: /${'ü'.repeat(255)}…`);
     });
 
-    test('sessions are opened, kept and refused with their codes', async () => {
+    test('session RPCs return results and error codes', async () => {
       engine.session = { ok: true, value: { sessionId: 7, sessionSecret: Buffer.alloc(16, 1), timeoutMs: 0, zxid: 30 } };
       expect(decodeOpenSessionResponse(await call(path('OpenSession'), encodeOpenSessionRequest({ timeoutMs: 6_000 })))).toMatchObject({
         sessionId: 7,
@@ -295,7 +295,7 @@ describe('client server', () => {
       });
     });
 
-    test('limits and state are told', async () => {
+    test('server info and status are reported', async () => {
       expect(decodeServerInfo(await call(path('GetServerInfo'), Buffer.alloc(0)))).toMatchObject({
         replica: 1,
         maxFrameBytes: 2_000_000,
@@ -313,7 +313,7 @@ describe('client server', () => {
   });
 
   describe('session streams', () => {
-    test('frames travel as bytes in both directions, one message each, in order', async () => {
+    test('frames pass unchanged and in order in both directions', async () => {
       const stream = openStream();
       const received: Buffer[] = [];
       stream.on('data', (frame: Buffer) => received.push(frame));
@@ -329,7 +329,7 @@ describe('client server', () => {
       expect(received.map((frame) => frame.toString())).toEqual(['one', '', 'two']);
     });
 
-    test('a client that goes away is told to the engine once', async () => {
+    test('a disconnect is reported to the engine once', async () => {
       const stream = openStream();
       stream.write(Buffer.from('hello'));
       await engine.until(() => engine.streams[0]?.frames.length === 1);
@@ -338,7 +338,7 @@ describe('client server', () => {
       expect(await metrics.sessionStreams.get()).toMatchObject({ values: [{ value: 0 }] });
     });
 
-    test('a client that has closed its half still gets its answers', async () => {
+    test('a client still receives responses after half-closing', async () => {
       const stream = openStream();
       stream.write(Buffer.from('request'));
       stream.end();
@@ -352,7 +352,7 @@ describe('client server', () => {
       expect(engine.streams[0]?.isDisconnected).toBe(true);
     });
 
-    test('what a client does not read is counted, and a stream ended on it is cut off', async () => {
+    test('unread data counts as backlog, and an ended stream that is not read is reset', async () => {
       // A grpc-js client reads ahead without limit, so use a plain HTTP/2 client that never reads.
       const session = connectHttp2(`http://127.0.0.1:${port}`);
       const stream = session.request({ ':method': 'POST', ':path': path('Session'), 'content-type': 'application/grpc', te: 'trailers' });
@@ -372,7 +372,7 @@ describe('client server', () => {
       session.destroy();
     }, 15_000);
 
-    test('a client is told how many calls it may have at a time on a connection', async () => {
+    test('the server advertises its limit on concurrent calls per connection', async () => {
       const session = connectHttp2(`http://127.0.0.1:${port}`);
       session.on('error', () => undefined);
       // After a ping round trip, the server's settings have arrived.
@@ -381,7 +381,7 @@ describe('client server', () => {
       session.destroy();
     });
 
-    test('streams above the bound are refused with a typed error, and a place that was left is free again', async () => {
+    test('streams above the limit get a typed error until another stream closes', async () => {
       const streams = [openStream(), openStream(), openStream()];
       for (const stream of streams) stream.write(Buffer.from('x'));
       await engine.until(() => engine.streams.length === 3);
@@ -394,7 +394,7 @@ describe('client server', () => {
       await engine.until(() => engine.streams.length === 4);
     });
 
-    test('bytes that are no HTTP/2 harm nobody', async () => {
+    test('invalid HTTP/2 input does not affect other clients', async () => {
       const socket = connect(port, '127.0.0.1');
       socket.on('error', () => undefined);
       socket.resume();
@@ -421,7 +421,7 @@ describe('client server', () => {
       return stream;
     }
 
-    test('the request is understood and the responses are passed on', async () => {
+    test('the request is decoded and responses are forwarded', async () => {
       const stream = watch();
       const received: string[] = [];
       stream.on('data', (response: Buffer) => received.push(response.toString()));
@@ -437,7 +437,7 @@ describe('client server', () => {
       expect(engine.watches[0]?.cancelled).toBe(false);
     });
 
-    test('a replica that goes down ends the stream with UNAVAILABLE', async () => {
+    test('a shutdown ends the stream with UNAVAILABLE', async () => {
       const stream = watch();
       await engine.until(() => engine.watches.length === 1);
       engine.watches[0]?.sink.end(0, '');
@@ -445,7 +445,7 @@ describe('client server', () => {
       expect(error.code).toBe(GrpcStatus.UNAVAILABLE);
     });
 
-    test('a caller that cancels frees the watch', async () => {
+    test('cancelling the call releases the watch', async () => {
       const stream = watch();
       await engine.until(() => engine.watches.length === 1);
       stream.cancel();
@@ -454,7 +454,7 @@ describe('client server', () => {
   });
 
   describe('standard services', () => {
-    test('health follows what it is told', async () => {
+    test('health reflects the serving status', async () => {
       // HealthCheckRequest { service = 1 }, HealthCheckResponse { status = 1 }: 1 is SERVING, 2 is NOT_SERVING.
       const request = Buffer.concat([Buffer.from([10, 28]), Buffer.from('grove.v1.CoordinationService')]);
       expect([...(await call('/grpc.health.v1.Health/Check', request))]).toEqual([8, 2]);
@@ -467,7 +467,7 @@ describe('client server', () => {
       await expect(call('/grpc.health.v1.Health/Check', Buffer.from([10, 9]))).rejects.toMatchObject({ code: GrpcStatus.INVALID_ARGUMENT });
     });
 
-    test('who watches the health of a service is told what it is and each change, and of an unknown one that it is unknown', async () => {
+    test('a health watch receives the current status and every change, or SERVICE_UNKNOWN', async () => {
       const watch = (name: string): ClientReadableStream<Buffer> => {
         const request = Buffer.concat([Buffer.from([10, name.length]), Buffer.from(name)]);
         const stream = client.makeServerStreamRequest('/grpc.health.v1.Health/Watch', identity, identity, request, new Metadata(), {});

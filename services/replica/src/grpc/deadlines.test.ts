@@ -14,7 +14,7 @@ test.each([
   ['1.5S', null],
   ['1s', null],
   ['', null],
-])('a timeout of %s', (text, ms) => {
+])('parses the timeout %s', (text, ms) => {
   if (ms === null) expect(timeoutMsOf(text)).toBeNull();
   else expect(timeoutMsOf(text)).toBeCloseTo(ms, 9);
 });
@@ -36,7 +36,7 @@ describe('deadlines', () => {
   beforeEach(() => jest.useFakeTimers({ now: 0 }));
   afterEach(() => jest.useRealTimers());
 
-  test.each([1, 49, 50, 130, 999, 1_000, 1_001, 60_000, 3_600_000])('after %d ms, and at most a tick later', (timeoutMs) => {
+  test.each([1, 49, 50, 130, 999, 1_000, 1_001, 60_000, 3_600_000])('a %d ms deadline expires at most one tick late', (timeoutMs) => {
     const deadlines = new Deadlines();
     jest.advanceTimersByTime(17);
     const call = new Timed(timeoutMs);
@@ -47,7 +47,7 @@ describe('deadlines', () => {
     expect(jest.getTimerCount()).toBe(0);
   });
 
-  test('what is over is not ended, and is forgotten within a second', () => {
+  test('a finished call is not expired and is released within a second', () => {
     const deadlines = new Deadlines();
     const [quick, slow] = [new Timed(60_000), new Timed(60_000)];
     deadlines.add(quick);

@@ -85,7 +85,7 @@ describe('a gRPC server', () => {
     while (!what()) await new Promise((resolve) => setTimeout(resolve, 2));
   }
 
-  test('a request is answered with its response and a status', async () => {
+  test('returns the response and a status', async () => {
     const message = Buffer.alloc(70_000, 7);
     const { says, bytes } = await call('/x.Y/Echo', framed(message));
     expect(bytes.equals(framed(message))).toBe(true);
@@ -122,7 +122,7 @@ describe('a gRPC server', () => {
     ['with a timeout of nine digits', '/x.Y/Echo', framed(Buffer.of(1)), { 'grpc-timeout': '123456789n' }, GrpcStatus.INTERNAL, 'timeout'],
     ['with a timeout without a unit', '/x.Y/Echo', framed(Buffer.of(1)), { 'grpc-timeout': '12' }, GrpcStatus.INTERNAL, 'timeout'],
     ['with an unknown compression', '/x.Y/Echo', framed(Buffer.of(1)), { 'grpc-encoding': 'snappy' }, GrpcStatus.UNIMPLEMENTED, 'snappy'],
-  ])('a call %s fails in words, and no other', async (_what, path, body, fields, status, words) => {
+  ])('a call %s fails with a message and does not affect other calls', async (_what, path, body, fields, status, words) => {
     const { says } = await call(path, body, fields);
     expect(says).toMatchObject({ ':status': 200, 'grpc-status': String(status) });
     expect(says['grpc-message']).toContain(words);
@@ -134,12 +134,12 @@ describe('a gRPC server', () => {
   test.each([
     ['gzip', gzipSync],
     ['deflate', deflateSync],
-  ])('a request in %s is understood', async (encoding, compress) => {
+  ])('decompresses a %s request', async (encoding, compress) => {
     const { bytes } = await call('/x.Y/Echo', framed(compress(Buffer.from('words')), true), { 'grpc-encoding': encoding });
     expect(bytes.equals(framed(Buffer.from('words')))).toBe(true);
   });
 
-  test('what comes behind a compressed message waits for it, and so does the end', async () => {
+  test('later messages and the half-close wait for a compressed message', async () => {
     const seen: string[] = [];
     server.add('/x.Y/Many', (many) => ({
       onMessage: (message) => seen.push(message.toString().slice(0, 1)),
@@ -158,7 +158,7 @@ describe('a gRPC server', () => {
     expect(seen).toEqual(['a', 'b', 'c', 'd', 'e', 'end', 'gone']);
   });
 
-  test('few bytes that become very many do not stop others, who are answered in between', async () => {
+  test('decompression bombs do not block other clients', async () => {
     const bomb = framed(gzipSync(Buffer.alloc(MESSAGE_BYTES_MAX + 1)), true);
     const other = connect(`http://127.0.0.1:${port}`);
     const order: string[] = [];
@@ -176,7 +176,7 @@ describe('a gRPC server', () => {
     expect(order.at(-1)).toBe('bomb');
   });
 
-  test('a call is ended at its deadline, which its client leaves to the server, and is gone then', async () => {
+  test("enforces a call's deadline on the server and closes the call", async () => {
     const startMs = performance.now();
     const { says } = await call('/x.Y/Hold', framed(Buffer.of(1)), { 'grpc-timeout': '120m' });
     expect(performance.now() - startMs).toBeGreaterThanOrEqual(119);
@@ -184,7 +184,7 @@ describe('a gRPC server', () => {
     expect(gone).toEqual(['Hold']);
   });
 
-  test('one that does not read either is broken off at its deadline', async () => {
+  test('resets a call at its deadline if the client is not reading', async () => {
     const stream = session.request({
       ':method': 'POST',
       ':path': '/x.Y/Hold',
@@ -203,22 +203,22 @@ describe('a gRPC server', () => {
     expect(stream.rstCode).toBe(constants.NGHTTP2_CANCEL);
   });
 
-  test.each(['application/json', 'application/grpcx', ''])('what is no call of gRPC (%s) is told so by HTTP', async (type) => {
+  test.each(['application/json', 'application/grpcx', ''])('rejects the non-gRPC content type %s with HTTP 415', async (type) => {
     const { says } = await call('/x.Y/Echo', framed(Buffer.of(1)), { 'content-type': type });
     expect(says[':status']).toBe(415);
   });
 
-  test('what is no call of gRPC and has too many fields is told that by HTTP', async () => {
+  test('rejects a non-gRPC request with oversized headers with HTTP 431', async () => {
     const { says } = await call('/', Buffer.alloc(0), { 'content-type': 'text/html', 'x-much': 'x'.repeat(70_000) });
     expect(says[':status']).toBe(431);
   });
 
-  test.each(['application/grpc+proto', 'application/grpc;charset=utf-8'])('%s is one', async (type) => {
+  test.each(['application/grpc+proto', 'application/grpc;charset=utf-8'])('accepts the content type %s as gRPC', async (type) => {
     const { says } = await call('/x.Y/Echo', framed(Buffer.of(1)), { 'content-type': type });
     expect(says['grpc-status']).toBe('0');
   });
 
-  test('at its end what is under way is answered, what is new is refused, and the connection ends behind it', async () => {
+  test('on close, finishes active calls, rejects new ones and then closes the connection', async () => {
     const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
     const same = (bytes: Buffer): Buffer => bytes;
     const answer = new Promise<Buffer | undefined>((resolve, reject) =>
@@ -240,7 +240,7 @@ describe('a gRPC server', () => {
     await closed;
   });
 
-  test('a call that its caller breaks off is gone, once; so is one whose connection breaks', async () => {
+  test('closes a call exactly once if it is cancelled or its connection breaks', async () => {
     const path = { ':method': 'POST', ':path': '/x.Y/Hold', 'content-type': 'application/grpc', te: 'trailers' };
     for (const isBroken of [false, true]) {
       const stream = session.request(path);
@@ -256,7 +256,7 @@ describe('a gRPC server', () => {
     expect(gone).toEqual(['Hold', 'Hold']);
   });
 
-  test('an end within the call that opens is told all the same', async () => {
+  test('notifies the handler of a call that ends synchronously', async () => {
     server.add(
       '/x.Y/AtOnce',
       singleRequest((_request, at) => {

@@ -56,7 +56,7 @@ class SavingEngine extends FakeEngine {
   }
 }
 
-describe('a call that is answered by a stream of parts', () => {
+describe('a response streamed in parts', () => {
   let engine: SavingEngine;
   let metrics: Metrics;
   let server: ClientServer;
@@ -98,7 +98,7 @@ describe('a call that is answered by a stream of parts', () => {
     return first;
   }
 
-  test('who calls is told, the parts come as they are, and the header with the version of the software', async () => {
+  test('passes on the caller, forwards the parts unchanged and adds the version to the header', async () => {
     const parts: unknown[] = [];
     const stream = save(request);
     stream.on('data', (part: Buffer) => parts.push(decodeSavedSnapshotPart(part)));
@@ -117,7 +117,7 @@ describe('a call that is answered by a stream of parts', () => {
     ]);
   });
 
-  test('a failure ends it with its code, and a message that is no request is refused', async () => {
+  test('ends with the error code on failure, and rejects a malformed request', async () => {
     const failure = (stream: ClientReadableStream<Buffer>): Promise<ServiceError> => {
       stream.resume();
       return new Promise((resolve) => stream.once('error', resolve));
@@ -129,7 +129,7 @@ describe('a call that is answered by a stream of parts', () => {
     expect(engine.savers).toHaveLength(1);
   });
 
-  test('what the caller does not read is told as backlog, and that he leaves is told too', async () => {
+  test('reports unread data as backlog, and is cancelled if the client disconnects', async () => {
     const stream = save(request);
     stream.on('error', () => undefined);
     stream.pause();

@@ -82,7 +82,7 @@ describe('reflection', () => {
   /** Echoes the request. Stream tests do not need the reflection library, which takes a second to load. */
   const echo = workerThat('echo', "parentPort.on('message', ({ id, request }) => parentPort.postMessage({ id, response: request }));");
 
-  test('both versions list the services, and find files by a symbol and by their name', async () => {
+  test('both versions list services and find files by symbol and by name', async () => {
     await serve();
     for (const version of versions) {
       const stream = open(version);
@@ -106,7 +106,7 @@ describe('reflection', () => {
     }
   });
 
-  test('requests that are sent at once are answered in their order, and the end of the stream comes behind the last answer', async () => {
+  test('pipelined requests are answered in order before the stream ends', async () => {
     await serve(new ReflectionThread(echo));
     const stream = open();
     const symbols = ['a.A', 'b.B', 'c.C', 'd.D'];
@@ -118,7 +118,7 @@ describe('reflection', () => {
     expect(answers).toEqual(symbols);
   });
 
-  test('a stream on which too much waits for its answers fails, and no other', async () => {
+  test('only the stream with too many queued requests fails', async () => {
     const silent = workerThat('silent', "parentPort.on('message', () => undefined);");
     await serve(new ReflectionThread(silent));
     const stream = open();
@@ -126,7 +126,7 @@ describe('reflection', () => {
     expect((await failure(stream)).code).toBe(GrpcStatus.RESOURCE_EXHAUSTED);
   });
 
-  test('a request that is malformed or too large fails its stream and no other', async () => {
+  test('a malformed or oversized request fails only its own stream', async () => {
     await serve();
     const other = open();
     expect(await ask(other, list)).toContain('grove.v1');
@@ -139,7 +139,7 @@ describe('reflection', () => {
     expect(await ask(other, list)).toContain('grove.v1');
   });
 
-  test('so many streams and no more; one that its caller cancels makes room when what it asked is answered', async () => {
+  test('streams are limited, and a cancelled one frees its slot after its request completes', async () => {
     const answers: ((response: Uint8Array) => void)[] = [];
     const thread = new ReflectionThread();
     let onAsk = (): void => undefined;
@@ -178,7 +178,7 @@ describe('reflection', () => {
     ['throws at a question', workerThat('dies', "parentPort.on('message', () => { throw new Error('broken') })"), 'broken'],
     ['ends at a question', workerThat('ends', "parentPort.on('message', () => process.exit(3))"), 'ended with 3'],
     ['is no worker', '', 'must be'],
-  ])('a thread whose program %s is UNAVAILABLE in words, and the next call tries again', async (_name, file, words) => {
+  ])('a worker whose script %s causes UNAVAILABLE, and the next call retries', async (_name, file, words) => {
     const thread = new ReflectionThread(file === 'no-such-file.js' ? join(folder, file) : file);
     await serve(thread);
     for (let round = 0; round < 2; round += 1) {
@@ -190,7 +190,7 @@ describe('reflection', () => {
     }
   });
 
-  test('a thread that died is replaced by the next call', async () => {
+  test('the next call replaces a crashed worker', async () => {
     const marker = join(folder, 'marker');
     const file = workerThat(
       'once',
@@ -205,7 +205,7 @@ describe('reflection', () => {
     expect(await ask(open(), list)).toBe(list.toString('latin1'));
   });
 
-  test('a thread that nobody asks for a while ends, and the next call has another', async () => {
+  test('an idle worker stops, and the next call starts a new one', async () => {
     const file = workerThat(
       'counts',
       `const { threadId } = require('node:worker_threads');
@@ -220,7 +220,7 @@ describe('reflection', () => {
     expect(second).not.toEqual(first);
   });
 
-  test('the end of the replica ends every stream, whether it waits for an answer or not', async () => {
+  test('shutdown ends all streams, including those waiting for a response', async () => {
     const file = workerThat(
       'answers-once',
       "parentPort.once('message', ({ id, request }) => parentPort.postMessage({ id, response: request }));",
@@ -244,7 +244,7 @@ describe('reflection', () => {
     expect(await ends).toEqual([GrpcStatus.UNAVAILABLE, GrpcStatus.UNAVAILABLE]);
   });
 
-  test('the event loop loads no parser for it, and the thread keeps no process alive', () => {
+  test('the main thread loads no parser, and the worker does not keep the process alive', () => {
     const script = `
       const { Client, credentials, Metadata } = require('@grpc/grpc-js');
       const { GrpcServer } = require(${JSON.stringify(join(__dirname, '..', '..', 'dist', 'grpc', 'grpc-server.js'))});

@@ -173,17 +173,17 @@ describe('JSON over HTTP', () => {
   describe.each([
     ['HTTP/1.1', byHttp1],
     ['HTTP/2', byHttp2],
-  ])('by %s', (_version, send) => {
+  ])('over %s', (_version, send) => {
     const ask = (method: string, body: string | Uint8Array, headers: Record<string, string> = json): Promise<Answer> =>
       send(`${service}/${method}`, Buffer.from(body), headers, 'POST');
 
-    test('a request is answered with what there is, zeros and nothings too', async () => {
+    test('a response includes fields with default values', async () => {
       const { status, headers, body } = await ask('GetData', '{"path": "/ü"}');
       expect([status, headers['content-type']]).toEqual([200, 'application/json']);
       expect(JSON.parse(body.toString())).toEqual({ data: Buffer.from('/ü').toString('base64'), noData: false, zxid: '0' });
     });
 
-    test('in the binary form as well, and compressed', async () => {
+    test('binary and compressed requests are accepted', async () => {
       const writer = new ByteWriter();
       writer.stringField(1, '/a');
       const type = { 'content-type': 'application/proto' };
@@ -192,7 +192,7 @@ describe('JSON over HTTP', () => {
       expect(JSON.parse(body.toString())).toMatchObject({ data: Buffer.from('/b').toString('base64') });
     });
 
-    test('an error has a status of HTTP, the code of gRPC, its words and its details', async () => {
+    test('an error has an HTTP status, a gRPC code, a message and details', async () => {
       const { status, headers, body } = await ask('GetData', '{"path": "/none"}');
       expect([status, headers['content-type']]).toEqual([404, 'application/json']);
       expect(JSON.parse(body.toString())).toEqual({
@@ -246,26 +246,26 @@ describe('JSON over HTTP', () => {
         '--browser-origins',
       ],
       ['the name of a page from nowhere', '{"path": "/a"}', { ...json, origin: 'null' }, 403, 'permission_denied', 'null'],
-    ])('%s is refused in words', async (_what, body, headers, status, code, words) => {
+    ])('rejects %s with a message', async (_what, body, headers, status, code, words) => {
       const answer = await ask('GetData', body, headers);
       expect(answer.status).toBe(status);
       expect(JSON.parse(answer.body.toString())).toMatchObject({ code, message: expect.stringContaining(words) as string });
       expect(gone.filter((path) => path !== '/held')).toEqual([]);
     });
 
-    test('a method that there is not is told so, and a stream is not sent as one message', async () => {
+    test('rejects an unknown method, and a unary content type for a streaming method', async () => {
       expect((await ask('Nothing', '{}')).status).toBe(501);
       const { body } = await ask('Watch', '', { 'content-type': 'application/proto' });
       // The message shows a header that can be copied, followed by the alternatives.
       expect(body.toString()).toMatch(/send it with \\"Content-Type: application\/json\\" \(.*application\/connect\+proto are/);
     });
 
-    test('what is no method of Grove is not there in JSON', async () => {
+    test('non-Grove methods are not available as JSON', async () => {
       const { status, body } = await send('/grpc.health.v1.Health/Check', Buffer.from('{}'), json, 'POST');
       expect([status, JSON.parse(body.toString())]).toMatchObject([501, { code: 'unimplemented' }]);
     });
 
-    test('GET says how to call', async () => {
+    test('GET returns usage instructions', async () => {
       const { status, headers, body } = await send(`${service}/GetData`, null, {}, 'GET');
       expect([status, headers['allow'], headers['x-content-type-options']]).toEqual([405, 'POST', 'nosniff']);
       expect(body.toString()).toMatch(
@@ -273,7 +273,7 @@ describe('JSON over HTTP', () => {
       );
     });
 
-    test('a page that may call is let in, and its browser told so before', async () => {
+    test('an allowed origin passes the preflight and can call', async () => {
       const asked = { origin: friend, 'access-control-request-method': 'POST', 'access-control-request-headers': 'content-type' };
       const allowed = await send(`${service}/GetData`, null, asked, 'OPTIONS');
       expect(allowed.status).toBe(204);
@@ -286,7 +286,7 @@ describe('JSON over HTTP', () => {
       expect([foreign.status, foreign.headers['access-control-allow-origin']]).toEqual([403, undefined]);
     });
 
-    test('a stream in plain JSON has an object a line, and an error as the last one', async () => {
+    test('a plain JSON stream has one object per line, with an error as the last line', async () => {
       const { status, headers, body } = await ask('Watch', '{"path": "/fails"}');
       expect([status, headers['content-type']]).toEqual([200, 'application/x-ndjson']);
       const lines = body.toString().trimEnd().split('\n');
@@ -298,7 +298,7 @@ describe('JSON over HTTP', () => {
       expect(gone).toEqual(['Watch']);
     });
 
-    test("Connect's streams have prefixes, and their end in the last message", async () => {
+    test('a Connect stream has length prefixes and its status in the last message', async () => {
       const type = { 'content-type': 'application/connect+json' };
       const { body } = await ask('Watch', framed(Buffer.from('{"path": "/fails"}')), type);
       expect(unframed(body).map(([flags, message]) => [flags, JSON.parse(message.toString()) as unknown])).toEqual([
@@ -309,7 +309,7 @@ describe('JSON over HTTP', () => {
       expect(unframed((await ask('Watch', 'no prefix', type)).body)[0]?.[1].toString()).toContain('five bytes');
     });
 
-    test('gRPC-Web has its trailers in the last message', async () => {
+    test('gRPC-Web sends its trailers in the last message', async () => {
       const { body } = await ask('GetData', framed(Buffer.from('\n\u0005/none')), { 'content-type': 'application/grpc-web+proto' });
       const [end] = unframed(body);
       expect(end?.[0]).toBe(0x80);
@@ -317,7 +317,7 @@ describe('JSON over HTTP', () => {
     });
   });
 
-  test('a stream in both directions needs HTTP/2, and ends with the first message that cannot be read', async () => {
+  test('a bidirectional stream requires HTTP/2 and ends at the first invalid message', async () => {
     const type = { 'content-type': 'application/connect+proto', 'connect-content-encoding': 'gzip' };
     const both = Buffer.concat([framed(gzipSync(Buffer.of(1)), 1), framed(Buffer.of(2))]);
     expect(unframed((await byHttp2(`${service}/Session`, both, type, 'POST')).body)).toEqual([
@@ -335,7 +335,7 @@ describe('JSON over HTTP', () => {
     expect([status, body.toString()]).toEqual([505, expect.stringContaining('needs HTTP/2')]);
   });
 
-  test('the name of a foreign page is seen behind any number of fields', async () => {
+  test('a disallowed Origin is detected after any number of headers', async () => {
     const one = raw();
     one.socket.write(post('GetData', '{"path":"/a"}', `${'a:\r\n'.repeat(1_010)}Origin: https://evil.example\r\n`));
     await until(() => one.text().includes('}\n'));
@@ -343,7 +343,7 @@ describe('JSON over HTTP', () => {
     expect(gone).toEqual([]);
   });
 
-  test('requests for which there is no room are refused, and others are not', async () => {
+  test('only requests that exceed the queue limit are rejected', async () => {
     const narrow = new GrpcServer({ ...options, messageBytesMax: MESSAGE_BYTES_MAX }, null, 'none', 100);
     const few = new ConnectCalls(new Set(), unexpected, 100);
     narrow.serveOthers(few.take);
@@ -367,7 +367,7 @@ describe('JSON over HTTP', () => {
     few.close();
   });
 
-  test('gRPC goes on beside it on the same port, and does not work by HTTP/1.1', async () => {
+  test('gRPC works on the same port, but not over HTTP/1.1', async () => {
     const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
     const same = (bytes: Buffer): Buffer => bytes;
     const answer = await new Promise((resolve, reject) =>
@@ -380,7 +380,7 @@ describe('JSON over HTTP', () => {
     expect((await byHttp1(`${service}/GetData`, Buffer.alloc(5), { 'content-type': 'application/grpc' }, 'POST')).status).toBe(415);
   });
 
-  test('a request may come byte by byte, and several at once, which are answered in their order', async () => {
+  test('requests may arrive byte by byte or pipelined, and are answered in order', async () => {
     const one = raw();
     for (const letter of post('GetData', '{"path":"/a"}')) {
       one.socket.write(letter);
@@ -396,7 +396,7 @@ describe('JSON over HTTP', () => {
     expect(gone).toEqual(['/a', '/held', '/b', '/c']);
   });
 
-  test('a caller who leaves ends his call', async () => {
+  test('a client disconnect ends its call', async () => {
     const one = raw();
     one.socket.write(post('GetData', '{"path":"/held"}'));
     await until(() => held.length === 1);
@@ -405,7 +405,7 @@ describe('JSON over HTTP', () => {
     held[0]?.end();
   });
 
-  test('lines are sent as they come', async () => {
+  test('stream lines are sent immediately', async () => {
     const one = raw();
     one.socket.write(post('Watch', '{"path":"/a"}'));
     await until(() => one.text().includes('"zxid":"2"'));
@@ -414,7 +414,7 @@ describe('JSON over HTTP', () => {
     expect(gone).toEqual([]);
   });
 
-  test('what a caller who does not read is sent waits, and is counted until he does', async () => {
+  test('unread output is buffered and counted until the client reads it', async () => {
     const one = raw();
     one.socket.pause();
     const binary = post('Watch', framed(Buffer.alloc(0)).toString('latin1')).replace('application/json', 'application/connect+proto');

@@ -99,7 +99,7 @@ class Model {
   }
 }
 
-it('never loses the quorum or a member that is wanted, and always comes to the pods that there are to be', () => {
+it('never loses quorum or a desired member, and always converges to the desired pods', () => {
   for (let seed = 1; seed <= 100; seed++) {
     const random = randomOf(seed);
     const model = new Model();

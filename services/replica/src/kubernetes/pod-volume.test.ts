@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PodVolume } from './pod-volume';
 
-describe('the volume of a pod', () => {
+describe("a pod's data directory", () => {
   let dataDir: string;
   let volume: PodVolume;
   beforeEach(() => {
@@ -22,13 +22,13 @@ describe('the volume of a pod', () => {
     return volume.setAsideWhereLeft(reserveBytes, nowMs);
   };
 
-  it('stays as it is where its replica is a member', () => {
+  it('is unchanged while the replica is a member', () => {
     fill('one');
     expect(volume.setAsideWhereLeft(0, 0)).toBeNull();
     expect(readdirSync(dataDir)).toEqual(['log', 'witness']);
   });
 
-  it('keeps the newest data of a replica that has left, and none where there is no room', () => {
+  it('keeps only the newest data of a replica that left, and none if space is low', () => {
     fill('one');
     const first = leave(0, 1_000) ?? '';
     expect(readdirSync(join(first, 'log'))).toEqual(['one']);
@@ -42,7 +42,7 @@ describe('the volume of a pod', () => {
     expect(readdirSync(dataDir)).toEqual([]);
   });
 
-  it('awaits a number of founders while nothing was ever stored there', () => {
+  it('awaits the initial member count only while it is empty', () => {
     volume.expectFounders();
     expect(volume.founders).toBe(0);
     volume.founders = 3;

@@ -12,7 +12,7 @@ const authority = new TestAuthority('CN=Replicas');
 const settings = { redialMsMax: 20, keepaliveMs: 5_000, keepaliveTimeoutMs: 5_000, backlogBytesMax: 1_000_000 };
 const helloOf = (replica: number) => ({ replica, cluster: 'grove', incarnation: '', featureLevel: 1 });
 
-test('a peer whose certificate has expired is told once, and connected to as soon as it shows another', async () => {
+test('an expired peer certificate is reported once, and the peer connects after renewal', async () => {
   const metrics = createMetrics(() => null);
   const shown: { tls: Tls } = { tls: authority.issue('CN=two', authority.cert, { until: new Date(Date.now() - 60_000) }) };
   const tls: Tls = {

@@ -92,7 +92,7 @@ describe('peers', () => {
     return { a, b, port };
   }
 
-  test('each channel has its connection, and messages arrive as they were, in order', async () => {
+  test('each channel has its own connection, and messages arrive unchanged and in order', async () => {
     const { a, b } = await connected();
     expect(a.engine.connected.map(({ channel }) => channel).sort()).toEqual(['append', 'control', 'snapshot']);
     const large = new Uint8Array(5_000_000).fill(7);
@@ -112,7 +112,7 @@ describe('peers', () => {
     }
   });
 
-  test('a replica that runs on under a number that another volume has silences nobody', async () => {
+  test("a replica with the same ID but another data directory does not displace the member's streams", async () => {
     const { a, b, port } = await connected();
     const ghost = new Shell(1, 'grove', null, settings, 'ghost');
     open.push(ghost);
@@ -125,7 +125,7 @@ describe('peers', () => {
     expect(said.sort()).toEqual(['ghost 1', 'i1 2']);
   });
 
-  describe('who dials is asked for at the address of the peer', () => {
+  describe("verifying a dialer's identity at the member's address", () => {
     /** Creates a shell that verifies dialers as the engine does. */
     function judging(id: number, process = ''): Shell {
       const made = new Shell(id, 'grove', null, settings, `i${id}`, process);
@@ -139,7 +139,7 @@ describe('peers', () => {
     };
     const standings = ({ engine }: Shell): (string | undefined)[] => engine.connected.map(({ standing }) => standing);
 
-    test('S61 a copy of a folder is told what it is, and the right one is heard throughout', async () => {
+    test('S61 a copy of a data directory is identified as a copy, and the original stays connected', async () => {
       const b = judging(2, 'b');
       const a = judging(1, 'a');
       await speaksTo(b, a);
@@ -161,7 +161,7 @@ describe('peers', () => {
       expect([standings(a), a.engine.resets, copy.engine.resets]).toEqual([['counts', 'counts', 'counts'], [], []]);
     });
 
-    test('one that cannot be reached yet counts as soon as it is', async () => {
+    test('an unreachable peer is recognized as soon as it becomes reachable', async () => {
       const b = judging(2, 'b');
       const a = judging(1, 'a');
       const port = await freePort();
@@ -176,7 +176,7 @@ describe('peers', () => {
       expect([standings(a).slice(1), performance.now() - startMs < 500]).toEqual([['counts', 'counts', 'counts'], true]);
     });
 
-    test('another process at the address takes the place of one that lives on elsewhere, which is dialled no more', async () => {
+    test('a new process at the address replaces the old one, which is no longer dialed', async () => {
       const b = judging(2, 'b');
       const [old, young] = [judging(1, 'old'), judging(1, 'young')];
       const { server, port, unread } = await unreadingProxy();
@@ -197,7 +197,7 @@ describe('peers', () => {
       await old.engine.until(() => standings(old).includes('copy'));
     });
 
-    test('a peer of a version that answers no such question counts as that version has it', async () => {
+    test('a peer whose version lacks Identify is accepted under the old rules', async () => {
       const b = judging(2, 'b');
       const before = new Server();
       const port = await new Promise<number>((resolve) =>
@@ -213,7 +213,7 @@ describe('peers', () => {
     });
   });
 
-  test('bulk on one channel does not hold up another', async () => {
+  test('bulk traffic on one channel does not delay another', async () => {
     const { a, b } = await connected();
     const bulk = new Uint8Array(1_000_000);
     for (let i = 0; i < 7; i += 1) a.transport.send(2, 'snapshot', bulk);
@@ -222,7 +222,7 @@ describe('peers', () => {
     expect(b.engine.peerMessages.filter(({ channel }) => channel === 'snapshot').length).toBeLessThan(7);
   });
 
-  test('a peer that dies is noticed on both sides within 100 ms, and dialled again', async () => {
+  test('a dead peer is detected in both directions within 100 ms and is redialed', async () => {
     const { a, b, port } = await connected();
     b.transport.setPeers([{ id: 1, address: `127.0.0.1:${await a.server.listen('127.0.0.1', 0)}` }]);
     await b.engine.until(() => b.engine.connected.length === 3);
@@ -240,7 +240,7 @@ describe('peers', () => {
     expect(performance.now() - backAt).toBeLessThan(1_000);
   });
 
-  test('a refused connection is told at once, and messages to it are dropped', async () => {
+  test('a refused connection is reported immediately, and its messages are dropped', async () => {
     const a = shell(1);
     const port = await freePort();
     const startMs = performance.now();
@@ -251,7 +251,7 @@ describe('peers', () => {
     expect(await a.metrics.registry.metrics()).toContain('grove_peer_messages_dropped_total{channel="control"} 1\n');
   });
 
-  test('redial tries at once instead of waiting', async () => {
+  test('redial skips the backoff', async () => {
     const a = shell(1);
     const b = shell(2);
     const port = await freePort();
@@ -265,7 +265,7 @@ describe('peers', () => {
     expect(performance.now() - startMs).toBeLessThan(90);
   });
 
-  test('a peer that died is dialled for its control stream alone, also where another stream broke first', async () => {
+  test('only the control stream of a dead peer is redialed, even if another stream broke first', async () => {
     const { a, b } = await connected();
     const reset = a.engine.onPeerReset.bind(a.engine);
     // Redial on reset, as consensus does when it loses the leader.
@@ -279,7 +279,7 @@ describe('peers', () => {
     for (const channel of ['append', 'snapshot']) expect(metrics).toContain(`grove_peer_resets_total{channel="${channel}"} 1\n`);
   });
 
-  test('a peer that dials is dialled at once, and not when the wait that grew while it was down has passed', async () => {
+  test('a peer that dials in is dialed back immediately, regardless of the backoff', async () => {
     const a = new Shell(1, 'grove', null, { ...settings, redialMsMax: 60_000 });
     open.push(a);
     const b = shell(2);
@@ -294,13 +294,13 @@ describe('peers', () => {
     expect(performance.now() - startMs).toBeLessThan(10_000);
   });
 
-  test('a name that cannot be resolved is a reset, not an end', async () => {
+  test('an unresolvable hostname causes a reset, not a crash', async () => {
     const a = shell(1);
     a.transport.setPeers([{ id: 2, address: 'no-such-host.invalid:7420' }]);
     await a.engine.until(() => a.engine.resets.length >= 2);
   }, 20_000);
 
-  test('a peer of another cluster and one with our own number are refused', async () => {
+  test('peers with another cluster name or the same replica ID are rejected', async () => {
     const b = shell(2);
     const port = await b.server.listen('127.0.0.1', 0);
     for (const stranger of [shell(1, 'other'), shell(2)]) {
@@ -314,7 +314,7 @@ describe('peers', () => {
     );
   });
 
-  test('a newer stream of a peer takes the place of an older one', async () => {
+  test("a peer's newer stream replaces its older one", async () => {
     const { b, port } = await connected();
     const restarted = shell(1);
     restarted.transport.setPeers([{ id: 2, address: `127.0.0.1:${port}` }]);
@@ -326,7 +326,7 @@ describe('peers', () => {
     expect(b.engine.resets).toEqual([]);
   });
 
-  test('a peer that accepts and never reads costs bounded memory and then its connection', async () => {
+  test('a peer that never reads uses bounded memory and is then disconnected', async () => {
     const a = shell(1);
     const { server, port, unread } = await unreadingProxy();
     const b = shell(2);
@@ -342,7 +342,7 @@ describe('peers', () => {
     unread.end();
   });
 
-  test('S52 a name that cannot be resolved for a while, and that stands for another address later, is dialled all the same', async () => {
+  test('S52 a hostname is redialed after a DNS failure and after an address change', async () => {
     const name = 'replica-2.grove.test';
     const dns = jest.requireActual<typeof nodeDns>('node:dns');
     const real = dns.lookup.bind(dns);
@@ -379,7 +379,7 @@ describe('peers', () => {
     }
   });
 
-  test('a replica of a version that dials by grpc-js is heard, and refused in words where it has to be', async () => {
+  test('a peer that dials with grpc-js is accepted, or rejected with a message', async () => {
     const b = shell(2);
     const port = await b.server.listen('127.0.0.1', 0);
     const dial = (
@@ -407,7 +407,7 @@ describe('peers', () => {
     await b.engine.until(() => b.engine.resets.length === 1);
   });
 
-  test('a replica of a version that listens by grpc-js is dialled, and one that refuses is dialled again', async () => {
+  test('a peer that listens with grpc-js is dialed, and redialed after a rejection', async () => {
     const heard: Buffer[] = [];
     let isWelcome = false;
     const server = new Server({ 'grpc.max_receive_message_length': -1 });
@@ -443,7 +443,7 @@ describe('peers', () => {
     expect(heard[2]).toEqual(Buffer.of(1));
   });
 
-  test('peers that are no longer wanted are hung up on', async () => {
+  test('removed peers are disconnected', async () => {
     const { a, b } = await connected();
     a.transport.setPeers([]);
     await b.engine.until(() => b.engine.resets.length === 3);

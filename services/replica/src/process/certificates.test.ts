@@ -8,7 +8,7 @@ const dayMs = 86_400_000;
 const nowMs = Date.UTC(2026, 11, 23, 6);
 const until = (days: number): { from: Date; until: Date } => ({ from: new Date(0), until: new Date(nowMs + days * dayMs) });
 
-describe('when certificates end', () => {
+describe('certificate expiry', () => {
   const peers = new TestAuthority('CN=Replicas', until(100));
   const clients = new TestAuthority('CN=Clients', until(3_000));
 
@@ -18,13 +18,13 @@ describe('when certificates end', () => {
     [0.25, 'ok: valid until 2026-12-23T12:00:00Z (6 hours), warning: less than 21 days are left'],
     [0, 'warning: expired at 2026-12-23T06:00:00Z (0 minutes ago), new connections fail'],
     [-1.5, 'warning: expired at 2026-12-21T18:00:00Z (1 day ago), new connections fail'],
-  ])('%d days are left', (days, expected) => {
+  ])('is reported with %d days left', (days, expected) => {
     const tls = clients.issue('CN=server', clients.cert, until(days));
     const certificates = new Certificates(tls, null, new SilentLogger(), () => nowMs);
     expect(certificates.lines()).toEqual([`[+]client certificate ${expected}`]);
   });
 
-  test('whatever it is verified through counts, and of an authority that was renewed the newest', () => {
+  test('is the earliest in the chain, using the newest certificate of a renewed CA', () => {
     const own = peers.issue('CN=replica', peers.cert, until(500));
     expect(endOfChain(own)).toBe(nowMs + 100 * dayMs);
     expect(endOfChain({ ...own, ca: clients.cert })).toBe(nowMs + 500 * dayMs);
@@ -32,7 +32,7 @@ describe('when certificates end', () => {
     expect(endOfChain({ cert: Buffer.concat([own.cert, peers.cert]), key: own.key, ca: null })).toBe(nowMs + 100 * dayMs);
   });
 
-  test('the metric has a series for each certificate that there is', async () => {
+  test('has one metric series per configured certificate', async () => {
     const peer = peers.issue('CN=replica', peers.cert, until(30));
     for (const [client, expected] of [
       [null, ['peer']],
@@ -49,7 +49,7 @@ describe('when certificates end', () => {
     }
   });
 
-  test('the log says each day that one ends soon, at once when it has, and each hour from then on', () => {
+  test('is logged daily before expiry, immediately on expiry and hourly afterwards', () => {
     jest.useFakeTimers({ now: nowMs, doNotFake: ['setImmediate', 'nextTick'] });
     const logger = new SilentLogger();
     const certificates = new Certificates(null, peers.issue('CN=replica', peers.cert, until(23.5)), logger);

@@ -2,7 +2,7 @@ import { GarbageWatch, watchGarbage } from './garbage';
 
 const MIB = 1024 * 1024;
 
-test('buffers that have grown are collected, young ones first, and what is in use is looked at once', () => {
+test('buffer growth triggers a minor collection first, and live buffers trigger only one major collection', () => {
   const collected: string[] = [];
   let young = 0;
   let old = 0;
@@ -38,7 +38,7 @@ test('buffers that have grown are collected, young ones first, and what is in us
   expect(look()).toBe('minor,major');
 });
 
-test('this V8 collects when it is asked to', async () => {
+test('this V8 version supports forced collections', async () => {
   const watch = watchGarbage();
   const before = process.memoryUsage().arrayBuffers;
   // Allocate in a separate function, so that no reference survives.

@@ -3,7 +3,7 @@ import { Socket } from 'node:net';
 import { GarbageWatch } from './garbage';
 import { OpenFiles } from './open-files';
 
-test('client connections leave files for peers and storage', async () => {
+test('client connections leave file descriptors for peers and storage', async () => {
   const files = new OpenFiles(256);
   const log = jest.fn();
   files.logger = { log };
@@ -15,7 +15,7 @@ test('client connections leave files for peers and storage', async () => {
   expect(files.admit('client', new Socket())).toBe(true);
 });
 
-test('the garbage check survives EMFILE', () => {
+test('the buffer memory check tolerates EMFILE', () => {
   const watch = new GarbageWatch(1, jest.fn(), () => {
     throw new Error('EMFILE');
   });

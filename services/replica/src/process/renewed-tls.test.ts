@@ -15,7 +15,7 @@ const inDays = (days: number): Date => new Date(startMs + days * dayMs);
 const old = authority.issue('CN=old', authority.cert, { until: inDays(30) });
 const young = authority.issue('CN=young', authority.cert, { until: inDays(90) });
 
-describe('certificates follow their files', () => {
+describe('certificate reloading', () => {
   const folders: { remove(): void }[] = [];
   afterAll(() => {
     for (const folder of folders) folder.remove();
@@ -39,7 +39,7 @@ describe('certificates follow their files', () => {
     return { paths, logger, tls, write, settle };
   }
 
-  test('a change is taken when it has come to rest, and said in one line', async () => {
+  test('applies a change once the files are stable, and logs one line', async () => {
     const { tls, write, settle, logger } = begin();
     await settle();
     expect(logger.lines).toEqual([]);
@@ -58,7 +58,7 @@ describe('certificates follow their files', () => {
     ]);
   });
 
-  test('files that are written one after the other are taken together', async () => {
+  test('applies files that are written one at a time together', async () => {
     const { tls, write, settle, logger } = begin();
     const after = next.issue('CN=after');
     write({ cert: after.cert.subarray(0, 200) });
@@ -89,7 +89,7 @@ describe('certificates follow their files', () => {
     ['an empty file', { ca: '' }, /^--peer-tls-ca: .* holds no certificate in PEM/],
     ['one that has expired', authority.issue('CN=x', authority.cert, { until: inDays(-1) }), /^--peer-tls-cert: .* has expired at 20/],
     ['one of tomorrow', authority.issue('CN=x', authority.cert, { from: inDays(1) }), /^--peer-tls-cert: .* is valid only from 20/],
-  ])('%s: the old ones stay, the reason is said once, and what fits later is taken', async (_what, files, reason) => {
+  ])('%s: keeps the old certificates, logs the reason once and accepts valid files later', async (_what, files, reason) => {
     const { tls, write, settle, logger } = begin();
     write(files);
     for (let looks = 0; looks < 5; looks += 1) await settle();
@@ -103,7 +103,7 @@ describe('certificates follow their files', () => {
     expect([tls.cert, logger.lines.length]).toEqual([young.cert, 2]);
   });
 
-  test('one of tomorrow is taken tomorrow', async () => {
+  test('applies a not-yet-valid certificate once it becomes valid', async () => {
     const { tls, write, settle } = begin();
     const tomorrow = authority.issue('CN=x', authority.cert, { from: inDays(1) });
     write(tomorrow);
@@ -113,7 +113,7 @@ describe('certificates follow their files', () => {
     expect(tls.cert).toEqual(tomorrow.cert);
   });
 
-  test('a file that is missing for a while is said, and files of before are no change', async () => {
+  test('logs a temporarily missing file, and ignores unchanged files when it returns', async () => {
     const { tls, paths, write, settle, logger } = begin();
     rmSync(paths.key);
     await settle();
@@ -124,7 +124,7 @@ describe('certificates follow their files', () => {
     expect([tls.cert, logger.lines.length]).toEqual([old.cert, 1]);
   });
 
-  test('roots alone can change', async () => {
+  test('reloads a changed CA bundle by itself', async () => {
     const { tls, write, settle, logger } = begin();
     const both = Buffer.concat([authority.cert, next.cert]);
     write({ ca: both });
@@ -133,7 +133,7 @@ describe('certificates follow their files', () => {
     expect(logger.lines[0]?.fields['changed']).toBe('--peer-tls-ca');
   });
 
-  test('Kubernetes renews by a link to another folder', async () => {
+  test('follows a Kubernetes-style symlink swap', async () => {
     const home = filesOf({});
     folders.push(home);
     const folder = home.file('' as never);
@@ -154,7 +154,7 @@ describe('certificates follow their files', () => {
     expect(tls.cert).toEqual(young.cert);
   });
 
-  test('a pipe, which can be read only once, is left alone', async () => {
+  test('does not reread a pipe', async () => {
     const { tls, paths, settle, logger } = begin();
     rmSync(paths.key);
     execFileSync('mkfifo', [paths.key]);

@@ -1,7 +1,7 @@
 import type { EngineApi } from '@grove/engine';
 import { statusReport } from './status-report';
 
-test('while voters are being replaced those that leave are told as voters too', () => {
+test('outgoing voters are reported as voters during a membership change', () => {
   const member = (id: number, voter: boolean) => ({ id, incarnation: `v${id}`, voter, peerAddress: `r${id}:1`, clientAddress: `r${id}:2` });
   const config = {
     members: [member(1, true), member(2, false), member(3, true), member(4, false)],

@@ -34,7 +34,7 @@ async function listen(answer: number, received: (path: string, body: string) => 
 
 afterEach(() => new Promise((resolve) => collector.close(resolve)));
 
-test('a slow request is a trace whose spans are the parts of its time', async () => {
+test('a slow request is exported as a trace with one span per phase', async () => {
   const failures: string[] = [];
   const [path, body] = await new Promise<[string, string]>((resolve) => {
     void listen(200, (...told) => resolve(told)).then((endpoint) => {
@@ -55,7 +55,7 @@ test('a slow request is a trace whose spans are the parts of its time', async ()
   expect(second).toMatchObject({ name: 'majority', startTimeUnixNano: first?.['endTimeUnixNano'], endTimeUnixNano: '1700000000000000000' });
 });
 
-test('a collector that refuses is told of once', async () => {
+test('a failing collector is reported once', async () => {
   const failures: string[] = [];
   let asked = 0;
   const endpoint = await listen(503, () => (asked += 1));

@@ -10,7 +10,7 @@ beforeAll(() => {
 
 const node = (...args: string[]) => spawnSync(process.execPath, args, { encoding: 'utf8' });
 
-test('this V8 knows every flag that is set: one that it does not know it would pass over with a line on stderr', () => {
+test('this V8 version recognizes every flag that the replica sets', () => {
   expect(given.length).toBeGreaterThan(0);
   expect(node(...given, '--eval', '')).toMatchObject({ status: 0, stderr: '' });
   expect(node('--heap-groving-percent=400', '--eval', '').status).not.toBe(0);
@@ -28,7 +28,7 @@ const CALLS_UNTIL_COMPILED = `
 
 const countsCalls = Number.parseInt(process.versions.v8, 10) >= 12;
 
-(countsCalls ? test.skip : test)('Node 20: a function is compiled well after far fewer calls', () => {
+(countsCalls ? test.skip : test)('on Node.js 20, functions are optimized after far fewer calls', () => {
   // Run single-threaded, so that the count does not depend on background compilation.
   const calls = (...flags: string[]): number =>
     Number(node('--allow-natives-syntax', '--single-threaded', '--eval', CALLS_UNTIL_COMPILED, '--', ...flags).stdout);
@@ -47,7 +47,7 @@ const NEW_SPACE_BYTES = `
   process.stdout.write(String(v8.getHeapSpaceStatistics().find((space) => space.space_name === 'new_space').space_size));
 `;
 
-test('set while the process runs, they keep the space for new objects small', () => {
+test('the flags keep the young generation small when set at run time', () => {
   const bytes = (...flags: string[]): number => Number(node('--eval', NEW_SPACE_BYTES, '--', ...flags).stdout);
   expect(bytes()).toBeGreaterThan(8 * 1024 * 1024);
   expect(bytes(...given)).toBeLessThanOrEqual(4 * 1024 * 1024);
