@@ -6,8 +6,8 @@ import type { Report } from '../violation';
 import { sameValue, show } from './same-value';
 
 /**
- * No acknowledged write is lost (P5), each happened once (P8), and its answer is what the reference tree gives at its place in
- * the one committed log. Writes are linearizable (P1): one that was sent after another was answered comes after it.
+ * Checks that every acknowledged write is in the committed log (P5) exactly once (P8), and that its response matches the reference tree at
+ * that position. Also checks linearizability (P1): a write sent after another was acknowledged is ordered after it.
  */
 export function checkAcknowledgedWrites(history: History, replayed: Replayed, report: Report): void {
   for (const request of history.requests) {
@@ -37,7 +37,7 @@ function isSound(request: RequestRecord, answer: SeenAnswer, replayed: Replayed,
   return false;
 }
 
-/** The effect that it must have had; where there is another one than was told, that. */
+/** Returns the reference tree's result for this write, which may differ from the response that the client received. */
 function effectOf(request: RequestRecord, answer: SeenAnswer, replayed: Replayed): ReferenceAnswer | undefined {
   if (request.sequence > 0) return replayed.numbered.get(writeKey(request.sessionId, request.sequence));
   if (request.requestId !== '') {

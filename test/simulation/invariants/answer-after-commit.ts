@@ -8,21 +8,21 @@ export interface AnsweringReplica {
 }
 
 /**
- * A client is told only what is committed and applied: the replica that answers has applied the zxid, and the block
- * that holds it lies on the disks of a majority at that moment.
+ * Checks that responses reflect only committed, applied state: the responding replica has applied the zxid, and the block containing it is
+ * durable on a majority at that moment.
  */
 export class AnswerAfterCommit {
-  /** Up to here a majority was seen to hold it. */
+  /** The highest zxid verified to be durable on a majority. */
   private durableUpTo = 0;
 
   constructor(
     private readonly report: Report,
     private readonly logs: ReadonlyMap<number, DurableLog>,
-    /** How many replicas must hold it now: a majority less those that lost their disk since. */
+    /** Returns the number of durable copies required: a majority, minus the replicas that have since lost their data. */
     private readonly quorum: () => number,
   ) {}
 
-  /** A majority was seen to hold it. */
+  /** Whether this zxid has already been verified to be durable on a majority. */
   isKnown(zxid: number): boolean {
     return zxid <= this.durableUpTo;
   }
@@ -31,14 +31,14 @@ export class AnswerAfterCommit {
     if (zxid > replica.appliedIndex) {
       this.report('answer after commit', `replica ${replica.id} answered at zxid ${zxid} and has applied ${replica.appliedIndex}`);
     }
-    // What came by snapshot is told from as soon as it is loaded; consensus hears of it a little later.
+    // State from a snapshot is served as soon as it is loaded. Raft's commit index catches up slightly later.
     const cameByLog = (this.logs.get(replica.id)?.lastIndex ?? 0) >= replica.appliedIndex;
     if (cameByLog && replica.appliedIndex > replica.commitIndex) {
       this.report('answer after commit', `replica ${replica.id} has applied ${replica.appliedIndex} and committed ${replica.commitIndex}`);
     }
     if (zxid <= this.durableUpTo) return;
     const own = this.logs.get(replica.id)?.blockAt(zxid);
-    // Not in its log: it came by snapshot, and was committed by others long before.
+    // An entry that is not in the replica's log came from a snapshot, so it was committed earlier.
     if (own === undefined) return;
     let copies = 0;
     for (const log of this.logs.values()) {

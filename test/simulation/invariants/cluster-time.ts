@@ -2,10 +2,10 @@ import { BlockBodyReader } from '@grove/wire';
 import { bodyOfBlock, type DurableBlock } from '../durable-log';
 import type { Report } from '../violation';
 
-/** Covers the drift of correct clocks, and the difference at which clocks still count as agreeing. */
+/** Allows for the drift of correct clocks and for the skew within which clocks are considered to agree. */
 const AHEAD_MS_MAX = 4_000;
 
-/** While only one clock is wrong, neither log time nor timestamps run ahead of the true time. */
+/** Checks that neither log time nor timestamps run ahead of true time while at most one clock is wrong. */
 export class ClusterTime {
   private offsetMs = 0;
 

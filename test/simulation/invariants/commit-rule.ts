@@ -2,8 +2,8 @@ import type { DurableLog } from '../durable-log';
 import type { Report } from '../violation';
 
 /**
- * A leader counts copies only of blocks of its own term (Raft §3.6.2, figure 3.7): a majority that holds an older
- * term's block can still lose it to a leader elected in between.
+ * Checks that a leader commits by counting replicas only for blocks of its own term (Raft §3.6.2, figure 3.7). A block from an older term
+ * can still be overwritten by a new leader even if a majority stores it.
  */
 export class CommitRule {
   private readonly seen = new Map<number, { term: number; commitIndex: number }>();

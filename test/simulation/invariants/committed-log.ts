@@ -2,19 +2,19 @@ import type { DurableBlock, DurableLog } from '../durable-log';
 import type { Report } from '../violation';
 
 /**
- * State Machine Safety (Raft §3.6.3), seen from the logs: what one replica applied is what every replica applies
- * at that index, for ever. Keeps the one committed log that the run made.
+ * Checks State Machine Safety (Raft §3.6.3) from the durable logs: all replicas apply the same entry at a given index. Also accumulates the
+ * run's committed log.
  */
 export class CommittedLog {
   readonly blocks: DurableBlock[] = [];
-  /** For each block the term of the replica that applied it first: it was committed in that term or before. */
+  /** For each block, the term of the first replica that applied it. The block was committed in that term or earlier. */
   private readonly appliedInTerm: number[] = [];
   private readonly byFirstIndex = new Map<number, DurableBlock>();
   private readonly checkedUpTo = new Map<number, number>();
 
   constructor(
     private readonly report: Report,
-    /** A block was applied somewhere for the first time. */
+    /** Called the first time that any replica applies a block. */
     private readonly onCommitted: (block: DurableBlock) => void = () => {},
   ) {}
 
@@ -22,12 +22,12 @@ export class CommittedLog {
     return this.blocks[this.blocks.length - 1]?.lastIndex ?? 0;
   }
 
-  /** The number of entries of clients and consensus in it. */
+  /** Total number of entries, including Raft's own. */
   get entries(): number {
     return this.lastIndex;
   }
 
-  /** The last block that is known to have been committed before this term. */
+  /** Returns the last block known to have been committed before this term. */
   lastBefore(term: number): DurableBlock | undefined {
     let at = this.blocks.length - 1;
     while (at >= 0 && (this.appliedInTerm[at] ?? 0) >= term) at--;
@@ -38,7 +38,7 @@ export class CommittedLog {
     return this.byFirstIndex.get(index);
   }
 
-  /** A replica starts anew: everything it holds is compared again. */
+  /** Resets the progress for a restarted replica, so that its entire log is checked again. */
   forget(replica: number): void {
     this.checkedUpTo.delete(replica);
   }
@@ -83,7 +83,7 @@ export class CommittedLog {
       );
       return;
     }
-    // A gap: the one who committed first ended before it was looked at. Another one's log will fill it.
+    // There is a gap if the first replica to commit a block exited before it was checked. Another replica's log will fill it.
     if (block.firstIndex !== this.lastIndex + 1) {
       this.checkedUpTo.delete(replica);
       return;

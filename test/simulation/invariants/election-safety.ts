@@ -1,6 +1,9 @@
 import type { Report } from '../violation';
 
-/** Election Safety (Raft §3.4): at most one leader in a term; and what it rests on, at most one vote of a replica in a term. */
+/**
+ * Checks Election Safety (Raft §3.4): each term has at most one leader. Also checks the rule behind it: a replica votes at most once per
+ * term.
+ */
 export class ElectionSafety {
   private readonly leaders = new Map<number, number>();
   private readonly votes = new Map<string, number>();
@@ -15,7 +18,7 @@ export class ElectionSafety {
     return this.leaders.get(term) ?? 0;
   }
 
-  /** `replica` says that it leads `term`. Answers whether this is news. */
+  /** Records that `replica` leads `term`. Returns true if this is the first report for the term. */
   onLeader(replica: number, term: number): boolean {
     const known = this.leaders.get(term);
     if (known === undefined) {
@@ -26,7 +29,7 @@ export class ElectionSafety {
     return false;
   }
 
-  /** `voter`: a replica on one volume; a new volume is another voter. */
+  /** `voter` identifies a replica and its data directory. After a wipe, the replica counts as a different voter. */
   onVoteGranted(voter: string, term: number, candidate: number): void {
     const key = `${voter}/${term}`;
     const known = this.votes.get(key);

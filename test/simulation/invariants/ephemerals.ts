@@ -3,7 +3,7 @@ import type { History } from '../history';
 import type { Replayed } from '../replay';
 import type { Report } from '../violation';
 
-/** Ephemerals go at exactly the end of their owner: nobody sees one at or after it, and nobody misses one before. */
+/** Checks that an ephemeral znode is deleted exactly when its session ends: it is visible before that zxid and never at or after it. */
 export function checkEphemerals(history: History, replayed: Replayed, report: Report): void {
   for (const { answer, client } of history.requests) {
     if (answer?.result === null || answer === null || !('stat' in answer.result)) continue;

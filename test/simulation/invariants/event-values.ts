@@ -5,7 +5,10 @@ export interface WantedValues {
   readonly withPreviousData?: boolean;
 }
 
-/** An event carries the values that were asked for as they were at the change, or says that they are absent; nothing else. Null for nothing amiss. */
+/**
+ * Checks that an event carries exactly the requested values as of the change, or marks them as absent. Returns a description of the
+ * problem, or null.
+ */
 export function valuesFlaw(told: SeenEvent, wanted: WantedValues, truth: SeenEvent): string | null {
   const { eventType } = told;
   const hasData = eventType === 'created' || eventType === 'dataChanged';

@@ -4,9 +4,11 @@ import type { Replayed } from '../replay';
 import type { Report } from '../violation';
 
 /**
- * A write that was sent again, by its number or by its request id, has one effect (P8). Data is unique: what was created or set
- * twice shows as two changes with the same data of one path that no other write had asked for. But where the id was forgotten in between: after
- * all replicas were down the log's time may jump, from one leader's wall clock to another's, by more than ids are kept.
+ * Checks that a write retried by sequence number or request ID takes effect once (P8). Written data is unique, so a duplicate appears as
+ * two changes to one path with the same data.
+ *
+ * A duplicate is allowed if the request ID expired in between. After all replicas were down, log time may jump from one leader's wall clock
+ * to another's by more than the retention period of request IDs.
  */
 export function checkExactlyOnce(history: History, { identified }: Pick<Replayed, 'identified'>, report: Report): void {
   const wasForgotten = (before: number, zxid: number): boolean =>

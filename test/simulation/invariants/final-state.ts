@@ -6,17 +6,17 @@ import type { Replayed } from '../replay';
 import type { Report } from '../violation';
 import { sameValue, show } from './same-value';
 
-/** What a replica says of a znode after all is over. */
+/** The state read from a replica at the end of a run. */
 export interface FinalState {
   readonly znodes: ReadonlyMap<string, OperationResult | null>;
   readonly zxid: number;
   readonly sessions: number;
 }
 
-/** Whoever passes every check of rights: known to the simulated cluster alone. */
+/** The simulated cluster's superuser, which bypasses all ACL checks. */
 export const SUPERUSER = 'x509:CN=simulation';
 
-/** Walks a replica's whole tree, as its superuser. */
+/** Reads a replica's entire tree as the superuser. */
 export function readFinalState(engine: EngineApi, wait: (ms: number) => void): FinalState {
   const znodes = new Map<string, OperationResult | null>();
   let zxid = 0;
@@ -46,12 +46,12 @@ export function readFinalState(engine: EngineApi, wait: (ms: number) => void): F
     if (list?.type !== 'getChildren') return;
     for (const name of list.children) visit(path === '/' ? `/${name}` : `${path}/${name}`);
   };
-  // The configuration is nobody's write.
+  // Visit only the workload's subtrees. The cluster configuration znode is not written by clients.
   for (const root of ['/w', '/q', '/e', '/k', '/a']) visit(root);
   return { znodes, zxid, sessions: engine.status().sessions };
 }
 
-/** The replicas, whose digests are equal, hold exactly what the reference tree holds, sessions included. */
+/** Checks that the replicas' tree and sessions match the reference tree. One replica is enough, because their digests are equal. */
 export function checkFinalState(found: FinalState, replayed: Replayed, report: Report): void {
   const { tree } = replayed;
   if (found.zxid !== replayed.lastZxid) return;

@@ -3,8 +3,8 @@ import type { Report } from '../violation';
 import type { CommittedLog } from './committed-log';
 
 /**
- * Leader Completeness (Raft §3.6.3): a leader's log holds everything that was committed in earlier terms. Not what a later term has
- * committed: a candidate whose own vote comes to its disk late becomes leader of a term that is over, and commits nothing.
+ * Checks Leader Completeness (Raft §3.6.3): a leader's log contains everything committed in earlier terms. Later terms are excluded,
+ * because a candidate whose own vote becomes durable late can win a term that is already over. Such a leader commits nothing.
  */
 export class LeaderCompleteness {
   constructor(

@@ -2,8 +2,8 @@ import type { DurableBlock, DurableLog } from '../durable-log';
 import type { Report } from '../violation';
 
 /**
- * Log Matching (Raft §3.5): blocks of one term that begin at one index are the same block, and so is everything before
- * them. The chain value covers all that lies before, so equal chains mean equal logs.
+ * Checks Log Matching (Raft §3.5): blocks with the same term and first index are identical, and so are all preceding blocks. The chain
+ * checksum covers all preceding blocks, so equal checksums imply equal logs.
  */
 export class LogMatching {
   private readonly chains = new Map<string, number>();

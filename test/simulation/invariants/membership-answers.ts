@@ -13,9 +13,9 @@ export interface Version {
 const INVARIANT = 'membership answers';
 
 /**
- * What was told of the members is so, by the log that was committed: who was told that a change is done finds it there, once, made from the
- * version that he named; what was refused never happened; what was left open, once at most. A list is the members of its version, and of no older
- * one than somebody had been told before.
+ * Checks membership responses against the committed log. A confirmed change appears exactly once and is based on the version named in the
+ * request. A rejected change never appears, and a change with an unknown outcome appears at most once. A member list matches its version,
+ * which is not older than any version returned earlier.
  */
 export function checkMembershipAnswers(asks: readonly Asked[], blocks: readonly DurableBlock[], founders: number, report: Report): void {
   const versions = versionsIn(blocks);
@@ -25,7 +25,7 @@ export function checkMembershipAnswers(asks: readonly Asked[], blocks: readonly 
     if (result?.ok === true) {
       const { version, members } = result.value;
       const found = versions.find((known) => known.version === version);
-      // As it was formed: by whom, the volumes say.
+      // Version 0 is the bootstrap configuration, which is not in the log.
       if (version > 0 && (found === undefined || !isSame(found.config, members))) {
         report(INVARIANT, `${text}: in the log that is ${JSON.stringify(found?.config ?? null)}`);
       }
@@ -45,7 +45,10 @@ export function checkMembershipAnswers(asks: readonly Asked[], blocks: readonly 
   checkLeaving(asks, versions, founders, report);
 }
 
-/** A removal has no mark: as many of one number as were not refused. */
+/**
+ * Removals cannot be identified individually, so this checks that a replica was not removed more often than there were unrejected requests
+ * to remove it.
+ */
 function checkLeaving(asks: readonly Asked[], versions: readonly Version[], founders: number, report: Report): void {
   for (let id = 1; id <= 9; id++) {
     const times = comings(versions, ({ members }) => members.every((member) => member.id !== id), id > founders);
@@ -61,7 +64,7 @@ function checkLeaving(asks: readonly Asked[], versions: readonly Version[], foun
   }
 }
 
-/** How often it came to be so, from one configuration to the next. */
+/** Counts how often `holds` changes from false to true between consecutive configurations. */
 function comings(versions: readonly Version[], holds: (config: ClusterConfig) => boolean, initially: boolean): number {
   let before = initially;
   let times = 0;
@@ -73,7 +76,7 @@ function comings(versions: readonly Version[], holds: (config: ClusterConfig) =>
   return times;
 }
 
-/** The configurations that came after the first one. */
+/** Returns all configurations after the bootstrap configuration. */
 export function versionsIn(blocks: readonly DurableBlock[]): Version[] {
   return blocks.flatMap((block) => {
     const config = block.type === 'config' ? decodeConfig(bodyOfBlock(block)) : null;
@@ -81,7 +84,7 @@ export function versionsIn(blocks: readonly DurableBlock[]): Version[] {
   });
 }
 
-/** While it is joint, whoever has a vote is told as a voter. */
+/** In a joint configuration, a member is reported as a voter if it votes in either the old or the new configuration. */
 function membersOf({ members, joint }: ClusterConfig): ClusterMember[] {
   return members.map(({ id, ...member }) => ({ replica: id, ...member, voter: member.voter || joint?.votersBefore.includes(id) === true }));
 }

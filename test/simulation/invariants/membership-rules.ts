@@ -6,16 +6,16 @@ import type { Report } from '../violation';
 const INVARIANT = 'membership rules';
 
 /**
- * Two rules by which majorities of before and after a change always share a member.
+ * Checks two rules that ensure that the majorities before and after a membership change overlap.
  *
- * - A leader changes the members only behind the first commit of its own term (Ongaro's correction of the change of one voter, 2015): else two
- *   leaders may each make a change from one configuration, and the majorities of the two need share nobody.
- * - A joint configuration is committed when a majority of the voters before and one of those afterwards have it on their disks (§4.3).
+ * - A leader changes the membership only after committing an entry of its own term (Ongaro's 2015 fix for single-server changes). Otherwise
+ * two leaders could each change the same configuration, producing disjoint majorities.
+ * - A joint configuration is committed only once it is durable on a majority of both the old and the new voters (Raft §4.3).
  */
 export class MembershipRules {
-  /** Joint configurations that were committed. */
+  /** Number of joint configurations committed. */
   committed = 0;
-  /** What the leader of a term began with. */
+  /** For each term, the index of the configuration that its leader started with. */
   private readonly inherited = new Map<number, number>();
   private readonly joint = new Map<number, { readonly block: DurableBlock; readonly config: ClusterConfig }>();
 

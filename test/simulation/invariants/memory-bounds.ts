@@ -2,7 +2,9 @@ import type { EngineApi, EngineOptions } from '@grove/engine';
 import type { DurableLog } from '../durable-log';
 import type { Report } from '../violation';
 
-/** What an engine holds for others; looked at from outside, because what it says of itself is what is doubted. */
+/**
+ * The engine's private queues and buffers. They are inspected directly, so that the check does not depend on the engine's own accounting.
+ */
 interface Holdings {
   readonly live: {
     readonly writes: { readonly proposer: { readonly waitingBytes: number } };
@@ -22,20 +24,23 @@ interface Holdings {
   } | null;
 }
 
-/** One group or block may pass a bound that is looked at before it is taken in. */
+/** Limits are checked before admission, so they can be exceeded by one group or block. */
 const ONE_MORE_BYTES = 512 * 1024;
-/** A look-up of the bound before a turn's frames: what one turn of one client may add. */
+/** The watch history can exceed its limit by up to one segment. */
 const HISTORY_SEGMENT_BYTES = 64 * 1024;
 const REQUEST_IDS_MAX = 100_000;
 
-/** Queues, backlogs, stored answers and logs stay within their configured bounds, and are empty when nobody waits for anything. */
+/**
+ * Checks that queues, backlogs, stored responses and logs stay within their configured limits, and that queues are empty when the cluster
+ * is idle.
+ */
 export class MemoryBounds {
   constructor(
     private readonly report: Report,
     private readonly options: EngineOptions,
   ) {}
 
-  /** Looked at after each turn that changed something. */
+  /** Called after each event loop iteration that changed state. */
   onTurn(replica: number, engine: EngineApi): void {
     const live = holdingsOf(engine);
     if (live === null) return;
@@ -51,7 +56,10 @@ export class MemoryBounds {
     }
   }
 
-  /** A client that does not read: cut off at its bound. What a resume tells is bounded by the history. */
+  /**
+   * Checks that a slow client is disconnected at the backlog limit. The allowance covers a resumed watch, whose replay is bounded by the
+   * history size.
+   */
   onBacklog(replica: number, backlogBytes: number, frameBytes: number): void {
     const bound = this.options.maxClientBacklogBytes + frameBytes + 4 * this.options.historyMaxBytes;
     if (backlogBytes > bound) {
@@ -59,7 +67,7 @@ export class MemoryBounds {
     }
   }
 
-  /** When all has been answered nothing is left behind. `openSessions`: those whose users still acknowledge. */
+  /** Checks that nothing is left pending after all requests have completed, and that the log has been compacted. */
   onQuiet(replica: number, engine: EngineApi, log: DurableLog | undefined): void {
     const live = holdingsOf(engine);
     if (live === null) return;
@@ -79,7 +87,7 @@ export class MemoryBounds {
 }
 
 function holdingsOf(engine: EngineApi): Holdings['live'] {
-  // Another shape than this one would make the invariant look at nothing: it must fail then.
+  // Fail if the engine's private fields have changed. Otherwise the invariant would silently check nothing.
   const { live } = engine as unknown as Holdings;
   if (live === undefined) throw new Error('the engine is made differently: the bounds cannot be looked at');
   return live;

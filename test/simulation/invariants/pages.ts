@@ -5,8 +5,9 @@ import type { Replayed } from '../replay';
 import { sameValue, show } from './same-value';
 
 /**
- * A page is the next cut of the list as it is at the zxid of the answer, newest first: behind the last child that the page before gave,
- * whatever came or went since, and by whichever replica. So a child that stays is given exactly once. Null for nothing amiss.
+ * Checks one page of children. It must be the next slice of the children at the response's zxid, newest first, starting after the previous
+ * page's last child. This holds across concurrent changes and across replicas, so a child that exists throughout is returned exactly once.
+ * Returns a description of the problem, or null.
  */
 export function listingFlaw(
   request: RequestRecord,
@@ -49,7 +50,7 @@ export function listingFlaw(
   return null;
 }
 
-/** The order of creation of the last child of a page. */
+/** Returns the creation order of the last child on a page. */
 function lastBornOf(request: RequestRecord, replayed: Replayed): number {
   const result = request.answer?.result;
   const children: ReferenceListing['children'] = replayed.listings.get(request)?.children ?? [];

@@ -2,8 +2,8 @@ import { ErrorCode } from '@grove/wire';
 import type { RequestRecord } from '../history';
 
 /**
- * A replica without a leader answers what it can answer alone: no write, nothing that must be as new as the cluster. That what it answers
- * was committed, and is the state at the zxid that it names, is judged with all other reads. Null for nothing amiss.
+ * Checks that a replica without a leader serves neither writes nor linearizable reads, and that only such a replica returns NOTREADONLY.
+ * The data that it returns is checked with all other reads. Returns a description of the problem, or null.
  */
 export function readOnlyFlaw(isReadOnly: boolean, request: RequestRecord, code: number): string | null {
   const { isWrite, linearizable, operation } = request;

@@ -5,10 +5,13 @@ import { describe } from './acknowledged-writes';
 import { listingFlaw } from './pages';
 import { sameValue, show } from './same-value';
 
-/** What they answer is judged by `watch-requests.ts`. */
+/** Operations whose responses are checked in `watch-requests.ts`. */
 const WATCHING: readonly string[] = ['addWatch', 'removeWatches', 'checkWatches'];
 
-/** A read answers the state at exactly the zxid that it names, to whom it is for, and that state is as new as was asked for (P9). */
+/**
+ * Checks that each read returns the state at exactly its zxid, as visible to the caller, and that this state is as recent as requested
+ * (P9).
+ */
 export function checkReads(history: History, replayed: Replayed, report: Report): void {
   for (const request of history.requests) {
     const { answer, operation } = request;

@@ -1,4 +1,4 @@
-/** Equal plain values: a field that is undefined is one that is not there; bytes are compared by content. */
+/** Deep equality for plain values. An undefined field equals a missing one, and byte arrays are compared by content. */
 export function sameValue(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
@@ -17,7 +17,7 @@ function fieldsOf(value: object): Map<string, unknown> {
   return new Map(Object.entries(value).filter(([, field]) => field !== undefined));
 }
 
-/** For a violation's message. */
+/** Formats a value for a violation message. */
 export function show(value: unknown): string {
   return JSON.stringify(value, (_key, field: unknown) =>
     field instanceof Uint8Array ? String.fromCharCode(...field).slice(0, 40) : field,

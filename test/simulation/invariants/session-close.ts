@@ -4,8 +4,8 @@ import type { Replayed } from '../replay';
 import type { Report } from '../violation';
 
 /**
- * A session that was closed has ended, at exactly the zxid that was told; one that is said to be no more is no more. What raced with the
- * close is judged where every write is: an entry behind it in the log is refused, and no ephemeral of it is left.
+ * Checks that a closed session ended at exactly the zxid in the response, and that a session reported as gone has really ended. Other
+ * invariants cover writes that race with the close: later entries are rejected, and no ephemeral znode remains.
  */
 export function checkSessionClose(history: History, replayed: Replayed, report: Report): void {
   for (const { client, sessionId, code, zxid } of history.closes) {

@@ -2,23 +2,24 @@ import { EntryKind, decodeSessionAttached, decodeSessionOpened, decodeSessionsEx
 import { bodyOfBlock, type DurableBlock } from '../durable-log';
 import type { Report } from '../violation';
 
-/** Reports to the leader, a round trip and a late message, and the time from the decision to its commit. */
+/** Allowance for reporting activity to the leader, one round trip, one delayed message, and committing the expiry. */
 const SLACK_MS = 1_500;
-/** What was heard later than this before the end had not reached the leader: who wakes up after his time is lost all the same. */
+/** Activity within this period before an expiry may not have reached the leader, so it does not count. */
 const REPORTED_WITHIN_MS = 500;
 const KEPT_MS = 10_000;
-/** How long after a fault the replicas may need to work together again. */
+/** Time that the replicas may need to recover after a fault. */
 const SETTLE_MS = 1_000;
 
 /**
- * No session is lost that was alive: none expires that a replica had heard within its timeout, where that replica and the leader
- * worked undisturbed since. And none expires while its user may still believe in it: whoever holds a lock has stopped by then.
+ * Checks that live sessions do not expire. A session must not expire if a replica received a request from it within its timeout, provided
+ * that no fault has affected that replica or the leader since. A session must also never expire while its client still considers it valid,
+ * so that a lock holder has always stopped first.
  */
 export class SessionLife {
   private readonly timeouts = new Map<number, number>();
-  /** A session that was attached after the decision to expire it lives on. */
+  /** Current generation of each session. A session that reattaches after the decision to expire it survives. */
   private readonly generations = new Map<number, number>();
-  /** By session: when each replica heard it of late. */
+  /** Recent activity times, by session and then by replica. */
   private readonly heard = new Map<number, Map<number, number[]>>();
   private readonly disturbedUntilMs = new Map<number, number>();
   private readonly electedAtMs = new Map<number, number>();
@@ -28,7 +29,7 @@ export class SessionLife {
     private readonly report: Report,
     private readonly nowMs: () => number,
     private readonly leaderOf: (term: number) => number,
-    /** Whether the session's user may rely on it now. */
+    /** Whether the client currently considers the session valid. */
     private readonly isTrusted: (sessionId: number) => boolean,
   ) {}
 
