@@ -20,18 +20,18 @@ function isSound(request: RequestRecord, answer: SeenAnswer, replayed: Replayed,
   const name = `the write of ${request.client} in session ${request.sessionId} (${describe(request)}), sent at ${request.sentMs} ms,`;
   const applied = effectOf(request, answer, replayed);
   if (applied === undefined) {
-    report('acknowledged writes', `${name} was answered ${answer.code} at zxid ${answer.zxid} and is not in the committed log`);
+    report('acknowledged writes', `${name} returned code ${answer.code} at zxid ${answer.zxid} but is not in the committed log`);
   } else if (applied.zxid !== answer.zxid) {
-    report('acknowledged writes', `${name} was answered at zxid ${answer.zxid} and took effect at ${applied.zxid}`);
+    report('acknowledged writes', `${name} returned zxid ${answer.zxid} but was applied at zxid ${applied.zxid}`);
   } else if (applied.code !== answer.code || !sameValue(applied.result, answer.result)) {
     report(
       'acknowledged writes',
-      `${name} at zxid ${answer.zxid} was answered ${answer.code} ${show(answer.result)}; the reference tree says ${applied.code} ${show(applied.result)}`,
+      `${name} returned ${answer.code} ${show(answer.result)} at zxid ${answer.zxid}; expected ${applied.code} ${show(applied.result)}`,
     );
   } else if (answer.zxid <= request.floorZxid) {
     report(
       'linearizable writes',
-      `${name} took effect at ${answer.zxid}, though ${request.floorZxid} had been answered before it was sent`,
+      `${name} was applied at zxid ${answer.zxid}, although zxid ${request.floorZxid} was acknowledged before it was sent`,
     );
   } else return true;
   return false;

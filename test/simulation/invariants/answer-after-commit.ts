@@ -29,12 +29,12 @@ export class AnswerAfterCommit {
 
   onAnswer(replica: AnsweringReplica, zxid: number): void {
     if (zxid > replica.appliedIndex) {
-      this.report('answer after commit', `replica ${replica.id} answered at zxid ${zxid} and has applied ${replica.appliedIndex}`);
+      this.report('answer after commit', `replica ${replica.id} responded at zxid ${zxid} but has applied only ${replica.appliedIndex}`);
     }
     // State from a snapshot is served as soon as it is loaded. Raft's commit index catches up slightly later.
     const cameByLog = (this.logs.get(replica.id)?.lastIndex ?? 0) >= replica.appliedIndex;
     if (cameByLog && replica.appliedIndex > replica.commitIndex) {
-      this.report('answer after commit', `replica ${replica.id} has applied ${replica.appliedIndex} and committed ${replica.commitIndex}`);
+      this.report('answer after commit', `replica ${replica.id} has applied ${replica.appliedIndex} but committed only ${replica.commitIndex}`);
     }
     if (zxid <= this.durableUpTo) return;
     const own = this.logs.get(replica.id)?.blockAt(zxid);
@@ -47,7 +47,7 @@ export class AnswerAfterCommit {
     if (copies < this.quorum()) {
       this.report(
         'answer after commit',
-        `replica ${replica.id} answered at zxid ${zxid} while ${copies} of ${this.logs.size} disks held it`,
+        `replica ${replica.id} responded at zxid ${zxid}, which was durable on only ${copies} of ${this.logs.size} disks`,
       );
       return;
     }

@@ -22,7 +22,7 @@ export class CommitRule {
     if (block !== undefined && block.term !== term) {
       this.report(
         'commit rule',
-        `replica ${replica}, leader of term ${term}, moved its commit index to ${commitIndex}, a block of term ${block.term}`,
+        `replica ${replica}, leader of term ${term}, advanced its commit index to ${commitIndex}, which is in a block of term ${block.term}`,
       );
     }
   }

@@ -62,7 +62,7 @@ export class CommittedLog {
     if (block.lastIndex > appliedIndex) {
       this.report(
         'state machine safety',
-        `replica ${replica} applies ${appliedIndex}, inside the block ${block.firstIndex}–${block.lastIndex}`,
+        `replica ${replica} applied up to index ${appliedIndex}, in the middle of block ${block.firstIndex}–${block.lastIndex}`,
       );
       return;
     }
@@ -71,7 +71,7 @@ export class CommittedLog {
       if (known.chain !== block.chain) {
         this.report(
           'state machine safety',
-          `replica ${replica} applies another block at index ${block.firstIndex} (term ${block.term}) than was applied before (term ${known.term})`,
+          `replica ${replica} applied a block of term ${block.term} at index ${block.firstIndex}, but a different block of term ${known.term} was already applied there`,
         );
       }
       return;
@@ -79,7 +79,7 @@ export class CommittedLog {
     if (block.firstIndex <= this.lastIndex) {
       this.report(
         'state machine safety',
-        `replica ${replica} applies a block at ${block.firstIndex}, inside a block that was applied before`,
+        `replica ${replica} applied a block that starts at index ${block.firstIndex}, inside an already applied block`,
       );
       return;
     }
@@ -92,7 +92,7 @@ export class CommittedLog {
     if (last !== undefined && last.chain !== block.previousChain) {
       this.report(
         'state machine safety',
-        `replica ${replica} applies a block at ${block.firstIndex} that does not follow what was applied before`,
+        `replica ${replica} applied a block at index ${block.firstIndex} that does not chain to the previously applied block`,
       );
       return;
     }

@@ -20,7 +20,7 @@ export function valuesFlaw(told: SeenEvent, wanted: WantedValues, truth: SeenEve
 }
 
 function flawOf(what: string, told: string | null | undefined, isDue: boolean, truth: string | null | undefined): string | null {
-  if (!isDue) return told === undefined ? null : `carries ${what} that nobody asked for`;
-  if (told === undefined) return `says nothing of its ${what}, not even that it is absent`;
-  return told === null || told === truth ? null : `carries the ${what} ${told.slice(0, 40)}; it was ${truth?.slice(0, 40)}`;
+  if (!isDue) return told === undefined ? null : `includes ${what} that was not requested`;
+  if (told === undefined) return `neither includes its ${what} nor marks it as absent`;
+  return told === null || told === truth ? null : `has ${what} ${told.slice(0, 40)}, expected ${truth?.slice(0, 40)}`;
 }

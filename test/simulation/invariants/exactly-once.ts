@@ -23,7 +23,7 @@ export function checkExactlyOnce(history: History, { identified }: Pick<Replayed
         const key = `${path} ${data}`;
         const before = told.get(key);
         if (before !== undefined && before !== zxid && !wasForgotten(before, zxid)) {
-          report('exactly once', `${path} got the data ${data.slice(0, 40)} at zxid ${before} and again at ${zxid}`);
+          report('exactly once', `${path} was set to ${data.slice(0, 40)} at zxid ${before} and again at zxid ${zxid}`);
           return;
         }
         told.set(key, zxid);

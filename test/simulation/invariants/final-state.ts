@@ -63,7 +63,7 @@ export function checkFinalState(found: FinalState, replayed: Replayed, report: R
   for (const [path, result] of found.znodes) {
     const expected = tree.read({ type: 'getData', path, watch: false }, 0, identities);
     if (sameValue(expected.result, result)) continue;
-    report('final state', `${path} is ${show(result)}; the reference tree says ${show(expected.result)}`);
+    report('final state', `${path} is ${show(result)}; expected ${show(expected.result)}`);
     return;
   }
   for (const path of tree.znodes.keys()) {

@@ -20,12 +20,12 @@ export class LeaderCompleteness {
     if (held === undefined) {
       this.report(
         'leader completeness',
-        `replica ${replica} leads term ${term} with a log that ends at ${log.lastIndex}; ${last.lastIndex} was committed`,
+        `replica ${replica} leads term ${term} with a log that ends at ${log.lastIndex}, but ${last.lastIndex} was committed`,
       );
     } else if (held.chain !== last.chain) {
       this.report(
         'leader completeness',
-        `replica ${replica} leads term ${term} with another block at ${last.lastIndex} than was committed`,
+        `replica ${replica} leads term ${term}, but its block at ${last.lastIndex} differs from the committed one`,
       );
     }
   }

@@ -5,5 +5,5 @@ const ENTRIES_MAX = 8_000;
 
 /** Checks that the log does not grow without bound, for example because of a retry loop. */
 export function checkLogGrowth(entries: number, report: Report): void {
-  if (entries > ENTRIES_MAX) report('log growth', `the log holds ${entries} entries; nobody has asked for so many`);
+  if (entries > ENTRIES_MAX) report('log growth', `the log has ${entries} entries, far more than the clients submitted`);
 }

@@ -16,7 +16,7 @@ export class LogMatching {
       const known = this.chains.get(key);
       if (known === undefined) this.chains.set(key, block.chain);
       else if (known !== block.chain) {
-        this.report('log matching', `two blocks of term ${block.term} at index ${block.firstIndex}; one on replica ${replica}`);
+        this.report('log matching', `two different blocks of term ${block.term} at index ${block.firstIndex}; one is on replica ${replica}`);
       }
     }
     this.checkLinked(replica, log, added[0]);
@@ -31,7 +31,7 @@ export class LogMatching {
       if (block.firstIndex !== before.lastIndex + 1) {
         this.report('log matching', `replica ${replica} has a block at ${block.firstIndex} after one that ends at ${before.lastIndex}`);
       } else if (block.previousChain !== before.chain) {
-        this.report('log matching', `replica ${replica}: the chain is broken at index ${block.firstIndex}`);
+        this.report('log matching', `replica ${replica}: the checksum chain is broken at index ${block.firstIndex}`);
       } else if (block.term < before.term) {
         this.report('log matching', `replica ${replica}: term ${block.term} after term ${before.term} at index ${block.firstIndex}`);
       }

@@ -20,27 +20,27 @@ const INVARIANT = 'membership answers';
 export function checkMembershipAnswers(asks: readonly Asked[], blocks: readonly DurableBlock[], founders: number, report: Report): void {
   const versions = versionsIn(blocks);
   for (const asked of asks) {
-    const text = `replica ${asked.by} was asked for ${JSON.stringify(asked.change ?? 'the members')} and answered ${JSON.stringify(asked.result)}`;
+    const text = `replica ${asked.by} received ${JSON.stringify(asked.change ?? 'a member list request')} and returned ${JSON.stringify(asked.result)}`;
     const { result, change } = asked;
     if (result?.ok === true) {
       const { version, members } = result.value;
       const found = versions.find((known) => known.version === version);
       // Version 0 is the bootstrap configuration, which is not in the log.
       if (version > 0 && (found === undefined || !isSame(found.config, members))) {
-        report(INVARIANT, `${text}: in the log that is ${JSON.stringify(found?.config ?? null)}`);
+        report(INVARIANT, `${text}: the log has ${JSON.stringify(found?.config ?? null)} for that version`);
       }
-      if (version < asked.versionTold) report(INVARIANT, `${text}: version ${asked.versionTold} had been told before`);
-      if (change !== null && !isDone(members, change)) report(INVARIANT, `${text}: that is not what was asked for`);
+      if (version < asked.versionTold) report(INVARIANT, `${text}: the newer version ${asked.versionTold} had already been returned`);
+      if (change !== null && !isDone(members, change)) report(INVARIANT, `${text}: the members do not reflect the requested change`);
       if (change !== null && change.version !== null && change.version !== version) {
         const next = versions.find((known) => known.version > (change.version ?? 0));
         if (next === undefined || !isDone(membersOf(completed(next.config)), change))
-          report(INVARIANT, `${text}: it was not made from that version`);
+          report(INVARIANT, `${text}: the change was not based on the requested version`);
       }
     }
     if (asked.mark === null) continue;
     const times = comings(versions, ({ members }) => members.some(({ clientAddress }) => clientAddress === asked.mark), false);
     const isRefused = result !== null && !result.ok && result.code !== ErrorCode.OUTCOMEUNKNOWN;
-    if (times > (isRefused ? 0 : 1)) report(INVARIANT, `${text}: it was done ${times} times`);
+    if (times > (isRefused ? 0 : 1)) report(INVARIANT, `${text}: the change was applied ${times} times`);
   }
   checkLeaving(asks, versions, founders, report);
 }
@@ -60,7 +60,7 @@ function checkLeaving(asks: readonly Asked[], versions: readonly Version[], foun
           (change.members !== null && change.members.every(({ replica }) => replica !== id))) &&
         (result === null || result.ok || result.code === ErrorCode.OUTCOMEUNKNOWN),
     ).length;
-    if (times > allowed) report(INVARIANT, `replica ${id} was taken out ${times} times, and ${allowed} requests for it were not refused`);
+    if (times > allowed) report(INVARIANT, `replica ${id} was removed ${times} times, but only ${allowed} removal requests could have succeeded`);
   }
 }
 

@@ -36,7 +36,7 @@ export class MembershipRules {
     const inherited = this.inherited.get(term) ?? configIndex;
     this.inherited.set(term, inherited);
     if (!raft.ready && configIndex !== inherited) {
-      this.report(INVARIANT, `replica ${replica} changed the members at ${configIndex}, and nothing of its term ${term} was committed`);
+      this.report(INVARIANT, `replica ${replica} changed the membership at index ${configIndex} before committing an entry of its term ${term}`);
     }
     for (const [chain, { block, config }] of this.joint) {
       if (block.lastIndex > commitIndex || this.logs.get(replica)?.blockAt(block.lastIndex)?.chain !== chain) continue;
@@ -57,7 +57,7 @@ export class MembershipRules {
       if (2 * held.length > voters.length) continue;
       this.report(
         INVARIANT,
-        `replica ${replica} committed the joint configuration ${block.lastIndex}, and of the voters ${voters.join(', ')} only ${held.join(', ') || 'none'} had it`,
+        `replica ${replica} committed the joint configuration at index ${block.lastIndex} without a majority of voters ${voters.join(', ')}; durable on: ${held.join(', ') || 'none'}`,
       );
     }
   }

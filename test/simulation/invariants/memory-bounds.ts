@@ -46,9 +46,9 @@ export class MemoryBounds {
     if (live === null) return;
     const { options } = this;
     const held: readonly (readonly [string, number, number])[] = [
-      ['bytes of forwards', live.clients.forwarder.pendingBytes, options.maxPendingBytes + ONE_MORE_BYTES],
-      ['bytes that wait for a block', live.writes.proposer.waitingBytes, options.maxWaitingBytes + ONE_MORE_BYTES],
-      ['bytes of history', live.tree().state.history.heldBytes, options.historyMaxBytes + HISTORY_SEGMENT_BYTES],
+      ['bytes of forwarded writes', live.clients.forwarder.pendingBytes, options.maxPendingBytes + ONE_MORE_BYTES],
+      ['bytes waiting to be proposed', live.writes.proposer.waitingBytes, options.maxWaitingBytes + ONE_MORE_BYTES],
+      ['bytes of watch history', live.tree().state.history.heldBytes, options.historyMaxBytes + HISTORY_SEGMENT_BYTES],
       ['request ids', live.tree().state.requestIds.count, REQUEST_IDS_MAX],
     ];
     for (const [what, found, bound] of held) {
@@ -63,7 +63,7 @@ export class MemoryBounds {
   onBacklog(replica: number, backlogBytes: number, frameBytes: number): void {
     const bound = this.options.maxClientBacklogBytes + frameBytes + 4 * this.options.historyMaxBytes;
     if (backlogBytes > bound) {
-      this.report('bounded memory', `replica ${replica} has ${backlogBytes} bytes on their way to one client, more than ${bound}`);
+      this.report('bounded memory', `replica ${replica} has a backlog of ${backlogBytes} bytes for one client, more than ${bound}`);
     }
   }
 
@@ -75,20 +75,20 @@ export class MemoryBounds {
     const left: readonly (readonly [string, number])[] = [
       ['forwarded entries', live.clients.forwarder.pendingCount],
       ['unary calls', live.clients.unary.pending.size],
-      ['reads that wait', barrier.asking.length + barrier.waiting.length + barrier.inFlight.size],
+      ['pending reads', barrier.asking.length + barrier.waiting.length + barrier.inFlight.size],
     ];
     for (const [what, found] of left) {
-      if (found > 0) this.report('bounded memory', `replica ${replica} still holds ${found} ${what} though all was answered`);
+      if (found > 0) this.report('bounded memory', `replica ${replica} still holds ${found} ${what} although all requests have completed`);
     }
     const kept = this.options.logKeepEntries + 3 * this.options.snapshotEveryEntries + 500;
     const entries = log === undefined || log.blocks[0] === undefined ? 0 : log.lastIndex - log.blocks[0].firstIndex;
-    if (entries > kept) this.report('bounded memory', `replica ${replica} keeps ${entries} entries of log, more than ${kept}`);
+    if (entries > kept) this.report('bounded memory', `replica ${replica} keeps ${entries} log entries, more than ${kept}`);
   }
 }
 
 function holdingsOf(engine: EngineApi): Holdings['live'] {
   // Fail if the engine's private fields have changed. Otherwise the invariant would silently check nothing.
   const { live } = engine as unknown as Holdings;
-  if (live === undefined) throw new Error('the engine is made differently: the bounds cannot be looked at');
+  if (live === undefined) throw new Error('cannot check memory bounds: the engine has no private field `live`; update this invariant');
   return live;
 }

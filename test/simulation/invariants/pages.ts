@@ -16,11 +16,11 @@ export function listingFlaw(
   replayed: Replayed,
 ): string | null {
   const listing = replayed.listings.get(request);
-  if (listing === undefined) return 'the list was not replayed';
-  if (answer.code !== listing.code) return `said ${answer.code}; the reference tree says ${listing.code}`;
+  if (listing === undefined) return 'has no replayed listing to compare with';
+  if (answer.code !== listing.code) return `has code ${answer.code}; expected ${listing.code}`;
   if (answer.code !== 0) return null;
   const { result } = answer;
-  if (result?.type !== 'getChildren') return `has the result ${show(result)}`;
+  if (result?.type !== 'getChildren') return `has the unexpected result ${show(result)}`;
   const { pageSize, pageToken, withData = false, withStat = false } = operation;
   const bornBefore = request.previousPage === null ? Infinity : lastBornOf(request.previousPage, replayed);
   const rest = listing.children.filter(({ born }) => born < bornBefore);
@@ -31,22 +31,22 @@ export function listingFlaw(
       page.map(({ name }) => name),
     )
   ) {
-    return `lists ${show(namesOf(result))}; due was ${show(page.map(({ name }) => name))} of ${listing.children.length}`;
+    return `lists ${show(namesOf(result))}; expected ${show(page.map(({ name }) => name))} out of ${listing.children.length} children`;
   }
   const isPaged = pageSize !== undefined || pageToken !== undefined;
   if ((result.nextPageToken !== undefined) !== (isPaged && page.length < rest.length)) {
-    return `${result.nextPageToken === undefined ? 'is said to be the last page' : 'is said to have a page behind it'}; ${rest.length - page.length} children follow`;
+    return `${result.nextPageToken === undefined ? 'has no next page token' : 'has a next page token'}, but ${rest.length - page.length} children remain`;
   }
-  if (!sameValue(result.stat, listing.stat)) return `has the Stat ${show(result.stat)}; it was ${show(listing.stat)}`;
+  if (!sameValue(result.stat, listing.stat)) return `has Stat ${show(result.stat)}; expected ${show(listing.stat)}`;
   for (const [at, { name, stat, data, noData }] of (result.entries ?? []).entries()) {
     const child = page[at];
     const wantedStat = withStat ? (child?.stat ?? null) : null;
     const wantedData = withData ? (child?.data ?? '') : '';
-    if (!sameValue(stat, wantedStat)) return `gives ${name} the Stat ${show(stat)}; it was ${show(wantedStat)}`;
+    if (!sameValue(stat, wantedStat)) return `has Stat ${show(stat)} for ${name}; expected ${show(wantedStat)}`;
     const text = textOrNone(data, noData);
-    if (text !== wantedData) return `gives ${name} the data ${text.slice(0, 40)}; it was ${wantedData.slice(0, 40)}`;
+    if (text !== wantedData) return `has data ${text.slice(0, 40)} for ${name}; expected ${wantedData.slice(0, 40)}`;
   }
-  if ((result.entries !== undefined) !== ((withData || withStat) && page.length > 0)) return 'has not what was asked for of each child';
+  if ((result.entries !== undefined) !== ((withData || withStat) && page.length > 0)) return 'does not have the requested fields for each child';
   return null;
 }
 

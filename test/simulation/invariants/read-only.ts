@@ -9,8 +9,8 @@ export function readOnlyFlaw(isReadOnly: boolean, request: RequestRecord, code: 
   const { isWrite, linearizable, operation } = request;
   const needsLeader = isWrite || linearizable || operation.type === 'sync';
   if (isReadOnly && needsLeader && code !== ErrorCode.NOTREADONLY) {
-    return `a replica without a leader answered ${code} to a ${linearizable ? 'linearizable ' : ''}${operation.type}`;
+    return `a replica without a leader returned code ${code} for a ${linearizable ? 'linearizable ' : ''}${operation.type}`;
   }
-  if (!isReadOnly && code === ErrorCode.NOTREADONLY) return `a replica that has a leader refused a ${operation.type} as read-only`;
+  if (!isReadOnly && code === ErrorCode.NOTREADONLY) return `a replica that has a leader rejected a ${operation.type} with NOTREADONLY`;
   return null;
 }

@@ -19,16 +19,16 @@ export function checkReads(history: History, replayed: Replayed, report: Report)
     const name = `the read of ${request.client} in session ${request.sessionId} (${describe(request)}), sent at ${request.sentMs} ms,`;
     const fresh = request.linearizable || operation.type === 'sync';
     const flaw =
-      answer.zxid > replayed.lastZxid ? `is past the committed log's end ${replayed.lastZxid}` : flawOf(request, answer, replayed);
+      answer.zxid > replayed.lastZxid ? `is beyond the end of the committed log (${replayed.lastZxid})` : flawOf(request, answer, replayed);
     if (flaw !== null) {
-      report('reads', `${name} was answered at zxid ${answer.zxid}, which ${flaw}`);
+      report('reads', `${name} got a response at zxid ${answer.zxid} that ${flaw}`);
     } else if (fresh && answer.zxid < request.floorZxid) {
       report(
         'linearizable reads',
-        `${name} was answered at zxid ${answer.zxid}, though ${request.floorZxid} had been answered before it was sent`,
+        `${name} returned zxid ${answer.zxid}, although zxid ${request.floorZxid} was acknowledged before it was sent`,
       );
     } else if (answer.zxid < request.minZxid) {
-      report('reads', `${name} asked for zxid ${request.minZxid} and was answered at ${answer.zxid}`);
+      report('reads', `${name} required at least zxid ${request.minZxid} but returned zxid ${answer.zxid}`);
     } else continue;
     return;
   }
@@ -40,5 +40,5 @@ function flawOf(request: RequestRecord, answer: SeenAnswer, replayed: Replayed):
   if (isListing(operation)) return listingFlaw(request, operation, answer, replayed);
   const expected = replayed.reads.get(request);
   if (expected !== undefined && expected.code === answer.code && sameValue(expected.result, answer.result)) return null;
-  return `said ${answer.code} ${show(answer.result)}; the reference tree says ${expected?.code} ${show(expected?.result ?? null)}`;
+  return `contains ${answer.code} ${show(answer.result)}; expected ${expected?.code} ${show(expected?.result ?? null)}`;
 }

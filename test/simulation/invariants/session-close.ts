@@ -12,11 +12,11 @@ export function checkSessionClose(history: History, replayed: Replayed, report: 
     if (code !== 0 && code !== ErrorCode.SESSIONEXPIRED) continue;
     const end = replayed.sessionEnds.get(sessionId);
     if (end === undefined) {
-      report('session close', `${client} was told ${code} when it closed session ${sessionId}, which lives on`);
+      report('session close', `${client} got code ${code} when closing session ${sessionId}, but the session is still open`);
     } else if (zxid !== 0 && (end.zxid !== zxid || end.expired)) {
       report(
         'session close',
-        `${client} closed session ${sessionId} at zxid ${zxid}; it ${end.expired ? 'expired' : 'ended'} at ${end.zxid}`,
+        `${client} closed session ${sessionId} at zxid ${zxid}, but it ${end.expired ? 'expired' : 'ended'} at zxid ${end.zxid}`,
       );
     } else continue;
     return;

@@ -83,7 +83,7 @@ export class SessionLife {
     const leader = this.leaderOf(term);
     const nowMs = this.nowMs();
     if (this.isTrusted(sessionId)) {
-      this.report('session life', `session ${sessionId} expires in term ${term} while its user may still rely on it`);
+      this.report('session life', `session ${sessionId} expired in term ${term} while its client still considered it valid`);
       return;
     }
     for (const [replica, times] of this.heard.get(sessionId) ?? []) {
@@ -98,7 +98,7 @@ export class SessionLife {
       if (heardMs === undefined) continue;
       this.report(
         'session life',
-        `session ${sessionId} (${timeoutMs} ms) expires at ${nowMs} ms by replica ${leader}; replica ${replica} had heard it at ${heardMs} ms`,
+        `session ${sessionId} (timeout ${timeoutMs} ms) was expired at ${nowMs} ms by replica ${leader}, but was active on replica ${replica} at ${heardMs} ms`,
       );
       return;
     }
