@@ -23,7 +23,7 @@ function create(client: TestClient, path: string, kind: 'persistent' | 'ephemera
   expect(client.do({ type: 'create', path, data: new Uint8Array(0), kind, sequential: false }).code).toBe(0);
 }
 
-/** All pages, as a client asks for them. */
+/** Fetches all pages, as a client would. */
 function whole(diagnosis: DiagnosisApi, query: Partial<SessionsQuery>): { sessions: SessionsPage['sessions'][number][]; pages: number } {
   const sessions: SessionsPage['sessions'][number][] = [];
   for (let afterSessionId = 0, pages = 1; ; pages += 1) {
@@ -52,7 +52,7 @@ test('sessions are told with what they own, by each replica with what it knows o
   });
   expect(diagnosisOf(1).sessions(ALL).sessions[0]?.silentMs).toBeLessThan(500);
   expect(diagnosisOf(2).sessions({ ...ALL, sessionId: one.sessionId }).sessions).toMatchObject([{ protocol: '', silentMs: null, paths }]);
-  // A path is no prefix of a text.
+  // The filter matches whole path segments, not string prefixes.
   const below = (owningBelow: string): unknown =>
     diagnosisOf(3)
       .sessions({ ...ALL, owningBelow })

@@ -113,7 +113,7 @@ describe('a cluster of engines', () => {
   ])('P2: a frame that the sink hands in while it is spoken to comes behind the rest %s', (_name, isEarly) => {
     const made = cluster(1);
     const writer = new TestClient(made).open(1);
-    // One answer of it makes the engine send in the middle of a frame.
+    // Reading this znode makes the engine send in the middle of a request frame.
     expect(writer.do({ type: 'create', path: '/large', data: new Uint8Array(600_000), kind: 'persistent', sequential: false }).code).toBe(
       0,
     );
@@ -153,7 +153,7 @@ describe('a cluster of engines', () => {
     const made = cluster(1);
     const writer = new TestClient(made).open(1);
     const { zxid } = writer.do(create('/many'));
-    // Their events are more than one frame.
+    // The events for these znodes span several frames.
     const parts = Array.from({ length: 700 }, (_, at) => ({ ...create(`/many/${data(1_000)}${at}`), type: 'create' }) as MultiPart);
     expect(writer.do({ type: 'multi', parts }).code).toBe(0);
     const inner: { client?: TestClient; id: number } = { id: 0 };
@@ -187,7 +187,7 @@ describe('a cluster of engines', () => {
     client.do({ type: 'addWatch', path: '/', mode: 'persistentRecursive' });
     client.told.length = 0;
     const set = client.do({ type: 'setData', path: '/w', data: encodeUtf8('new'), version: 0 });
-    // One event for the session, as in ZooKeeper, though two of its watches match.
+    // As in ZooKeeper, the session gets one event even though two of its watches match.
     expect(client.told).toEqual(['dataChanged /w', `answer ${set.id}`]);
     expect(client.events.every(({ zxid }) => zxid === set.zxid)).toBe(true);
   });
@@ -250,7 +250,7 @@ describe('a cluster of engines', () => {
     const old = new TestClient(made);
     Object.assign(old, { sessionId: client.sessionId, secret: client.secret, lastZxid: client.lastZxid });
     old.attach(2);
-    // The replica of before hears of it when it applies the same block, a moment earlier or later.
+    // The previous replica learns of the move when it applies the same block.
     made.clock.until(() => old.told.includes('started') && client.ended !== null);
     expect(client.ended?.code).toBe(ErrorCode.SESSIONMOVED);
     expect(old.lastSequence).toBe(1);
@@ -494,7 +494,7 @@ describe('a cluster of engines', () => {
     watch(3, cursor);
     made.clock.until(() => responses.flatMap(({ events }) => events).length >= 100);
     expect(responses.flatMap(({ events }) => events.map(({ path }) => path))).toEqual(wanted);
-    // What a response says to have sent covers its own events.
+    // A response's zxid covers its own events.
     for (const { events, zxid } of responses) expect(zxid).toBeGreaterThanOrEqual(events[events.length - 1]?.zxid ?? 0);
   });
 
@@ -575,7 +575,7 @@ describe('a cluster of engines', () => {
     client.add(create('/last'));
     client.flush();
     let stopped = false;
-    // While the write is on its way to the disk.
+    // Stop while the write is still in flight to the disk.
     made.clock.run(0.1);
     expect(done).toEqual([]);
     engine?.stop(() => {
@@ -584,7 +584,7 @@ describe('a cluster of engines', () => {
     made.clock.until(() => stopped);
     expect(done.filter((step) => step !== 'witness written')).toEqual([
       'log written',
-      // Up to where it is committed.
+      // This write records the commit index.
       'log written',
       'log closed',
       'witness on disk',
@@ -599,7 +599,7 @@ function freshStore(
   part: 'log' | 'snapshots' | 'witness',
   from: { log: unknown; snapshots: unknown; witness: unknown },
 ): unknown {
-  // A new volume on the clock of the old cluster.
+  // An empty data directory that uses the existing cluster's clock.
   const store = from[part] as { options: unknown };
   const old = made.replicas[0]?.[part] as unknown as { options: unknown };
   store.options = old.options;

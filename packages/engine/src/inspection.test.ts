@@ -9,7 +9,7 @@ test('sessions, ephemeral znodes and watches are told one by one, or the session
   one.do({ type: 'exists', path: '/w', watch: true });
   other.do({ type: 'getData', path: '/e', watch: true });
   other.do({ type: 'getChildren', path: '/e', watch: true });
-  // As in ZooKeeper: a watch of children is counted, and not named; one that stays tells of both, and counts twice.
+  // As in ZooKeeper, a child watch is counted but not listed, and a persistent watch counts twice.
   other.do({ type: 'getChildren', path: '/f', watch: true });
   one.do({ type: 'getData', path: '/e', watch: true });
   one.do({ type: 'exists', path: '/e', watch: true });
@@ -32,7 +32,7 @@ test('sessions, ephemeral znodes and watches are told one by one, or the session
   ]);
   expect(all?.watchCount).toBe(7);
   expect(engine?.inspect(false)).toEqual({ ...all, ephemerals: [], watches: [] });
-  // Nothing has changed its configuration, and nobody follows it.
+  // The configuration has never changed, and there are no followers.
   expect(all).toMatchObject({ configZxid: 0, inStep: [] });
 });
 

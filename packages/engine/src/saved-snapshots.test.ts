@@ -11,7 +11,7 @@ const META_ROWS = 0x6d;
 const call: MembershipCall = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0 };
 const superuser: MembershipCall = { ...call, caller: { identities: ['x509:CN=root'] } };
 
-/** Someone who saves a snapshot, and takes what he gets when he is told to. */
+/** A SaveSnapshot client whose reading the test controls. */
 class Saver {
   header: SavedSnapshotHeader | null = null;
   readonly chunks: Uint8Array[] = [];
@@ -49,7 +49,7 @@ class Saver {
     this.stream.cancel();
   }
 
-  /** What was saved, its digest proven. */
+  /** Loads the saved snapshot and verifies its digest. */
   load(): TreeApi {
     expect(this.outcome).toEqual({ code: ErrorCode.OK, message: '', retryAfterMs: 0 });
     const bytes = this.chunks.reduce((sum, chunk) => sum + chunk.length, 0);
@@ -64,14 +64,14 @@ function cluster(overrides: Partial<EngineOptions> = {}, size = 3): TestCluster 
   const made = new TestCluster(size, { superuserX509: 'CN=root', ...overrides });
   made.start();
   made.untilReady();
-  // Until the feature level is raised, and nothing more happens by itself.
+  // Wait until the feature level is raised and the cluster is idle.
   made.clock.run(1_000);
   return made;
 }
 
 const rowsOf = ({ snapshots }: TestReplica, prefix: number): number => snapshots.dump().filter(({ key }) => key[0] === prefix).length;
 
-/** So many MiB of znodes, and their last zxid. */
+/** Writes this many MiB of znodes and returns the last zxid. */
 function fill(made: TestCluster, mebibytes: number, at = '/large'): number {
   const client = new TestClient(made).open(made.leader?.id ?? 0, 40_000);
   let zxid = 0;
@@ -168,7 +168,7 @@ test('who takes nothing is left after a while, who leaves is forgotten, and only
   made.clock.run(70_000);
   expect(savers.map(({ outcome }) => outcome?.code)).toEqual([undefined, ...[1, 2, 3].map(() => ErrorCode.OPERATIONTIMEOUT)]);
   expect(savers[0]?.chunks.length).toBe(sent);
-  // Nobody keeps it any more.
+  // The snapshot is no longer pinned.
   fill(made, 1, '/later');
   const last = new Saver(replica);
   made.clock.until(() => last.outcome !== null);

@@ -4,7 +4,7 @@ import { ClusterShortage } from './cluster-shortage';
 
 const member = (id: number, voter: boolean) => ({ id, incarnation: `v${id}`, voter, peerAddress: `r${id}:1`, clientAddress: `r${id}:2` });
 
-/** Replica 1 leads, and has space; `short` have reported that they have none. */
+/** Replica 1 is the leader and has disk space. The replicas in `short` report disk pressure. */
 function leader(config: ClusterConfig, short: readonly number[], memoryShort: readonly number[] = []): ClusterShortage {
   const shortage = new ClusterShortage({
     replica: 1,
@@ -23,7 +23,7 @@ function leader(config: ClusterConfig, short: readonly number[], memoryShort: re
 }
 
 const three = { members: [member(1, true), member(2, true), member(3, true), member(4, false)] };
-/** From 1, 2, 3 to 1, 4, 5. */
+/** A joint configuration that changes the voters from 1, 2, 3 to 1, 4, 5. */
 const joint = {
   members: [member(1, true), member(2, false), member(3, false), member(4, true), member(5, true)],
   joint: { votersBefore: [1, 2, 3], leaving: [2, 3] },

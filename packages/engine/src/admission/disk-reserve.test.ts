@@ -40,7 +40,7 @@ test('S08 a majority below the reserve: writes are refused everywhere with what 
   made.clock.until(() => other.sessionId !== 0);
   expect(other.do({ type: 'close' }).code).toBe(0);
 
-  // A little above the reserve is not enough.
+  // Because of hysteresis, being slightly above the reserve is not enough.
   for (const id of [2, 3]) made.replica(id).freeBytes = RESERVE * 1.2;
   made.clock.run(5_000);
   client.ping();
@@ -104,13 +104,13 @@ test('S08 with half of its reserve a follower takes no more log, votes, and catc
   const before = made.replica(full).engine?.status().appliedIndex ?? 0;
   const client = new TestClient(made).open(leader);
   for (let n = 0; n < 20; n++) expect(client.do(create(`/n${n}`)).code).toBe(0);
-  // The session of the client that has just come may still have got in.
+  // The entry that opened the new client's session may still have been appended.
   expect(made.replica(full).engine?.status()).toMatchObject({ ready: false });
   expect(made.replica(full).engine?.status().appliedIndex).toBeLessThan(before + 20);
   expect(stranded.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
   made.clock.run(10_000);
 
-  // Its vote makes a leader of the one that has the log.
+  // The full replica's vote elects the replica that has the complete log.
   made.replica(leader).crash();
   made.clock.until(() => made.leader?.id === third);
   made.replica(full).freeBytes = 1e12;

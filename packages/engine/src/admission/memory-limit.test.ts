@@ -14,7 +14,7 @@ function cluster(limits: readonly number[]): TestCluster {
 
 const refuses = (made: TestCluster, id: number): boolean => made.replica(id).engine?.status().refusedForMemory === true;
 
-/** Answers how many were taken. */
+/** Writes until a write is rejected, and returns the number accepted. */
 function fill(client: TestClient, prefix: string): number {
   for (let n = 0; n < 50; n += 1) {
     client.cluster.clock.run(200);
@@ -46,7 +46,7 @@ test.each([
     expect(made.replica(1).engine?.status()).toMatchObject({ ready: true, memoryMaxBytes: LIMIT });
     expect(made.replica(3).engine?.status().limitation).toContain('replica');
 
-    // What does not grow is taken.
+    // A write that does not add data is accepted.
     expect(client.do({ type: 'setData', path: '/n0', data: new Uint8Array(10_000), version: null }).code).toBe(0);
     expect(client.do({ type: 'setData', path: '/n0', data: new Uint8Array(10_001), version: null }).code).toBe(ErrorCode.THROTTLEDOP);
 
@@ -55,7 +55,7 @@ test.each([
     made.clock.until(() => made.leader !== undefined && made.leader.id !== leader);
     for (let n = 0; n < 100; n += 1) {
       made.clock.run(20);
-      // The new leader has not heard everybody yet, and takes nothing that it could not keep.
+      // The new leader keeps rejecting writes until all members have reported.
       if (leader !== 1) expect(refuses(made, made.leader?.id ?? 0)).toBe(true);
     }
     made.replica(leader).start();

@@ -2,7 +2,7 @@ import { answerToUnaryResponse, encodeOperation } from '@grove/wire';
 import type { Operation } from '@grove/wire';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 
-/** As a generated client sends it that sets the hard limit of bytes alone. */
+/** The request that a generated client sends if only the hard byte limit is set. */
 const bytesAlone: Operation = { type: 'setQuota', path: '/q', quota: { countHard: 0, countSoft: 0, bytesHard: 1000, bytesSoft: 0 } };
 const none = { countHard: -1, countSoft: -1, bytesHard: -1, bytesSoft: -1 };
 
@@ -26,6 +26,6 @@ test.each(['stream', 'unary'])('a limit that was left out is none: %s', (way) =>
   expect(quotas).toMatchObject({ quotas: [{ path: '/q', quota: { ...none, bytesHard: 1000 } }] });
   expect(set({ type: 'setQuota', path: '/q', quota: { ...none, countHard: 2 } })).toBe(0);
   expect(client.do(create('/q/b')).code).not.toBe(0);
-  // No limit at all is none.
+  // A quota with no limits is rejected.
   expect(set({ type: 'setQuota', path: '/q', quota: { ...none, countSoft: 0 } })).not.toBe(0);
 });

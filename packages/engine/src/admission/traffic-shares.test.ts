@@ -44,7 +44,7 @@ test('a credential is no path', () => {
 });
 
 test('of much traffic a sample gives the same picture', () => {
-  // 200,000 requests a second, a tenth of them for /hot and the rest for 20,000 others.
+  // 200,000 requests per second: a tenth for /hot, the rest spread over 20,000 other paths.
   for (let n = 0; n < 300_000; n++) {
     nowMs += 0.005;
     read(n % 10 === 0 ? '/hot' : `/cold-${n % 19_997}`, n % 4 === 0 ? 'loud:1' : `quiet-${n % 300}:1`);

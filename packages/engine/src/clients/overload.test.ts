@@ -20,7 +20,7 @@ function set(path: string, bytes: number): Operation {
   return { type: 'setData', path, data: new Uint8Array(bytes), version: null };
 }
 
-/** Virtual time until `done`; answers how long it took. */
+/** Advances virtual time until `done` returns true, and returns the elapsed time. */
 function until(made: TestCluster, limitMs: number, done: () => boolean): number {
   const beganMs = made.clock.nowMs;
   for (; !done(); made.clock.run(1)) {
@@ -44,7 +44,7 @@ describe('ten thousand sessions', () => {
     const owner = new TestClient(made).open(leader, TIMEOUT_MS);
     owner.do(create('/news'));
 
-    // Their replica dies; everybody takes the next one, in one turn, with what they had seen.
+    // Their replica crashes, and all clients attach to another one in the same tick.
     made.replica(follower).crash();
     waiting = clients;
     for (const [at, client] of clients.entries()) {
@@ -55,7 +55,7 @@ describe('ten thousand sessions', () => {
     expect(clients.filter((client) => client.ended !== null)).toEqual([]);
     expect(made.leader?.id).toBe(leader);
 
-    // All of them watch one znode; it changes once. A session with one write is not made to wait for them.
+    // All clients watch one znode. Its events must not delay another session's write.
     for (const client of clients) {
       client.add({ type: 'getData', path: '/news', watch: true });
       client.flush();
@@ -72,12 +72,12 @@ describe('ten thousand sessions', () => {
       return waiting.length === 0 && small.answers.some(({ id }) => id === write);
     });
     expect(clients.every((client) => client.events.length === 1)).toBe(true);
-    // Of the loop's work for them there was a bound at every moment, whatever their number.
+    // The work per tick stayed bounded, regardless of the number of sessions.
     expect(made.work.events).toBe(SESSIONS);
     expect(most.events).toBeLessThanOrEqual(EVENTS_PER_TURN);
     expect(most.frames).toBeLessThanOrEqual(FRAMES_PER_TURN);
 
-    // Who says a word now and then lives; nobody is thrown out because the server was busy.
+    // Sessions that keep pinging must not expire because the server was busy.
     for (let round = 0; round < 4; round += 1) {
       for (const client of clients) client.ping();
       made.clock.run(TIMEOUT_MS / 3);
@@ -105,7 +105,7 @@ describe('sessions beside a greedy one', () => {
     const read = small.add({ type: 'getData', path: '/small', watch: false });
     small.flush();
     expect(small.answerTo(read).code).toBe(0);
-    // Within the turn: nothing of the other's frame had been committed.
+    // The read is answered in the same tick, before any of the other session's writes is committed.
     expect([made.clock.nowMs - beganMs, greedy.answers.length - answersBefore]).toEqual([0, 0]);
     small.do(set('/small', 1));
     expect(made.clock.nowMs - beganMs).toBeLessThan(20);
@@ -121,7 +121,7 @@ describe('sessions beside a greedy one', () => {
     greedy.do(create('/n'));
     small.do(create('/small'));
     const before = greedy.answers.length;
-    // 14 MiB in frames of 1 MiB, one behind the other.
+    // 14 consecutive frames of 1 MiB each.
     for (let frame = 0; frame < 14; frame += 1) {
       for (let at = 0; at < 16; at += 1) greedy.add(set('/n', 64 * 1024));
       greedy.flush();
@@ -133,7 +133,7 @@ describe('sessions beside a greedy one', () => {
   });
 });
 
-/** A client whose frames lie unread until the test says so. */
+/** A client that reads its frames only when the test tells it to. */
 class SlowClient {
   readonly client: TestClient;
   readonly stream: SessionStream;
@@ -205,7 +205,7 @@ describe('a client that is slow to read', () => {
     made.clock.run(1);
     owner.do(set('/news', 1));
     made.clock.run(1);
-    // What lay unread, and what the room that this makes brings: not all that waits.
+    // The client reads its backlog and the responses that this unblocks, but not all queued reads.
     for (let round = 0; round < 2; round += 1) {
       slow.read();
       made.clock.run(1);
@@ -223,7 +223,7 @@ describe('a client that is slow to read', () => {
     made.clock.run(1_000);
     expect(slow.ended).toBe(false);
     expect(slow.mostUnreadBytes).toBeLessThan(2 * 1024 * 1024);
-    // It says that it lives, and reads nothing.
+    // The client keeps pinging but reads nothing.
     for (let round = 0; round < 4; round += 1) {
       slow.client.ping();
       made.clock.run(2_000);
@@ -238,7 +238,7 @@ describe('a client that is slow to read', () => {
   test('S58 is cut off at its bound by answers that cannot wait', () => {
     const { made, leader, owner } = withLarge({ maxClientBacklogBytes: 1024 * 1024 });
     const slow = new SlowClient(made, leader);
-    // Reads before a write of its own must be done before that is applied, whether there is room or not.
+    // Reads before a write of the same session must run before it is applied, regardless of the backlog.
     for (let n = 0; n < 50; n += 1) slow.client.add({ type: 'getData', path: '/large', watch: false });
     slow.client.add(create('/behind'));
     slow.client.flush();

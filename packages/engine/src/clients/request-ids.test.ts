@@ -40,7 +40,7 @@ test('S45 a write with a request id is done once, whichever replica is asked aga
   const others = made.replicas.filter((replica) => replica.id !== leader).map((replica) => replica.id);
   const [first = 0, second = 0] = others;
   const one = call(made, first, sequential, id);
-  // The leader dies with the write on its way; the caller, impatient, asks the other replica as well.
+  // The leader crashes with the write in flight, and the caller retries on the other replica.
   made.clock.run(0.3);
   made.replica(leader).crash();
   const two = call(made, second, sequential, id);

@@ -64,7 +64,7 @@ test('waiting unary reads are bounded in bytes', () => {
   const call = { operation: encodeOperation(LARGE_READ), sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: true, minZxid: 0 };
   let answered = 0;
   for (let n = 0; n < 50; n += 1) engine.call(call, () => (answered += 1));
-  // Only refusals are answered before the leader is asked.
+  // Only the rejected reads are answered before the leader responds.
   expect(answered).toBe(31);
   cluster.clock.run(200);
   expect(answered).toBe(50);

@@ -3,13 +3,13 @@ import { TestClient, TestCluster, create } from '../testing/test-cluster';
 
 const TIMEOUT_MS = 4_000;
 const EPHEMERALS = 5;
-/** A close takes about two milliseconds of virtual time here, from the client's frame to the last replica's apply. */
+/** A close takes about 2 ms of virtual time, from the client's frame until the last replica applies it. */
 const STEP_MS = 0.5;
 const STEPS = 6;
 
 type Fault = (made: TestCluster, leader: number, host: number) => void;
 
-/** What befalls the cluster in the middle of a close; 1.5 s later all of it is undone. */
+/** Faults injected during a close. Each is healed after 1.5 s. */
 const faults: readonly (readonly [string, Fault])[] = [
   ['the leader crashes', (made, leader) => made.replica(leader).crash()],
   ['the replica of the session crashes', (made, _leader, host) => made.replica(host).crash()],
@@ -30,7 +30,7 @@ const faults: readonly (readonly [string, Fault])[] = [
 describe('the close of a session', () => {
   test.each(faults)('S30 %s at any step of it: no ephemeral survives on any replica (ZK-2355, 4837)', (_name, fault) => {
     for (let step = 0; step < STEPS; step += 1) {
-      // Whoever starts again has its sessions and their ephemerals from a snapshot.
+      // A restarted replica loads its sessions and their ephemeral znodes from a snapshot.
       const made = new TestCluster(3, { snapshotEveryEntries: 4, logKeepEntries: 2 }, step + 1);
       made.start();
       made.untilReady();
@@ -46,7 +46,7 @@ describe('the close of a session', () => {
       made.heal();
       for (const replica of made.replicas) if (replica.engine === null) replica.start();
       made.untilReady();
-      // The client says nothing more: where its close got lost, the session's time runs out, counted from the newest election on.
+      // The client stays silent. If its close was lost, the session expires one timeout after the last election.
       made.clock.run(1.5 * TIMEOUT_MS);
       made.untilConverged();
       for (const { id, engine } of made.replicas) {
@@ -64,7 +64,7 @@ describe('the close of a session', () => {
 });
 
 describe('the expiry of a session', () => {
-  /** A session of 4 s with an ephemeral, silent until its end is in the leader's log, which nobody has acknowledged. */
+  /** Sets up a 4 s session with an ephemeral znode. It stays silent until its expiry entry is in the leader's log, uncommitted. */
   function decided(): { made: TestCluster; client: TestClient; leader: number; beforeDecision: () => void; decide: () => void } {
     const made = new TestCluster(3, {}, 1);
     made.start();
@@ -91,7 +91,7 @@ describe('the expiry of a session', () => {
     const { made, client, leader, beforeDecision, decide } = decided();
     client.disconnect();
     beforeDecision();
-    // In the log before the end, committed after the decision.
+    // The attach is logged before the expiry entry, but committed after the decision to expire.
     client.attach(leader);
     made.clock.run(5);
     decide();

@@ -30,7 +30,6 @@ test('the stream of a session for which nothing gathers and nothing waits has ne
   const streams = open(STREAMS);
   const after = live();
   expect(first.length + streams.length).toBe(100 + STREAMS);
-  // With a buffer of its own and a queue's seven rings it was 3,650 and 770.
   expect((after.heap - before.heap) / STREAMS).toBeLessThan(HEAP_BYTES_MAX);
   expect((after.buffers - before.buffers) / STREAMS).toBeLessThan(BUFFER_BYTES_MAX);
 });

@@ -14,7 +14,7 @@ test('S34 a session that the leader has ended is confirmed no more, though its r
   expect(client.do(create('/lock', '', 'ephemeral')).code).toBe(0);
   neighbour.ping();
   made.untilConverged();
-  // The log does not reach its replica any more; heartbeats, reports and their answers do.
+  // Drop appends to the session's replica, but deliver heartbeats, reports and their replies.
   const send = made.send.bind(made);
   let isCut = true;
   made.send = (from, to, channel, bytes) => {
@@ -27,7 +27,7 @@ test('S34 a session that the leader has ended is confirmed no more, though its r
     return other.do({ type: 'exists', path: '/lock', watch: false }).code === ErrorCode.NONODE;
   }, 3 * TIMEOUT_MS);
   expect(other.do(create('/lock')).code).toBe(0);
-  // Heard again, too late: whoever believed the answer would hold the lock beside its new owner.
+  // The client pings too late. If it were confirmed, it would hold the lock at the same time as the new owner.
   for (let round = 0; round < 10; round += 1) {
     client.ping();
     neighbour.ping();

@@ -24,7 +24,7 @@ function cutOff(made: TestCluster, replica: number): void {
   for (const { id } of made.replicas) if (id !== replica) made.partition(replica, id);
 }
 
-/** Runs for so long, with a ping of each client every quarter of a second. */
+/** Advances time while every client pings each 250 ms. */
 function pinging(made: TestCluster, durationMs: number, clients: readonly TestClient[]): void {
   for (let passedMs = 0; passedMs < durationMs; passedMs += 250) {
     for (const client of clients) if (client.ended === null) client.ping();
@@ -41,7 +41,7 @@ describe('overload', () => {
     const clients = made.replicas.map(({ id }) => new TestClient(made).open(id, 40_000));
     made.clock.until(() => clients.every(({ sessionId }) => sessionId > 0));
     for (const [at, client] of clients.entries()) expect(client.do(create(`/n${at}`)).code).toBe(0);
-    // Followers that live, but are slow to take the log.
+    // The followers are up but do not receive appends.
     made.hold('append');
     const asked = clients.map(() => [] as number[]);
     let most = 0;
@@ -56,7 +56,7 @@ describe('overload', () => {
       made.clock.run(20);
       most = Math.max(most, leader.engine?.waitingBytes ?? 0);
     }
-    // Twice the bound (waiting for a block, and in the log), and a group and a block on top.
+    // The limit applies twice (waiting groups and unapplied log), plus one group and one block.
     expect(most).toBeGreaterThan(200_000);
     expect(most).toBeLessThan(2 * 200_000 + 256 * 1024 + 10_000 + 50_000);
     made.letGo();
@@ -66,7 +66,7 @@ describe('overload', () => {
     expect(done + throttled.length).toBe(1800);
     expect(throttled.length).toBeGreaterThan(0);
     expect(throttled.every(({ retryAfterMs }) => retryAfterMs > 0)).toBe(true);
-    // Each write that was answered as done was done once: numbers consumed by refusals stand between them.
+    // Each successful write was applied once, although rejected writes consumed sequence numbers in between.
     for (const [at, client] of clients.entries()) {
       const read = client.do({ type: 'exists', path: `/n${at}`, watch: false });
       const mine = answers[at]?.filter(({ code }) => code === 0).length ?? 0;
@@ -101,7 +101,7 @@ describe('overload', () => {
     expect(made.replica(1).engine?.status().sessions).toBe(50);
     expect(clients.map(({ ended }) => ended?.code)).toEqual(clients.map((_, n) => (n < 50 ? undefined : ErrorCode.THROTTLEDOP)));
     expect(results.every(({ ok, code }) => !ok && code === ErrorCode.THROTTLEDOP)).toBe(true);
-    // Those who gave up on the way are none.
+    // Abandoned opens do not count.
     clients[0]?.do({ type: 'close' });
     for (let n = 0; n < 20; n += 1) new TestClient(made).open(1).disconnect();
     const late = new TestClient(made).open(1);
@@ -178,7 +178,7 @@ describe('the life of a session', () => {
     watcher.do(create('/e'));
     const clients = Array.from({ length: 450 }, () => new TestClient(made).open(leader, 4_000));
     made.clock.until(() => clients.every(({ sessionId }) => sessionId > 0));
-    // Most have few ephemerals; two of them have more than an entry may have together.
+    // Most sessions have one ephemeral znode. Two together exceed the limit for one entry.
     for (const [n, client] of clients.entries()) {
       const count = n === 10 || n === 20 ? 1_500 : 1;
       const parts = Array.from({ length: count }, (_, at) => create(`/e/${n}-${at}`, '', 'ephemeral') as MultiPart);
@@ -242,7 +242,7 @@ describe('the life of a session', () => {
     const rival = new TestClient(made).open(other, 40_000);
     expect(rival.do({ type: 'exists', path: '/lock', watch: true }).code).toBe(0);
     cutOff(made, old);
-    // What a client may believe: the last confirmation that it was told of, counted from when it asked.
+    // The client's view: its last confirmation, dated to when it sent the ping.
     let confirmedAtMs = -Infinity;
     let freeAtMs = Infinity;
     for (let passedMs = 0; passedMs < 20_000 && freeAtMs === Infinity; passedMs += 20) {
@@ -267,7 +267,7 @@ describe('the life of a session', () => {
     const made = cluster();
     const [learner = 0] = followersOf(made);
     made.replica(learner).crash();
-    // A new volume on the clock of the old cluster.
+    // An empty data directory that uses the existing cluster's clock.
     const fresh = new TestCluster(3).replica(learner);
     for (const part of ['log', 'snapshots', 'witness'] as const) {
       const store = fresh[part] as unknown as { options: unknown };
@@ -325,7 +325,7 @@ describe('the life of a session', () => {
       0,
     ]);
     expect(client.told.slice(-4)).toEqual([never, linearizable, write, read].map((id) => `answer ${id}`));
-    // One that it has reached, while this replica has not, is waited for.
+    // A read waits for a zxid that the cluster has reached but this replica has not.
     const elsewhere = new TestClient(made).open(leaderOf(made));
     const { zxid } = elsewhere.do(create('/c'));
     expect(client.do({ type: 'exists', path: '/c', watch: false }, { minZxid: zxid }).code).toBe(0);
@@ -359,11 +359,11 @@ describe('read-only', () => {
     client.ping();
     made.clock.run(5);
     expect(client.confirmedMsAgo).toBe(client.timeoutMs);
-    // Who does not allow it waits.
+    // A client that does not allow read-only mode waits.
     const strict = new TestClient(made).open(host);
     made.clock.run(1000);
     expect([strict.sessionId, strict.ended]).toEqual([0, null]);
-    // One without a session is served too, and has none.
+    // A new client is also served, without a session.
     const fresh = new TestClient(made).open(host, 5000, true);
     made.clock.until(() => fresh.readOnly, 2000);
     expect(fresh.sessionId).toBe(0);
@@ -431,7 +431,7 @@ describe('identities', () => {
     const me = client.answerTo(ids[2] ?? 0).result;
     const digest = me?.type === 'whoAmI' ? me.identities.find(({ scheme }) => scheme === 'digest') : undefined;
     expect(digest?.id.startsWith('ann')).toBe(true);
-    // The same write again gets the same answer: its number was used.
+    // A retry gets the same response, because the sequence number was consumed.
     client.disconnect();
     client.attach(other);
     made.clock.until(() => client.generation === 2);
@@ -465,7 +465,7 @@ describe('identities', () => {
       { id: ids[1], code: 0 },
       { id: ids[2], code: 0, result: { identities: [{ scheme: 'digest', id: 'ann' }] } },
     ]);
-    // Nobody else's, and not for ever.
+    // The identity applies only to this connection.
     const other = new TestClient(made).open(host, 10_000, true);
     made.clock.until(() => other.readOnly, 2000);
     expect(other.do(readsMine).code).toBe(ErrorCode.NOAUTH);
@@ -546,7 +546,7 @@ test.each([true, false])(
     client.do(create('/a'));
     const same = { sessionId: client.sessionId, secret: client.secret, lastZxid: client.lastZxid };
     client.disconnect();
-    // Its way to the leader is slow: the client goes on to the next replica.
+    // This attach is delayed, so the client moves on to the next replica.
     made.hold('append', slow);
     const givenUp = Object.assign(new TestClient(made), same).attach(slow);
     made.clock.run(50);
@@ -558,7 +558,7 @@ test.each([true, false])(
     expect(live.ended).toBeNull();
     expect(live.do(create('/b')).code).toBe(0);
     if (!isKnown) expect(givenUp.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
-    // Whoever takes it on purpose has it.
+    // A deliberate attach does take the session.
     const taker = Object.assign(new TestClient(made), same, { lastZxid: live.lastZxid }).attach(slow);
     made.clock.until(() => taker.told.includes('started') && live.ended !== null);
     expect(live.ended?.code).toBe(ErrorCode.SESSIONMOVED);

@@ -119,13 +119,13 @@ test('S45 a write whose outcome is not known here is sent again where it has a r
   calls.onApplied(submitted[2]?.requestId ?? 0, 60, { disposition: 'applied', code: 0, answer: new Uint8Array(0), repeated: false });
   expect(answers).toHaveLength(2);
   expect(answers[1]?.code).toBe(0);
-  // The first deadline holds for the repetition too.
+  // The original deadline also applies to the retry.
   call(removal, { requestId });
   clock.nowMs = 14_000;
   calls.onOutcomeUnknown(submitted[3]?.requestId ?? 0);
   calls.sweep(15_000);
   expect(answers[2]?.code).toBe(ErrorCode.OUTCOMEUNKNOWN);
-  // Nor does a replica that goes down know what becomes of what it has handed on.
+  // The outcome of forwarded writes is also unknown at shutdown.
   call(removal);
   calls.failAll();
   expect(answers[3]?.code).toBe(ErrorCode.OUTCOMEUNKNOWN);

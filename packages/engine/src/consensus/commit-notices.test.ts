@@ -13,7 +13,7 @@ const append = (commitIndex: number, term = 2): Append => ({
   blocks: [],
 });
 
-/** What leaves at the end of a turn at this time, and when the rest is due. */
+/** Returns the notices sent at the end of a tick at `nowMs`, and when the next is due. */
 function endOfTurn(notices: CommitNotices, nowMs = 0): { sent: [number, number][]; dueMs: number | null } {
   const sent: [number, number][] = [];
   const dueMs = notices.takeDue(nowMs, (to, { commitIndex }) => sent.push([to, commitIndex]));
@@ -65,9 +65,9 @@ describe('a follower where nobody waits for commits', () => {
     notices.add(2, notice(7), 100);
     notices.add(3, notice(7), 100);
     expect(endOfTurn(notices, 100)).toEqual({ sent: [[3, 7]], dueMs: 100 + UNHURRIED_MS });
-    // Nothing new: no turn has to end for it.
+    // No new notice, so no flush is needed.
     expect(notices.isWaiting).toBe(false);
-    // A commit that comes on top does not put the first one off.
+    // A later commit does not extend the delay.
     notices.add(2, notice(8), 103);
     expect(endOfTurn(notices, 103)).toEqual({ sent: [], dueMs: 100 + UNHURRIED_MS });
     expect(endOfTurn(notices, 100 + UNHURRIED_MS)).toEqual({ sent: [[2, 8]], dueMs: null });

@@ -99,7 +99,7 @@ test('a replica that names itself alone begins a cluster without being told to, 
   expect(made.replica(1).engine?.status().config.members).toEqual([]);
   made.untilReady();
   expect(new TestClient(made).open(1).do(create('/a')).code).toBe(0);
-  // With its data it does not listen.
+  // With existing data, it starts without waiting.
   made.replica(1).crash();
   made.replica(1).start();
   made.clock.run(1_000);

@@ -23,7 +23,7 @@ describe('what an old leader wrote to its log and nobody else has', () => {
     const client = new TestClient(made).open(leader, 40_000);
     client.do(create('/before'));
     for (const other of others) made.partition(leader, other);
-    // In its log and on its disk, proposed by it as the leader that it still believes to be; no majority has it.
+    // The partitioned leader appends and persists these writes, but no quorum has them.
     for (let n = 0; n < 5; n += 1) client.add(create(`/lost-${n}`, '', 'persistent'));
     client.flush();
     made.clock.run(50);
@@ -36,13 +36,13 @@ describe('what an old leader wrote to its log and nobody else has', () => {
       made.heal();
       made.replica(leader).start();
     } else {
-      // What its client waits for is sent again to the next leader, as it must be (P8): only the truncated entries are of interest here.
+      // The pending writes are resent to the next leader (P8). This test is only about the truncated entries.
       made.heal();
     }
     made.untilReady();
     made.clock.until(() => (made.replica(leader).engine?.status().term ?? 0) > term);
     made.clock.run(2_000);
-    // Equal digests at equal indexes: nothing is there twice, and nothing that the log does not hold.
+    // Equal digests at equal indexes show that nothing was applied twice or from outside the log.
     made.untilConverged();
     for (const { id } of made.replicas) {
       expect(exists(made, id, '/after')).toBe(0);
@@ -63,7 +63,7 @@ describe('what an old leader wrote to its log and nobody else has', () => {
       made.replica(id).engine?.status().role === 'leader' && made.replica(id).engine?.status().ready === true;
     made.clock.until(() => others.some(leads));
     const [next, third] = leads(others[0] ?? 0) ? others : [...others].reverse();
-    // What it hands on to the next leader is lost: nobody else has the writes.
+    // Drop the writes that it forwards to the next leader, so that no other replica has them.
     const send = made.send.bind(made);
     made.send = (from, to, channel, bytes) => {
       if (channel !== 'append' || decodeAppend(bytes)?.type !== 'forward') send(from, to, channel, bytes);
@@ -71,7 +71,7 @@ describe('what an old leader wrote to its log and nobody else has', () => {
     made.heal();
     made.clock.until(() => made.replica(leader).engine?.status().role === 'follower');
     made.untilConverged();
-    // The one that is to lead again has the longer log.
+    // Give the original leader the longer log so that it is re-elected.
     made.partition(next ?? 0, third ?? 0);
     expect(new TestClient(made).open(next ?? 0, 40_000).do(create('/after')).code).toBe(0);
     made.clock.run(50);

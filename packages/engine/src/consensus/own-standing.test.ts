@@ -62,7 +62,7 @@ test('a volume of no cluster says nothing: it is told what to do by what it wait
   const { own, said, fatal, clock } = standing(null);
   for (; clock.nowMs < 10_000; clock.nowMs += 1_000) own.hear(2, 'other');
   expect([said, fatal]).toEqual([[], []]);
-  // But a copy of such a one ends too.
+  // A copy still exits.
   own.hear(2, 'copy');
   expect(fatal).toHaveLength(1);
 });

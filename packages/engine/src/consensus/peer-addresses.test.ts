@@ -28,7 +28,7 @@ test('and to the leader, though an old configuration that is passed on the way l
     { id: 2, address: 'first-2:7400' },
     { id: 1, address: 'first-1:7400' },
   ]);
-  // Where it was last known to be.
+  // The leader's last known address is used.
   spokenTo(peers, config(member(1, 'moved'), member(2), member(3)), 1, 0);
   expect(spokenTo(peers, without, 1, 0)).toContainEqual({ id: 1, address: 'moved-1:7400' });
 });
@@ -50,7 +50,7 @@ test('to one that was taken out for a moment longer', () => {
   expect(peers.hasLeft(1_200)).toBe(true);
   expect(spokenTo(peers, without, 1, 1_200)).toEqual([{ id: 2, address: 'first-2:7400' }]);
   expect(peers.hasLeft(9_000)).toBe(false);
-  // From when that is committed, which may take long.
+  // The grace period starts when the removal is committed.
   const late = new PeerAddresses(1, []);
   spokenTo(late, all, 1, 100);
   expect(late.of(without, all, 1, 200)).toContainEqual({ id: 3, address: 'first-3:7400' });
@@ -58,7 +58,7 @@ test('to one that was taken out for a moment longer', () => {
   expect(spokenTo(late, without, 1, 5_000)).toContainEqual({ id: 3, address: 'first-3:7400' });
   expect(late.hasLeft(5_999)).toBe(false);
   expect(late.hasLeft(6_000)).toBe(true);
-  // One that is a member again is one like any other.
+  // A member that is added again has no grace period.
   spokenTo(peers, all, 1, 9_000);
   expect(peers.hasLeft(99_000)).toBe(false);
 });
@@ -75,7 +75,7 @@ test('one that gets another address is spoken to where it was until a moment beh
   expect(peers.hasLeft(4_000)).toBe(true);
   expect(peers.of(after, after, 2, 4_000)).toEqual(at('moved'));
   expect(peers.hasLeft(9_000)).toBe(false);
-  // Taken back: at once.
+  // A reverted move takes effect immediately.
   expect(peers.of(before, after, 2, 10_000)).toEqual(at('moved'));
   expect(peers.of(after, after, 2, 10_100)).toEqual(at('moved'));
   expect(peers.of(before, after, 2, 10_200)).toEqual(at('moved'));

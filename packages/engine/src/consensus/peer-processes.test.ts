@@ -3,7 +3,7 @@ import { PeerProcesses } from './peer-processes';
 
 const identity = (process: string, incarnation = 'volume'): PeerIdentity => ({ incarnation, process, volumeAge: null });
 
-/** Replica 2 as its peers find it: who answers at its address, and what became of who dialled. */
+/** A peer's view of replica 2: the process at its address, and the verdicts on connecting processes. */
 class Peers {
   there: PeerIdentity | null = null;
   readonly left: string[] = [];
@@ -77,7 +77,7 @@ test('a restart counts as soon as it dials, and connections to the process befor
   peers.there = second;
   expect([peers.judged(second), ...peers.counts('second', 'first')]).toEqual(['counts', true, false]);
   expect(peers.left).toEqual(['first', 'second']);
-  // The one before lives on, where the name led to: it is told.
+  // The predecessor is still running at an address that the name no longer resolves to.
   expect(peers.judged(first)).toBe('copy');
 });
 
@@ -102,11 +102,11 @@ test('a process of a version without ids counts as that version has it, but not 
   const unnamed = identity('', '');
   const old = identity('', 'volume');
   const peers = new Peers();
-  // Nobody has dialled, or can be asked.
+  // No process has connected yet, and the address is unreachable.
   expect([...peers.counts(''), peers.judged(old)]).toEqual([true, 'counts']);
   peers.there = unnamed;
   expect([peers.judged(old), peers.judged(copy)]).toEqual(['counts', 'other']);
-  // It comes back in the new version, and goes back to the old one.
+  // The replica is upgraded and then downgraded.
   peers.there = first;
   expect([peers.judged(first), peers.judged(old), ...peers.counts('')]).toEqual(['counts', 'copy', false]);
   peers.there = unnamed;

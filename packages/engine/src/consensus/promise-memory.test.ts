@@ -12,7 +12,7 @@ test('a restart of a volume has forgotten nothing', () => {
   expect(memory.hasForgotten(2, identity('a', 1, 0, 0), 0)).toBe(false);
   memory.onLed(2, 3);
   expect(memory.hasForgotten(2, identity('b', 2, 3, 70), 0)).toBe(false);
-  // The same process, met again.
+  // The same process connects again.
   expect(memory.hasForgotten(2, identity('b', 2, 4, 90), 4)).toBe(false);
 });
 
@@ -38,7 +38,7 @@ test.each([
   for (const index of [80, 90, 100]) memory.onAcknowledged(2, index);
   expect(memory.hasForgotten(2, older, 9)).toBe(true);
   expect(memory.hasForgotten(2, identity('c', 50, 10, 200), 0)).toBe(true);
-  // With an empty folder it begins anew.
+  // An empty data directory starts with a clean record.
   expect(memory.hasForgotten(2, identity('d', 1, 0, 0, 'fresh'), 0)).toBe(false);
   expect(memory.hasForgotten(2, identity('e', 2, 0, 0, 'fresh'), 0)).toBe(false);
 });

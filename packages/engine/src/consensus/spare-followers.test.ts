@@ -1,7 +1,7 @@
 import { UNHURRIED_MS } from './commit-notices';
 import { SpareFollowers } from './spare-followers';
 
-/** A leader whose follower 3 is quicker than 2, after one write that went to both. */
+/** A leader after one write to both followers, which follower 3 acknowledged before follower 2. */
 function leader(hurried: readonly number[] = []) {
   const raft = { term: 1, commitIndex: 0, lastIndex: 0, isQuorumWith: (peers: readonly number[]) => peers.length > 0 };
   const clock = { nowMs: () => Date.now(), setTimer: (ms: number, fire: () => void) => setTimeout(fire, ms), clearTimer: () => undefined };

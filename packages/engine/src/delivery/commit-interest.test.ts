@@ -10,15 +10,15 @@ test('nobody waits for commits where there is no watch and none has come since t
     },
   );
   expect(interest.takeIsUnhurried()).toBe(true);
-  // Told at once: the leader believes that nobody waits.
+  // The first watch is reported immediately.
   watches = 1;
   interest.onWatch();
   expect(reports).toBe(1);
   expect(interest.takeIsUnhurried()).toBe(false);
-  // Another one is no news.
+  // A second watch needs no report.
   interest.onWatch();
   expect(reports).toBe(1);
-  // A one-shot watch has fired: it may come again.
+  // The one-shot watch has fired, but the client may set it again.
   watches = 0;
   expect(interest.takeIsUnhurried()).toBe(false);
   expect(interest.takeIsUnhurried()).toBe(true);

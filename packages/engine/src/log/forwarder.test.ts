@@ -179,7 +179,7 @@ test('S59 ten thousand entries in groups of their own are taken back, sent and a
   const numbersGiven: number[] = [];
   for (let id = 0; id < COUNT; id += 1) numbersGiven.push(made.addWithdrawable(owner, id, entry, bytes, 'owner'));
   made.flush(0);
-  // Every second one loses interest: newest first, the worst order for a search from the front.
+  // Withdraw every second entry, newest first, which is the worst case for a linear search.
   for (let at = COUNT - 1; at > 0; at -= 2) made.withdrawEntry(numbersGiven[at] ?? 0);
   sent.length = 0;
   made.resendFrom(numbersGiven[1] ?? 0, 1);

@@ -1,6 +1,6 @@
 import { TestClient, TestCluster, create, type TestReplica } from '../testing/test-cluster';
 
-/** Rows of the log that are blocks: `b` and the first index. */
+/** Block keys consist of `b` and the block's first index. */
 const isBlock = (key: Uint8Array): boolean => key[0] === 0x62;
 const blocksOf = (replica: TestReplica): Uint8Array[] =>
   replica.log
@@ -23,7 +23,7 @@ function flipRecord(replica: TestReplica, name: string): void {
   expect(replica.log.flipByte(record?.key ?? new Uint8Array(0), 3)).toBe(true);
 }
 
-/** Rows of the snapshots' store by their prefix. */
+/** Corrupts the rows of the snapshot store that have this key prefix. */
 function flipSnapshots(replica: TestReplica, prefix: number): void {
   const rows = replica.snapshots.dump().filter(({ key }) => key[0] === prefix);
   expect(rows.length).toBeGreaterThan(0);
@@ -71,7 +71,7 @@ test.each(kinds)('S23 %s: the replica starts, takes what it lacks from the other
   const client = new TestClient(cluster).open(cluster.leader?.id ?? 1);
   const victim = cluster.replicas.find((replica) => replica !== cluster.leader);
   if (victim === undefined) throw new Error('nobody follows');
-  // It is away until only a snapshot brings it back, so that its log has a start that came from the leader.
+  // Keep the replica down until it needs a snapshot, so that its log starts from the leader's snapshot.
   victim.crash();
   for (let n = 0; n < 80; n++) expect(client.do(create(`/n${n}`, 'x')).code).toBe(0);
   victim.start();
@@ -79,7 +79,7 @@ test.each(kinds)('S23 %s: the replica starts, takes what it lacks from the other
   for (let n = 0; n < 12; n++) expect(client.do(create(`/o${n}`, 'x')).code).toBe(0);
   cluster.untilConverged();
   cluster.clock.run(500);
-  // Not by a loss of power: what the journal has is in the store by now, unsynced, and damaged there.
+  // Kill instead of crash, so that the journaled blocks are in the store, where the damage is injected.
   victim.kill();
   expect(blocksOf(victim).length).toBeGreaterThan(5);
   damage(victim);
@@ -89,12 +89,12 @@ test.each(kinds)('S23 %s: the replica starts, takes what it lacks from the other
   cluster.untilReady();
   cluster.untilConverged();
   cluster.assertHealthy();
-  // It counts again: with one of the others gone writes go on.
+  // The replica votes again: writes continue with another replica down.
   cluster.clock.run(2_000);
   const other = cluster.replicas.find((replica) => replica !== cluster.leader && replica !== victim);
   other?.crash();
   expect(client.do(create('/counted')).code).toBe(0);
-  // And what was repaired is whole over the next start.
+  // The repair survives the next restart.
   victim.crash();
   other?.start();
   const said = victim.said.length;

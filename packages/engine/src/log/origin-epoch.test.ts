@@ -103,7 +103,7 @@ test('an epoch is above all that the state has of its number, and above those of
   for (let boots = 1; boots < 50; boots += 1) {
     const epoch = epochAbove({ ...volume, epoch: volume.epoch + boots, boots }, last);
     expect(epoch).toBeGreaterThan(Math.max(last, before));
-    // It may have written in it, or not.
+    // A start may or may not have written in its epoch.
     if (boots % 3 === 0) last = epoch;
     before = epoch;
   }

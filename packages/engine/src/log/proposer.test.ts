@@ -19,7 +19,7 @@ interface State {
   uncommitted: boolean;
   unapplied: number;
   leads: boolean;
-  /** The followers commit without this disk. */
+  /** The followers commit without the leader's disk. */
   diskHangs: boolean;
 }
 

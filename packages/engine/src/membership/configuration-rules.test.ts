@@ -8,12 +8,12 @@ interface Inside {
   readonly live: { readonly consensus: { readonly raft: Raft; step(input: Input): void } };
 }
 
-/** As an operator does it: the members as the leader has them, changed, and in force at the leader when this returns. */
+/** Edits the leader's membership and waits until the leader has appended the change. */
 function change(made: TestCluster, edit: (members: readonly Member[]) => readonly Member[]): void {
   const { consensus } = (made.leader?.engine as unknown as Inside).live;
   made.clock.until(() => {
     const config: ClusterConfig = { members: edit(consensus.raft.config.members) };
-    // Refused while the one before is not committed.
+    // The proposal is rejected until the previous one is committed.
     consensus.step({ type: 'proposeConfig', config });
     return consensus.raft.config === config;
   });
@@ -43,7 +43,7 @@ test('a replica that was taken out and is taken in again goes on with its client
   made.untilReady();
   expect(client.attach(out.id).do(create('/after')).code).toBe(0);
   made.untilConverged();
-  // Had the log forgotten how far that replica was, everything from it would be a gap, sent again and again.
+  // If the state had lost this replica's entry number, every forward would be a gap and be resent forever.
   expect(out.engine?.status().commitIndex).toBeLessThan(40);
   made.clock.until(() => out.engine?.status().config.members.every(({ voter }) => voter) === true);
   made.assertHealthy();
@@ -52,16 +52,16 @@ test('a replica that was taken out and is taken in again goes on with its client
 test('a learner that is taken out does not believe for long in a leader that leads it no more', () => {
   const { made, out, client } = cluster();
   change(made, (members) => members.map((member) => (member.id === out.id ? { ...member, voter: false } : member)));
-  // Before the leader promotes it again.
+  // Remove it before the leader promotes it again.
   change(made, (members) => members.filter(({ id, voter }) => id !== out.id || voter));
   expect(out.engine?.status().role).toBe('learner');
-  // The leader still answers its reports of sessions; nothing that is written comes back.
+  // The removed learner receives no more entries, so this write is never answered here.
   client.add(create('/lost'));
   client.flush();
   made.clock.until(() => client.ended !== null);
   expect(client.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
   expect(out.engine?.status().ready).toBe(false);
-  // It was written all the same, by the leader that it was sent to: elsewhere the client hears so.
+  // The retry on another replica succeeds.
   client.attach(made.leader?.id ?? 0);
   expect(client.do(create('/lost'), { sequence: 2 }).code).toBe(0);
   made.assertHealthy();
@@ -73,7 +73,7 @@ test('a learner that consensus does not take holds up nobody behind it', () => {
     config: { members: [member(1, true), member(2), member(3)] },
     commitIndex: 10,
     matchIndexOf: () => 9,
-    // The connection to 2 broke.
+    // Replica 2 is unreachable.
     objectionTo: ({ members }: ClusterConfig) => (members[1]?.voter === true ? { kind: 'notAllowed', text: '' } : null),
   };
   expect(promotion(raft as unknown as Raft)?.members.map(({ voter }) => voter)).toEqual([true, false, true]);

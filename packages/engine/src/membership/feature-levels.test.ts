@@ -7,7 +7,7 @@ import type { TestReplica } from '../testing/test-cluster';
 const BEFORE = 1;
 const raise = (featureLevel = -1) => ({ featureLevel });
 
-/** Three replicas of the version before, with something written. */
+/** Three replicas of the previous version, with some data. */
 function olderCluster(): { made: TestCluster; client: TestClient } {
   const made = new TestCluster(3, { superuserX509: 'CN=root' });
   for (const replica of made.replicas) replica.overrides = { featureLevel: BEFORE };
@@ -31,7 +31,7 @@ test('a new cluster begins at the highest level, before the first write', () => 
   const made = new TestCluster(3);
   made.start();
   made.untilReady();
-  // Whatever a client writes stands behind it in the log.
+  // Every client write follows the level entry in the log.
   expect(new TestClient(made).open(1).do(create('/a')).code).toBe(0);
   made.untilConverged();
   expect(levels(made)).toEqual([FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST]);
@@ -65,7 +65,7 @@ test('the level is raised by command, once every member supports it; until then 
   made.untilConverged();
   expect(levels(made)).toEqual([FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST]);
   expect(list(made, second).featureLevel).toBe(FEATURE_LEVEL_NEWEST);
-  // Asked again it changes nothing; what nobody supports is refused.
+  // Raising it again has no effect, and an unsupported level is rejected.
   expect(codeOf(made, ask(third, raise()))).toBe(0);
   expect(codeOf(made, ask(third, raise(99)))).toBe(ErrorCode.BADARGUMENTS);
   made.assertHealthy();
@@ -93,7 +93,7 @@ test('a replica of the version before that was away stands still behind the rais
   for (const replica of made.replicas) restart(made, replica, FEATURE_LEVEL_NEWEST);
   const away = made.replicas.find((replica) => replica !== made.leader) as TestReplica;
   made.clock.run(500);
-  // Its last word is young enough to count.
+  // Its last report is still recent enough to count.
   away.kill();
   const asker = made.replicas.find((replica) => replica !== away) as TestReplica;
   expect(codeOf(made, ask(asker, raise()))).toBe(0);

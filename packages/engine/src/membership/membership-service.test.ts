@@ -29,7 +29,7 @@ test.each(['leader', 'follower'] as const)(
     for (let n = 0; n < 20; n += 1) expect(client.do(create(`/n${n}`)).code).toBe(0);
     const added = made.add();
     added.start();
-    // It is none of them, whatever it says.
+    // The replica is not a member until it is added.
     made.clock.run(500);
     expect(added.engine?.status().config.members).toEqual([]);
     expect(list(made, roles.follower)).toMatchObject({ version: 0, members: [{ replica: 1 }, { replica: 2 }, { replica: 3 }] });
@@ -53,7 +53,7 @@ test('who is no superuser changes nothing, whatever he says that he is; a superu
     ErrorCode.SESSIONEXPIRED,
   );
   expect(list(made, follower).version).toBe(0);
-  // Another look at the same door: the identity is the session's, and the call has none.
+  // Here the identity comes from the session, not from the call.
   const client = new TestClient(made);
   follower.engine?.openSession(
     5_000,
@@ -73,7 +73,7 @@ test('a change is made from the version that it names, or not at all; a repeat o
   expect(codeOf(made, ask(follower, { joining: [address(4)], version: 7 }))).toBe(ErrorCode.BADVERSION);
   const { version } = doneBy(made, ask(follower, { joining: [address(4)], version: 0 }));
   expect(codeOf(made, ask(other, { joining: [address(4)], version: 0 }))).toBe(ErrorCode.BADVERSION);
-  // From any version: what is so already is done.
+  // Without an expected version, a change that is already in effect succeeds.
   expect(doneBy(made, ask(other, { joining: [address(4)] })).version).toBe(version);
   expect(doneBy(made, ask(follower, { leaving: [4], version })).version).toBeGreaterThan(version);
   expect(membersOf(list(made, follower))).toEqual([1, 2, 3]);
@@ -104,7 +104,7 @@ test('one that is named and never comes counts for nothing, however long it take
   doneBy(made, ask(follower, { joining: [address(4), address(5)] }));
   made.clock.run(3_000);
   expect(seenBy(follower)).toEqual([1, 2, 3, -4, -5]);
-  // The voters are three: two of them go on.
+  // There are still three voters, so two form a quorum.
   follower.crash();
   const client = new TestClient(made).open(made.leader?.id ?? 0);
   expect(client.do(create('/on')).code).toBe(0);
@@ -116,7 +116,7 @@ test('all members named: who is not there leaves, who is new joins, in one chang
   const membership = doneBy(made, ask(follower, { members: [...stays, address(6)] }));
   expect(membersOf(membership)).toEqual([...[leader.id, follower.id].sort(), -6]);
   made.clock.run(2_000);
-  // Who was taken out is told, follows nobody, and lets its clients go.
+  // The removed replica is notified and stops serving.
   expect(other.engine?.status().ready).toBe(false);
   expect(other.said.some((line) => line.includes('no member of the cluster any more'))).toBe(true);
   expect(new TestClient(made).open(follower.id).do(create('/on')).code).toBe(0);
@@ -138,7 +138,7 @@ test('the leader, asked to take itself out, hands over first: its clients write 
   made.assertHealthy();
 });
 
-/** It does not stand for election when the leader asks it to. */
+/** Makes the replica ignore a leadership transfer. */
 function declines({ engine }: TestReplica): void {
   const onPeerMessage = engine?.onPeerMessage.bind(engine);
   if (engine === null || onPeerMessage === undefined) throw new Error('no engine');
@@ -174,12 +174,12 @@ test('S21 down to one voter, which stays the last, and up again, with the volume
   doneBy(made, ask(leader, { leaving: [other.id] }));
   expect(codeOf(made, ask(leader, { leaving: [leader.id] }))).toBe(ErrorCode.BADARGUMENTS);
   expect(new TestClient(made).open(leader.id).do(create('/alone')).code).toBe(0);
-  // With the volume of before.
+  // Add a replica with its old data directory.
   doneBy(made, ask(leader, { joining: [address(follower.id)] }));
   made.clock.until(() => seenBy(leader).length === 2 && seenBy(leader).every((id) => id > 0));
-  // Its promotion is a change as any other.
+  // Wait for the promotion to be committed.
   made.clock.run(50);
-  // And with an empty one.
+  // Add a replica with an empty data directory.
   other.crash();
   const fresh = wiped(made, other);
   doneBy(made, ask(leader, { joining: [address(fresh.id)] }));
@@ -215,7 +215,7 @@ test('who comes with a volume is where the members have it, whatever its own set
   made.assertHealthy();
 });
 
-/** Formed by replica 1 alone, which has lost its volume since the others have come. */
+/** A cluster bootstrapped by replica 1 alone, which lost its data directory after the others joined. */
 function grown(of: Partial<EngineOptions>): { made: TestCluster; fresh: TestReplica; client: TestClient } {
   const { made, leader } = cluster(1);
   for (const id of [2, 3]) {
@@ -240,7 +240,7 @@ test('a founder without its volume, told to join, forms nothing: it is taken in 
   expect(client.do(create('/after')).code).toBe(0);
   made.untilConverged();
   made.assertHealthy();
-  // Also where it knows of nobody: while nobody finds it, and when the leader does.
+  // The same holds if it knows no peers, both before and after the leader reaches it.
   const alone = grown({ joinsOnly: true, initialMembers: [{ id: 1, peerAddress: 'r1:7420', clientAddress: 'r1:7410' }] });
   for (const id of [2, 3]) alone.made.partition(1, id);
   alone.made.clock.run(5_000);
@@ -251,7 +251,7 @@ test('a founder without its volume, told to join, forms nothing: it is taken in 
 
 test('a founder without its volume that formed a cluster of its own makes no majority by its word', () => {
   const { made, fresh, client } = grown({ initialMembers: [{ id: 1, peerAddress: 'r1:7420', clientAddress: 'r1:7410' }] });
-  // Whatever way it has to the others.
+  // Let it reach the other replicas.
   const ways = new Map([2, 3].map((id) => [id, `r${id}:7420`]));
   Object.defineProperty(fresh, 'peers', { get: () => ways, set: () => undefined });
   made.clock.run(500);
@@ -263,7 +263,7 @@ test('a founder without its volume that formed a cluster of its own makes no maj
   made.clock.run(2_000);
   expect(client.answers.some(({ id, code }) => id === 2 && code === 0)).toBe(false);
   expect(leader?.engine?.status()).toMatchObject({ commitIndex: before });
-  // Nor does it elect anybody.
+  // Its vote does not elect a leader either.
   expect(made.replicas.filter((replica) => replica !== fresh && replica.engine?.status().role === 'leader')).toEqual([]);
   expect(leader?.said.some((line) => line.includes('a replica does not count'))).toBe(true);
 });
@@ -281,7 +281,7 @@ test('a sole founder without its volume listens first, hears of the cluster that
   made.assertHealthy();
 });
 
-/** What the leader sends to whom, of these types. */
+/** Records the messages of these types that `sender` sends. */
 function sentBy(made: TestCluster, sender: TestReplica, types: readonly string[]): { to: number; message: ControlMessage }[] {
   const sent: { to: number; message: ControlMessage }[] = [];
   const send = made.send.bind(made);
@@ -332,7 +332,7 @@ test('S29 a change that would leave no majority that is heard is refused', () =>
   other.crash();
   made.clock.run(1_000);
   expect(codeOf(made, ask(leader, { leaving: [follower.id] }))).toBe(ErrorCode.NEWCONFIGNOQUORUM);
-  // The dead one may go.
+  // Removing the crashed replica is allowed.
   expect(codeOf(made, ask(leader, { leaving: [other.id] }))).toBe(0);
 });
 
@@ -349,7 +349,7 @@ test.each([
     ...made.replicas.filter((replica) => ![leader.id, follower.id, id].includes(replica.id)).slice(0, size === 5 ? 1 : 0),
   ];
   dead.forEach((replica) => replica.crash());
-  // It waits for the next leader, which takes it first of all.
+  // The request waits for the next leader, which handles it right after its election.
   const asked = ask(follower, how === 'leave' ? { leaving: [id] } : { joining: [address(id, 'elsewhere')] });
   expect(codeOf(made, asked)).toBe(ErrorCode.NEWCONFIGNOQUORUM);
   made.clock.until(() => made.leader !== undefined);
@@ -403,7 +403,7 @@ test('a leader that stood still, and has read one voter’s word since, does not
   made.clock.nowMs += 520;
   const heard = { type: 'heartbeatReply', term, round: 0, digestZxid: 0, digest: '' } as const;
   leader.engine?.onPeerMessage(follower.id, 'control', encodeControl(heard));
-  // It was sent again and again meanwhile.
+  // The request was resent several times during the pause.
   for (let n = 0; n < 3; n += 1) asks();
   made.clock.run(200);
   expect(sent).toEqual([]);
@@ -433,7 +433,7 @@ test('one that its leader lost with its office is done by the next, once', () =>
   made.hold('append');
   const asked = ask(leader, { joining: [address(4)], version: 0 });
   made.clock.until(() => inForce(leader).includes(-4));
-  // In its log alone: nobody is told.
+  // The change is only in the leader's log, so it is not reported.
   expect(seenBy(leader)).toEqual([1, 2, 3]);
   made.partition(leader.id, follower.id);
   made.partition(leader.id, other.id);
@@ -454,7 +454,7 @@ test('one whose leader dies with the answer is told as it is: done by the next w
     if (!reached) made.hold('control');
     const asked = ask(follower, { joining: [address(4)], version: 0 });
     if (reached) {
-      // The leader's answer alone is lost on the way.
+      // Drop only the leader's reply.
       const { engine } = follower;
       const onPeerMessage = engine?.onPeerMessage.bind(engine);
       if (engine === null || onPeerMessage === undefined) throw new Error('no engine');
@@ -471,7 +471,7 @@ test('one whose leader dies with the answer is told as it is: done by the next w
     const result = outcome(made, asked);
     if (reached) expect(result).toMatchObject({ ok: false, code: ErrorCode.OUTCOMEUNKNOWN });
     else expect(result).toMatchObject({ ok: true });
-    // Who asked may hear of it before the other has applied it.
+    // The requester may get its response before the other replica applies the change.
     made.untilConverged();
     expect(seenBy(other)).toEqual([1, 2, 3, -4]);
     made.assertHealthy();
@@ -497,7 +497,7 @@ test('a follower that is asked to take itself out says that it is done', () => {
   const asked = ask(follower, { leaving: [follower.id] });
   expect(membersOf(doneBy(made, asked))).not.toContain(follower.id);
   expect(membersOf(list(made, other))).not.toContain(follower.id);
-  // And from then on that another is to be asked, at once.
+  // After that, it immediately sends callers to another replica.
   made.clock.run(2_000);
   const late = ask(follower, { joining: [address(4)] });
   const listed: Asked = { result: null };
@@ -528,7 +528,7 @@ test('and so it is where the leader dies between the commit and its word of it: 
   };
   const others = made.replicas.filter((replica) => replica !== leader && replica !== follower);
   made.clock.until(() => others.every((replica) => !seenBy(replica).includes(follower.id)));
-  // So long that the others have given up the connection to it.
+  // Wait until the other replicas have disconnected from it.
   made.clock.run(1_500);
   expect(asked.result).toBeNull();
   leader.crash();
@@ -547,7 +547,7 @@ test('one that was lost with its leader is done by the next but one, though the 
   made.clock.until(() => made.leader !== undefined && made.leader !== leader);
   const second = made.leader ?? other;
   doneBy(made, ask(second, { joining: [address(7)] }));
-  // What it is asked for then does not reach the second leader.
+  // Keep the retried request from reaching the second leader.
   const onPeerMessage = second.engine?.onPeerMessage.bind(second.engine);
   if (second.engine === null || onPeerMessage === undefined) throw new Error('no engine');
   let wasAsked = false;
@@ -592,7 +592,7 @@ test('without a leader it is told soon that nothing was done, and that another i
     made.clock.run(waitMs);
     for (const { result } of asked) expect(result).toMatchObject({ ok: false, code: ErrorCode.CONNECTIONLOSS });
   }
-  // What it has itself it tells who does not ask for more.
+  // A non-linearizable list is still served from local state.
   const local: Asked = { result: null };
   follower.engine?.listMembers({ ...superuser, linearizable: false }, (result) => (local.result = result));
   expect(local.result).toMatchObject({ ok: true });
@@ -603,12 +603,12 @@ test('where a voter moves its new address is in force, and it votes on', () => {
   const membership = doneBy(made, ask(other, { joining: [address(follower.id, 'elsewhere')] }));
   expect(membersOf(membership)).toEqual([1, 2, 3]);
   expect(membership.members.find(({ replica }) => replica === follower.id)).toMatchObject({ peerAddress: 'elsewhere:7420' });
-  // Where it was nobody speaks to it any more.
+  // The old address is no longer used.
   made.clock.run(2_500);
   expect(follower.engine?.status().ready).toBe(false);
   follower.peerAddress = 'elsewhere:7420';
   made.untilReady();
-  // Its vote is the one that is needed.
+  // The quorum now depends on the moved voter.
   other.crash();
   expect(new TestClient(made).open(follower.id).do(create('/on')).code).toBe(0);
 });

@@ -3,7 +3,7 @@ import { TestClient, create } from '../testing/test-cluster';
 
 test('one that was down when it was taken out hears so when it dials, however late', () => {
   const { made, leader, follower, other } = cluster();
-  // What it knows for certain when it starts is its snapshot.
+  // At startup, a replica knows for certain only the membership in its snapshot.
   other.crash();
   other.overrides = { snapshotEveryEntries: 10 };
   other.start();

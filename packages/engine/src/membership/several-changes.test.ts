@@ -4,7 +4,7 @@ import { address, ask, cluster, codeOf, doneBy, list, membersOf, outcome, seenBy
 import { TestClient, create } from '../testing/test-cluster';
 import type { TestCluster, TestReplica } from '../testing/test-cluster';
 
-/** New replicas, with empty volumes and running. */
+/** Starts new replicas with empty data directories. */
 function come(made: TestCluster, count: number): TestReplica[] {
   return Array.from({ length: count }, () => {
     const replica = made.add();
@@ -52,7 +52,7 @@ test('two of five leave at once, also where one of them leads and is the one tha
   expect(membersOf(left)).toHaveLength(3);
   const stays = made.replicas.filter(({ id }) => left.members.some(({ replica }) => replica === id));
   for (const replica of [leader, follower, stays[0]]) replica?.crash();
-  // Of three voters two go on.
+  // The remaining voters still accept writes.
   expect(new TestClient(made).open(stays[1]?.id ?? 0).do(create('/on')).code).toBe(0);
 });
 
@@ -76,7 +76,7 @@ test('S29 an observer serves and never votes: not when it moves, nor with an emp
   expect(isObserver()).toBe(true);
   doneBy(made, ask(follower, { promoting: [4] }));
   untilSeen(made, made.replicas, [1, 2, 3, 4]);
-  // And back.
+  // Demote it to an observer again.
   expect(membersOf(doneBy(made, ask(follower, { observing: [address(4)] })))).toEqual([1, 2, 3, -4]);
   expect(isObserver()).toBe(true);
 });
@@ -91,7 +91,7 @@ test('a dry run tells what would be and who is behind, and changes nothing', () 
   const unsafe = doneBy(made, ask(leader, { leaving: [follower.id], dryRun: true }));
   expect(unsafe.dryRun?.code).toBe(ErrorCode.NEWCONFIGNOQUORUM);
   expect(unsafe.dryRun?.members.find(({ replica }) => replica === other.id)?.heard).toBe(false);
-  // What is no change at all is an error here too.
+  // An invalid change also fails in a dry run.
   expect(codeOf(made, ask(follower, { leaving: [8], dryRun: true }))).toBe(ErrorCode.BADARGUMENTS);
   expect(list(made, follower)).toMatchObject({ version: 0, members: [{ replica: 1 }, { replica: 2 }, { replica: 3 }] });
 });
@@ -112,7 +112,7 @@ test.each<[string, Partial<MembershipChange>]>([
   expect(list(made, follower).version).toBe(0);
 });
 
-/** What a leader of the released version reads of a change: it skips the fields that came later. */
+/** Makes the replica decode changes like the released version, which skips newer fields. */
 function readsAsReleased({ engine }: TestReplica): void {
   const onPeerMessage = engine?.onPeerMessage.bind(engine);
   if (engine === null || onPeerMessage === undefined) throw new Error('no engine');

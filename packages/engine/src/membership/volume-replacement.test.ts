@@ -6,7 +6,7 @@ import type { TestCluster, TestReplica } from '../testing/test-cluster';
 
 const ALL = '1,2,3';
 
-/** Whose settings have this replica elsewhere than all others have it. */
+/** Returns settings that give this replica a different address than its registered one. */
 function settingsWith(made: TestCluster, { id }: TestReplica, host: string) {
   const { initialMembers } = made.options(id);
   return { initialMembers: initialMembers.map((member) => (member.id === id ? { ...member, peerAddress: `${host}:7420` } : member)) };
@@ -36,7 +36,7 @@ describe('a second process under the number of a voter', () => {
     expect([seenBy(leader).join(), volumeOf(made, follower)]).toEqual([ALL, volume]);
     expect(double.engine?.status().ready).toBe(false);
     expect(leader.said.filter((line) => line.includes(words))).toHaveLength(1);
-    // The one that is right votes on.
+    // The real member can still vote.
     if (follower.engine === null) follower.start();
     made.untilReady();
     other.crash();

@@ -24,7 +24,7 @@ interface Told {
 const nobody = { sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0 };
 const get: Operation = { type: 'getData', path: '/a', watch: false };
 
-/** The answers to unary reads of /a, as they come. */
+/** Starts a unary read of /a and returns the array that receives its response. */
 function read(made: TestCluster, replica: number, options: Partial<UnaryCall> = {}): Told[] {
   const told: Told[] = [];
   made.replica(replica).engine?.call({ operation: encodeOperation(get), ...nobody, ...options }, (bytes) => {
@@ -62,7 +62,7 @@ function watch(made: TestCluster, replica: number, options: Partial<WatchCall> =
   return seen;
 }
 
-/** The others go on without `replica`: /a is there and has this version. */
+/** Writes /a up to this version on the replicas other than `replica`. */
 function writeBehind(made: TestCluster, replica: number, version: number): void {
   const other = leaderOf(made) === replica ? (replica % 3) + 1 : leaderOf(made);
   const client = new TestClient(made).open(other);
@@ -121,7 +121,7 @@ test('S64 a process that stood still does not answer from the state that it had,
     client.do(create('/a'));
     made.clock.run(5_000);
     const answers: Told[][] = [];
-    // What a client asks is read from its socket before what the others have sent.
+    // The client's request is read before the peers' messages.
     made.replica(still).whenAwake('timers', () => answers.push(read(made, still)));
     made.replica(still).resume();
     made.clock.until(() => answers[0]?.length === 1);
@@ -169,7 +169,7 @@ test('P4: unary reads of one session never go back from replica to replica, with
   made.heal();
   made.clock.until(() => elsewhere.length > 0);
   expect(elsewhere).toMatchObject([{ version: 1 }]);
-  // With the zxid it has seen it asks nobody.
+  // With a minimum zxid, the read is served without contacting the leader.
   expect(read(made, behind, { ...session, minZxid: client.lastZxid })).toMatchObject([{ version: 1 }]);
   const members: unknown[] = [];
   made.replica(behind).engine?.listMembers({ ...nobody, ...session }, (result) => members.push(result.ok));

@@ -15,7 +15,7 @@ function barrier(): { made: ReadBarrier; asked: number[] } {
 test('any number of reads that were refused asks again, as one question', () => {
   const { made, asked } = barrier();
   let answered = 0;
-  // More than a call takes arguments.
+  // More than the maximum number of function arguments.
   const reads = 300_000;
   for (let at = 0; at < reads; at += 1) made.linearizable({ onBarrier: () => (answered += 1) });
   made.flush();

@@ -6,9 +6,9 @@ import { READ_WORK_PER_TURN, ReadTurn, readWork } from './read-turn';
 
 const TIMEOUT_MS = 40_000;
 const CHILDREN = 8_000;
-/** What one slow read takes of virtual time. */
+/** Virtual time taken by one slow read. */
 const SLOW_MS = 5;
-/** So many of them are a turn's worth, the last one begun in it included. */
+/** Number of slow reads that can start within one tick's budget. */
 const SLOW_PER_TURN = Math.ceil(READ_WORK_PER_TURN / readWork(CHILDREN, 0));
 
 let world: ReturnType<typeof withMany>;
@@ -25,7 +25,7 @@ beforeEach(() => {
   world.most.reads = 0;
 });
 
-/** A cluster with a znode of many children; `most` is the most slow reads that were done in one go. */
+/** A cluster with a znode that has many children. `most` records the maximum number of slow reads in one tick. */
 function withMany(): { made: TestCluster; leader: number; slow: Operation; most: { reads: number }; zxid: number } {
   const made = new TestCluster(3);
   made.start();
@@ -34,7 +34,7 @@ function withMany(): { made: TestCluster; leader: number; slow: Operation; most:
   const owner = new TestClient(made).open(leader, TIMEOUT_MS);
   const { zxid } = owner.do(create('/many'));
   owner.do(create('/small'));
-  // A page token that nobody gave, older than all children: all of them are looked at, and an empty page is answered.
+  // A handcrafted page token older than all children, so the read scans all of them and returns an empty page.
   const pageToken = Uint8Array.of(1, zxid, 0, 0, 0);
   const slow: Operation = { type: 'getChildren', path: '/many', watch: false, pageSize: 1, pageToken };
   for (let at = 0; at < CHILDREN; at += 4_000) {
@@ -151,7 +151,7 @@ test('P2 P6 setWatches tells a long history in several turns, of one state: what
   other.do({ type: 'sync', path: '/' });
   made.clock.run(10);
   const paths = client.events.map(({ path }) => path);
-  // Before them the children; what the tests above did is between, and is told as well.
+  // The children come first, then the changes made by the earlier tests.
   expect(paths.slice(0, CHILDREN)).toEqual(Array.from({ length: CHILDREN }, (_, n) => `/many/${n}`));
   expect(paths.slice(-2)).toEqual(['/many/other', '/many/own']);
   expect(new Set(paths.filter((path) => path !== '/many/new')).size).toBe(CHILDREN + 2);
@@ -159,9 +159,9 @@ test('P2 P6 setWatches tells a long history in several turns, of one state: what
   expect(zxids).toEqual([...zxids].sort((a, b) => a - b));
   const answered = client.told.filter((told) => told.startsWith('answer'));
   expect(answered).toEqual([set, setMore, read, write].map((id) => `answer ${id}`));
-  // The other's write was applied behind all that setWatches told: its event is before the answer that shows it.
+  // The other client's write was applied after the replay, and its event precedes the response that shows it.
   expect(client.told.indexOf('created /many/other')).toBeLessThan(client.told.indexOf(`answer ${write}`));
-  // What one request has set is not told live before the next one is done: that would be told again by it.
+  // A watch set by one setWatches must not fire before the next finishes, or that one would replay the same event.
   expect(client.told.indexOf('created /many/other')).toBeGreaterThan(client.told.indexOf(`answer ${setMore}`));
   expect(mostTold).toBeLessThanOrEqual(READ_WORK_PER_TURN);
   made.untilConverged();

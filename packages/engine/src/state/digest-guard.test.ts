@@ -3,7 +3,7 @@ import { DigestGuard } from './digest-guard';
 
 type Checkpoints = readonly { readonly zxid: number; readonly digest: string }[];
 
-/** The guard of replica 1 over these checkpoints, and what it has said. */
+/** Creates replica 1's guard with these checkpoints, and records its reports. */
 function guarded(checkpoints: Checkpoints, voters = [1, 2, 3]): { guard: DigestGuard; alarms: string[]; outvoted: string[] } {
   const alarms: string[] = [];
   const outvoted: string[] = [];

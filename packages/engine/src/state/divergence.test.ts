@@ -3,7 +3,7 @@ import { ErrorCode, SessionRequestBuilder, visitSessionResponse } from '@grove/w
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 
-/** More writes than there are between two checkpoints of the digest. */
+/** More writes than the interval between digest checkpoints. */
 const WRITES = 1_200;
 
 const silent = {
@@ -31,7 +31,7 @@ function write(client: TestClient, path: string): void {
   for (const id of ids) expect(client.answerTo(id).code).toBe(0);
 }
 
-/** Broken memory: a word of the replicated state is another from now on. */
+/** Simulates memory corruption by changing a field of the replicated state. */
 function corrupt(replica: TestReplica): void {
   const { live } = replica.engine as unknown as { live: { tree(): TreeApi & { state: { featureLevel: number } } } };
   live.tree().state.featureLevel += 1;
@@ -43,7 +43,7 @@ function leaderOf(made: TestCluster): TestReplica {
   return leader;
 }
 
-/** As a supervisor does it. */
+/** Restarts the replica, as a supervisor would. */
 function startAnew(replica: TestReplica): void {
   replica.crash();
   replica.fatal.length = 0;
@@ -72,7 +72,7 @@ test.each([
   const refused = new TestClient(made).open(wrong.id);
   expect(refused.ended).toMatchObject({ code: ErrorCode.CONNECTIONLOSS, message: 'this replica rebuilds its state' });
   startAnew(wrong);
-  // It votes as soon as it is back: with one other it is a majority.
+  // It votes right after the restart, forming a quorum with one other replica.
   if (keepsVote) {
     const third = made.replicas.find((replica) => replica !== made.leader && replica !== wrong);
     third?.crash();
@@ -99,7 +99,7 @@ test('P11: what a replica has ready for its clients when it learns that it diffe
   const onPeerMessage = engine?.onPeerMessage.bind(engine);
   if (engine === null || onPeerMessage === undefined) throw new Error('no engine');
   let saidBefore = -1;
-  // The client's ping comes in the same turn, just before: its answer waits for the turn's end.
+  // The ping arrives earlier in the same tick, so its response is still buffered.
   engine.onPeerMessage = (from, channel, bytes, incarnation) => {
     if (reader.ended === null) {
       reader.pongZxid = -1;
@@ -120,7 +120,7 @@ test('P11: a leader that differs hands over before it ends, and is rebuilt', () 
   const elsewhere = made.replicas.find((replica) => replica !== wrong)?.id ?? 0;
   const writer = new TestClient(made).open(elsewhere);
   made.clock.until(() => writer.sessionId > 0);
-  // Connected, and not yet at work.
+  // A connection whose session has not started yet.
   const ended: number[] = [];
   const builder = new SessionRequestBuilder();
   const idle = wrong.engine?.openStream({
@@ -147,7 +147,7 @@ test('P11: a leader that differs hands over before it ends, and is rebuilt', () 
   for (const id of ids) expect(writer.answerTo(id).code).toBe(0);
   made.clock.run(500);
   expect(wrong.engine?.status()).toMatchObject({ role: 'follower', ready: false });
-  // Its session was opened by the log, and is served elsewhere.
+  // Its session was opened in the log, but must be served by another replica.
   expect(ended).toEqual([ErrorCode.CONNECTIONLOSS]);
   startAnew(wrong);
   made.untilReady();
