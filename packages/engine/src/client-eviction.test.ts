@@ -26,7 +26,7 @@ function expectLockKept(client: TestClient, at: TestReplica): void {
 }
 
 test.each(['follower', 'leader'] as const)(
-  'a removed %s disconnects its clients at once and refuses calls until it is added again',
+  'a removed %s disconnects its clients immediately and rejects calls until it is added again',
   (role) => {
     const { made, other, ...roles } = cluster();
     const removed = roles[role];
@@ -53,7 +53,7 @@ test.each(['follower', 'leader'] as const)(
   },
 );
 
-test('a partitioned replica disconnects a session while the session can still keep its locks', () => {
+test('a partitioned replica disconnects a client early enough for it to keep its locks', () => {
   const { made, leader, follower, other } = cluster();
   const client = lockHolder(made, follower);
   for (const { id } of [leader, other]) made.partition(follower.id, id);

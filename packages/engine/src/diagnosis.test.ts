@@ -35,7 +35,7 @@ function whole(diagnosis: DiagnosisApi, query: Partial<SessionsQuery>): { sessio
   }
 }
 
-test('sessions are told with what they own, by each replica with what it knows of them', () => {
+test('lists sessions with their ephemeral znodes and the connection details known to each replica', () => {
   const { cluster, diagnosisOf } = running(3);
   const [one, other] = [new TestClient(cluster).open(1), new TestClient(cluster).open(2)];
   create(one, '/locks', 'persistent');
@@ -64,7 +64,7 @@ test('sessions are told with what they own, by each replica with what it knows o
   expect(diagnosisOf(1).mostWatches()).toBe(1);
 });
 
-test('a long list comes in parts, each session once and in order', () => {
+test('paginates a long session list in order, without duplicates', () => {
   const { cluster, diagnosisOf } = running(1);
   const clients = Array.from({ length: 25 }, () => new TestClient(cluster).open(1));
   cluster.clock.run(500);
@@ -86,7 +86,7 @@ function refusalOf(diagnosis: DiagnosisApi, call: DiagnosisCaller): { readonly c
   return told;
 }
 
-test('where a superuser is set it alone may ask', () => {
+test('requires a superuser if one is configured', () => {
   expect(refusalOf(running(1).diagnosisOf(1), NOBODY)).toBeNull();
   const credential = Buffer.from('super:secret');
   const superuserDigest = `super:${createHash('sha1').update(credential).digest('base64')}`;
@@ -97,7 +97,7 @@ test('where a superuser is set it alone may ask', () => {
   expect(refusalOf(diagnosis, { ...NOBODY, credentials: wrong })?.code).toBe(ErrorCode.NOAUTH);
 });
 
-test('quotas are told with their use, whoever may read them', () => {
+test('lists all quotas with their usage, regardless of ACLs', () => {
   const { cluster, diagnosisOf } = running(1);
   const client = new TestClient(cluster).open(1);
   create(client, '/q', 'persistent');

@@ -22,7 +22,7 @@ function followerOf(made: TestCluster): number {
 const data = (length: number): string => 'x'.repeat(length);
 
 describe('a cluster of engines', () => {
-  test('forms from empty volumes, takes writes at any replica and answers the same everywhere', () => {
+  test('bootstraps from empty data directories, accepts writes on any replica, and returns the same data everywhere', () => {
     const made = cluster();
     for (const replica of [1, 2, 3]) {
       const client = new TestClient(made).open(replica);
@@ -39,7 +39,7 @@ describe('a cluster of engines', () => {
     made.assertHealthy();
   });
 
-  test('a new cluster has no leader to wait for, and elects one as soon as it has formed', () => {
+  test('a new cluster elects a leader without waiting for an election timeout', () => {
     for (let seed = 1; seed <= 20; seed += 1) {
       const made = new TestCluster(3, {}, seed);
       const startedMs = made.clock.nowMs;
@@ -50,7 +50,7 @@ describe('a cluster of engines', () => {
     }
   });
 
-  test('a volume that lost its configuration does not vote with an empty log: it joins as a new member', () => {
+  test('a replica that lost its configuration rejoins as a new member instead of voting with an empty log', () => {
     const made = cluster();
     const client = new TestClient(made).open(2);
     for (let at = 0; at < 10; at += 1) expect(client.do(create(`/n${at}`)).code).toBe(0);
@@ -78,7 +78,7 @@ describe('a cluster of engines', () => {
     made.assertHealthy();
   });
 
-  test('one replica alone is a cluster', () => {
+  test('a single replica works as a cluster', () => {
     const made = cluster(1);
     const client = new TestClient(made).open(1);
     expect(client.do(create('/a')).code).toBe(0);
@@ -88,7 +88,7 @@ describe('a cluster of engines', () => {
     expect(new TestClient(made).open(1).do({ type: 'exists', path: '/a', watch: false }).code).toBe(0);
   });
 
-  test('P2: pipelined requests are answered in order, and a read behind a write sees it', () => {
+  test('P2: pipelined requests are answered in order, and a read sees an earlier write', () => {
     const made = cluster();
     const client = new TestClient(made).open(followerOf(made));
     made.clock.until(() => client.sessionId > 0);
@@ -110,7 +110,7 @@ describe('a cluster of engines', () => {
   test.each([
     ['of a frame at hand', false],
     ['of frames that came before the session', true],
-  ])('P2: a frame that the sink hands in while it is spoken to comes behind the rest %s', (_name, isEarly) => {
+  ])('P2: a frame received during a send is processed after the rest %s', (_name, isEarly) => {
     const made = cluster(1);
     const writer = new TestClient(made).open(1);
     // Reading this znode makes the engine send in the middle of a request frame.
@@ -149,7 +149,7 @@ describe('a cluster of engines', () => {
     made.assertHealthy();
   });
 
-  test('P2: so does one that is handed in while setWatches tells what was missed, and room that is told of waits for its end', () => {
+  test('P2: a frame or a drain signal received during a setWatches replay waits until the replay ends', () => {
     const made = cluster(1);
     const writer = new TestClient(made).open(1);
     const { zxid } = writer.do(create('/many'));
@@ -179,7 +179,7 @@ describe('a cluster of engines', () => {
     expect(client.answers.map(({ id, code }) => [id, code])).toEqual([...ids, inner.id].map((id) => [id, 0]));
   });
 
-  test('P6: a watch event stands before the answer that shows the new state', () => {
+  test('P6: a watch event precedes the response that shows the new state', () => {
     const made = cluster();
     const client = new TestClient(made).open(2);
     client.do(create('/w'));
@@ -192,7 +192,7 @@ describe('a cluster of engines', () => {
     expect(client.events.every(({ zxid }) => zxid === set.zxid)).toBe(true);
   });
 
-  test('P8, P10: writes in flight when the leader dies are answered once, by the others, without the client knowing', () => {
+  test('P8, P10: writes in flight when the leader crashes are applied once, without an error for the client', () => {
     const made = cluster();
     const leader = leaderOf(made);
     const client = new TestClient(made).open(followerOf(made), 10_000);
@@ -215,7 +215,7 @@ describe('a cluster of engines', () => {
     made.untilConverged();
   });
 
-  test('S33: a session that only pings, or only reads, at a follower lives, across a change of leader; one that is silent ends with its ephemerals', () => {
+  test('S33: sessions that only ping or read on a follower survive a leader change, and a silent one expires with its ephemeral znodes', () => {
     const made = cluster();
     const leader = leaderOf(made);
     const follower = followerOf(made);
@@ -243,7 +243,7 @@ describe('a cluster of engines', () => {
     made.assertHealthy();
   });
 
-  test('S60, P4: a session moves to another replica, repeats a write and gets the first answer; the old stream ends with SESSIONMOVED', () => {
+  test('S60, P4: a write retried after moving to another replica gets the original response, and the old stream ends with SESSIONMOVED', () => {
     const made = cluster();
     const client = new TestClient(made).open(1);
     const first = client.do(create('/s-', '', 'persistent', true), { sequence: 1 });
@@ -264,7 +264,7 @@ describe('a cluster of engines', () => {
     expect(gap.code).toBe(ErrorCode.GAP);
   });
 
-  test('a write that was refused at the door and is repeated elsewhere gets the first refusal, its zxid included', () => {
+  test('a write rejected at admission and retried on another replica gets the original error and zxid', () => {
     const made = cluster(3, { maxPendingBytes: 1 });
     const client = new TestClient(made).open(1);
     made.clock.until(() => client.sessionId > 0);
@@ -278,7 +278,7 @@ describe('a cluster of engines', () => {
     expect(old.do(create('/refused'), { sequence: 2 })).toMatchObject({ code: ErrorCode.THROTTLEDOP, zxid: first.zxid });
   });
 
-  test('a wrong secret, an unknown session and a zxid from the future are refused with their names', () => {
+  test('rejects a wrong secret, an unknown session and a future zxid with the corresponding error codes', () => {
     const made = cluster();
     const client = new TestClient(made).open(1);
     made.clock.until(() => client.sessionId > 0);
@@ -300,7 +300,7 @@ describe('a cluster of engines', () => {
     expect(client.ended).toBeNull();
   });
 
-  test('bytes that are no frame end that stream with MARSHALLINGERROR and harm nobody', () => {
+  test('a malformed frame ends only its own stream, with MARSHALLINGERROR', () => {
     const made = cluster();
     const sent: Uint8Array[] = [];
     const stream = made.replica(1).engine?.openStream({ send: (frame) => sent.push(frame), backlogBytes: () => 0, end: () => undefined });
@@ -310,7 +310,7 @@ describe('a cluster of engines', () => {
     made.assertHealthy();
   });
 
-  test('a closed session answers, loses its ephemerals and ends its stream', () => {
+  test('closing a session returns a response, deletes its ephemeral znodes and ends its stream', () => {
     const made = cluster();
     const client = new TestClient(made).open(1);
     client.do(create('/e', '', 'ephemeral'));
@@ -322,7 +322,7 @@ describe('a cluster of engines', () => {
     expect(new TestClient(made).open(1).do({ type: 'exists', path: '/e', watch: false }).code).toBe(ErrorCode.NONODE);
   });
 
-  test('P9: a linearizable read at a follower that is cut off waits until it has caught up', () => {
+  test('P9: a linearizable read on a partitioned follower waits until the follower has caught up', () => {
     const made = cluster();
     const leader = leaderOf(made);
     const follower = followerOf(made);
@@ -344,7 +344,7 @@ describe('a cluster of engines', () => {
     expect(answer.result?.type === 'getData' && String.fromCharCode(...answer.result.data)).toBe('new');
   });
 
-  test('P5: power loss of all at once, in the middle of writes: every acknowledged write is there', () => {
+  test('P5: every acknowledged write survives a simultaneous power loss of all replicas', () => {
     for (let seed = 1; seed <= 20; seed += 1) {
       const made = cluster(3, {}, seed);
       const client = new TestClient(made).open(1 + (seed % 3), 40_000);
@@ -371,7 +371,7 @@ describe('a cluster of engines', () => {
     }
   });
 
-  test('S4, S5: a replica that was down past a snapshot and the truncation of the log comes back by snapshot', () => {
+  test('S4, S5: a replica that was down while the log was compacted catches up from a snapshot', () => {
     const made = cluster(3, { snapshotEveryEntries: 300, logKeepEntries: 50 });
     const down = followerOf(made);
     made.replica(down).crash();
@@ -395,7 +395,7 @@ describe('a cluster of engines', () => {
     made.assertHealthy();
   });
 
-  test('a replica whose volume is gone joins as a learner and becomes a voter again', () => {
+  test('a replica that lost its data directory rejoins as a learner and is promoted to voter', () => {
     const made = cluster();
     const client = new TestClient(made).open(leaderOf(made), 40_000);
     client.do(create('/kept'));
@@ -417,7 +417,7 @@ describe('a cluster of engines', () => {
     made.assertHealthy();
   });
 
-  test('unary calls: writes, typed errors, a session, reads at a zxid', () => {
+  test('unary calls support writes, error codes, sessions and reads at a zxid', () => {
     const made = cluster();
     const engine = made.replica(followerOf(made)).engine;
     if (engine === null || engine === undefined) throw new Error('no engine');
@@ -463,7 +463,7 @@ describe('a cluster of engines', () => {
     );
   });
 
-  test('P7: a Watch stream tells every change once, in order, also across a cursor and another replica', () => {
+  test('P7: a Watch stream delivers every change once and in order, even when resumed from a cursor on another replica', () => {
     const made = cluster();
     const responses: WatchResponse[] = [];
     const watch = (replica: number, startCursor: Uint8Array): { cancel(): void } => {
@@ -498,7 +498,7 @@ describe('a cluster of engines', () => {
     for (const { events, zxid } of responses) expect(zxid).toBeGreaterThanOrEqual(events[events.length - 1]?.zxid ?? 0);
   });
 
-  test('a Watch from a zxid that the cluster has not reached is refused, not left to wait', () => {
+  test('rejects a Watch stream from a zxid that the cluster has not reached', () => {
     const made = cluster();
     const ends: number[] = [];
     made
@@ -511,7 +511,7 @@ describe('a cluster of engines', () => {
     expect(ends).toEqual([ErrorCode.BADARGUMENTS]);
   });
 
-  test('a client that never acknowledges answers is stopped before they fill the replicated state', () => {
+  test('disconnects a client that never acknowledges responses before they fill the replicated state', () => {
     const made = cluster(1);
     const client = new TestClient(made).open(1, 40_000);
     made.clock.until(() => client.sessionId > 0);
@@ -527,7 +527,7 @@ describe('a cluster of engines', () => {
     made.assertHealthy();
   });
 
-  test('a leader that goes down hands over first: no request fails and no session is lost', () => {
+  test('a leader transfers leadership on graceful shutdown, so no request fails and no session is lost', () => {
     const made = cluster();
     const leader = leaderOf(made);
     const client = new TestClient(made).open(followerOf(made), 10_000);
@@ -543,7 +543,7 @@ describe('a cluster of engines', () => {
     expect(made.replicas.find(({ id, engine }) => id !== leader && engine?.status().role === 'leader')).toBeDefined();
   });
 
-  test('an orderly end witnesses the last write of the log behind it, and closes each part behind its last write', () => {
+  test('a graceful shutdown updates the tail marker after the last log write, and closes each store after its last write', () => {
     const made = cluster(1);
     const { log, witness, snapshots, engine } = made.replica(1);
     const client = new TestClient(made).open(1, 40_000);

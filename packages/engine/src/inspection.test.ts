@@ -1,6 +1,6 @@
 import { TestClient, TestCluster } from './testing/test-cluster';
 
-test('sessions, ephemeral znodes and watches are told one by one, or the sessions alone', () => {
+test('lists sessions, optionally with their ephemeral znodes and watches', () => {
   const cluster = new TestCluster(1);
   cluster.start();
   cluster.untilReady();
@@ -36,7 +36,7 @@ test('sessions, ephemeral znodes and watches are told one by one, or the session
   expect(all).toMatchObject({ configZxid: 0, inStep: [] });
 });
 
-test('a leader tells who follows it: not who is gone, nor anybody where it is none', () => {
+test('lists caught-up followers only on the leader, and omits those that are down', () => {
   const cluster = new TestCluster(3);
   cluster.start();
   cluster.untilReady();

@@ -19,7 +19,7 @@ function transfer(cluster: TestCluster, replica: TestReplica, to: number | null)
   return answer;
 }
 
-test('the one that is asked for takes over, or else the one that is least behind', () => {
+test('transfers leadership to the requested voter, or to the most up-to-date voter by default', () => {
   const { cluster, leader, others } = running();
   const [one, other] = others.map(({ id }) => id);
   expect(transfer(cluster, leader, other ?? 0)).toBe(`replica ${other} leads`);
@@ -29,7 +29,7 @@ test('the one that is asked for takes over, or else the one that is least behind
   expect([`replica ${one} leads`, `replica ${leader.id} leads`]).toContain(next);
 });
 
-test('who does not lead says who does, and nothing is done for one that cannot lead', () => {
+test('a follower names the leader, and an invalid target is rejected', () => {
   const { cluster, leader, others } = running();
   expect(transfer(cluster, others[0] ?? leader, null)).toBe(`replica ${leader.id} leads: ask it`);
   expect(transfer(cluster, leader, 9)).toBe('replica 9 is no voter that could lead');
@@ -38,7 +38,7 @@ test('who does not lead says who does, and nothing is done for one that cannot l
   expect(transfer(alone.cluster, alone.leader, null)).toBe('there is no other voter that could lead');
 });
 
-test('one that is down does not take over, and the caller hears it', () => {
+test('reports an error if the target is down', () => {
   const { cluster, leader, others } = running();
   others[0]?.kill();
   expect(transfer(cluster, leader, others[0]?.id ?? 0)).toMatch(/^nobody took over in time/);

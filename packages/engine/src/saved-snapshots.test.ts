@@ -80,7 +80,7 @@ function fill(made: TestCluster, mebibytes: number, at = '/large'): number {
   return zxid;
 }
 
-test('P1 any replica saves a snapshot with every write that was acknowledged before the call, also what it has not applied yet', () => {
+test('P1 a snapshot from any replica contains every write acknowledged before the call', () => {
   const made = cluster();
   const client = new TestClient(made).open(made.leader?.id ?? 0);
   for (const replica of made.replicas) {
@@ -106,7 +106,7 @@ test('P1 any replica saves a snapshot with every write that was acknowledged bef
   made.assertHealthy();
 });
 
-test('a snapshot that holds all there is serves the next caller too', () => {
+test('reuses an up-to-date snapshot for the next caller', () => {
   const made = cluster({}, 1);
   const replica = made.replica(1);
   const savers = [new Saver(replica), new Saver(replica)];
@@ -117,7 +117,7 @@ test('a snapshot that holds all there is serves the next caller too', () => {
   expect(rowsOf(replica, META_ROWS)).toBe(1);
 });
 
-test('the superuser alone saves snapshots, and anybody else hears how to be it', () => {
+test('only a superuser can save a snapshot, and the error explains how to authenticate', () => {
   const made = cluster({}, 1);
   const callers = [call, { ...call, caller: { identities: ['ip:10.0.0.1', 'super:'] } }];
   for (const who of callers) {
@@ -130,7 +130,7 @@ test('the superuser alone saves snapshots, and anybody else hears how to be it',
   expect(unknown.outcome?.code).toBe(ErrorCode.SESSIONEXPIRED);
 });
 
-test('a slow caller costs no memory, and keeps his snapshot while newer ones take its place', () => {
+test('a slow caller uses bounded memory, and its snapshot stays pinned while newer ones are taken', () => {
   const made = cluster({ snapshotsKept: 1, snapshotEveryEntries: 10 }, 1);
   const replica = made.replica(1);
   fill(made, 5);
@@ -152,7 +152,7 @@ test('a slow caller costs no memory, and keeps his snapshot while newer ones tak
   made.assertHealthy();
 });
 
-test('who takes nothing is left after a while, who leaves is forgotten, and only so many are served at a time', () => {
+test('times out a stalled caller, releases a cancelled one, and limits concurrent callers', () => {
   const made = cluster({ snapshotsKept: 1 }, 1);
   const replica = made.replica(1);
   fill(made, 3);
@@ -176,7 +176,7 @@ test('who takes nothing is left after a while, who leaves is forgotten, and only
   expect(rowsOf(replica, META_ROWS)).toBe(1);
 });
 
-test('a replica that goes down, or has no leader, sends callers elsewhere', () => {
+test('a replica that shuts down or has no leader sends callers to another replica', () => {
   const made = cluster();
   fill(made, 3);
   const follower = made.replicas.find((replica) => replica !== made.leader) ?? made.replica(1);
@@ -195,7 +195,7 @@ test('a replica that goes down, or has no leader, sends callers elsewhere', () =
   expect(alone.outcome).toMatchObject({ code: ErrorCode.CONNECTIONLOSS, retryAfterMs: 1_000 });
 });
 
-test('what went bad on the disk is no backup: the call fails, and the next one gets a new snapshot', () => {
+test('a corrupted snapshot fails the call, and the next call gets a new snapshot', () => {
   const made = cluster({}, 1);
   const replica = made.replica(1);
   const first = new Saver(replica);

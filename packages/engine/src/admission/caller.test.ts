@@ -5,14 +5,14 @@ const nobodyIsSuper = { superuserDigest: '', superuserX509: '' };
 const bytes = (text: string): Uint8Array => Uint8Array.from(text, (character) => character.charCodeAt(0));
 const digest = (text: string) => ({ scheme: 'digest', credential: bytes(text) });
 
-describe('identities of a caller', () => {
+describe('caller identities', () => {
   // From `printf user:password | openssl sha1 -binary | base64`.
   test.each([
     ['super:test', 'digest:super:D/InIHSb7yEEbrWz8b9l71RjZJU='],
     ['alice:secret', 'digest:alice:aYXlLOpEooaV1cRAvUL1fp9Qt7E='],
     ['a:', 'digest:a:faqErSBWcv9/lZW1ERCcDsnNQLg='],
     ['bob:with:colons', 'digest:bob:8aUnfNGKI8Dqt5dVwX6XWOY08h4='],
-  ])('%s proves %s, as in ZooKeeper', (credential, identity) => {
+  ])('%s authenticates as %s, as in ZooKeeper', (credential, identity) => {
     expect(new CallerIdentities(nobodyIsSuper).ofCredential(digest(credential))).toEqual({ ok: true, identities: [identity] });
   });
 
@@ -25,18 +25,18 @@ describe('identities of a caller', () => {
     ['no UTF-8', { scheme: 'digest', credential: Uint8Array.of(0xff, 0x3a, 0x61) }],
     ['a user too long for an identity', digest(`${'x'.repeat(989)}:secret`)],
     ['more than 1024 bytes', digest(`alice:${'x'.repeat(1019)}`)],
-  ])('%s is AUTHFAILED, and the message does not repeat the credential', (_what, credential) => {
+  ])('%s fails with AUTHFAILED, and the message does not contain the credential', (_what, credential) => {
     const result = new CallerIdentities(nobodyIsSuper).ofCredential(credential);
     expect(result).toMatchObject({ ok: false, code: ErrorCode.AUTHFAILED });
     expect(JSON.stringify(result)).not.toMatch(/secret|alice|127/);
   });
 
-  test('the longest user gives the longest identity that the tree takes', () => {
+  test('the longest allowed user name yields an identity of the maximum size', () => {
     const result = new CallerIdentities(nobodyIsSuper).ofCredential(digest(`${'x'.repeat(988)}:secret`));
     expect(result.ok && result.identities[0]?.length).toBe(1024);
   });
 
-  test("the superuser's password and certificate give the identity super beside their own, others' do not", () => {
+  test("only the superuser's password or certificate adds the super identity", () => {
     const callers = new CallerIdentities({ superuserDigest: 'super:D/InIHSb7yEEbrWz8b9l71RjZJU=', superuserX509: 'CN=root,O=Grove' });
     expect(callers.ofCredential(digest('super:test'))).toMatchObject({ identities: [expect.stringMatching(/^digest:/), SUPER_IDENTITY] });
     expect(callers.ofCredential(digest('super:tess'))).toMatchObject({ identities: [expect.stringMatching(/^digest:/)] });
@@ -45,12 +45,12 @@ describe('identities of a caller', () => {
     expect(callers.ofConnection(undefined)).toEqual([]);
   });
 
-  test('with no superuser configured nothing gives that identity, and a connection cannot claim it', () => {
+  test('nothing grants the super identity if no superuser is configured, and a connection cannot claim it', () => {
     const callers = new CallerIdentities(nobodyIsSuper);
     expect(callers.ofConnection({ identities: [SUPER_IDENTITY, 'digest:a:b', 'x509:', 'ip:::1'] })).toEqual(['x509:', 'ip:::1']);
   });
 
-  test('a call has what its connection and its credentials prove, each once; one that fails fails the call', () => {
+  test('a call gets the deduplicated identities of its connection and credentials, and fails if any credential is invalid', () => {
     const callers = new CallerIdentities(nobodyIsSuper);
     const caller = { identities: ['ip:::1'] };
     expect(callers.ofCall(caller)).toEqual({ ok: true, identities: ['ip:::1'] });

@@ -36,11 +36,11 @@ test.each<[string, ClusterConfig, number[], number[]]>([
   ['in a joint change two of the voters before', joint, [2, 3], [2, 3]],
   ['in a joint change two of the voters afterwards', joint, [4, 5], [4, 5]],
   ['in a joint change one of each', joint, [2, 4], []],
-])('without space on the disk: %s', (_, config, short, shortReplicas) => {
+])('disk pressure: %s', (_, config, short, shortReplicas) => {
   expect(leader(config, short).decide()).toEqual({ shortage: shortReplicas.length > 0 ? Shortage.disk : 0, shortReplicas });
 });
 
-test('the memory of whoever has a vote counts, also of one that is about to leave', () => {
+test('memory pressure counts for every voter, including one that is leaving', () => {
   expect(leader(joint, [], [3]).decide()).toEqual({ shortage: Shortage.memory, shortReplicas: [3] });
   expect(leader(three, [], [4]).decide().shortage).toBe(0);
 });

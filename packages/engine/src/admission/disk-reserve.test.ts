@@ -24,7 +24,7 @@ function leaderId(made: TestCluster): number {
   return made.leader?.id ?? 0;
 }
 
-test('S08 a majority below the reserve: writes are refused everywhere with what to do; deletions, reads, sessions go on; with space writes are taken again', () => {
+test('S08 rejects writes that add data while a majority is below the disk reserve, but allows deletions, reads and sessions', () => {
   const made = cluster();
   const client = new TestClient(made).open(1);
   expect(client.do(create('/a')).code).toBe(0);
@@ -52,7 +52,7 @@ test('S08 a majority below the reserve: writes are refused everywhere with what 
   made.assertHealthy();
 });
 
-test('S08 sessions still expire on full disks, with their ephemerals', () => {
+test('S08 expires sessions and their ephemeral znodes when the disks are full', () => {
   const made = cluster();
   const client = new TestClient(made).open(1, 4000);
   expect(client.do(create('/e', '', 'ephemeral')).code).toBe(0);
@@ -64,7 +64,7 @@ test('S08 sessions still expire on full disks, with their ephemerals', () => {
   expect(other.do({ type: 'exists', path: '/e', watch: false }).code).toBe(ErrorCode.NONODE);
 });
 
-test('S08 a leader that reaches its reserve hands over to one with space; where all are full leadership stays somewhere', () => {
+test('S08 a leader low on disk space transfers leadership if another voter has space, and a leader remains if none has', () => {
   const made = cluster();
   const first = leaderId(made);
   const [full = 0, free = 0] = [1, 2, 3].filter((id) => id !== first);
@@ -82,7 +82,7 @@ test('S08 a leader that reaches its reserve hands over to one with space; where 
   expect(made.leader?.engine?.status().term).toBe(term);
 });
 
-test('S08 one that alone is short holds nobody up, and its clients go on writing', () => {
+test('S08 a single replica below the disk reserve blocks no writes, including those of its own clients', () => {
   const made = cluster();
   const leader = leaderId(made);
   const full = leader === 1 ? 2 : 1;
@@ -94,7 +94,7 @@ test('S08 one that alone is short holds nobody up, and its clients go on writing
   expect(made.leader?.id).toBe(leader);
 });
 
-test('S08 with half of its reserve a follower takes no more log, votes, and catches up by itself when there is space', () => {
+test('S08 a follower below half its disk reserve stops appending, still votes, and catches up when space is freed', () => {
   const made = cluster();
   const leader = leaderId(made);
   const [full = 0, third = 0] = [1, 2, 3].filter((id) => id !== leader);
@@ -121,7 +121,7 @@ test('S08 with half of its reserve a follower takes no more log, votes, and catc
   made.assertHealthy();
 });
 
-test('S08 one of three is down, one short of disk: no write that grows is taken', () => {
+test('S08 rejects writes that add data if one of three replicas is down and another is low on disk space', () => {
   const made = cluster();
   const leader = leaderId(made);
   const [full = 0, down = 0] = [1, 2, 3].filter((id) => id !== leader);
@@ -132,7 +132,7 @@ test('S08 one of three is down, one short of disk: no write that grows is taken'
   made.clock.until(() => !refuses(made, leader) && !refuses(made, full), 20_000);
 });
 
-test('a free space that cannot be told changes nothing', () => {
+test('accepts writes if the free disk space is unknown', () => {
   const made = cluster();
   for (const replica of made.replicas) replica.freeBytes = null;
   made.clock.run(10_000);

@@ -30,7 +30,7 @@ test.each([
   ['two', [LIMIT, LIMIT, 0]],
   ['all', [LIMIT, LIMIT, LIMIT]],
 ])(
-  '%s of three at the limit: growth is refused at every door, through a change of leader and a restart; deletions bring it back',
+  '%s of three replicas at the memory limit: all reject writes that add data, across a leader change and a restart, until data is deleted',
   (_, limits) => {
     const made = cluster(limits);
     const client = new TestClient(made).open(3);
@@ -72,7 +72,7 @@ test.each([
   },
 );
 
-test('deletions of a little do not make it alternate', () => {
+test('a small deletion does not clear memory pressure', () => {
   const made = cluster([LIMIT]);
   const client = new TestClient(made).open(1);
   fill(client, 'n');

@@ -34,7 +34,7 @@ test.each<[string, Operation]>([
   ['the sequence suffix', creation(pathOf(LIMIT - 9), { sequential: true })],
   ['created parents', creation('/a'.repeat(LIMIT / 2 + 1), { parents: true })],
   ['a part of a multi', { type: 'multi', parts: [creation('/short'), creation(pathOf(LIMIT + 1))] }],
-])('a new path above the limit is refused: %s', (_, operation) => {
+])('rejects a new path above the length limit: %s', (_, operation) => {
   const znodes = (): number | undefined => cluster.replica(1).engine?.status().znodes;
   const before = znodes();
   const { code, message } = strict.do(operation);
@@ -59,7 +59,7 @@ test('an existing path above the limit stays usable', () => {
   expect(strict.do(create(path)).code).toBe(ErrorCode.BADARGUMENTS);
 });
 
-test('the default refuses a 1 MB name and accepts a 10 kB name', () => {
+test('the default limit rejects a 1 MB name and accepts a 10 kB name', () => {
   expect(lenient.do(create(pathOf(1_000_000))).code).toBe(ErrorCode.BADARGUMENTS);
   expect(lenient.do(create(pathOf(10_000))).code).toBe(0);
 });

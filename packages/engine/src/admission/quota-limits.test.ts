@@ -6,7 +6,7 @@ import { TestClient, TestCluster, create } from '../testing/test-cluster';
 const bytesAlone: Operation = { type: 'setQuota', path: '/q', quota: { countHard: 0, countSoft: 0, bytesHard: 1000, bytesSoft: 0 } };
 const none = { countHard: -1, countSoft: -1, bytesHard: -1, bytesSoft: -1 };
 
-test.each(['stream', 'unary'])('a limit that was left out is none: %s', (way) => {
+test.each(['stream', 'unary'])('treats an omitted quota limit as unlimited: %s', (way) => {
   const made = new TestCluster(1);
   made.start();
   made.untilReady();

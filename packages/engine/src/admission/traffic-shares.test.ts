@@ -19,7 +19,7 @@ function ask(operation: Extract<Operation, { readonly type: keyof typeof numberO
 const read = (path: string, address = 'a:1'): void => ask({ type: 'getData', path, watch: false }, address);
 const data = new Uint8Array(10);
 
-test('a quiet replica counts each request, by client and by path', () => {
+test('counts every request by client and path at a low request rate', () => {
   for (let n = 0; n < 3; n++) {
     nowMs += 50;
     read('/one');
@@ -38,12 +38,12 @@ test('a quiet replica counts each request, by client and by path', () => {
   expect([total.reads, total.writes, periodMs]).toEqual([3, 2, 150]);
 });
 
-test('a credential is no path', () => {
+test('does not report a credential as a path', () => {
   ask({ type: 'addAuth', credential: { scheme: 'digest', credential: Buffer.from('user:secret') } }, 'a:1');
   expect(shares.tell(0).paths).toEqual([]);
 });
 
-test('of much traffic a sample gives the same picture', () => {
+test('estimates heavy traffic accurately from a sample', () => {
   // 200,000 requests per second: a tenth for /hot, the rest spread over 20,000 other paths.
   for (let n = 0; n < 300_000; n++) {
     nowMs += 0.005;
@@ -58,7 +58,7 @@ test('of much traffic a sample gives the same picture', () => {
   expect(clients).toHaveLength(5);
 });
 
-test('what is long past does not count', () => {
+test('drops old traffic from the report', () => {
   read('/old');
   nowMs += 40_000;
   read('/new');

@@ -1,6 +1,6 @@
 import { TestCluster } from '../testing/test-cluster';
 
-test('a change of leader is counted by those that knew another, not by one that starts', () => {
+test('a replica counts a leader change only if it knew an earlier leader', () => {
   const cluster = new TestCluster(3);
   cluster.start();
   cluster.untilReady();

@@ -1,6 +1,6 @@
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 
-test('a lone read is answered within its turn; the answers to a client that sends several share a frame', () => {
+test('answers a single read immediately, and batches the responses to several reads in one frame', () => {
   const cluster = new TestCluster(3, {}, 1);
   cluster.start();
   cluster.untilReady();

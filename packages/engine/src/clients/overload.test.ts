@@ -30,7 +30,7 @@ function until(made: TestCluster, limitMs: number, done: () => boolean): number 
 }
 
 describe('ten thousand sessions', () => {
-  test('S59 they come back at once after their replica died: all in time, none expires; one change tells all of them', () => {
+  test('S59 all reattach after their replica crashes without expiring, and all receive the event for one change', () => {
     const { made, leader, follower } = cluster();
     const clients = Array.from({ length: SESSIONS }, () => new TestClient(made).open(follower, TIMEOUT_MS));
     let waiting = clients;
@@ -88,8 +88,8 @@ describe('ten thousand sessions', () => {
   });
 });
 
-describe('sessions beside a greedy one', () => {
-  test('S57 a frame of 10,000 requests: a session with one read is answered before the next frame, one with a write behind it', () => {
+describe('fairness between sessions', () => {
+  test('S57 serves the read and the write of a small session promptly while another sends a frame of 10,000 requests', () => {
     const { made, follower } = cluster();
     const greedy = new TestClient(made).open(follower, TIMEOUT_MS);
     const small = new TestClient(made).open(follower, TIMEOUT_MS);
@@ -114,7 +114,7 @@ describe('sessions beside a greedy one', () => {
     expect(greedy.answers.map(({ id }) => id)).toEqual([...greedy.answers].map(({ id }) => id).sort((a, b) => a - b));
   });
 
-  test('S57 a session that keeps as much in flight as it may does not make the writes of others wait for all of it', () => {
+  test("S57 a session with the maximum in flight does not make other sessions' writes wait for all of its own", () => {
     const { made, follower } = cluster();
     const greedy = new TestClient(made).open(follower, TIMEOUT_MS);
     const small = new TestClient(made).open(follower, TIMEOUT_MS);
@@ -170,7 +170,7 @@ class SlowClient {
   }
 }
 
-describe('a client that is slow to read', () => {
+describe('a slow client', () => {
   function withLarge(overrides = {}): { made: TestCluster; leader: number; owner: TestClient } {
     const { made, leader } = cluster(overrides);
     const owner = new TestClient(made).open(leader, TIMEOUT_MS);
@@ -179,7 +179,7 @@ describe('a client that is slow to read', () => {
     return { made, leader, owner };
   }
 
-  test('may ask for more in one go than may be unread: what it has no room for waits, and nothing is out of order', () => {
+  test('may pipeline reads beyond the backlog limit: the excess waits and responses stay in order', () => {
     const { made, leader, owner } = withLarge();
     const slow = new SlowClient(made, leader);
     const ids = Array.from({ length: 200 }, () => slow.client.add({ type: 'getData', path: '/large', watch: false }));
@@ -195,7 +195,7 @@ describe('a client that is slow to read', () => {
     expect(slow.mostUnreadBytes).toBeLessThan(2 * 1024 * 1024);
   });
 
-  test('S40 is told of a change although large reads of its own wait for room', () => {
+  test('S40 receives a watch event while its large reads are paused by backpressure', () => {
     const { made, leader, owner } = withLarge();
     owner.do(create('/news'));
     const slow = new SlowClient(made, leader);
@@ -214,7 +214,7 @@ describe('a client that is slow to read', () => {
     expect(slow.client.answers.length).toBeLessThan(50);
   });
 
-  test('S58 S28 that never reads is cut off with a typed end, its memory bounded; the leader keeps its office, others are served', () => {
+  test('S58 S28 is disconnected with an error code if it never reads, with bounded memory and no effect on the leader or other clients', () => {
     const { made, leader, owner } = withLarge();
     const term = made.leader?.engine?.status().term;
     const slow = new SlowClient(made, leader);
@@ -235,7 +235,7 @@ describe('a client that is slow to read', () => {
     made.assertHealthy();
   });
 
-  test('S58 is cut off at its bound by answers that cannot wait', () => {
+  test('S58 is disconnected if responses that cannot be delayed exceed its backlog limit', () => {
     const { made, leader, owner } = withLarge({ maxClientBacklogBytes: 1024 * 1024 });
     const slow = new SlowClient(made, leader);
     // Reads before a write of the same session must run before it is applied, regardless of the backlog.
@@ -250,7 +250,7 @@ describe('a client that is slow to read', () => {
     expect(owner.do(create('/fine')).code).toBe(0);
   });
 
-  test('S58 many of them together have no more than one may have many times over: the bound of each falls', () => {
+  test('S58 gets a lower backlog limit as the shared backlog fills up', () => {
     const { made, leader } = withLarge({ maxBacklogBytes: 4 * 1024 * 1024 });
     let allBytes = 4 * 1024 * 1024;
     const frames: Uint8Array[] = [];

@@ -33,7 +33,7 @@ test('queued reads of a session are counted and bounded in bytes', () => {
   expect(memoryBytes()).toBe(before);
 });
 
-test('small reads between large writes are not refused', () => {
+test('small reads between large writes are not rejected', () => {
   const { client } = start();
   let last = 0;
   for (let n = 0; n < 12; n += 1) {

@@ -27,8 +27,8 @@ const faults: readonly (readonly [string, Fault])[] = [
   ],
 ];
 
-describe('the close of a session', () => {
-  test.each(faults)('S30 %s at any step of it: no ephemeral survives on any replica (ZK-2355, 4837)', (_name, fault) => {
+describe('closing a session', () => {
+  test.each(faults)('S30 no ephemeral znode survives on any replica if %s at any step (ZK-2355, 4837)', (_name, fault) => {
     for (let step = 0; step < STEPS; step += 1) {
       // A restarted replica loads its sessions and their ephemeral znodes from a snapshot.
       const made = new TestCluster(3, { snapshotEveryEntries: 4, logKeepEntries: 2 }, step + 1);
@@ -63,7 +63,7 @@ describe('the close of a session', () => {
   });
 });
 
-describe('the expiry of a session', () => {
+describe('session expiry', () => {
   /** Sets up a 4 s session with an ephemeral znode. It stays silent until its expiry entry is in the leader's log, uncommitted. */
   function decided(): { made: TestCluster; client: TestClient; leader: number; beforeDecision: () => void; decide: () => void } {
     const made = new TestCluster(3, {}, 1);
@@ -87,7 +87,7 @@ describe('the expiry of a session', () => {
     };
   }
 
-  test('S33 one that was attached before its end was committed lives on, and for its whole timeout', () => {
+  test('S33 a session attached before its expiry is committed survives with a full timeout', () => {
     const { made, client, leader, beforeDecision, decide } = decided();
     client.disconnect();
     beforeDecision();
@@ -107,7 +107,7 @@ describe('the expiry of a session', () => {
     made.assertHealthy();
   });
 
-  test('S34 from the decision on nobody confirms it to its client any more', () => {
+  test('S34 a session is no longer confirmed once the leader has decided to expire it', () => {
     const { made, client, beforeDecision, decide } = decided();
     beforeDecision();
     decide();

@@ -8,7 +8,7 @@ function expiryOf(...sessions: readonly (readonly [number, number])[]): SessionE
   return expiry;
 }
 
-test('a session that is not heard ends after its timeout, not before, and is named once', () => {
+test('an inactive session is reported as due once, and not before its timeout', () => {
   const expiry = expiryOf([1, 4000], [2, 8000]);
   expect(expiry.due(3999)).toEqual([]);
   expect(expiry.due(4200)).toEqual([1]);
@@ -17,7 +17,7 @@ test('a session that is not heard ends after its timeout, not before, and is nam
   expect(expiry.due(60_000)).toEqual([]);
 });
 
-test('a session that is heard lives on', () => {
+test('an active session does not expire', () => {
   const expiry = expiryOf([1, 4000]);
   for (let nowMs = 0; nowMs < 60_000; nowMs += 1300) {
     expiry.onReport(2, nowMs);
@@ -26,7 +26,7 @@ test('a session that is heard lives on', () => {
   }
 });
 
-test('the silence of the hosting replica is credited to its sessions, up to one timeout', () => {
+test("extends a session's deadline by up to one timeout while its replica is silent", () => {
   const expiry = expiryOf([1, 4000]);
   expiry.onReport(2, 1000);
   expiry.touch(1, 2, 1000);

@@ -47,7 +47,7 @@ function closed(rules: readonly AccessRule[], seed = 1) {
   return { cluster, root, bearer };
 }
 
-test('P2 requests behind a credential wait until it is checked, and those before it do not profit', () => {
+test('P2 requests after a credential wait for its verification, and earlier requests do not get its permissions', () => {
   const client = new TestClient(closed([ALL]).cluster).open(2);
   for (const operation of [get, set('/app'), { type: 'addAuth', credential: tokenUntil(1e9) } as const, get, set('/app')])
     client.add(operation);
@@ -79,14 +79,14 @@ test.each<[string, Operation, number]>([
   expect([code, live.accessChanges, moved.accessChanges]).toEqual([0, count, count]);
 });
 
-test('a credential that cannot be checked sends the client elsewhere, and uses no number', () => {
+test('a credential that cannot be verified ends the stream without consuming a sequence number', () => {
   const client = new TestClient(closed([ALL]).cluster).open(2);
   expect(() => client.do({ type: 'addAuth', credential: tokenUntil('unknown') })).toThrow('no keys');
   expect(client.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
   expect(client.attach(3).do({ type: 'addAuth', credential: tokenUntil(1e9) }, { sequence: 1 }).code).toBe(0);
 });
 
-test('an expired token ends the stream at every replica; a new one continues the session, in time or afterwards', () => {
+test('an expired token ends the stream, and a new token continues the session before or after the expiry', () => {
   const { cluster, bearer } = closed([ALL]);
   const [late, timely] = [bearer(5_000), bearer(5_000)];
   late.do(create('/app/mine', '', 'ephemeral'));
@@ -101,7 +101,7 @@ test('an expired token ends the stream at every replica; a new one continues the
   expect(late.attach(3).do(set('/app/mine')).code).toBe(0);
 });
 
-test('a removed administrator gets no backup and changes no member at a replica that has not heard of it', () => {
+test('a removed administrator cannot save a snapshot or change members through a lagging replica', () => {
   const { cluster, root } = closed([]);
   root.do(set(POLICY_PATH, encodePolicy({ anonymous: false, users: [], roles: [{ name: 'admin', members: ['x509:CN=ex'] }], rules: [] })));
   cluster.untilConverged();
@@ -120,7 +120,7 @@ test('a removed administrator gets no backup and changes no member at a replica 
   expect(codes).toEqual([ErrorCode.NOAUTH, ErrorCode.NOAUTH]);
 });
 
-test('a session that does not log in is ended', () => {
+test('ends a stream that does not authenticate if anonymous access is disabled', () => {
   const { cluster } = closed([{ ...ALL, who: 'world:anyone' }]);
   const client = new TestClient(cluster).open(1, 40_000);
   expect(client.do(get).code).toBe(ErrorCode.NOAUTH);
@@ -128,7 +128,7 @@ test('a session that does not log in is ended', () => {
   expect(client.ended?.message).toContain('no anonymous callers');
 });
 
-test('S47 a hidden child neither fires nor uses up a watch of its parent, live or when the watch is set again', () => {
+test('S47 a hidden child neither fires nor consumes a watch on its parent, live or in setWatches', () => {
   const { root, bearer } = closed([ALL, HIDDEN]);
   const [live, moved] = [bearer(), bearer()];
   const { zxid: relativeZxid } = live.do({ type: 'getChildren', path: '/app', watch: true });
@@ -142,7 +142,7 @@ test('S47 a hidden child neither fires nor uses up a watch of its parent, live o
   }
 });
 
-test('S47 events and history show no name, value or count of what is hidden, and nothing after the grant is taken away', () => {
+test('S47 events and history reveal no hidden name, value or count, and nothing after access is revoked', () => {
   const { cluster, root, bearer } = closed([ALL, HIDDEN]);
   const client = bearer();
   const values = { withData: true, withPreviousData: true };
@@ -177,7 +177,7 @@ test('S47 events and history show no name, value or count of what is hidden, and
 });
 
 test.each([1, 2, 3])(
-  'P11 seed %i: each write is judged by the policy at its zxid, on replicas that crash, load snapshots and have wrong clocks',
+  'P11 seed %i: each write is authorized by the policy at its zxid, despite crashes, snapshots and clock skew',
   (seed) => {
     const { cluster, root, bearer } = closed([], seed);
     const client = bearer();

@@ -19,7 +19,7 @@ function live(): { readonly heap: number; readonly buffers: number } {
 
 const sink: ClientSink = { send: () => undefined, backlogBytes: () => 0, end: () => undefined };
 
-test('the stream of a session for which nothing gathers and nothing waits has neither a buffer nor a queue', () => {
+test('an idle session stream allocates neither an output buffer nor a request queue', () => {
   const made = new TestCluster(1);
   made.start();
   made.untilReady();

@@ -3,7 +3,7 @@ import { TestClient, TestCluster, create } from '../testing/test-cluster';
 
 const TIMEOUT_MS = 4_000;
 
-test('S34 a session that the leader has ended is confirmed no more, though its replica has not heard of the end (etcd 20615)', () => {
+test('S34 an expired session is not confirmed even if its replica has not applied the expiry (etcd 20615)', () => {
   const made = new TestCluster(3);
   made.start();
   made.untilReady();
@@ -45,7 +45,7 @@ test('S34 a session that the leader has ended is confirmed no more, though its r
   made.assertHealthy();
 });
 
-test('S34 nor is one that is connected to the leader itself, while the entry of its end is on its way', () => {
+test('S34 a session connected to the leader is not confirmed while its expiry entry is uncommitted', () => {
   const made = new TestCluster(3);
   made.start();
   made.untilReady();

@@ -1,6 +1,6 @@
 import { SessionReports } from './session-reports';
 
-test('a confirmation counts from when the report was sent', () => {
+test('a confirmation is dated to when the report was sent', () => {
   const reports = new SessionReports(() => true);
   reports.hear(7);
   const report = reports.take(100);
@@ -9,7 +9,7 @@ test('a confirmation counts from when the report was sent', () => {
   expect(reports.confirmedAt(7)).toBe(100);
 });
 
-test('a report that got lost is told again: a sign of life may come late, never vanish', () => {
+test('the sessions of a lost report are reported again', () => {
   const reports = new SessionReports(() => true);
   reports.hear(7);
   reports.take(100);
@@ -20,7 +20,7 @@ test('a report that got lost is told again: a sign of life may come late, never 
   expect(reports.take(300).sessionIds).toEqual([7]);
 });
 
-test('S33 what the old leader did not confirm goes to the new one', () => {
+test('S33 sessions that the old leader did not confirm are reported to the new leader', () => {
   const reports = new SessionReports(() => true);
   reports.hear(7);
   reports.take(100);
@@ -28,7 +28,7 @@ test('S33 what the old leader did not confirm goes to the new one', () => {
   expect(reports.take(200).sessionIds).toEqual([7]);
 });
 
-test('who waits for a confirmation is called when it comes, and when the session ends', () => {
+test('a waiter is called when its session is confirmed or ends', () => {
   const reports = new SessionReports(() => true);
   const called: string[] = [];
   reports.hear(7);
@@ -39,7 +39,7 @@ test('who waits for a confirmation is called when it comes, and when the session
   expect(called).toEqual(['confirmed', 'ended']);
 });
 
-test('a confirmation that comes after the end of its session leaves nothing behind', () => {
+test('a confirmation for an ended session leaves no state behind', () => {
   const sessions = new Set([7]);
   const reports = new SessionReports((id) => sessions.has(id));
   reports.hear(7);
@@ -50,7 +50,7 @@ test('a confirmation that comes after the end of its session leaves nothing behi
   expect(reports.confirmedAt(7)).toBeUndefined();
 });
 
-test('S34 what the leader does not confirm stays as old as it was; who waits for its word gets it with a later report', () => {
+test('S34 a refused session keeps its old confirmation time, and its waiter is called after a later report', () => {
   const reports = new SessionReports(() => true);
   const called: number[] = [];
   for (const id of [7, 8]) {

@@ -35,7 +35,7 @@ function pinging(made: TestCluster, durationMs: number, clients: readonly TestCl
 const data = (length: number): string => 'x'.repeat(length);
 
 describe('overload', () => {
-  test('what waits at the leader is bounded, whatever its followers and its clients do, and nothing that was taken is lost', () => {
+  test('bounds the writes queued on the leader when followers are slow, and loses no accepted write', () => {
     const made = cluster(3, { maxWaitingBytes: 200_000, maxPendingBytes: 2_000_000, blockBytesMax: 50_000 });
     const leader = made.replica(leaderOf(made));
     const clients = made.replicas.map(({ id }) => new TestClient(made).open(id, 40_000));
@@ -76,7 +76,7 @@ describe('overload', () => {
     made.assertHealthy();
   });
 
-  test('sessions are bounded, by stream and by unary call, and the refusal says when to try again', () => {
+  test('limits the number of sessions for streams and unary calls, and returns a retry delay', () => {
     const made = cluster(1, { maxSessions: 2 });
     const clients = [1, 2].map(() => new TestClient(made).open(1));
     made.clock.until(() => clients.every(({ sessionId }) => sessionId > 0));
@@ -92,7 +92,7 @@ describe('overload', () => {
     made.clock.until(() => fourth.sessionId > 0);
   });
 
-  test('sessions that are on their way count as sessions, by stream and by unary call', () => {
+  test('counts sessions that are still opening towards the limit, for streams and unary calls', () => {
     const made = cluster(1, { maxSessions: 50 });
     const results: { ok: boolean; code?: number }[] = [];
     const clients = Array.from({ length: 60 }, () => new TestClient(made).open(1));
@@ -111,7 +111,7 @@ describe('overload', () => {
     made.assertHealthy();
   });
 
-  test('S58 without a leader, clients that come and go leave no more behind than a bound, and are served when there is one', () => {
+  test('S58 bounds the abandoned session starts while there is no leader, and serves clients once there is one', () => {
     const made = cluster(3, { maxSessions: 100 });
     const leader = made.leader?.id ?? 0;
     const [one, other] = made.replicas.map(({ id }) => id).filter((id) => id !== leader);
@@ -138,7 +138,7 @@ describe('overload', () => {
     made.assertHealthy();
   });
 
-  test('a write refused for its size takes its number, so that the next one goes on', () => {
+  test('an oversized write consumes its sequence number, so the next write succeeds', () => {
     const made = cluster(1, { maxDataBytes: 1000, maxMultiParts: 2 });
     const client = new TestClient(made).open(1);
     const tooLarge = client.add(create('/a', data(1001)));
@@ -153,11 +153,11 @@ describe('overload', () => {
   });
 });
 
-describe('the life of a session', () => {
+describe('session lifecycle', () => {
   test.each([
     ['that was refused', 2],
     ['that comes second', 1],
-  ])('a close %s hides nothing: when the session is closed by a call, its stream ends', (_, sequence) => {
+  ])('after a close %s, the stream still ends when a unary call closes the session', (_, sequence) => {
     const made = cluster(1);
     const client = new TestClient(made).open(1);
     made.clock.until(() => client.sessionId !== 0);
@@ -171,7 +171,7 @@ describe('the life of a session', () => {
     made.assertHealthy();
   });
 
-  test('sessions that expire at once end by entries that are not large, and none is forgotten', () => {
+  test('splits a mass expiry into bounded entries and expires every session', () => {
     const made = cluster(3);
     const leader = made.leader?.id ?? 0;
     const watcher = new TestClient(made).open(leader, 40_000);
@@ -216,7 +216,7 @@ describe('the life of a session', () => {
     made.assertHealthy();
   });
 
-  test('a leader that was paused expires nobody when it wakes up, as leader or not', () => {
+  test('a paused leader expires no sessions when it resumes, whether or not it is still the leader', () => {
     const made = cluster();
     const leader = leaderOf(made);
     const [host = 0] = followersOf(made);
@@ -231,7 +231,7 @@ describe('the life of a session', () => {
     made.assertHealthy();
   });
 
-  test.each([1, 2, 3, 4, 5])('a deposed leader leaves no client in the belief that it holds what another may have (%d)', (seed) => {
+  test.each([1, 2, 3, 4, 5])('a deposed leader never confirms a session after another client could have taken its lock (seed %d)', (seed) => {
     const timeoutMs = 4000;
     const made = cluster(3, {}, seed);
     const old = leaderOf(made);
@@ -263,7 +263,7 @@ describe('the life of a session', () => {
     made.assertHealthy();
   });
 
-  test('a replica that may not vote counts a leader that fell silent as none', () => {
+  test('a learner treats a silent leader as lost', () => {
     const made = cluster();
     const [learner = 0] = followersOf(made);
     made.replica(learner).crash();
@@ -288,7 +288,7 @@ describe('the life of a session', () => {
     made.assertHealthy();
   });
 
-  test('an attach that the client gave up does not move its session away from where it went', () => {
+  test('an abandoned attach does not take the session from its new connection', () => {
     const made = cluster();
     const [cutReplica = 0, other = 0] = followersOf(made);
     const client = new TestClient(made).open(cutReplica, 10_000);
@@ -308,7 +308,7 @@ describe('the life of a session', () => {
     made.assertHealthy();
   });
 
-  test('a read at a zxid that the cluster has not reached is refused, and does not hold up what comes behind it', () => {
+  test('rejects a read at a zxid that the cluster has not reached, without blocking later requests', () => {
     const made = cluster();
     const [host = 0] = followersOf(made);
     const client = new TestClient(made).open(host);
@@ -339,7 +339,7 @@ describe('the life of a session', () => {
 });
 
 describe('read-only', () => {
-  test('a replica cut off from the quorum serves reads to who allows it, refuses writes, and sends them away when it has a leader', () => {
+  test('a partitioned replica serves read-only clients, rejects their writes, and disconnects them when a leader returns', () => {
     const made = cluster();
     const [host = 0, other = 0] = followersOf(made);
     const client = new TestClient(made).open(host, 10_000);
@@ -381,7 +381,7 @@ describe('read-only', () => {
     made.assertHealthy();
   });
 
-  test('a wrong secret, and a state that the replica has not reached, are not served', () => {
+  test('is not offered for a wrong secret or to a client that has seen a newer zxid', () => {
     const made = cluster();
     const [host = 0] = followersOf(made);
     const client = new TestClient(made).open(host, 10_000);
@@ -398,7 +398,7 @@ describe('read-only', () => {
     expect([thief.readOnly, client.readOnly]).toEqual([false, false]);
   });
 
-  test('a short time without a leader makes nobody read-only', () => {
+  test('is not entered during a short period without a leader', () => {
     const made = cluster();
     const [host = 0] = followersOf(made);
     made.replica(leaderOf(made)).crash();
@@ -421,7 +421,7 @@ describe('identities', () => {
   });
   const ann = 'ann:D8uY9TvK7PUbiRmD67WK0RdbHyE=';
 
-  test('addAuth takes a number as a write does, holds for what stands behind it, and goes with the session to another replica', () => {
+  test('addAuth consumes a sequence number, applies to later requests, and follows the session to another replica', () => {
     const made = cluster();
     const [host = 0, other = 0] = followersOf(made);
     const client = new TestClient(made).open(host);
@@ -442,7 +442,7 @@ describe('identities', () => {
     made.assertHealthy();
   });
 
-  test('without a leader addAuth holds for the connection, in its turn; where it takes a number it is a write as any other', () => {
+  test('without a leader, addAuth applies to the connection in request order, and is rejected if it has a sequence number', () => {
     const made = cluster();
     const [host = 0] = followersOf(made);
     const owner = new TestClient(made).open(host);
@@ -476,7 +476,7 @@ describe('identities', () => {
     expect(other.ended?.code).toBe(ErrorCode.AUTHFAILED);
   });
 
-  test('what only its identity may do, a session without it may not', () => {
+  test('denies an operation to a session that lacks the required identity', () => {
     const made = cluster();
     const client = new TestClient(made).open(1);
     expect(client.do(addAuth('ann:secret')).code).toBe(0);
@@ -492,7 +492,7 @@ describe('identities', () => {
     expect(stranger.do({ type: 'getData', path: '/mine', watch: false }).code).toBe(0);
   });
 
-  test('a superuser by addAuth is none any more where the session attaches to a replica that is set otherwise', () => {
+  test('a session loses superuser status when it attaches to a replica with a different superuser', () => {
     const superuserDigest = 'super:D/InIHSb7yEEbrWz8b9l71RjZJU=';
     const made = cluster(3, { superuserDigest });
     const client = new TestClient(made).open(1);
@@ -521,7 +521,7 @@ describe('identities', () => {
   test.each([
     ['another scheme', addAuth('ann:secret', 'sasl')],
     ['no user', addAuth('secret')],
-  ])('a refused credential (%s) is answered in its turn and ends the stream, not the session', (_name, refused) => {
+  ])('a rejected credential (%s) is answered in order and ends the stream, but not the session', (_name, refused) => {
     const made = cluster();
     const client = new TestClient(made).open(1);
     const before = client.add(create('/a'));
@@ -537,7 +537,7 @@ describe('identities', () => {
 });
 
 test.each([true, false])(
-  'SESSIONMOVED is heard only where another connection took the session, not for an attach that was given up (the replica knows that: %s)',
+  'SESSIONMOVED is caused by another live connection, not by an abandoned attach (replica knows it was abandoned: %s)',
   (isKnown) => {
     const made = cluster();
     const leader = made.leader?.id ?? 0;

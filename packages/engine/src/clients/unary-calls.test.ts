@@ -99,7 +99,7 @@ const requestId = new Uint8Array(16).fill(7);
 const caller = { identities: ['ip:10.0.0.1'] };
 const digest = (text: string) => ({ scheme: 'digest', credential: encodeUtf8(text) });
 
-test('a write is logged with the identities of its caller, hashed, and with its request id', () => {
+test("logs a write with its caller's hashed identities and its request ID", () => {
   const { call, submitted } = setUp();
   call(removal, { caller, credentials: [digest('ann:secret')], requestId, sessionId: 5 });
   expect(submitted).toHaveLength(1);
@@ -108,7 +108,7 @@ test('a write is logged with the identities of its caller, hashed, and with its 
   expect(entry?.caller).toEqual(['ip:10.0.0.1', expect.stringMatching(/^digest:ann:[A-Za-z0-9+/]{27}=$/)]);
 });
 
-test('S45 a write whose outcome is not known here is sent again where it has a request id and time, else it is told as unknown', () => {
+test('S45 resubmits a write with an unknown outcome if it has a request ID and time left, and otherwise reports OUTCOMEUNKNOWN', () => {
   const { calls, call, submitted, answers, clock } = setUp();
   call(removal, { requestId, caller });
   call(removal);
@@ -131,7 +131,7 @@ test('S45 a write whose outcome is not known here is sent again where it has a r
   expect(answers[3]?.code).toBe(ErrorCode.OUTCOMEUNKNOWN);
 });
 
-test('what is refused before it is logged', () => {
+test('rejects invalid or throttled calls before logging them', () => {
   const { call, submitted, answers, forwarder } = setUp();
   call(removal, { requestId: new Uint8Array(15) });
   call(removal, { credentials: [{ scheme: 'ip', credential: encodeUtf8('10.0.0.1') }] });
@@ -152,7 +152,7 @@ test('what is refused before it is logged', () => {
   expect(submitted).toEqual([]);
 });
 
-test('reads are done as the caller', () => {
+test("executes reads with the caller's identities", () => {
   const { call, reads } = setUp();
   call({ type: 'whoAmI' }, { caller });
   call({ type: 'getAcl', path: '/a' }, { sessionId: 5, minZxid: 1, credentials: [digest('ann:secret')] });
@@ -162,7 +162,7 @@ test('reads are done as the caller', () => {
   ]);
 });
 
-test('a read of a session waits for the leader where it names no zxid, and so does any where this replica is out of step', () => {
+test('a read waits for the leader if it has a session but no zxid, or if the replica is not caught up', () => {
   const read: Operation = { type: 'getData', path: '/a', watch: false };
   const inStep = setUp();
   inStep.call(read, { sessionId: 5 });
@@ -180,7 +180,7 @@ test('a read of a session waits for the leader where it names no zxid, and so do
   expect(answers.slice(1)).toEqual(Array(2).fill({ code: ErrorCode.CONNECTIONLOSS, retryAfterMs: 1_000 }));
 });
 
-test('all operations but those of a stream are taken', () => {
+test('accepts every operation except the stream-only ones', () => {
   const streamOnly = new Set<string>(['close', 'addAuth', 'addWatch', 'removeWatches', 'setWatches', 'checkWatches', 'sync']);
   for (const [name, field] of Object.entries(OperationField)) {
     const { calls, submitted, reads } = setUp();
@@ -195,7 +195,7 @@ test('all operations but those of a stream are taken', () => {
   }
 });
 
-test('a replica that cannot catch up does not say of a session that it does not know that it is over', () => {
+test('does not report an unknown session as expired if the replica cannot catch up', () => {
   const { calls, call, answers, clock } = setUp({ sessionSecretMatches: () => false, session: () => undefined });
   const codes: number[] = [];
   const credentials = { sessionId: 60, sessionSecret: new Uint8Array(16) };
@@ -208,7 +208,7 @@ test('a replica that cannot catch up does not say of a session that it does not 
   expect(codes).toEqual([ErrorCode.OPERATIONTIMEOUT, ErrorCode.OPERATIONTIMEOUT]);
 });
 
-test('P11 a read that waits for its turn is answered once: refused where nobody is served any more, or where its time is up', () => {
+test('P11 a queued read fails exactly once if the replica stops serving or the read times out', () => {
   const { calls, call, reads, answers, clock, readTurn } = setUp();
   const read: Operation = { type: 'getData', path: '/a', watch: false };
   readTurn.spend(READ_WORK_PER_TURN);

@@ -22,13 +22,13 @@ function endOfTurn(notices: CommitNotices, nowMs = 0): { sent: [number, number][
 
 const taken = (notices: CommitNotices, nowMs = 0): [number, number][] => endOfTurn(notices, nowMs).sent;
 
-test('only a heartbeat that asks for no reply may wait for the end of the turn', () => {
+test('only a heartbeat with round 0 is a commit notice', () => {
   expect(isCommitNotice(notice(1))).toBe(true);
   expect(isCommitNotice({ ...notice(1), round: 3 })).toBe(false);
   expect(isCommitNotice(append(1))).toBe(false);
 });
 
-test('each follower hears the newest commit of a turn, once', () => {
+test('sends each follower only the newest commit index of a tick', () => {
   const notices = new CommitNotices();
   notices.add(2, notice(5), 0);
   notices.add(3, notice(5), 0);
@@ -42,7 +42,7 @@ test('each follower hears the newest commit of a turn, once', () => {
   expect(taken(notices)).toEqual([]);
 });
 
-test('an append that says as much takes the notice along, for its follower alone; an older one does not', () => {
+test("an append replaces its follower's notice only if it carries at least the same commit index", () => {
   const notices = new CommitNotices();
   notices.add(2, notice(7), 0);
   notices.add(3, notice(7), 0);
@@ -58,8 +58,8 @@ test('an append that says as much takes the notice along, for its follower alone
   expect(taken(notices)).toEqual([[3, 7]]);
 });
 
-describe('a follower where nobody waits for commits', () => {
-  test('hears of one by the next append, or some milliseconds later', () => {
+describe('a follower with no waiting clients', () => {
+  test('learns of a commit with the next append or after a short delay', () => {
     const notices = new CommitNotices();
     notices.onReport(2, true);
     notices.add(2, notice(7), 100);
@@ -76,7 +76,7 @@ describe('a follower where nobody waits for commits', () => {
     expect(endOfTurn(notices, 300)).toEqual({ sent: [], dueMs: null });
   });
 
-  test('hears at once where it has forwarded a write lately, or says that somebody watches', () => {
+  test('is notified immediately after it forwards a write or reports a watch', () => {
     const notices = new CommitNotices();
     notices.onReport(2, true);
     notices.onForwarded(2, 1_000);
@@ -88,7 +88,7 @@ describe('a follower where nobody waits for commits', () => {
     expect(taken(notices, 2_000)).toEqual([[2, 8]]);
   });
 
-  test('hears at once where it asks for the index of a read', () => {
+  test('is notified immediately when it requests a read index', () => {
     const notices = new CommitNotices();
     notices.onReport(2, true);
     notices.add(2, notice(7), 0);
@@ -97,7 +97,7 @@ describe('a follower where nobody waits for commits', () => {
     expect(endOfTurn(notices, 100)).toEqual({ sent: [], dueMs: null });
   });
 
-  test('has said so to one leader alone', () => {
+  test('is notified immediately again after a leader change', () => {
     const notices = new CommitNotices();
     notices.onReport(2, true);
     notices.clear();

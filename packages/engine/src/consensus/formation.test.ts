@@ -60,7 +60,7 @@ function formation(replica: number, named: readonly number[]) {
   return { told, heard, formed, peers };
 }
 
-test('empty ones that have all heard one another form a cluster, but not where one was told that there is one', () => {
+test('empty replicas bootstrap a cluster once all have seen each other, unless an existing cluster has replied', () => {
   const first = formation(1, [1, 2, 3]);
   for (const id of [2, 3]) first.heard(id);
   expect(first.formed).toHaveLength(1);
@@ -74,7 +74,7 @@ test('empty ones that have all heard one another form a cluster, but not where o
   expect(told.formed).toEqual([]);
 });
 
-test('who is behind the others does not say any more where the members are', () => {
+test('ignores member addresses from an older membership version', () => {
   const { told, peers } = formation(4, [1, 2, 3, 4]);
   const old = [member(1), member(2), member(3)];
   const now = [member(1), member(2, 'moved'), member(3)];
@@ -92,7 +92,7 @@ test('who is behind the others does not say any more where the members are', () 
   expect(peers.at(-1)?.get(2)).toBe('again:7420');
 });
 
-test('a replica that names itself alone begins a cluster without being told to, when it has listened', () => {
+test('a sole initial member bootstraps automatically after listening for an existing cluster', () => {
   const made = new TestCluster(1, { mayFormAlone: false });
   made.start();
   made.clock.run(2_900);
@@ -107,7 +107,7 @@ test('a replica that names itself alone begins a cluster without being told to, 
   made.assertHealthy();
 });
 
-test('to begin a cluster means nothing where there is data, or where others are named: it is said, and nothing ends', () => {
+test('--form is ignored with a warning if data exists or other members are listed', () => {
   const made = new TestCluster(3);
   made.start();
   made.untilReady();

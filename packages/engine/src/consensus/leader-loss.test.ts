@@ -13,11 +13,11 @@ function exists(made: TestCluster, replica: number, path: string): number {
   return new TestClient(made).open(replica).do({ type: 'exists', path, watch: false }).code;
 }
 
-describe('what an old leader wrote to its log and nobody else has', () => {
+describe("a deposed leader's unreplicated entries", () => {
   test.each([
     ['it lives on', false],
     ['it starts anew from its disk', true],
-  ])('S06 leaves nothing in memory once it is truncated, where %s (ZK-2845)', (_name, restarts) => {
+  ])('S06 leave nothing in memory after truncation, if %s (ZK-2845)', (_name, restarts) => {
     const { made, leader, others } = cluster();
     const term = made.leader?.engine?.status().term ?? 0;
     const client = new TestClient(made).open(leader, 40_000);
@@ -51,7 +51,7 @@ describe('what an old leader wrote to its log and nobody else has', () => {
     made.assertHealthy();
   });
 
-  test('S06 nor is it remembered as proposed by the one that leads again: it goes into the log anew', () => {
+  test('S06 are proposed again, not dropped as duplicates, if the same replica is re-elected', () => {
     const { made, leader, others } = cluster();
     const client = new TestClient(made).open(leader, 40_000);
     client.do(create('/before'));
@@ -83,11 +83,11 @@ describe('what an old leader wrote to its log and nobody else has', () => {
   });
 });
 
-describe('a leader that was stopped while another took over, and is asked before it hears of that', () => {
+describe('a paused leader that receives a request before learning that it was deposed', () => {
   test.each([
     ['S44 sync and the read behind it', true],
     ['S43 a linearizable read', false],
-  ])('%s: nothing stale, but the state of the new one', (_name, syncs) => {
+  ])("%s returns the new leader's state, not stale data", (_name, syncs) => {
     const { made, leader, others } = cluster();
     const client = new TestClient(made).open(leader, 40_000);
     client.do(create('/r', 'old'));
@@ -110,8 +110,8 @@ describe('a leader that was stopped while another took over, and is asked before
   });
 });
 
-describe('a replica whose loop stands still', () => {
-  test.each(['leader', 'follower'])('S56 for 200 ms, the %s: no election, no session is lost, requests are answered', (role) => {
+describe('a blocked event loop', () => {
+  test.each(['leader', 'follower'])('S56 for 200 ms on the %s causes no election and loses no session or request', (role) => {
     const { made, leader, others } = cluster();
     const paused = role === 'leader' ? leader : (others[0] ?? 0);
     const term = made.leader?.engine?.status().term;
@@ -130,7 +130,7 @@ describe('a replica whose loop stands still', () => {
     made.assertHealthy();
   });
 
-  test('S56 the leader, for 2 s: another leads meanwhile, the old one steps down when it wakes, no session expires', () => {
+  test('S56 for 2 s on the leader causes an election, the old leader steps down, and no session expires', () => {
     const { made, leader, others } = cluster();
     const here = new TestClient(made).open(leader, 4_000);
     const there = new TestClient(made).open(others[0] ?? 0, 4_000);

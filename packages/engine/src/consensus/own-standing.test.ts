@@ -18,7 +18,7 @@ function standing(address: string | null = 'r1:7420') {
   return { own, fatal, said, clock };
 }
 
-test('S61 a copy ends with words that name the right one, unless somebody counts it', () => {
+test("S61 a copy of a running replica exits and names the original's address, unless a peer has accepted the copy", () => {
   const copy = standing();
   copy.own.hear(2, 'copy');
   expect(copy.fatal).toEqual([expect.stringContaining('copy of the folder of a replica that runs: replica 1 answers at r1:7420')]);
@@ -30,7 +30,7 @@ test('S61 a copy ends with words that name the right one, unless somebody counts
   expect(displaced.fatal).toHaveLength(1);
 });
 
-test('the folder of a cluster that was recovered without it ends, unless its majority was there all the time', () => {
+test('a replica with data from before a recovery exits, unless the reporting peer had accepted it earlier', () => {
   const returned = standing();
   returned.own.hear(3, 'counts');
   returned.own.hear(2, 'superseded');
@@ -44,21 +44,21 @@ test('the folder of a cluster that was recovered without it ends, unless its maj
   expect(serving.said).toEqual([expect.stringContaining('stop that replica, and start it with an empty folder')]);
 });
 
-test('an older folder ends at the first word, and says how to come back', () => {
+test('a replica with a rolled-back data directory exits on the first report and explains how to rejoin', () => {
   const old = standing();
   old.own.hear(3, 'counts');
   old.own.hear(2, 'forgotten');
   expect(old.fatal).toEqual([expect.stringContaining('start with an empty folder')]);
 });
 
-test('one that cannot be reached says so once, where it lasts', () => {
+test('a replica that stays unreachable logs one warning', () => {
   const { own, said, fatal, clock } = standing();
   for (; clock.nowMs < 10_000; clock.nowMs += 1_000) own.hear(2, 'unreached');
   expect([said.length, fatal.length]).toEqual([1, 0]);
   expect(said[0]).toContain('grove member move');
 });
 
-test('a volume of no cluster says nothing: it is told what to do by what it waits for', () => {
+test('a replica that has not joined a cluster logs no warning', () => {
   const { own, said, fatal, clock } = standing(null);
   for (; clock.nowMs < 10_000; clock.nowMs += 1_000) own.hear(2, 'other');
   expect([said, fatal]).toEqual([[], []]);

@@ -12,7 +12,7 @@ const spokenTo = (peers: PeerAddresses, committed: ClusterConfig, leader: number
   peers.of(committed, committed, leader, nowMs);
 const config = (...members: ClusterConfig['members']): ClusterConfig => ({ members });
 
-test('a replica speaks to the other members, where the configuration in force says', () => {
+test('connects to the other members at the addresses in the latest configuration', () => {
   const peers = new PeerAddresses(1, [member(1), member(2), member(3)]);
   expect(spokenTo(peers, config(member(1), member(2, 'moved'), member(3)), 2, 0)).toEqual([
     { id: 2, address: 'moved-2:7400' },
@@ -20,7 +20,7 @@ test('a replica speaks to the other members, where the configuration in force sa
   ]);
 });
 
-test('and to the leader, though an old configuration that is passed on the way lacks it', () => {
+test('stays connected to the leader while replaying an old configuration that lacks it', () => {
   const peers = new PeerAddresses(3, [member(1), member(2), member(3)]);
   const without = config(member(2), member(3));
   expect(spokenTo(peers, without, 2, 0)).toEqual([{ id: 2, address: 'first-2:7400' }]);
@@ -33,13 +33,13 @@ test('and to the leader, though an old configuration that is passed on the way l
   expect(spokenTo(peers, without, 1, 0)).toContainEqual({ id: 1, address: 'moved-1:7400' });
 });
 
-test('nobody speaks to himself, nor to one whose address was never told', () => {
+test('excludes the replica itself and a leader with no known address', () => {
   const peers = new PeerAddresses(3, [member(3)]);
   expect(spokenTo(peers, config(member(2)), 3, 0)).toEqual([{ id: 2, address: 'first-2:7400' }]);
   expect(spokenTo(peers, config(member(2), member(3)), 9, 0)).toEqual([{ id: 2, address: 'first-2:7400' }]);
 });
 
-test('to one that was taken out for a moment longer', () => {
+test('stays connected to a removed member for a grace period', () => {
   const peers = new PeerAddresses(1, []);
   const all = config(member(1), member(2), member(3));
   const without = config(member(1), member(2));
@@ -63,7 +63,7 @@ test('to one that was taken out for a moment longer', () => {
   expect(peers.hasLeft(99_000)).toBe(false);
 });
 
-test('one that gets another address is spoken to where it was until a moment behind the commit, also if that never comes; a start knows no place but the new one', () => {
+test("uses a moved member's old address until shortly after the commit or a timeout, but the new address after a restart", () => {
   const before = config(member(1), member(2));
   const after = config(member(1), member(2, 'moved'));
   const at = (host: string) => [{ id: 2, address: `${host}-2:7400` }];
@@ -83,7 +83,7 @@ test('one that gets another address is spoken to where it was until a moment beh
   expect(new PeerAddresses(1, [member(1), member(2)]).of(after, before, 2, 0)).toEqual(at('moved'));
 });
 
-test('one that moves and is taken out within the same moment leaves nothing to be looked at again', () => {
+test('leaves no pending grace period for a member that is moved and then removed', () => {
   const peers = new PeerAddresses(1, []);
   spokenTo(peers, config(member(1), member(2), member(3)), 1, 0);
   spokenTo(peers, config(member(1), member(2), member(3, 'moved')), 1, 100);

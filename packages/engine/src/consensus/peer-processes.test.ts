@@ -48,7 +48,7 @@ class Peers {
 const first = identity('first');
 const copy = identity('copy');
 
-test('S61 the process at the address counts, whoever dials first, and a copy of its folder never does', () => {
+test('S61 accepts the process at the registered address and never a copy, whichever connects first', () => {
   for (const order of [
     [first, copy],
     [copy, first],
@@ -60,7 +60,7 @@ test('S61 the process at the address counts, whoever dials first, and a copy of 
   }
 });
 
-test('S61 where the address cannot be reached nobody new counts, and the one that did goes on', () => {
+test('S61 keeps the accepted process and accepts no new one while the address is unreachable', () => {
   const peers = new Peers();
   expect([peers.judged(copy), ...peers.counts('copy')]).toEqual(['unreached', false]);
   peers.there = first;
@@ -69,7 +69,7 @@ test('S61 where the address cannot be reached nobody new counts, and the one tha
   expect([peers.judged(copy), peers.judged(first), ...peers.counts('first')]).toEqual(['unreached', 'counts', true]);
 });
 
-test('a restart counts as soon as it dials, and connections to the process before are left', () => {
+test('accepts a restarted process when it connects, and drops the connections to its predecessor', () => {
   const peers = new Peers();
   peers.there = first;
   peers.judged(first);
@@ -81,7 +81,7 @@ test('a restart counts as soon as it dials, and connections to the process befor
   expect(peers.judged(first)).toBe('copy');
 });
 
-test('an answer that comes late says who was there, not who is', () => {
+test('ignores the result of an outdated lookup', () => {
   const peers = new Peers();
   peers.there = first;
   const late = peers.asks(first);
@@ -92,13 +92,13 @@ test('an answer that comes late says who was there, not who is', () => {
   expect([late.standing, ...peers.counts('second')]).toEqual(['unreached', true]);
 });
 
-test('another volume at the address is no original of a copy', () => {
+test('does not report a copy if the process at the address has a different incarnation', () => {
   const peers = new Peers();
   peers.there = identity('wiped', 'new volume');
   expect(peers.judged(first)).toBe('other');
 });
 
-test('a process of a version without ids counts as that version has it, but not beside one that has one', () => {
+test('accepts an older version without a process ID, unless a process with an ID is at the address', () => {
   const unnamed = identity('', '');
   const old = identity('', 'volume');
   const peers = new Peers();
@@ -113,7 +113,7 @@ test('a process of a version without ids counts as that version has it, but not 
   expect([peers.judged(old), ...peers.counts('', 'first')]).toEqual(['counts', true, false]);
 });
 
-test('a volume that is older than what it promised does not count, though it is at its address', () => {
+test('rejects a rolled-back data directory even at the registered address', () => {
   const peers = new Peers();
   peers.there = first;
   peers.judged(first);

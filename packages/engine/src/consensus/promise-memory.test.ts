@@ -7,7 +7,7 @@ const identity = (process: string, starts: number, term: number, lastIndex: numb
   volumeAge: { starts, term, lastIndex },
 });
 
-test('a restart of a volume has forgotten nothing', () => {
+test('a normal restart is not a rollback', () => {
   const memory = new PromiseMemory();
   expect(memory.hasForgotten(2, identity('a', 1, 0, 0), 0)).toBe(false);
   memory.onLed(2, 3);
@@ -16,7 +16,7 @@ test('a restart of a volume has forgotten nothing', () => {
   expect(memory.hasForgotten(2, identity('b', 2, 4, 90), 4)).toBe(false);
 });
 
-test('the newest records of a journal may be lost, and what another leader has replaced is no loss', () => {
+test('losing the newest journal records, or entries truncated by a later leader, is not a rollback', () => {
   const memory = new PromiseMemory();
   memory.hasForgotten(2, identity('a', 1, 4, 0), 4);
   for (const index of [80, 90, 90, 100]) memory.onAcknowledged(2, index);
@@ -31,7 +31,7 @@ test.each([
   ['that was copied in the same start as the one that was seen', identity('b', 5, 9, 99)],
   ['that does not know the term that it led', identity('b', 6, 6, 99)],
   ['that lacks what it acknowledged', identity('b', 6, 9, 79)],
-])('S61 an older volume is known, and stays so however often it is started: one %s', (_, older) => {
+])('S61 detects a rolled-back data directory, across any number of restarts: one %s', (_, older) => {
   const memory = new PromiseMemory();
   memory.hasForgotten(2, identity('a', 5, 6, 50), 0);
   memory.onLed(2, 7);
@@ -43,7 +43,7 @@ test.each([
   expect(memory.hasForgotten(2, identity('e', 2, 0, 0, 'fresh'), 0)).toBe(false);
 });
 
-test('of a volume that does not say its age nothing is known', () => {
+test('detects nothing if the peer does not report its progress counters', () => {
   const memory = new PromiseMemory();
   memory.hasForgotten(2, identity('a', 5, 6, 50), 0);
   expect(memory.hasForgotten(2, { incarnation: 'volume', process: 'b', volumeAge: null }, 9)).toBe(false);

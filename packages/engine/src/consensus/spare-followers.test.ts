@@ -29,7 +29,7 @@ function leader(hurried: readonly number[] = []) {
 beforeEach(() => jest.useFakeTimers());
 afterEach(() => jest.useRealTimers());
 
-test('single writes in a row go to the quickest at once and to the other together; after a pause to all', () => {
+test('sends back-to-back single writes immediately to the fastest follower and batched to the other, and to both after a pause', () => {
   const { write, sent } = leader();
   expect([write(), write()]).toEqual([['3 gets 2 commit 1'], ['3 gets 3 commit 2']]);
   jest.advanceTimersByTime(UNHURRIED_MS);
@@ -37,18 +37,18 @@ test('single writes in a row go to the quickest at once and to the other togethe
   expect(write()).toEqual(['2 gets 4 commit 3', '3 gets 4 commit 3']);
 });
 
-test('a follower whose clients wait is never spared', () => {
+test('never delays appends to a follower with waiting clients', () => {
   expect(leader([2]).write()).toEqual(['2 gets 2 commit 1']);
   expect(leader([2, 3]).write()).toHaveLength(2);
 });
 
-test('a block of several entries goes to all, behind what was held', () => {
+test('sends a block with several entries to all followers, after any delayed blocks', () => {
   const { write } = leader();
   write();
   expect(write(2)).toEqual(['2 gets 2 commit 2', '2 gets 4 commit 2', '3 gets 4 commit 2']);
 });
 
-test('a linearizable read brings its follower up to date at once', () => {
+test("a linearizable read releases its follower's delayed blocks immediately", () => {
   const { write, spares, sent } = leader();
   write();
   spares.hear(2, { type: 'readIndex', term: 1, token: 1 });

@@ -20,7 +20,7 @@ const NOTHING = new Uint8Array(6);
 const newTree = (): Tree => new Tree({ maxDataBytes: 1000, maxMultiParts: 10, historyMaxBytes: 10_000 });
 
 describe('the apply loop', () => {
-  test('a configuration gives the same state wherever the replaying process began', () => {
+  test('a configuration block produces the same state regardless of where replay began', () => {
     const group = (number: number): Uint8Array => {
       const builder = new EntryGroupBuilder();
       builder.add(
@@ -46,7 +46,7 @@ describe('the apply loop', () => {
     expect(throughout.lastTimeMs).toBe(1_000);
   });
 
-  test('tells a configuration before the block’s end is applied, so that a snapshot there carries it', () => {
+  test('reports a configuration before the applied index advances, so that a snapshot at that index includes it', () => {
     const config = { members: [{ id: 1, incarnation: 'a', voter: true, peerAddress: 'p', clientAddress: 'c' }] };
     const change = blockCodec.seal(LOG_ORIGIN, 1, 'config', 1, blockCodec.encodeConfig(config));
     const told: string[] = [];
@@ -60,7 +60,7 @@ describe('the apply loop', () => {
     expect(told).toEqual(['config of 1', 'applied 1']);
   });
 
-  test('drops blocks of the old log that lie past an installed snapshot', () => {
+  test('drops blocks of the old log beyond an installed snapshot', () => {
     const loop = new ApplyLoop(newTree(), LOG_ORIGIN, [], clock, silent);
     const stale: Block[] = [];
     for (let at = 1; at <= 4; at += 1) {
@@ -77,7 +77,7 @@ describe('the apply loop', () => {
     expect(loop.position).toEqual(endOf(next));
   });
 
-  test('a block of slow entries takes several turns: each entry once, in order, and the applied index moves at its end alone', () => {
+  test('applies a slow block over several ticks, each entry once and in order, and advances the applied index only at its end', () => {
     const ENTRIES = 10;
     const SLOW_MS = 5;
     const noop = { kind: EntryKind.noop, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
@@ -123,7 +123,7 @@ describe('the apply loop', () => {
     expect(turns).toBeGreaterThanOrEqual(ENTRIES / 2);
   });
 
-  test('a block that takes many turns is decoded once: where decoding is slow, the turns grow no faster than the entries', () => {
+  test('decodes a block only once, so the number of ticks grows linearly with its entries', () => {
     const turnsFor = (entries: number): number => {
       const noop = { kind: EntryKind.noop, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
       const builder = new EntryGroupBuilder();
@@ -143,7 +143,7 @@ describe('the apply loop', () => {
     expect(turnsFor(300)).toBeLessThanOrEqual(10 * turnsFor(30));
   });
 
-  test('a snapshot that comes in the middle of such a block takes its place', () => {
+  test('an installed snapshot replaces a partly applied block', () => {
     const noop = { kind: EntryKind.noop, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
     const builder = new EntryGroupBuilder();
     for (let n = 0; n < 4; n += 1) builder.add(noop, new Uint8Array(0), 0, 0);

@@ -45,7 +45,7 @@ function numbers(sent: readonly Uint8Array[]): (number | undefined)[][] {
   });
 }
 
-test('the writes of a turn leave as one group with consecutive numbers', () => {
+test('sends the writes of one tick as one group with consecutive numbers', () => {
   const sent: Uint8Array[] = [];
   const { made, add } = forwarder(sent, []);
   add(10);
@@ -59,7 +59,7 @@ test('the writes of a turn leave as one group with consecutive numbers', () => {
   ]);
 });
 
-test('owners are answered in order, and what was not applied is sent again as the same bytes', () => {
+test('notifies owners in order, and resends unapplied groups byte for byte', () => {
   const sent: Uint8Array[] = [];
   const answered: string[] = [];
   const { made, add } = forwarder(sent, answered);
@@ -81,7 +81,7 @@ test('owners are answered in order, and what was not applied is sent again as th
   expect(made.pendingCount).toBe(0);
 });
 
-test('a silent loss is repaired after a while', () => {
+test('resends after a period without progress', () => {
   const sent: Uint8Array[] = [];
   const { made, add } = forwarder(sent, []);
   add(10);
@@ -92,7 +92,7 @@ test('a silent loss is repaired after a while', () => {
   expect(sent.length).toBe(2);
 });
 
-test('an entry out of order is a broken invariant', () => {
+test('throws if an entry is applied out of order', () => {
   const { made, add } = forwarder([], []);
   add(10);
   add(11);
@@ -100,7 +100,7 @@ test('an entry out of order is a broken invariant', () => {
   expect(() => made.onOwnEntry(2, 'applied', 100, outcome, 0)).toThrow('entry 2');
 });
 
-test('thousands in flight: the ring grows and keeps its order', () => {
+test('keeps the order when the ring grows to thousands of entries', () => {
   const answered: string[] = [];
   const { made, add } = forwarder([], answered);
   for (let id = 0; id < 5000; id += 1) add(id);
@@ -112,7 +112,7 @@ test('thousands in flight: the ring grows and keeps its order', () => {
   expect(answered).toEqual(Array.from({ length: 9000 }, (_, id) => `${id}@${id + 1}`));
 });
 
-test('after a snapshot went past them, entries end as unknown', () => {
+test('reports an unknown outcome for entries that a snapshot skipped', () => {
   const answered: string[] = [];
   const { made, add } = forwarder([], answered);
   for (const id of [1, 2, 3]) add(id);
@@ -122,7 +122,7 @@ test('after a snapshot went past them, entries end as unknown', () => {
   expect(answered).toEqual(['1?', '2?', '3@50']);
 });
 
-test('what a leader decided is not sent to the next one: its number goes there with nothing in it', () => {
+test("replaces a former leader's own entries with no-ops before resending them", () => {
   const sent: Uint8Array[] = [];
   const { made, add } = forwarder(sent, []);
   add(10);
@@ -156,7 +156,7 @@ test('what a leader decided is not sent to the next one: its number goes there w
   ]);
 });
 
-test('the bytes that wait are counted until they are applied', () => {
+test('counts pending bytes until the entries are applied', () => {
   const { made, add } = forwarder([], []);
   add(10);
   made.flush(0);
@@ -165,7 +165,7 @@ test('the bytes that wait are counted until they are applied', () => {
   expect(made.pendingBytes).toBe(0);
 });
 
-test('S59 ten thousand entries in groups of their own are taken back, sent and applied without a search through all', () => {
+test('S59 withdraws, sends and applies 10,000 single-entry groups without linear searches', () => {
   const COUNT = 10_000;
   const sent: Uint8Array[] = [];
   const answered: string[] = [];

@@ -64,7 +64,7 @@ const kinds: readonly (readonly [string, (replica: TestReplica) => void])[] = [
   ['every chunk of the snapshots gone bad', (replica) => flipSnapshots(replica, 0x63)],
 ];
 
-test.each(kinds)('S23 %s: the replica starts, takes what it lacks from the others, and is as they are', (_, damage) => {
+test.each(kinds)('S23 %s: the replica starts, repairs itself from its peers and converges', (_, damage) => {
   const cluster = new TestCluster(3, { snapshotEveryEntries: 25, logKeepEntries: 10, blockBytesMax: 4096 });
   cluster.start();
   cluster.untilReady();

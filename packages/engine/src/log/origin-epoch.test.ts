@@ -14,7 +14,7 @@ function untilTakenIn(made: TestCluster, { id }: TestReplica): void {
   made.untilReady();
 }
 
-test('S31 a wiped replica whose clock is behind that of before writes on', () => {
+test('S31 a wiped replica can forward writes even if its clock was set back', () => {
   const { made, follower } = cluster();
   writes(made, follower, '/before');
   follower.crash();
@@ -32,7 +32,7 @@ test('S31 a wiped replica whose clock is behind that of before writes on', () =>
   made.assertHealthy();
 });
 
-test('a number that goes to another volume and back to the first one: both write', () => {
+test('writes succeed when a replica ID moves to another data directory and back', () => {
   const { made, leader, follower } = cluster();
   writes(made, follower, '/first');
   doneBy(made, ask(leader, { leaving: [follower.id] }));
@@ -55,7 +55,7 @@ test('a number that goes to another volume and back to the first one: both write
   made.assertHealthy();
 });
 
-test.each([0, -HOUR_MS])('and so where the first one has run all the time, with the other clock at %i', (wallOffsetMs) => {
+test.each([0, -HOUR_MS])('writes succeed when a replica ID returns to a process that kept running (clock offset of the other: %i ms)', (wallOffsetMs) => {
   const { made, leader, follower } = cluster();
   writes(made, follower, '/first');
   doneBy(made, ask(leader, { leaving: [follower.id] }));
@@ -83,7 +83,7 @@ test.each([0, -HOUR_MS])('and so where the first one has run all the time, with 
   made.assertHealthy();
 });
 
-test('what a replica forwards that was taken out comes into no block, while it is not told so yet', () => {
+test('writes forwarded by a removed replica are not logged, even before it learns of its removal', () => {
   const { made, leader, follower } = cluster();
   const client = new TestClient(made).open(follower.id);
   expect(client.do(create('/before')).code).toBe(0);
@@ -95,7 +95,7 @@ test('what a replica forwards that was taken out comes into no block, while it i
   expect(leader.engine?.status().commitIndex).toBe(commitIndex);
 });
 
-test('an epoch is above all that the state has of its number, and above those of the volume’s earlier lives', () => {
+test('an epoch exceeds all epochs in the state and those of earlier starts', () => {
   const volume = { incarnation: 'loyw3v28-0001020304050607', epoch: 1_000 };
   expect(epochAbove({ ...volume, boots: 1 }, 0)).toBe(1_000);
   let last = 5_000;
@@ -111,7 +111,7 @@ test('an epoch is above all that the state has of its number, and above those of
   expect(other).not.toBe(epochAbove({ ...volume, boots: 1 }, 5_000));
 });
 
-test('an epoch is the volume’s next where the state has only those of its earlier starts: a version that looks at no state may follow', () => {
+test('an epoch is the format time plus the start count in the normal case, as in older versions', () => {
   const incarnation = 'loyw3v28-0001020304050607';
   let last = epochOf(incarnation, 1);
   for (let boots = 2; boots < 5; boots += 1) {

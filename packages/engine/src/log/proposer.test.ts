@@ -45,7 +45,7 @@ function proposer(blockBytesMax = 1_000_000, waitingBytesMax = 1_000_000): { mad
   return { made, blocks, state };
 }
 
-test('what is small gathers until the block before it is committed; a full block does not wait for that', () => {
+test('small groups wait until the previous block is committed, but a full block does not', () => {
   const { made, blocks, state } = proposer(1_000);
   made.add(group(1, 1, 1, 1));
   made.pump();
@@ -67,7 +67,7 @@ test('what is small gathers until the block before it is committed; a full block
   expect(blocks).toEqual([1, 5, 7]);
 });
 
-test('all that came while a block was on its way to the disk is the next block', () => {
+test('batches all groups that arrive during a disk write into the next block', () => {
   const { made, blocks, state } = proposer();
   made.add(group(1, 1, 1, 1));
   made.pump();
@@ -80,7 +80,7 @@ test('all that came while a block was on its way to the disk is the next block',
   expect(blocks).toEqual([1, 7]);
 });
 
-test('S24 blocks go on while the own disk hangs and the followers commit them', () => {
+test("S24 keeps proposing while the leader's disk hangs and the followers commit", () => {
   const { made, blocks, state } = proposer();
   state.diskHangs = true;
   for (const number of [1, 2, 3]) {
@@ -90,7 +90,7 @@ test('S24 blocks go on while the own disk hangs and the followers commit them', 
   expect(blocks).toEqual([1, 1, 1]);
 });
 
-test('a block has a bound, but holds at least one group', () => {
+test('limits the size of a block, but includes at least one group', () => {
   const { made, blocks, state } = proposer(250);
   for (const first of [1, 3, 5]) made.add(group(1, 1, first, 2));
   for (let round = 0; round < 3; round += 1) {
@@ -100,7 +100,7 @@ test('a block has a bound, but holds at least one group', () => {
   expect(blocks).toEqual([2, 2, 2]);
 });
 
-test('repeats are dropped, a gap is refused with the number that is expected, an earlier life is ignored', () => {
+test('drops duplicates and older epochs, and rejects a gap with the expected number', () => {
   const { made, blocks } = proposer();
   expect(made.add(group(1, 5, 10, 2)).taken).toBe(true);
   expect(made.add(group(1, 5, 10, 2)).taken).toBe(true);
@@ -111,13 +111,13 @@ test('repeats are dropped, a gap is refused with the number that is expected, an
   expect(blocks).toEqual([3]);
 });
 
-test('who does not lead takes nothing', () => {
+test('accepts nothing if this replica is not the leader', () => {
   const { made, state } = proposer();
   state.leads = false;
   expect(made.add(group(1, 1, 1, 1))).toEqual({ taken: false, expected: null });
 });
 
-test('what waits for a block is bounded, and what was refused is taken when there is room again', () => {
+test('limits the waiting groups, and accepts a rejected group once there is space', () => {
   const { made, blocks, state } = proposer(1_000_000, 1_000);
   state.undurable = 1;
   const groups = Array.from({ length: 10 }, (_, at) => group(1, 1, 1 + 2 * at, 2));
@@ -135,7 +135,7 @@ test('what waits for a block is bounded, and what was refused is taken when ther
   expect(made.bytesWaiting).toBe(0);
 });
 
-test('no block is made while too much of the log waits to be applied', () => {
+test('builds no block while too much of the log is unapplied', () => {
   const { made, blocks, state } = proposer(1_000_000, 1_000);
   made.add(group(1, 1, 1, 1));
   state.unapplied = 1_000;

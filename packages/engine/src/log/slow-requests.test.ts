@@ -16,7 +16,7 @@ function running(): { readonly cluster: TestCluster; readonly client: TestClient
   return { cluster, client, follower };
 }
 
-test('a slow write is told with its path and where its time went', () => {
+test('reports a slow write with its path and a latency breakdown', () => {
   const { cluster, client, follower } = running();
   cluster.hold('append');
   const id = client.add({ type: 'setData', path: '/a', data: new Uint8Array(1), version: null });
@@ -33,7 +33,7 @@ test('a slow write is told with its path and where its time went', () => {
   expect(slow?.parts[1]?.ms).toBeGreaterThan(SLOW_MS);
 });
 
-test('a read is slow where it waits for a write before it, a quick one is not', () => {
+test('reports a read that waits for an earlier write, but not a fast read', () => {
   const { cluster, client, follower } = running();
   cluster.hold('append');
   client.add({ type: 'setData', path: '/a', data: new Uint8Array(1), version: null });
@@ -49,7 +49,7 @@ test('a read is slow where it waits for a write before it, a quick one is not', 
   expect(follower.slowRequests).toHaveLength(2);
 });
 
-test('of thousands after a stall ten are told, and the rest counted', () => {
+test('reports ten of many slow requests and counts the rest', () => {
   const { cluster, follower } = running();
   cluster.hold('append');
   const operation = encodeOperation({ type: 'setData', path: '/a', data: new Uint8Array(1), version: null });
@@ -67,7 +67,7 @@ test('of thousands after a stall ten are told, and the rest counted', () => {
   expect(follower.slowRequests[10]?.untold).toBe(990);
 });
 
-test('times belong to the block that holds the entry, as long as it is among the last', () => {
+test('returns the timings of the block that contains an entry while that block is tracked', () => {
   const times = new BlockTimes();
   for (const [at, lastIndex] of [3, 7, 8].entries()) times.onAppended(lastIndex, 10 * (at + 1));
   times.onPersisted(1, 35);

@@ -17,7 +17,7 @@ function running(): { readonly cluster: TestCluster; readonly replica: TestRepli
 const countOf = ({ writesAnswered }: TestReplica): number => writesAnswered.reduce((sum, { count }) => sum + count, 0);
 const oldestOf = ({ writesAnswered }: TestReplica): number => Math.max(...writesAnswered.map(({ oldestMs }) => oldestMs));
 
-test('sessions that are opened and closed are no writes that were answered; a write has the time that it took', () => {
+test('write latency metrics measure writes and exclude session opens and closes', () => {
   const { cluster, replica, client } = running();
   for (let n = 0; n < 5; n += 1) {
     replica.engine?.openSession(5_000, (result) => {
@@ -35,7 +35,7 @@ test('sessions that are opened and closed are no writes that were answered; a wr
   expect(oldestOf(replica)).toBeLessThan(WRITE_MS_MAX);
 });
 
-test('a write that was refused at the door does not make the next one as old as itself', () => {
+test('a write rejected at admission does not inflate the latency of the next write', () => {
   const { cluster, replica, client } = running();
   client.open(1, 2 * QUIET_MS);
   cluster.clock.run(100);

@@ -30,7 +30,7 @@ function cluster(): { made: TestCluster; out: TestReplica; client: TestClient } 
   return { made, out, client };
 }
 
-test('a replica that was taken out and is taken in again goes on with its clients’ writes where it was', () => {
+test("a replica that is removed and added again continues forwarding its clients' writes", () => {
   const { made, out, client } = cluster();
   let member: Member | undefined;
   change(made, (members) => {
@@ -49,7 +49,7 @@ test('a replica that was taken out and is taken in again goes on with its client
   made.assertHealthy();
 });
 
-test('a learner that is taken out does not believe for long in a leader that leads it no more', () => {
+test('a removed learner soon stops treating its former leader as available', () => {
   const { made, out, client } = cluster();
   change(made, (members) => members.map((member) => (member.id === out.id ? { ...member, voter: false } : member)));
   // Remove it before the leader promotes it again.
@@ -67,7 +67,7 @@ test('a learner that is taken out does not believe for long in a leader that lea
   made.assertHealthy();
 });
 
-test('a learner that consensus does not take holds up nobody behind it', () => {
+test('a learner that cannot be promoted does not block other promotions', () => {
   const member = (id: number, voter = false): Member => ({ id, incarnation: `v${id}`, voter, peerAddress: '', clientAddress: '' });
   const raft = {
     config: { members: [member(1, true), member(2), member(3)] },

@@ -27,7 +27,7 @@ function restart(made: TestCluster, replica: TestReplica, featureLevel: number):
 
 const levels = (made: TestCluster) => made.replicas.map(({ engine }) => engine?.status().featureLevel);
 
-test('a new cluster begins at the highest level, before the first write', () => {
+test('a new cluster starts at the highest level, before the first write', () => {
   const made = new TestCluster(3);
   made.start();
   made.untilReady();
@@ -37,7 +37,7 @@ test('a new cluster begins at the highest level, before the first write', () => 
   expect(levels(made)).toEqual([FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST]);
 });
 
-test('a cluster in which one replica is of the version before begins and stays at its level', () => {
+test('a new cluster with one older replica starts and stays at the older level', () => {
   const made = new TestCluster(3);
   made.replica(2).overrides = { featureLevel: BEFORE };
   made.start();
@@ -48,7 +48,7 @@ test('a cluster in which one replica is of the version before begins and stays a
   expect(levels(made)).toEqual([0, 0, 0]);
 });
 
-test('the level is raised by command, once every member supports it; until then the way back is open', () => {
+test('the level is raised on request once every member supports it, and a downgrade works until then', () => {
   const { made } = olderCluster();
   const [first, second, third] = made.replicas as [TestReplica, TestReplica, TestReplica];
   restart(made, first, FEATURE_LEVEL_NEWEST);
@@ -71,7 +71,7 @@ test('the level is raised by command, once every member supports it; until then 
   made.assertHealthy();
 });
 
-test('after that the version before refuses the folder in words, and touches nothing in it', () => {
+test('after the level is raised, the previous version rejects the data directory without modifying it', () => {
   const { made } = olderCluster();
   for (const replica of made.replicas) restart(made, replica, FEATURE_LEVEL_NEWEST);
   doneBy(made, ask(made.replica(1), raise()));
@@ -88,7 +88,7 @@ test('after that the version before refuses the folder in words, and touches not
   made.assertHealthy();
 });
 
-test('a replica of the version before that was away stands still behind the raise, and is named; it applies nothing wrongly', () => {
+test('an older replica that was down during the raise stops replicating at that entry, and the leader logs it', () => {
   const { made } = olderCluster();
   for (const replica of made.replicas) restart(made, replica, FEATURE_LEVEL_NEWEST);
   const away = made.replicas.find((replica) => replica !== made.leader) as TestReplica;
@@ -107,7 +107,7 @@ test('a replica of the version before that was away stands still behind the rais
   made.assertHealthy();
 });
 
-test('a member that is not heard is waited for', () => {
+test('the level is not raised while a member is unreachable', () => {
   const { made } = olderCluster();
   for (const replica of made.replicas) restart(made, replica, FEATURE_LEVEL_NEWEST);
   const away = made.replicas.find((replica) => replica !== made.leader) as TestReplica;

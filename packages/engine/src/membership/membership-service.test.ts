@@ -21,7 +21,7 @@ import { TestClient, create } from '../testing/test-cluster';
 import type { TestCluster, TestReplica } from '../testing/test-cluster';
 
 test.each(['leader', 'follower'] as const)(
-  'a replica that is added by way of a %s comes with an empty volume, is a learner, and votes when it has caught up',
+  'a replica added through a %s joins as a learner and is promoted after catching up',
   (by) => {
     const roles = cluster();
     const { made } = roles;
@@ -46,7 +46,7 @@ test.each(['leader', 'follower'] as const)(
   },
 );
 
-test('who is no superuser changes nothing, whatever he says that he is; a superuser’s session may', () => {
+test('only an authenticated superuser, or its session, can change the membership', () => {
   const { made, follower } = cluster();
   expect(codeOf(made, ask(follower, { leaving: [1] }, anybody))).toBe(ErrorCode.NOAUTH);
   expect(codeOf(made, ask(follower, { leaving: [1] }, { ...superuser, sessionId: 5, sessionSecret: new Uint8Array(16) }))).toBe(
@@ -68,7 +68,7 @@ test('who is no superuser changes nothing, whatever he says that he is; a superu
   expect(codeOf(made, ask(follower, { joining: [address(7)] }, call))).toBe(0);
 });
 
-test('a change is made from the version that it names, or not at all; a repeat of it changes nothing', () => {
+test('a change with an expected version applies only to that version, and repeating it has no effect', () => {
   const { made, follower, other } = cluster();
   expect(codeOf(made, ask(follower, { joining: [address(4)], version: 7 }))).toBe(ErrorCode.BADVERSION);
   const { version } = doneBy(made, ask(follower, { joining: [address(4)], version: 0 }));
@@ -93,13 +93,13 @@ test.each<[string, Partial<MembershipChange>]>([
   ['an address is another’s', { joining: [{ replica: 4, peerAddress: 'r3:7420', clientAddress: 'r4:7410' }] }],
   ['all members are named, and who leaves', { members: [address(1), address(2), address(3)], leaving: [3] }],
   ['all members are named, one of them twice', { members: [address(1), address(2), address(3), address(3, 'elsewhere')] }],
-])('it is refused where %s, and nothing is done', (_what, of) => {
+])('rejects a change without any effect if %s', (_what, of) => {
   const { made, follower } = cluster();
   expect(codeOf(made, ask(follower, of))).toBe(ErrorCode.BADARGUMENTS);
   expect(list(made, follower).version).toBe(0);
 });
 
-test('one that is named and never comes counts for nothing, however long it takes', () => {
+test('an added member that never starts does not affect the quorum', () => {
   const { made, follower } = cluster();
   doneBy(made, ask(follower, { joining: [address(4), address(5)] }));
   made.clock.run(3_000);
@@ -110,7 +110,7 @@ test('one that is named and never comes counts for nothing, however long it take
   expect(client.do(create('/on')).code).toBe(0);
 });
 
-test('all members named: who is not there leaves, who is new joins, in one change', () => {
+test('a complete member list removes and adds members in one change', () => {
   const { made, leader, follower, other } = cluster();
   const stays = [leader, follower].map(({ id }) => address(id));
   const membership = doneBy(made, ask(follower, { members: [...stays, address(6)] }));
@@ -123,7 +123,7 @@ test('all members named: who is not there leaves, who is new joins, in one chang
   made.assertHealthy();
 });
 
-test('the leader, asked to take itself out, hands over first: its clients write on elsewhere, and it leads no more', () => {
+test('a leader asked to remove itself transfers leadership first, and writes continue', () => {
   const { made, leader, follower } = cluster();
   const client = new TestClient(made).open(follower.id);
   const asked = ask(leader, { leaving: [leader.id] });
@@ -147,7 +147,7 @@ function declines({ engine }: TestReplica): void {
   };
 }
 
-test('a leader that nobody takes over from is not taken out, and says so when it has asked each of them once', () => {
+test('removing the leader fails after every other voter has declined leadership once', () => {
   const { made, leader, follower, other } = cluster();
   for (const replica of [follower, other]) declines(replica);
   const asked = ask(leader, { leaving: [leader.id] });
@@ -158,7 +158,7 @@ test('a leader that nobody takes over from is not taken out, and says so when it
   expect(list(made, leader).version).toBe(0);
 });
 
-test.each([0, 1])('and where one of two does not take over the other does', (which) => {
+test.each([0, 1])('removing the leader succeeds if only one of two voters accepts leadership', (which) => {
   const { made, leader, follower, other } = cluster();
   const silent = [follower, other][which] ?? other;
   declines(silent);
@@ -168,7 +168,7 @@ test.each([0, 1])('and where one of two does not take over the other does', (whi
   expect(made.leader).not.toBe(silent);
 });
 
-test('S21 down to one voter, which stays the last, and up again, with the volume of before and with a wiped one', () => {
+test('S21 shrinks to one voter, which cannot be removed, and grows again with old and empty data directories', () => {
   const { made, leader, follower, other } = cluster();
   doneBy(made, ask(leader, { leaving: [follower.id] }));
   doneBy(made, ask(leader, { leaving: [other.id] }));
@@ -195,7 +195,7 @@ function wiped(made: TestCluster, replica: TestReplica): TestReplica {
   return fresh;
 }
 
-test('who comes with a volume is where the members have it, whatever its own settings say', () => {
+test('a joining replica keeps its registered address regardless of its own settings', () => {
   const { made, leader, follower, other } = cluster();
   doneBy(made, ask(leader, { joining: [address(other.id, 'elsewhere'), address(4, 'fourth')] }));
   other.crash();
@@ -234,7 +234,7 @@ function grown(of: Partial<EngineOptions>): { made: TestCluster; fresh: TestRepl
   return { made, fresh, client };
 }
 
-test('a founder without its volume, told to join, forms nothing: it is taken in again', () => {
+test('a wiped initial member started with --join rejoins instead of bootstrapping', () => {
   const { made, fresh, client } = grown({ joinsOnly: true });
   made.clock.until(() => seenBy(fresh).join() === '1,2,3');
   expect(client.do(create('/after')).code).toBe(0);
@@ -249,7 +249,7 @@ test('a founder without its volume, told to join, forms nothing: it is taken in 
   alone.made.clock.until(() => seenBy(alone.fresh).join() === '1,2,3');
 });
 
-test('a founder without its volume that formed a cluster of its own makes no majority by its word', () => {
+test('a wiped initial member that bootstrapped its own cluster does not count towards the quorum', () => {
   const { made, fresh, client } = grown({ initialMembers: [{ id: 1, peerAddress: 'r1:7420', clientAddress: 'r1:7410' }] });
   // Let it reach the other replicas.
   const ways = new Map([2, 3].map((id) => [id, `r${id}:7420`]));
@@ -268,7 +268,7 @@ test('a founder without its volume that formed a cluster of its own makes no maj
   expect(leader?.said.some((line) => line.includes('a replica does not count'))).toBe(true);
 });
 
-test('a sole founder without its volume listens first, hears of the cluster that has it, and is taken in again', () => {
+test('a wiped sole initial member is contacted by its cluster before bootstrapping, and rejoins', () => {
   const { made, fresh, client } = grown({
     mayFormAlone: false,
     initialMembers: [{ id: 1, peerAddress: 'r1:7420', clientAddress: 'r1:7410' }],
@@ -294,7 +294,7 @@ function sentBy(made: TestCluster, sender: TestReplica, types: readonly string[]
 }
 
 test.each(['was taken out', 'has another volume than the member of its number'])(
-  'a leader changes nothing for a replica that %s, and confirms no session for it',
+  'a leader ignores membership changes and session reports from a replica that %s',
   (what) => {
     const { made, leader, follower } = cluster();
     const incarnation = what === 'was taken out' ? (follower.engine?.incarnation ?? '') : 'another';
@@ -327,7 +327,7 @@ test.each(['was taken out', 'has another volume than the member of its number'])
   },
 );
 
-test('S29 a change that would leave no majority that is heard is refused', () => {
+test('S29 rejects a change that would leave no reachable quorum', () => {
   const { made, leader, follower, other } = cluster();
   other.crash();
   made.clock.run(1_000);
@@ -340,7 +340,7 @@ test.each([
   ['3 voters, one dead: another leaves', 3, 'leave'],
   ['3 voters, one dead: another moves', 3, 'move'],
   ['5 voters, two dead: another leaves', 5, 'leave'],
-] as const)('S29 a leader that was elected just now has not heard the dead ones: %s', (_, size, how) => {
+] as const)('S29 a newly elected leader does not count crashed replicas as reachable: %s', (_, size, how) => {
   const { made, leader, follower, other } = cluster(size);
   const { id } = other;
   made.clock.run(2_000);
@@ -360,7 +360,7 @@ test.each([
   made.assertHealthy();
 });
 
-test('a leader that stood still and reads a request first does not end: it is asked again, and does it', () => {
+test('a paused leader that handles a request first on resuming does not crash, and applies the retry', () => {
   const { made, leader, follower } = cluster();
   made.clock.run(1_000);
   const { term } = leader.engine?.status() ?? { term: 0 };
@@ -377,7 +377,7 @@ test('a leader that stood still and reads a request first does not end: it is as
   made.assertHealthy();
 });
 
-test('a leader knows its last hundred answers, and forgets no newer one for a new one', () => {
+test('a leader remembers its last 100 replies and evicts only the oldest', () => {
   const { made, leader, follower } = cluster();
   const { term } = leader.engine?.status() ?? { term: 0 };
   const sent = sentBy(made, leader, ['membershipChangeReply']);
@@ -392,7 +392,7 @@ test('a leader knows its last hundred answers, and forgets no newer one for a ne
   for (const token of [6, 50, 105]) expect(asks(token)).toEqual(answers[token - 1]);
 });
 
-test('a leader that stood still, and has read one voter’s word since, does not say that no majority is heard', () => {
+test("a paused leader that has read only one voter's message does not report a missing quorum", () => {
   const { made, leader, follower } = cluster(5);
   made.clock.run(1_000);
   const { term } = leader.engine?.status() ?? { term: 0 };
@@ -414,7 +414,7 @@ test('a leader that stood still, and has read one voter’s word since, does not
   made.assertHealthy();
 });
 
-test('while one is not committed another is refused', () => {
+test('rejects a change while another is uncommitted', () => {
   const { made, leader, follower, other } = cluster();
   made.hold('append');
   const first = ask(leader, { joining: [address(4)] });
@@ -428,7 +428,7 @@ test('while one is not committed another is refused', () => {
   made.clock.until(() => [follower, other].every((replica) => seenBy(replica).join() === '1,2,3,-4'));
 });
 
-test('one that its leader lost with its office is done by the next, once', () => {
+test('a change lost in a leader change is applied once by the next leader', () => {
   const { made, leader, follower, other } = cluster();
   made.hold('append');
   const asked = ask(leader, { joining: [address(4)], version: 0 });
@@ -448,7 +448,7 @@ test('one that its leader lost with its office is done by the next, once', () =>
   made.assertHealthy();
 });
 
-test('one whose leader dies with the answer is told as it is: done by the next where it was not, unknown where the members changed', () => {
+test('if the leader crashes before replying, a lost change is retried and a replicated one reports an unknown outcome', () => {
   for (const reached of [false, true]) {
     const { made, leader, follower, other } = cluster();
     if (!reached) made.hold('control');
@@ -478,7 +478,7 @@ test('one whose leader dies with the answer is told as it is: done by the next w
   }
 });
 
-test('one that names no version is done where the members are as it wants them, whoever made them so', () => {
+test('a change without an expected version succeeds if the membership already matches it', () => {
   const { made, leader, follower, other } = cluster();
   const { engine } = follower;
   const onPeerMessage = engine?.onPeerMessage.bind(engine);
@@ -492,7 +492,7 @@ test('one that names no version is done where the members are as it wants them, 
   expect(membersOf(doneBy(made, asked))).toEqual([1, 2, 3, -4]);
 });
 
-test('a follower that is asked to take itself out says that it is done', () => {
+test('a follower asked to remove itself reports success', () => {
   const { made, follower, other } = cluster();
   const asked = ask(follower, { leaving: [follower.id] });
   expect(membersOf(doneBy(made, asked))).not.toContain(follower.id);
@@ -505,7 +505,7 @@ test('a follower that is asked to take itself out says that it is done', () => {
   for (const { result } of [late, listed]) expect(result).toMatchObject({ ok: false, code: ErrorCode.CONNECTIONLOSS });
 });
 
-test('and so it is where the leader’s log takes longer than the follower believes in a leader', () => {
+test('a follower reports its own removal even if the commit takes longer than its leader timeout', () => {
   const { made, leader, follower } = cluster();
   made.hold('append');
   const asked = ask(follower, { leaving: [follower.id] });
@@ -518,7 +518,7 @@ test('and so it is where the leader’s log takes longer than the follower belie
   expect(seenBy(leader)).not.toContain(follower.id);
 });
 
-test('and so it is where the leader dies between the commit and its word of it: the next leader says it', () => {
+test('a follower learns of its removal from the next leader if the leader crashes before notifying it', () => {
   const { made, leader, follower } = cluster(4);
   const asked = ask(follower, { leaving: [follower.id], version: 0 });
   const { send } = made;
@@ -537,7 +537,7 @@ test('and so it is where the leader dies between the commit and its word of it: 
   expect(follower.said.some((line) => line.includes('no member of the cluster any more'))).toBe(true);
 });
 
-test('one that was lost with its leader is done by the next but one, though the members changed between', () => {
+test('a change lost with its leader is applied two leaders later, even if the membership changed in between', () => {
   const { made, leader, other } = cluster(5);
   made.hold('append');
   const asked = ask(leader, { joining: [address(6)] });
@@ -563,7 +563,7 @@ test('one that was lost with its leader is done by the next but one, though the 
   made.assertHealthy();
 });
 
-test('one that is added again with its volume is not told that it is no member, but when it is taken out again', () => {
+test('a replica added again with its old data directory gets a removal notice only when it is removed again', () => {
   const { made, leader, follower } = cluster();
   const warnings = () => follower.said.filter((line) => line.includes('no member of the cluster any more')).length;
   for (const times of [1, 2]) {
@@ -578,7 +578,7 @@ test('one that is added again with its volume is not told that it is no member, 
   made.assertHealthy();
 });
 
-test('without a leader it is told soon that nothing was done, and that another is to be asked: then at once', () => {
+test('without a leader, a change fails after a short wait and later changes fail immediately', () => {
   const { made, leader, follower, other } = cluster();
   leader.crash();
   other.crash();
@@ -598,7 +598,7 @@ test('without a leader it is told soon that nothing was done, and that another i
   expect(local.result).toMatchObject({ ok: true });
 });
 
-test('where a voter moves its new address is in force, and it votes on', () => {
+test('a moved voter is reached at its new address and keeps its vote', () => {
   const { made, follower, other } = cluster();
   const membership = doneBy(made, ask(other, { joining: [address(follower.id, 'elsewhere')] }));
   expect(membersOf(membership)).toEqual([1, 2, 3]);
@@ -613,7 +613,7 @@ test('where a voter moves its new address is in force, and it votes on', () => {
   expect(new TestClient(made).open(follower.id).do(create('/on')).code).toBe(0);
 });
 
-test('S29 a voter does not move where the others are no majority: it may not be found at its new address', () => {
+test('S29 rejects moving a voter if the other voters are not a quorum', () => {
   const two = cluster(2);
   expect(codeOf(two.made, ask(two.leader, { joining: [address(two.follower.id, 'elsewhere')] }))).toBe(ErrorCode.NEWCONFIGNOQUORUM);
   expect(list(two.made, two.leader).version).toBe(0);
@@ -623,7 +623,7 @@ test('S29 a voter does not move where the others are no majority: it may not be 
   ]);
 });
 
-test('a leader that is asked to move itself hands over first: the others look for it elsewhere from then on', () => {
+test('a leader asked to move itself transfers leadership first', () => {
   const { made, leader, follower } = cluster();
   const client = new TestClient(made).open(follower.id);
   const asked = ask(leader, { joining: [address(leader.id, 'elsewhere')] });
@@ -633,7 +633,7 @@ test('a leader that is asked to move itself hands over first: the others look fo
   made.assertHealthy();
 });
 
-test('a change fires the watch of /zookeeper/config', () => {
+test('a change fires a watch on /zookeeper/config', () => {
   const { made, follower } = cluster();
   const client = new TestClient(made).open(follower.id);
   client.do({ type: 'getData', path: '/zookeeper/config', watch: true });
@@ -643,7 +643,7 @@ test('a change fires the watch of /zookeeper/config', () => {
 });
 
 test.each(['its volume of before', 'an empty one'])(
-  'one that was away, and knows neither the leader of today nor where the others are now, finds them, with %s',
+  'a replica that was down while the leader and the addresses changed finds the cluster, with %s',
   (what) => {
     const { made, leader, follower } = cluster(5);
     const initialMembers = made.options(follower.id).initialMembers;

@@ -1,7 +1,7 @@
 import { anybody, ask, cluster, doneBy, membersOf } from '../testing/member-commands';
 import { TestClient, create } from '../testing/test-cluster';
 
-test('one that was down when it was taken out hears so when it dials, however late', () => {
+test('a replica that was removed while down is notified whenever it reconnects', () => {
   const { made, leader, follower, other } = cluster();
   // At startup, a replica knows for certain only the membership in its snapshot.
   other.crash();
@@ -22,7 +22,7 @@ test('one that was down when it was taken out hears so when it dials, however la
   expect(leader.engine?.status()).toMatchObject({ removed: false, ready: true });
 });
 
-test('a replica may ask for itself what only the superuser may ask from outside', () => {
+test("a replica's own membership calls need no superuser", () => {
   const { made, follower, other } = cluster();
   const leaving = { leaving: [other.id] };
   expect(() => doneBy(made, ask(follower, leaving, anybody))).toThrow('superuser');

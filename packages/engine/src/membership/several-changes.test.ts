@@ -17,7 +17,7 @@ function untilSeen(made: TestCluster, replicas: readonly (TestReplica | undefine
   made.clock.until(() => replicas.every((replica) => seenBy(replica).join() === members.join()), 20_000);
 }
 
-test('S21 three voters are replaced by three at once, the leader among them; nobody leaves before the others vote', () => {
+test('S21 replaces all three voters at once, and none leaves before the new ones can vote', () => {
   const { made, leader, follower } = cluster();
   const client = new TestClient(made).open(follower.id);
   const asked = ask(leader, { joining: [4, 5, 6].map((id) => address(id)), replacing: [1, 2, 3] });
@@ -39,14 +39,14 @@ test('S21 three voters are replaced by three at once, the leader among them; nob
   expect(later.do(create('/after')).code).toBe(0);
 });
 
-test('who was to be replaced stays where the last one that was to come is taken out again', () => {
+test('a voter being replaced stays if its replacement is removed', () => {
   const { made, follower } = cluster();
   doneBy(made, ask(follower, { joining: [address(4)], replacing: [2] }));
   const { members } = doneBy(made, ask(follower, { leaving: [4] }));
   expect(members.every(({ voter, replaced }) => voter && replaced !== true)).toBe(true);
 });
 
-test('two of five leave at once, also where one of them leads and is the one that is asked', () => {
+test('removes two of five voters at once, including the leader that receives the request', () => {
   const { made, leader, follower } = cluster(5);
   const left = doneBy(made, ask(leader, { leaving: [leader.id, follower.id] }));
   expect(membersOf(left)).toHaveLength(3);
@@ -56,7 +56,7 @@ test('two of five leave at once, also where one of them leads and is the one tha
   expect(new TestClient(made).open(stays[1]?.id ?? 0).do(create('/on')).code).toBe(0);
 });
 
-test('S29 an observer serves and never votes: not when it moves, nor with an empty volume; only by command', () => {
+test('S29 an observer serves clients and is promoted only on request, not after a move or a wipe', () => {
   const { made, follower } = cluster();
   expect(doneBy(made, ask(follower, { observing: [address(4)] })).members[3]).toMatchObject({ voter: false, observer: true });
   const [observer] = come(made, 1);
@@ -81,7 +81,7 @@ test('S29 an observer serves and never votes: not when it moves, nor with an emp
   expect(isObserver()).toBe(true);
 });
 
-test('a dry run tells what would be and who is behind, and changes nothing', () => {
+test("a dry run returns the resulting membership and each member's lag, and changes nothing", () => {
   const { made, leader, follower, other } = cluster();
   const tried = doneBy(made, ask(follower, { joining: [address(4)], leaving: [other.id], dryRun: true }));
   expect(membersOf(tried)).toEqual([...[leader.id, follower.id].sort(), -4]);
@@ -101,7 +101,7 @@ test.each<[string, Partial<MembershipChange>]>([
   ['one voter leaves while another moves', { leaving: [1], joining: [address(2, 'elsewhere')] }],
   ['one observes', { observing: [address(4)] }],
   ['one is replaced', { joining: [address(4)], replacing: [1] }],
-])('below the feature level it is refused, with what to do, where %s', (_what, of) => {
+])('below the required feature level, a change is rejected with a remedy if %s', (_what, of) => {
   const { made, follower } = cluster(3, 1);
   const refused = outcome(made, ask(follower, of));
   expect(refused).toMatchObject({
@@ -132,7 +132,7 @@ test.each<[string, Partial<MembershipChange>]>([
   ['one observes', { observing: [address(4)] }],
   ['an observer is promoted', { promoting: [3] }],
   ['one is replaced', { joining: [address(4)], replacing: [1] }],
-])('in a rolling upgrade a leader of the released version is not left to do half of it, where %s', (_what, of) => {
+])('during a rolling upgrade, an older leader never applies half of a change in which %s', (_what, of) => {
   const { made, leader, follower } = cluster(3, 1);
   readsAsReleased(leader);
   expect(codeOf(made, ask(follower, of))).toBe(ErrorCode.BADARGUMENTS);

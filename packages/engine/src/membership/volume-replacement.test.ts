@@ -16,13 +16,13 @@ function volumeOf(made: TestCluster, { id }: TestReplica): string | undefined {
   return made.leader?.engine?.status().config.members.find((member) => member.id === id)?.incarnation;
 }
 
-describe('a second process under the number of a voter', () => {
+describe("a second process with a voter's ID", () => {
   test.each([
     ['that is there', 'r', 'is to be stopped'],
     ['that is there, with an address of its own', 'double', 'is to be stopped'],
     ['that is down', 'r', 'does not reach it'],
     ['that is down, with an address of its own', 'double', 'grove member move'],
-  ])('%s takes no vote from it', (where, host, words) => {
+  ])('%s does not take its vote', (where, host, words) => {
     const { made, leader, follower, other } = cluster();
     const volume = volumeOf(made, follower);
     const double = made.double(follower, 'double:7420');
@@ -45,7 +45,7 @@ describe('a second process under the number of a voter', () => {
     made.assertHealthy();
   });
 
-  test('does not contend with a wiped one that comes where the members have it', () => {
+  test('does not interfere with a wiped member that rejoins at its registered address', () => {
     const { made, leader, follower } = cluster();
     made.double(follower, 'double:7420').start();
     follower.crash();
@@ -61,7 +61,7 @@ describe('a second process under the number of a voter', () => {
     expect(volumes).toContain(fresh.engine?.incarnation);
   });
 
-  test('is not taken in under a number that was added and waits, where it is not at its address', () => {
+  test('is not admitted for a newly added member unless it is at the registered address', () => {
     const { made, leader } = cluster();
     const added = made.add();
     const double = made.double(added, 'double:7420');
@@ -75,7 +75,7 @@ describe('a second process under the number of a voter', () => {
   });
 });
 
-test('one whose machine is lost comes in elsewhere when it was moved by command, and says until then what to do', () => {
+test('a member on a new machine is admitted after it is moved, and the leader logs that remedy until then', () => {
   const { made, leader, follower } = cluster();
   follower.crash();
   const fresh = made.replaced(follower);
@@ -92,7 +92,7 @@ test('one whose machine is lost comes in elsewhere when it was moved by command,
   made.assertHealthy();
 });
 
-test('a volume that was just taken in, and hears of no leader, believes nobody who has known it less long', () => {
+test('a newly admitted replica without a leader ignores removal notices that predate its admission', () => {
   const { made, leader, other } = cluster();
   const before = leader.engine?.status().config ?? { members: [] };
   const added = made.add();

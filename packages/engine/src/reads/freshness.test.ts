@@ -81,7 +81,7 @@ describe('S64 a replica that has just started', () => {
     return { made, late };
   }
 
-  test('answers calls without a session when it has caught up, and a watch from now on tells nothing old', () => {
+  test('serves sessionless calls only after catching up, and a new watch delivers no old events', () => {
     const { made, late } = restarted();
     expect(made.replica(late).engine?.status().ready).toBe(false);
     const answers = read(made, late);
@@ -94,7 +94,7 @@ describe('S64 a replica that has just started', () => {
     expect(watched).toMatchObject({ paths: [], ended: null });
   });
 
-  test('refuses them with a delay where it does not catch up, but for those who allow an old state', () => {
+  test('rejects calls with a retry delay if it cannot catch up, unless they allow stale reads', () => {
     const { made, late } = restarted();
     for (const other of [1, 2, 3]) if (other !== late) made.partition(late, other);
     const answers = read(made, late);
@@ -109,7 +109,7 @@ describe('S64 a replica that has just started', () => {
   });
 });
 
-test('S64 a process that stood still does not answer from the state that it had, follower or leader', () => {
+test('S64 a paused follower or leader does not serve its stale state on resuming', () => {
   for (const leads of [false, true]) {
     const made = cluster();
     const leader = leaderOf(made);
@@ -129,7 +129,7 @@ test('S64 a process that stood still does not answer from the state that it had,
   }
 });
 
-test('a replica that is cut off answers from the state that it has, but for a session that may have seen more elsewhere', () => {
+test('a partitioned replica serves local reads, except to a session that may have seen newer state', () => {
   const made = cluster();
   const cut = (leaderOf(made) % 3) + 1;
   const client = new TestClient(made).open(cut);
@@ -150,7 +150,7 @@ test('a replica that is cut off answers from the state that it has, but for a se
   expect(again).toMatchObject([{ code: 0 }]);
 });
 
-test('P4: unary reads of one session never go back from replica to replica, with a zxid or without', () => {
+test("P4: a session's unary reads never go back in time across replicas, with or without a zxid", () => {
   const made = cluster();
   const leader = leaderOf(made);
   const behind = (leader % 3) + 1;
@@ -179,8 +179,8 @@ test('P4: unary reads of one session never go back from replica to replica, with
   expect(members).toEqual([true]);
 });
 
-describe('a quiet stream', () => {
-  test('is told every few seconds that the replica is there, as often as was asked for within bounds', () => {
+describe('an idle Watch stream', () => {
+  test('receives bookmarks at the requested interval, within limits', () => {
     const made = cluster();
     made.clock.run(2_000);
     const gaps = [0, 1, 2_000, 1_000_000].map((bookmarkIntervalMs) => {
@@ -191,7 +191,7 @@ describe('a quiet stream', () => {
     expect(gaps).toEqual([5_000, 500, 2_000, 60_000]);
   });
 
-  test('is told nothing by a replica that is cut off, which ends it; a new one goes on from the cursor', () => {
+  test('is ended by a partitioned replica without further bookmarks, and resumes from its cursor', () => {
     const made = cluster();
     const cut = (leaderOf(made) % 3) + 1;
     const watched = watch(made, cut, { bookmarkIntervalMs: 500 });

@@ -12,7 +12,7 @@ function barrier(): { made: ReadBarrier; asked: number[] } {
   return { made, asked };
 }
 
-test('any number of reads that were refused asks again, as one question', () => {
+test('retries any number of failed reads with a single read index request', () => {
   const { made, asked } = barrier();
   let answered = 0;
   // More than the maximum number of function arguments.
@@ -26,7 +26,7 @@ test('any number of reads that were refused asks again, as one question', () => 
   expect(answered).toBe(reads);
 });
 
-test('waiters that have left are forgotten, the others are called in order', () => {
+test('drops abandoned waiters and notifies the others in order', () => {
   const { made } = barrier();
   const called: number[] = [];
   let gone = false;

@@ -61,7 +61,7 @@ function withMany(): { made: TestCluster; leader: number; slow: Operation; most:
   return { made, leader, slow, most, zxid };
 }
 
-test('reads that are slow wait for later turns: in order, and a session with a quick one is answered beside them', () => {
+test("spreads slow reads over several ticks in order, without delaying another session's fast read", () => {
   const { made, leader, slow, most } = world;
   const greedy = new TestClient(made).open(leader, TIMEOUT_MS);
   const small = new TestClient(made).open(leader, TIMEOUT_MS);
@@ -83,7 +83,7 @@ test('reads that are slow wait for later turns: in order, and a session with a q
   made.assertHealthy();
 });
 
-test('P2 slow reads before a write of their own do not see it, though it is committed long before they are done', () => {
+test('P2 slow reads do not see a later write of their session, even if it commits before they finish', () => {
   const { made, leader, slow, most } = world;
   const client = new TestClient(made).open(leader, TIMEOUT_MS);
   made.clock.run(10);
@@ -107,7 +107,7 @@ test('P2 slow reads before a write of their own do not see it, though it is comm
   made.assertHealthy();
 });
 
-test('who asks for very much before a write of his own is refused the rest: nobody else waits for it without a bound', () => {
+test('rejects excess reads before a write of the same session, so that they cannot block applying indefinitely', () => {
   const { made, leader, slow } = world;
   const client = new TestClient(made).open(leader, TIMEOUT_MS);
   const other = new TestClient(made).open(leader, TIMEOUT_MS);
@@ -124,7 +124,7 @@ test('who asks for very much before a write of his own is refused the rest: nobo
   expect(client.answers.find(({ code }) => code !== 0)).toMatchObject({ message: expect.stringContaining('before a write') as string });
 });
 
-test('P2 P6 setWatches tells a long history in several turns, of one state: what happens meanwhile comes behind it, live', () => {
+test('P2 P6 setWatches replays a long history over several ticks from one state, and live events follow', () => {
   const { made, leader, zxid } = world;
   const client = new TestClient(made).open(leader, TIMEOUT_MS);
   const other = new TestClient(made).open(leader, TIMEOUT_MS);
@@ -168,7 +168,7 @@ test('P2 P6 setWatches tells a long history in several turns, of one state: what
   made.assertHealthy();
 });
 
-test('slow reads of callers without a stream wait for later turns too', () => {
+test('spreads slow unary reads over several ticks', () => {
   const { made, leader, slow, most } = world;
   const codes: number[] = [];
   const operation = encodeOperation(slow);
@@ -186,7 +186,7 @@ test('slow reads of callers without a stream wait for later turns too', () => {
   expect(most.reads).toBeLessThanOrEqual(2 * SLOW_PER_TURN);
 });
 
-test('those who wait go on in turn, and those who come have a share of their own', () => {
+test('serves waiting readers round-robin and gives new readers their own budget', () => {
   const done: string[] = [];
   let wanted = 0;
   const turn = new ReadTurn(() => (wanted += 1));

@@ -25,20 +25,20 @@ const hears = (guard: DigestGuard, peer: number, zxid: number, digest: string): 
   guard.onNews(peer, { newest: { zxid, digest }, agreed: null });
 };
 
-test('P11: another digest at an equal zxid is told, once for each peer and zxid', () => {
+test('P11: reports a different digest at the same zxid once per peer and zxid', () => {
   const { guard, alarms } = guarded(own, [1, 2, 3, 4, 5]);
   for (const peer of [2, 2, 3]) hears(guard, peer, 1024, 'cc');
   expect(alarms).toEqual(['2 at 1024: aa, cc', '3 at 1024: aa, cc']);
 });
 
-test('P11: equal digests, and zxids that this replica holds no digest of, are no difference', () => {
+test('P11: reports nothing for equal digests or for zxids without a local checkpoint', () => {
   const { guard, alarms, outvoted } = guarded(own);
   hears(guard, 2, 2048, 'bb');
   hears(guard, 2, 3072, 'cc');
   expect([alarms, outvoted]).toEqual([[], []]);
 });
 
-test('heartbeats carry the newest checkpoint, and the newest that a majority has', () => {
+test('heartbeats carry the newest checkpoint and the newest one that a majority shares', () => {
   const { guard } = guarded(own);
   expect(guard.news()).toEqual({ newest: own[1], agreed: null });
   hears(guard, 2, 1024, 'aa');
@@ -50,7 +50,7 @@ test('heartbeats carry the newest checkpoint, and the newest that a majority has
   expect(guarded([]).guard.news()).toEqual({ newest: null, agreed: null });
 });
 
-test('P11: who differs from what a leader says of a majority is outvoted, and knows until when it was right', () => {
+test("P11: a replica that differs from the leader's agreed digest is outvoted, and knows its last matching zxid", () => {
   const { guard, outvoted } = guarded(own);
   guard.onNews(2, { newest: null, agreed: { zxid: 1024, digest: 'aa' } });
   expect(outvoted).toEqual([]);
@@ -58,7 +58,7 @@ test('P11: who differs from what a leader says of a majority is outvoted, and kn
   expect(outvoted).toEqual(['at 2048: bb, xx; sound 1024']);
 });
 
-test('P11: a leader whose followers agree on another digest is outvoted, though it has heard them at different times', () => {
+test('P11: a leader is outvoted if its followers agree on another digest, even if they report at different times', () => {
   const { guard, outvoted } = guarded(own);
   hears(guard, 2, 1024, 'xx');
   hears(guard, 2, 2048, 'yy');
@@ -67,7 +67,7 @@ test('P11: a leader whose followers agree on another digest is outvoted, though 
   expect(outvoted).toEqual(['at 1024: aa, xx; sound 0']);
 });
 
-test('P11: what others said before this replica had come so far is judged when it has', () => {
+test('P11: compares early peer checkpoints once this replica reaches their zxid', () => {
   const checkpoints = [...own];
   const { guard, outvoted } = guarded(checkpoints);
   for (const peer of [2, 3]) hears(guard, peer, 3072, 'xx');
@@ -105,7 +105,7 @@ test.each([
       [4, 'xx'],
     ],
   ],
-] as const)('P11: %s is an alarm, and nobody is outvoted', (_, voters, others) => {
+] as const)('P11: %s is reported, but no replica is outvoted', (_, voters, others) => {
   const { guard, alarms, outvoted } = guarded(own, [...voters]);
   for (const [peer, digest] of others) hears(guard, peer, 1024, digest);
   expect(alarms.length).toBeGreaterThan(0);

@@ -54,7 +54,7 @@ test.each([
   ['from its own snapshot and log', { snapshotEveryEntries: 500, logKeepEntries: 100_000 }, true],
   ['from the leader, where its log does not reach back', { snapshotEveryEntries: 300, logKeepEntries: 10 }, false],
   ['from its whole log', {}, true],
-])('P11: a follower that differs serves nobody, ends, and is rebuilt %s', (_, overrides, keepsVote) => {
+])('P11: a diverged follower stops serving, exits and is rebuilt %s', (_, overrides, keepsVote) => {
   const made = cluster(3, overrides);
   const wrong = made.replicas.find((replica) => replica !== made.leader);
   if (wrong === undefined) throw new Error('no follower');
@@ -87,7 +87,7 @@ test.each([
   made.assertHealthy();
 });
 
-test('P11: what a replica has ready for its clients when it learns that it differs is not sent any more', () => {
+test('P11: a replica discards its buffered output when it detects divergence', () => {
   const made = cluster(3);
   const wrong = made.replicas.find((replica) => replica !== made.leader);
   if (wrong === undefined) throw new Error('no follower');
@@ -114,7 +114,7 @@ test('P11: what a replica has ready for its clients when it learns that it diffe
   expect([saidBefore, reader.pongZxid]).toEqual([-1, -1]);
 });
 
-test('P11: a leader that differs hands over before it ends, and is rebuilt', () => {
+test('P11: a diverged leader transfers leadership before it exits, and is rebuilt', () => {
   const made = cluster(3);
   const wrong = leaderOf(made);
   const elsewhere = made.replicas.find((replica) => replica !== wrong)?.id ?? 0;
@@ -156,7 +156,7 @@ test('P11: a leader that differs hands over before it ends, and is rebuilt', () 
   made.assertHealthy();
 });
 
-test('P11: one against one is an alarm: both go on, and nobody is rebuilt', () => {
+test('P11: a mismatch between two replicas is reported, but both keep running', () => {
   const made = cluster(2);
   const wrong = made.replicas.find((replica) => replica !== made.leader);
   if (wrong === undefined) throw new Error('no follower');
@@ -172,7 +172,7 @@ test('P11: one against one is an alarm: both go on, and nobody is rebuilt', () =
   expect(made.replicas.every(({ engine }) => engine?.status().ready)).toBe(true);
 });
 
-test('P11: a leader that differs from the only other live replica does not pass its state to the third', () => {
+test('P11: a leader that differs from the only other live replica does not send its state to the third', () => {
   const made = cluster(3, { snapshotEveryEntries: 3_000, logKeepEntries: 10 });
   const wrong = leaderOf(made);
   const [lagging, correct] = made.replicas.filter((replica) => replica !== wrong);
