@@ -10,29 +10,29 @@ import {
 import { bytesOfKey, keyOf, type DurableObserver, type StoreName } from './simulated-disk';
 import type { PagesWrite } from './simulated-journal';
 
-/** The row of the log's store that says how far the journal was taken into it. */
+/** Key of the log store row that marks how much of the journal has been merged into the store. */
 const MARK_KEY = 'm/journal';
 
 /**
- * Lays what the journal holds over what the store has, as the next start would, and tells `next` what is durable in this way. The same
- * operations reach the disk twice, first in the journal, then in the store: only what differs from what was told before is told.
+ * Overlays the journal on the log store, as recovery would, and reports the resulting durable state to `next`. Each operation reaches the
+ * disk twice, first in the journal and then in the store, so only changes since the previous report are passed on.
  */
 export class JournalOverlay implements DurableObserver {
-  /** Rows of the log's store after a loss of power now. */
+  /** The log store rows that would survive a power loss now. */
   private readonly stored = new Map<string, Uint8Array>();
   private readonly told = new Map<string, Uint8Array>();
   private journal: Uint8Array | null = null;
-  /** What the records above the mark make of their keys. */
+  /** The values that journal records after the mark assign to their keys. */
   private above = new Map<string, Uint8Array | null>();
   private recordsAbove = 0;
-  /** Where these end in the journal; −1: there are none, or something lies behind them. */
+  /** Journal offset at which those records end, or −1 if there are none or other data follows them. */
   private end = -1;
-  /** Keys that the batch under way has changed. */
+  /** Keys changed by the current batch. */
   private readonly changed = new Set<string>();
 
   constructor(private readonly next: DurableObserver) {}
 
-  /** Of the records that only the journal has. */
+  /** Number of records that exist only in the journal. */
   get liveRecords(): number {
     return this.recordsAbove;
   }
@@ -62,7 +62,7 @@ export class JournalOverlay implements DurableObserver {
     this.tell();
   }
 
-  /** Called after each change of `content`; `change`: all that differs from the last call. */
+  /** Called after each change to `content`. `change`, if given, is the only difference since the previous call. */
   onDurableJournal(content: Uint8Array, change?: PagesWrite): void {
     this.journal = content;
     if (change === undefined || !this.append(change)) this.readAgain();
@@ -94,7 +94,10 @@ export class JournalOverlay implements DurableObserver {
     if (this.recordsAbove > 0 && !isBroken) this.end = records.reduce((at, { ops }) => at + journalRecordBytes(ops), JOURNAL_PAGE_BYTES);
   }
 
-  /** Reading the whole journal for each write would take a quarter of a run. False: this is not simply the next record. */
+  /**
+   * Fast path for a write that appends the next record. Returns false for any other write. Rereading the journal on every write would take
+   * a quarter of the run time.
+   */
   private append({ pages, offset }: PagesWrite): boolean {
     const { mark } = this;
     if (mark === null || offset !== this.end) return false;

@@ -16,27 +16,27 @@ export interface CallerWish {
   readonly timeoutMs: number;
 }
 
-/** One turn of a caller, as it believes in it. */
+/** One acquisition of the lock, from the caller's point of view. */
 export interface Belief {
   readonly caller: LockCaller;
   readonly token: number;
-  /** Until then in simulated time, unless a later answer goes further. */
+  /** End of the validity period in simulated time. A later response may extend it. */
   untilMs: number;
-  /** It has given the place up, or has done its work. */
+  /** Whether the caller has finished its work or released the lock node. */
   isOver: boolean;
 }
 
-/** Judges what callers believe. */
+/** Checks the callers' claims for mutual exclusion. */
 export interface LockJudge {
-  /** The caller believes that it holds, anew or for longer. */
+  /** Called when a caller acquires the lock or extends its validity. */
   onHeld(belief: Belief): void;
-  /** Before each step of its work: the caller looks at its clock, and believes that it holds. */
+  /** Called before each work step, after the caller has checked by its own clock that it still holds the lock. */
   onStep(belief: Belief): void;
 }
 
 /**
- * A program that does what the locks of `test/clients/recipes` do, with a clock and an event loop of its own. It may be stopped and go on, and its calls and their answers
- * get lost, come late, and come twice.
+ * A simulated Hold client with its own clock and event loop, equivalent to the locks in `test/clients/recipes`. It can be paused and
+ * resumed, and its requests and responses can be lost, delayed or duplicated.
  */
 export class LockCaller implements EventOwner {
   alive = true;
@@ -48,7 +48,7 @@ export class LockCaller implements EventOwner {
   private releases = false;
   private belief: Belief | null = null;
   private finishing = false;
-  /** Counts its calls: it goes on from the newest one alone. */
+  /** Number of calls made. Only the response to the latest call is processed. */
   private calls = 0;
   private next: number;
 
@@ -57,12 +57,12 @@ export class LockCaller implements EventOwner {
     readonly wish: CallerWish,
     private readonly queue: EventQueue,
     private readonly random: SeededRandom,
-    /** Its milliseconds per simulated one. */
+    /** Milliseconds on the caller's clock per simulated millisecond. */
     private readonly clockRate: number,
     private readonly replicas: readonly SimulatedReplica[],
     private readonly holdingOf: (process: ReplicaProcess) => Holding | undefined,
     private readonly judge: LockJudge,
-    /** 1: as long as it is told. More is a planted fault. */
+    /** Factor applied to the validity period. Any value above 1 is a planted fault. */
     private readonly credulity: number,
   ) {
     this.next = random.below(replicas.length);
@@ -72,7 +72,7 @@ export class LockCaller implements EventOwner {
     action();
   }
 
-  /** Has nothing, and wants nothing more. */
+  /** Whether the caller has no lock node and will not request another. */
   get isIdle(): boolean {
     return !this.alive || (this.finishing && this.id === '');
   }
@@ -81,12 +81,12 @@ export class LockCaller implements EventOwner {
     this.later(this.random.exponential(100), () => this.begin());
   }
 
-  /** Ends with the turn that it waits for, or has. */
+  /** Stops after the current or pending acquisition. */
   finish(): void {
     this.finishing = true;
   }
 
-  /** Its process is gone: it says nothing more. */
+  /** Simulates a crash: the caller sends nothing more. */
   kill(): void {
     this.alive = false;
     if (this.belief !== null) this.belief.isOver = true;
@@ -104,7 +104,7 @@ export class LockCaller implements EventOwner {
     return Array.from(this.random.bytes(16), (byte) => byte.toString(16).padStart(2, '0')).join('');
   }
 
-  /** By its own clock, as it must. */
+  /** Whether the caller holds the lock according to its own clock. */
   private get holds(): boolean {
     return this.belief !== null && this.queue.nowMs < this.belief.untilMs;
   }
@@ -127,7 +127,7 @@ export class LockCaller implements EventOwner {
     const settle = (response: HoldResponse | null): void => {
       if (isSettled) return;
       isSettled = true;
-      // It hangs up, or its connection is cut.
+      // The caller disconnects, or its connection is reset.
       this.queue.after(random.between(0, 5), null, Phase.io, () => cancels.forEach((cancel) => cancel()));
       if (response !== null) this.onAnswer(request, response, sentMs);
       this.later(response?.state === 'held' ? RENEW_MS : AGAIN_MS, () => {
@@ -137,7 +137,7 @@ export class LockCaller implements EventOwner {
     this.later(CALL_MS, () => settle(null));
     this.next = (this.next + 1) % this.replicas.length;
     this.send(request, this.next, random.between(0.1, 5), settle, cancels);
-    // What a proxy repeats, or the caller itself, having given up the first attempt: it may come very late, and nobody hears its answer.
+    // Simulate a duplicate from a proxy or a retry. It may arrive very late, and its response is discarded.
     if (random.chance(0.1)) this.send(request, random.below(this.replicas.length), random.exponential(1_500), () => {}, []);
   }
 
@@ -198,7 +198,7 @@ export class LockCaller implements EventOwner {
     this.later(this.random.exponential(50), () => this.begin());
   }
 
-  /** Calls again, unless the work is done, or its time has run out: then it is over. */
+  /** Sends the next call, or ends the acquisition if the work is done or the validity has expired. */
   private goOn(): void {
     if (this.id === '') return;
     if (this.belief !== null && !this.holds) {
@@ -212,7 +212,7 @@ export class LockCaller implements EventOwner {
     const { belief } = this;
     if (belief === null || this.releases) return;
     if (this.holds) this.judge.onStep(belief);
-    // Without the lock the work ends where it is.
+    // Abandon the work once the lock is lost.
     if (this.holds && leftMs > 0) {
       this.later(STEP_MS, () => this.work(leftMs - STEP_MS));
       return;

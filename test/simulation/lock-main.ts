@@ -1,7 +1,7 @@
 import { plantRenewalFault } from '../locks/plant-renewal-fault';
 import { LockRun } from './lock-run';
 
-/** `node test/dist/simulation/lock-main.js FROM COUNT [planted]`: runs only the lock workload, and prints a line of JSON for each seed. */
+/** Usage: `node test/dist/simulation/lock-main.js FROM COUNT [planted]`. Runs only the lock workload and prints one JSON line per seed. */
 async function main([from = '1', count = '50', planted]: readonly string[]): Promise<void> {
   if (planted === 'planted') plantRenewalFault();
   for (let seed = Number(from); seed < Number(from) + Number(count); seed++) {

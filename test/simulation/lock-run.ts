@@ -82,7 +82,7 @@ export class LockRun {
     });
   }
 
-  /** A unary call over the network. Resolves with null if no response arrives in time. */
+  /** Makes a unary call over the simulated network. Resolves to null if no response arrives in time. */
   private call<T>(replica: TestReplica, serve: (engine: EngineApi, done: (response: T) => void) => void): Promise<T | null> {
     const { main } = this;
     const { engine, life } = replica;
@@ -95,7 +95,7 @@ export class LockRun {
     });
   }
 
-  /** Timers that stop while the replica is paused, and end with its process. */
+  /** Returns a clock whose timers are suspended while the replica is paused and cancelled when its process exits. */
   private clockOf(replica: TestReplica): Clock {
     const { clock } = this.cluster;
     const { engine } = replica;
@@ -150,7 +150,7 @@ export class LockRun {
     await this.advanceUntil(`replica ${id} votes again`, () => member()?.voter === true);
   }
 
-  /** Repeats the request: it is refused while there is no leader or another change is pending. */
+  /** Retries a membership change, which is rejected while there is no leader or another change is pending. */
   private async changeMembers(via: TestReplica, change: Partial<MembershipChange>, isDone: () => boolean): Promise<void> {
     let request = ask(via, change);
     await this.advanceUntil(`the membership change ${JSON.stringify(change)}`, () => {

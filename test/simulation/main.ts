@@ -23,7 +23,7 @@ seed, decides everything that happens; the same seed gives the same run.
 The exit code is 0 where no promise was broken and every kind of event was seen, 1 otherwise, 2 for a wrong option.
 A run of less than 20 seeds may miss a kind of event without failing.`;
 
-/** Fewer seeds than this are for looking at a failure, not for proving anything. */
+/** Minimum number of seeds for enforcing coverage. Shorter runs are for debugging. */
 const SEEDS_TO_PROVE = 20;
 
 const PROGRESS_EVERY_MS = 20_000;

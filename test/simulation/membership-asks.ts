@@ -15,19 +15,19 @@ export const AS_SUPERUSER: MembershipCall = {
 const FIRST_MARK = 10_000;
 
 export interface Asked {
-  /** Of the replica that was asked. */
+  /** ID of the replica that received the request. */
   readonly by: number;
-  /** Null where it was asked who the members are. */
+  /** Null for a request to list the members. */
   readonly change: MembershipChange | null;
-  /** An address for clients that it alone brings; null where it brings none. */
+  /** A unique client address that identifies this change in the log, or null if the change sets none. */
   readonly mark: string | null;
-  /** The highest version that anybody had been told before. */
+  /** The highest membership version that had been returned before this request was sent. */
   readonly versionTold: number;
-  /** Null while there is no answer; for ever, where the replica ended with it. */
+  /** Null until the response arrives. Stays null if the replica exits first. */
   result: SessionResult<Membership> | null;
 }
 
-/** What operators have asked of replicas about the members, and what they were answered. */
+/** Sends operators' membership requests and records the responses. */
 export class MembershipAsks {
   readonly all: Asked[] = [];
   private versionTold = 0;
@@ -39,7 +39,7 @@ export class MembershipAsks {
     private readonly onTold: (replica: SimulatedReplica, process: ReplicaProcess, zxid: number) => void,
   ) {}
 
-  /** Changes that were told to be done. */
+  /** Number of changes reported as successful. */
   get done(): number {
     return this.all.filter(({ change, result }) => change !== null && result?.ok === true).length;
   }
@@ -48,13 +48,15 @@ export class MembershipAsks {
     return this.all.filter(({ change, result }) => change !== null && result?.ok === false).length;
   }
 
-  /** An address for clients that was in no request before: by it each is known again in the log. */
+  /** Returns a unique client address, by which a change can be identified in the log. */
   mark(replica: number): string {
     this.marks++;
     return `r${replica}:${this.marks}`;
   }
 
-  /** False where its process is down. `done`: with the answer; never where the process ends before. */
+  /**
+   * Sends a request. Returns false if the replica is down. `done` receives the response, and is never called if the process exits first.
+   */
   ask(
     replica: SimulatedReplica,
     change: MembershipChange | null,
@@ -72,7 +74,7 @@ export class MembershipAsks {
         if (result.ok) {
           const { members, version } = result.value;
           this.versionTold = Math.max(this.versionTold, version);
-          // One that was taken out has not applied it: it was told so.
+          // A removed replica learns the new version from a peer without applying it.
           if (members.some((member) => member.replica === replica.id && member.incarnation !== '')) this.onTold(replica, process, version);
         }
         if (this.trace.enabled) {

@@ -8,70 +8,72 @@ import type { SeededRandom } from './random';
 import type { SimulatedReplica } from './simulated-replica';
 import type { Trace } from './trace';
 
-/** How often the operator looks. */
+/** Interval at which the operator polls the cluster. */
 const LOOK_EVERY_MS = 50;
 const WATCH_EVERY_MS = 200;
-/** Between the first word of a follower and the first commit there is a write to its disk. */
+/** Short enough to hit the window between a follower's first response and the first commit, which lasts one disk write. */
 const HASTY_EVERY_MS = 0.5;
-/** Its clients may not have noticed yet that it is a member again, or none. */
+/** Time that a replica's clients may need to notice that it was added or removed. */
 const UNSETTLED_MS = 1_500;
-/** As long as a request may be on its way after the replica that was asked has died. */
+/** Maximum time that a request can remain in flight after the replica that received it has crashed. */
 const LATE_MS = 2_000;
 
-/** What the operator is at: one replica, which in the end is a member where it is. */
+/** An operator task. It is complete when the replica is a member at its target address. */
 interface Undertaking {
   readonly replica: SimulatedReplica;
-  /** It is away until then. */
+  /** The replica stays removed until this time. */
   readonly backAtMs: number;
-  /** Its volume goes once nobody counts on it. */
+  /** Whether to wipe the data directory once the cluster no longer depends on it. */
   wipes: boolean;
-  /** Where it is to listen in the end. */
+  /** The replica's target peer address. */
   readonly address: string;
-  /** It goes there before the members know. */
+  /** Whether the replica moves before its address is changed in the membership. */
   readonly goesFirst: boolean;
 }
 
-/** Fewer voters than these would not stand the loss of one. */
+/** Minimum number of voters that tolerates the loss of one. */
 const VOTERS_MIN = 3;
 
 /**
- * An operator who changes the membership by command: takes one or two members out, sometimes for good with the volume, and adds them
- * again; adds one that there was not, sometimes in place of another, which then comes back; moves one to another address. Some changes reach into the leader: learners
- * are made of voters (the leader promotes them again by itself), and an observer and a voter change places, in one step. The next undertaking only
- * when all is whole. A second operator asks for small things at any time, of any replica.
+ * Simulates an operator who changes the membership. The operator removes one or two members, sometimes wiping their data, and adds them
+ * again; adds a new replica, sometimes replacing another that later rejoins; and moves a replica to a new address. A task starts only when
+ * all replicas are intact.
+ *
+ * Two changes are made directly in the leader: demoting voters to learners, which the leader promotes again, and swapping an observer with
+ * a voter in one step. A second operator sends small requests to any replica at any time.
  */
 export class MembershipChanges {
   changes = 0;
   grown = 0;
   moved = 0;
-  /** The fewest that had a vote. */
+  /** The lowest number of voters seen. */
   votersMin = Infinity;
   private undertaking: Undertaking | null = null;
-  /** What the operator has to do behind it. */
+  /** Tasks queued after the current one. */
   private readonly next: Undertaking[] = [];
-  /** It was made an observer, and is to take the place of a voter. */
+  /** The replica that was made an observer and will replace a voter. */
   private swapped: SimulatedReplica | null = null;
-  /** It leaves when the one that is being added votes. */
+  /** The replica to remove once the new one is a voter. */
   private replaced: SimulatedReplica | null = null;
-  /** A command is under way, at the latest until then. */
+  /** A request may be in flight until this time. */
   private askedUntilMs = -Infinity;
-  /** As the second operator was told last. */
+  /** The last membership returned to the second operator. */
   private seen: Membership | null = null;
 
   constructor(
     private readonly queue: EventQueue,
     private readonly random: SeededRandom,
-    /** Those that there are; who is added comes to them. */
+    /** The cluster's replicas. Added replicas are appended. */
     private readonly replicas: SimulatedReplica[],
-    /** Those that may be added. */
+    /** Spare replicas that can be added. */
     private readonly others: SimulatedReplica[],
     private readonly asks: MembershipAsks,
     private readonly trace: Trace,
-    /** This replica does not work as it should until then. */
+    /** Reports that a replica is impaired until `untilMs`. */
     private readonly disturbed: (replica: number, untilMs: number) => void,
   ) {}
 
-  /** Somebody is away, or on his way. */
+  /** Whether a membership task is in progress. */
   get isBusy(): boolean {
     return this.undertaking !== null || this.swapped !== null;
   }
@@ -94,7 +96,7 @@ export class MembershipChanges {
     return true;
   }
 
-  /** First the replica becomes an observer, then a voter again in the step in which another one loses its vote. */
+  /** Makes the replica an observer, then promotes it again in the same step that demotes another voter. */
   swap(replica: SimulatedReplica): boolean {
     if (this.isBusy || !this.hasJoint) return false;
     this.swapped = replica;
@@ -126,7 +128,7 @@ export class MembershipChanges {
     );
   }
 
-  /** A leader that has just been elected is asked for a change again and again: until something of its term is committed it must refuse. */
+  /** Repeatedly requests a change from a newly elected leader, which must refuse until it has committed an entry of its term. */
   hasten(replica: SimulatedReplica): void {
     this.queue.after(HASTY_EVERY_MS, replica.process, Phase.io, () => {
       const consensus = insideOf(replica)?.live?.consensus;
@@ -136,18 +138,21 @@ export class MembershipChanges {
     });
   }
 
-  /** Where a founder was restarted before the first write the cluster may have begun at the level of the version before. */
+  /**
+   * Whether joint consensus is enabled. If an initial member restarted before the first write, the cluster may have bootstrapped at the
+   * previous feature level.
+   */
   private get hasJoint(): boolean {
     return (this.leading()?.status?.featureLevel ?? 0) >= Feature.jointMembership;
   }
 
-  /** This one, and where enough are left sometimes another. */
+  /** Returns this replica, and sometimes a second one if enough voters would remain. */
   private several(replica: SimulatedReplica): SimulatedReplica[] {
     if (!this.hasJoint || this.replicas.length < VOTERS_MIN + 2 || this.random.chance(0.3)) return [replica];
     return [replica, this.random.pick(this.replicas.filter((other) => other !== replica))];
   }
 
-  /** A replica that there was not: its process starts before the command or behind it. */
+  /** Adds a new replica, whose process starts either before or after the request. */
   grow(): boolean {
     const replica = this.isBusy ? undefined : this.others.shift();
     if (replica === undefined) return false;
@@ -172,7 +177,7 @@ export class MembershipChanges {
     return true;
   }
 
-  /** The second operator: asks any replica, of any version, for a new address for clients; or who the members are. */
+  /** The second operator: asks a random replica, of any version, to change a client address or to list the members. */
   meddle(): boolean {
     const { random, seen } = this;
     const asked = random.pick(this.replicas);
@@ -194,7 +199,7 @@ export class MembershipChanges {
     });
   }
 
-  /** What a late request has put back: the operator sees to it that each is a member where it is. */
+  /** Restores any member address that a delayed request has reverted. */
   watchAddresses(): void {
     const live = this.isBusy ? null : (this.leader()?.live ?? null);
     for (const { id, peerAddress } of live?.committedConfig.members ?? []) {
@@ -225,7 +230,7 @@ export class MembershipChanges {
       const isIdle = queue.nowMs >= Math.max(undertaking.backAtMs, this.askedUntilMs);
       if (undertaking.goesFirst || isFound) this.go(undertaking);
       if (isFound && isIdle) {
-        // Taken in again, or found at its new address; or it never left, since that was refused.
+        // The replica was readmitted, was found at its new address, or was never removed because the request was rejected.
         this.undertaking = this.next.shift() ?? null;
         this.replaced = null;
         if (this.undertaking !== null) queue.after(LOOK_EVERY_MS, null, Phase.io, () => this.look());
@@ -237,7 +242,7 @@ export class MembershipChanges {
     queue.after(LOOK_EVERY_MS, null, Phase.io, () => this.look());
   }
 
-  /** To its new place, with its volume. */
+  /** Moves the replica to its new address, keeping its data directory. */
   private go({ replica, address }: Undertaking): void {
     if (replica.peerAddress === address) return;
     if (this.trace.enabled) this.trace.add(`r${replica.id}`, `moves to ${address}`);
@@ -263,7 +268,7 @@ export class MembershipChanges {
     this.ask({ joining: [{ replica: replica.id, peerAddress: address, clientAddress: mark }], ...replacing }, mark);
   }
 
-  /** Asks any replica, whichever leads, the one that it is about as well. */
+  /** Sends the request to a random replica, which may be the leader or the subject of the change. */
   private ask(of: Partial<MembershipChange>, mark: string | null): boolean {
     const { queue } = this;
     const asked = this.random.pick(this.replicas);
@@ -315,7 +320,7 @@ export class MembershipChanges {
     for (const replica of this.replicas) {
       const { status } = replica;
       if (status === null || status.term < term) continue;
-      // One that leads a term which is over, and has not heard of it, knows nothing of what became of the change.
+      // Ignore a deposed leader that has not yet seen the newer term, because it does not know the outcome of the change.
       if (status.term > term) found = null;
       if (status.role === 'leader') found = replica;
       term = status.term;

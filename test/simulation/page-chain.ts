@@ -1,10 +1,10 @@
 import type { Operation } from '@grove/wire';
 import type { RequestRecord } from './history';
 
-/** Of one list, one after the other. */
+/** Maximum number of pages read from one listing. */
 const PAGES_MAX = 8;
 
-/** What asks for the page behind an answered one; null where there is none, or many were asked for. */
+/** Returns the request for the page after `record`, or null if there are no more pages or the page limit is reached. */
 export function nextPageOf(record: RequestRecord): Operation | null {
   const { operation, answer } = record;
   if (operation.type !== 'getChildren' || answer?.result?.type !== 'getChildren') return null;

@@ -1,21 +1,21 @@
 import type { PeerChannel } from '@grove/engine';
 import { decodeControl, decodeSnapshot } from '@grove/wire';
 
-/** First bytes of the messages that matter: their fields' tags in ControlRequest and SnapshotRequest (peer.proto). */
+/** First byte of each relevant message: its field tag in ControlRequest or SnapshotRequest (peer.proto). */
 const VOTE = (2 << 3) | 2;
 const VOTE_REPLY = (3 << 3) | 2;
 const SNAPSHOT_CHUNK = (2 << 3) | 2;
 const SNAPSHOT_CHUNK_REPLY = (3 << 3) | 2;
 
 export interface PeerMessageEvents {
-  /** Also a candidate's vote for itself. */
+  /** Also called when a candidate votes for itself. */
   onVoteGranted(voter: number, term: number, candidate: number): void;
   onSnapshotInstalled(replica: number): void;
 }
 
-/** Reads from messages between replicas the few things that invariants and counts want. */
+/** Inspects peer messages for the events that the invariants and statistics need. */
 export class PeerMessages {
-  /** Chunks of the snapshot that one replica sends another. */
+  /** Number of snapshot chunks sent, per sender and receiver. */
   private readonly chunks = new Map<string, number>();
 
   constructor(private readonly events: PeerMessageEvents) {}

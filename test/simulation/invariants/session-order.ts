@@ -2,11 +2,12 @@ import type { History, RequestRecord } from '../history';
 import type { Replayed } from '../replay';
 import type { Report } from '../violation';
 
-/** With this the names of those begin that make unary calls. */
+/** Name prefix of the clients that make unary calls. */
 const UNARY_CALLER = 'u';
 
 /**
- * Within a session zxids never go back, over all its connections (P2, P4); its writes' zxids grow; none comes after its end.
+ * Checks that within a session, across all of its connections, zxids never decrease (P2, P4), write zxids strictly increase, and no write
+ * follows the end of the session.
  */
 export function checkSessionOrder(history: History, replayed: Replayed, report: Report): void {
   for (const { id, entries } of history.sessions) {
@@ -19,8 +20,7 @@ export function checkSessionOrder(history: History, replayed: Replayed, report: 
       if (entry.type !== 'answer') continue;
       const { isWrite } = entry.request;
       const { answer } = entry;
-      // Sent again: it took effect before this connection began, and only its answer comes now, behind reads that were
-      // sent again before it.
+      // A resent write that was applied before this connection started. Its response may follow those of reads resent before it.
       const isRepeat = isWrite && answer.zxid <= startZxid;
       if (isWrite && answer.zxid <= writeZxid) {
         report('session order', `session ${id}: a write at zxid ${answer.zxid} after one at ${writeZxid}`);
@@ -39,13 +39,13 @@ export function checkSessionOrder(history: History, replayed: Replayed, report: 
 }
 
 /**
- * What one session's unary reads tell never goes back, whichever replicas they are made at, where they do not say what it has
- * seen (P4). Calls that overlap have no order.
+ * Checks that a session's unary reads never go back in time on any replica, even without a minimum zxid (P4). Overlapping calls are
+ * unordered.
  */
 export function checkUnaryOrder(history: History, report: Report): void {
   const bySession = new Map<number, RequestRecord[]>();
   for (const request of history.requests) {
-    // Those of the stream are judged by the order of its answers.
+    // Stream requests are covered by `checkSessionOrder`.
     if (request.sessionId === 0 || request.answer === null || !request.client.startsWith(UNARY_CALLER)) continue;
     const known = bySession.get(request.sessionId);
     if (known === undefined) bySession.set(request.sessionId, [request]);
@@ -60,7 +60,7 @@ export function checkUnaryOrder(history: History, report: Report): void {
         seenZxid = Math.max(seenZxid, seen.zxid);
         next += 1;
       }
-      // Who names a zxid is answered from there on.
+      // A read with an explicit minimum zxid only has to meet that minimum.
       if (isWrite || minZxid > 0 || answer === null || answer.zxid >= seenZxid) continue;
       report(
         'single system image',

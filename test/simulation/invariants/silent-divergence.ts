@@ -2,17 +2,17 @@ import type { EngineApi } from '@grove/engine';
 import type { ReplicaProcess } from '../simulated-replica';
 import type { Report } from '../violation';
 
-/** A word of the replicated state that no user sees, but that the digest covers. */
+/** Access to a field of the replicated state that clients cannot see but the digest covers. */
 interface Memory {
   readonly live: { tree(): { readonly state: { featureLevel: number } } } | null;
 }
 
 /**
- * P11: a replica whose state is not what its log gives is found out by the others at one of the next checkpoints; from then on it serves
- * nobody, and ends to be made anew. One word of one replica's memory is changed, at a time when nothing else is amiss.
+ * Checks P11 by corrupting one field of one replica's in-memory state while no other fault is active. The other replicas must detect the
+ * divergence at one of the next digest checkpoints. The diverged replica must then stop serving and exit, so that it can be rebuilt.
  */
 export class SilentDivergence {
-  /** Whose memory was changed. It stays that one when it has ended: what it said is still on its way. */
+  /** The corrupted process. Still set after it exits, because its messages may be in flight. */
   process: ReplicaProcess | null = null;
 
   constructor(
@@ -27,12 +27,12 @@ export class SilentDivergence {
     this.process = process;
   }
 
-  /** It was found out, and has ended. */
+  /** Whether the corrupted process has exited. */
   get isOver(): boolean {
     return this.process !== null && !this.process.alive;
   }
 
-  /** Something that shows its state leaves it. */
+  /** Called when a process sends a message that exposes its state. */
   onTold(process: ReplicaProcess): void {
     if (process !== this.process || process.engine?.status().diverged !== true) return;
     this.report('P11', `replica ${process.id} knows at ${this.nowMs()} ms that it differs, and answers from its state`);

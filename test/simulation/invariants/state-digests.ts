@@ -1,6 +1,6 @@
 import type { Report } from '../violation';
 
-/** State Machine Safety, seen from the state: equal digests at equal indexes on every replica, for ever. */
+/** Checks State Machine Safety from the state: all replicas have the same digest at the same index. */
 export class StateDigests {
   private readonly digests = new Map<number, { digest: string; replica: number }>();
 

@@ -11,8 +11,8 @@ import { KINDS_OF, oneShotOf } from './watch-requests';
 const READ = 1;
 
 /**
- * Watch events are complete, in order, none twice, none without a cause, none to whom may not read, and each comes before any
- * answer that shows its change (P6, P7), over all connections of a session.
+ * Checks watch events across all connections of a session (P6, P7). Events are complete, ordered, not duplicated, caused by a change, and
+ * delivered only to clients with READ permission. Each arrives before any response that shows its change.
  */
 export function checkWatchEvents(history: History, replayed: Replayed, report: Report): void {
   for (const session of history.sessions) {
@@ -27,7 +27,7 @@ export function checkWatchEvents(history: History, replayed: Replayed, report: R
   }
 }
 
-/** What a persistent watch, recursive or not, tells of these changes after a zxid. */
+/** Returns the events that a persistent watch, recursive or not, must report for the changes after a zxid. */
 export function eventsOf(
   changes: readonly ReferenceChange[],
   path: string,
@@ -95,14 +95,17 @@ function checkStaying(session: SessionRecord, watch: 'recursive' | 'persistent',
   return null;
 }
 
-/** The answer of a request that takes this watch away. */
+/** Whether this response confirms the removal of the watch. */
 function removes({ request, answer }: Extract<SessionEntry, { type: 'answer' }>, watch: WatchName, path: string): boolean {
   const { operation } = request;
   if (operation.type !== 'removeWatches' || operation.path !== path || answer.code !== 0) return false;
   return KINDS_OF[operation.watcherType ?? 'any'].includes(watch);
 }
 
-/** Where a replay broke off, equal changes of one multi may be told as one. */
+/**
+ * Skips expected events that repeat the last one received. After an interrupted replay, identical changes within one multi may be reported
+ * once.
+ */
 function pastRepeats(expected: readonly SeenEvent[] | null, from: number, told: SeenEvent | null, moved: boolean): number {
   if (expected === null || !moved) return from;
   let at = from;
@@ -114,13 +117,16 @@ function pastRepeats(expected: readonly SeenEvent[] | null, from: number, told: 
   }
 }
 
-/** A one-shot watch: by exists and getData on /e/…, by getChildren on /q and /e. */
+/** An active one-shot watch, set by exists or getData on /e/…, or by getChildren on /q or /e. */
 interface Armed {
   readonly watch: WatchName;
   readonly path: string;
   readonly zxid: number;
   due: SeenEvent | undefined;
-  /** Set again on another replica since, at this zxid or later: there the state tells what happened, not each change. */
+  /**
+   * If the watch was restored on another replica, a lower bound for the zxid of the restore. The event then reflects the current state
+   * rather than the first change.
+   */
   movedZxid: number | null;
 }
 
@@ -164,8 +170,8 @@ function arm(entry: Extract<SessionEntry, { type: 'answer' }>, armed: Map<string
 }
 
 /**
- * A creation that was undone before the watch was set again is told where the history still knows of it. The first answers behind a move
- * may be those of repeated writes, of long before: what counts is the state in which the watch was set again.
+ * Skips a creation that was undone before the watch was restored, which is reported only if it is still in the watch history. The first
+ * responses after a reconnect may belong to much older resent writes, so this uses the state at which the watch was restored.
  */
 function passUndone(armed: Armed, answeredZxid: number, changes: readonly ReferenceChange[]): void {
   if (armed.movedZxid === null || armed.watch !== 'exists') return;
@@ -181,17 +187,18 @@ function passUndone(armed: Armed, answeredZxid: number, changes: readonly Refere
 function isDue(armed: Armed, event: SeenEvent, changes: readonly ReferenceChange[]): boolean {
   if (armed.due !== undefined && isSame(armed.due, event)) return true;
   if (armed.movedZxid === null || armed.due === undefined) return false;
-  // That it is gone, not when: where the history does not reach back to its end, the zxid is that of the state that was looked at.
+  // Check only that the znode is deleted. If the deletion is no longer in the watch history, the event has the zxid of the state that was
+  // inspected.
   if (event.eventType === 'deleted') {
     const last = changes.filter(({ path, zxid, kind }) => path === armed.path && zxid <= event.zxid && kind !== 'aclChanged').at(-1);
     if (last?.kind === 'deleted' && last.zxid > armed.zxid) return true;
   }
-  // Likewise that it is there: the last creation, which may be another one.
+  // Likewise, check only that the znode exists. The event may refer to a later creation.
   if (armed.watch === 'exists' && event.eventType === 'created') {
     const last = changes.filter(({ path, zxid, kind }) => path === armed.path && zxid <= event.zxid && kind !== 'aclChanged').at(-1);
     if (last?.kind === 'created' && last.zxid === event.zxid) return true;
   }
-  // What the state of then says: the last change of the znode, or of its children.
+  // Otherwise the event reflects the state at the restore: the last change of the znode or of its children.
   return changes.some((change) => {
     if (change.zxid <= armed.zxid || change.zxid !== event.zxid || change.kind === 'aclChanged') return false;
     if (armed.watch === 'child') {

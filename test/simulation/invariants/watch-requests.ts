@@ -3,7 +3,7 @@ import type { History, SessionRecord, WatchName } from '../history';
 import type { Report } from '../violation';
 import { PERSISTENT_WATCH_ROOT, RECURSIVE_WATCH_ROOT } from '../workload';
 
-/** The kinds of watches that a type names. */
+/** The kinds of watch that each watcher type matches. */
 export const KINDS_OF: Readonly<Record<WatcherType, readonly WatchName[]>> = {
   any: ['data', 'exists', 'child', 'persistent', 'recursive'],
   data: ['data', 'exists'],
@@ -13,8 +13,8 @@ export const KINDS_OF: Readonly<Record<WatcherType, readonly WatchName[]>> = {
 };
 
 /**
- * checkWatches and removeWatches answer by the watches that the session has at that moment, over all its connections: those
- * that were set and have neither fired, nor been removed, nor been lost with the history.
+ * Checks that `checkWatches` and `removeWatches` reflect the session's active watches, across all of its connections. A watch is active
+ * until it fires, is removed, or is lost to history compaction.
  */
 export function checkWatchRequests(history: History, report: Report): void {
   for (const session of history.sessions) {
@@ -51,7 +51,7 @@ function flawOf(session: SessionRecord): string | null {
   return null;
 }
 
-/** The one-shot watch that such an answer sets; null for none: a missing znode is watched by exists alone. */
+/** Returns the kind of one-shot watch that a response sets, or null for none. Only `exists` can watch a missing znode. */
 export function oneShotOf(type: string, code: number): 'data' | 'exists' | 'child' | null {
   if (code !== 0) return type === 'exists' && code === ErrorCode.NONODE ? 'exists' : null;
   return type === 'getChildren' ? 'child' : 'data';

@@ -5,7 +5,7 @@ import { valuesFlaw } from './event-values';
 import { show } from './same-value';
 import { eventsOf } from './watch-events';
 
-/** A Watch stream that goes on by its cursor tells every change once, in order, over all replicas it is read from (P7). */
+/** Checks that a Watch stream resumed from its cursor reports every change once and in order, across replicas (P7). */
 export function checkWatchStreams(history: History, replayed: Replayed, report: Report): void {
   for (const watcher of history.watchers) {
     const { name, path, recursive, types, identities, runs } = watcher;
