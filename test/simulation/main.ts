@@ -8,20 +8,20 @@ import { describeViolation } from './summary';
 
 const HELP = `npm run simulate -- [options]
 
-Runs whole replicas (engine, consensus, storage, tree) over a simulated network, clock and disk. One number, the
-seed, decides everything that happens; the same seed gives the same run.
+Runs complete replicas (engine, consensus, storage, tree) on a simulated network, clock and disk. The simulation is
+deterministic: the same seed always produces the same run.
 
-  --seeds N     how many seeds (default 500)
-  --from S      the first seed (default 1)
-  --minutes M   begin no new seed after M minutes
-  --jobs J      worker processes (default: one per core)
-  --plant FAULT make a mistake on purpose: ${PLANTED_FAULTS.join(', ')}
+  --seeds N     number of seeds to run (default 500, or unlimited with --minutes)
+  --from S      first seed (default 1)
+  --minutes M   do not start new seeds after M minutes
+  --jobs J      number of worker processes (default: one per core)
+  --plant FAULT inject a deliberate bug: ${PLANTED_FAULTS.join(', ')}
   --stop        stop at the first violation
-  --trace       print everything that happens in seed S
-  --help        this text
+  --trace       print every event of seed S
+  --help        show this help
 
-The exit code is 0 where no promise was broken and every kind of event was seen, 1 otherwise, 2 for a wrong option.
-A run of less than 20 seeds may miss a kind of event without failing.`;
+Exit codes: 0 no violations and full coverage, 1 a violation or a kind of event that never occurred, 2 usage error.
+Coverage is enforced only for runs of at least 20 seeds.`;
 
 /** Minimum number of seeds for enforcing coverage. Shorter runs are for debugging. */
 const SEEDS_TO_PROVE = 20;
@@ -72,7 +72,7 @@ function parse(args: readonly string[]): Options {
 function integer(name: string, text: string | undefined, byDefault: number, least: number): number {
   if (text === undefined) return byDefault;
   const value = Number(text);
-  if (!Number.isSafeInteger(value) || value < least) throw new Error(`--${name} must be an integer from ${least}, not '${text}'`);
+  if (!Number.isSafeInteger(value) || value < least) throw new Error(`--${name} must be an integer of at least ${least}, not '${text}'`);
   return value;
 }
 

@@ -79,12 +79,12 @@ export class MembershipAsks {
         }
         if (this.trace.enabled) {
           const outcome = result.ok ? `version ${result.value.version}` : `${result.code} ${result.message}`;
-          this.trace.add('operator', `replica ${replica.id} answers ${JSON.stringify(change ?? 'who are the members')}: ${outcome}`);
+          this.trace.add('operator', `replica ${replica.id} responds to ${JSON.stringify(change ?? 'list members')}: ${outcome}`);
         }
         done(result);
       };
       if (this.trace.enabled)
-        this.trace.add('operator', `replica ${replica.id} is asked ${JSON.stringify(change ?? 'who are the members')}`);
+        this.trace.add('operator', `replica ${replica.id} receives ${JSON.stringify(change ?? 'list members')}`);
       if (change === null) process.engine?.listMembers(AS_SUPERUSER, answered);
       else process.engine?.changeMembers(AS_SUPERUSER, change, answered);
     });

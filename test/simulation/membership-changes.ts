@@ -159,7 +159,7 @@ export class MembershipChanges {
     const replaced = this.random.chance(0.5) ? this.random.pick(this.replicas) : null;
     this.replicas.push(replica);
     this.grown++;
-    if (this.trace.enabled) this.trace.add('operator', `replica ${replica.id} is new`);
+    if (this.trace.enabled) this.trace.add('operator', `adds new replica ${replica.id}`);
     this.queue.after(this.random.below(500), null, Phase.io, () => replica.start());
     this.replaced = replaced;
     if (replaced !== null) {
@@ -247,15 +247,15 @@ export class MembershipChanges {
     if (replica.peerAddress === address) return;
     if (this.trace.enabled) this.trace.add(`r${replica.id}`, `moves to ${address}`);
     replica.peerAddress = address;
-    replica.crash('ends to move', false);
+    replica.crash('stopped to change its address', false);
   }
 
   private goOn(undertaking: Undertaking): void {
     const { replica } = undertaking;
     if (undertaking.wipes) {
       undertaking.wipes = false;
-      if (this.trace.enabled) this.trace.add(`r${replica.id}`, 'its volume is wiped: it is no member');
-      replica.crash('crash before the loss of its volume', true);
+      if (this.trace.enabled) this.trace.add(`r${replica.id}`, 'data directory wiped after removal');
+      replica.crash('crash before data loss', true);
       replica.disk.wipe();
       return;
     }

@@ -25,7 +25,7 @@ export function checkSessionOrder(history: History, replayed: Replayed, report: 
       if (isWrite && answer.zxid <= writeZxid) {
         report('session order', `session ${id}: a write at zxid ${answer.zxid} after one at ${writeZxid}`);
       } else if (answer.zxid < zxid && !isRepeat) {
-        report('session order', `session ${id}: an answer at zxid ${answer.zxid} after one at ${zxid}`);
+        report('session order', `session ${id}: a response at zxid ${answer.zxid} after one at ${zxid}`);
       } else if (isWrite && answer.zxid > endZxid) {
         report('session order', `session ${id} ended at zxid ${endZxid} and wrote at ${answer.zxid}`);
       } else {
@@ -64,7 +64,7 @@ export function checkUnaryOrder(history: History, report: Report): void {
       if (isWrite || minZxid > 0 || answer === null || answer.zxid >= seenZxid) continue;
       report(
         'single system image',
-        `session ${id}: a unary read sent at ${sentMs} ms was of zxid ${answer.zxid}, after an answer of ${seenZxid}`,
+        `session ${id}: a unary read sent at ${sentMs} ms returned zxid ${answer.zxid}, after a response at zxid ${seenZxid}`,
       );
       return;
     }

@@ -22,7 +22,7 @@ export class SilentDivergence {
 
   corrupt(process: ReplicaProcess): void {
     const live = process.engine === null ? null : (process.engine as EngineApi & Partial<Memory>).live;
-    if (live === null || live === undefined) throw new Error('the engine is made differently: its memory cannot be changed');
+    if (live === null || live === undefined) throw new Error('cannot corrupt the state: the engine has no private field `live`; update this invariant');
     live.tree().state.featureLevel += 1;
     this.process = process;
   }
@@ -35,6 +35,6 @@ export class SilentDivergence {
   /** Called when a process sends a message that exposes its state. */
   onTold(process: ReplicaProcess): void {
     if (process !== this.process || process.engine?.status().diverged !== true) return;
-    this.report('P11', `replica ${process.id} knows at ${this.nowMs()} ms that it differs, and answers from its state`);
+    this.report('P11', `replica ${process.id} served from its state at ${this.nowMs()} ms although it knew that it had diverged`);
   }
 }

@@ -9,7 +9,7 @@ export function checkStrayVolumes(strays: ReadonlyMap<string, number>, blocks: r
       if (strays.has(incarnation)) {
         report(
           'stray volumes',
-          `entry ${version} takes in as replica ${id} the volume ${incarnation}, whose process was started by mistake`,
+          `entry ${version} admits incarnation ${incarnation} as replica ${id}, but that process was started by mistake`,
         );
       }
     }

@@ -70,10 +70,10 @@ function checkStaying(session: SessionRecord, watch: 'recursive' | 'persistent',
       at = pastRepeats(expected, at, entry, moved);
       const next = expected?.[at];
       if (next === undefined || !isSame(next, entry)) {
-        return `the ${watch} watch told ${show(entry)}; the next change was ${next === undefined ? 'none' : show(next)}`;
+        return `the ${watch} watch reported ${show(entry)}, but the next change was ${next === undefined ? 'none' : show(next)}`;
       }
       const flaw = valuesFlaw(entry, wanted, next);
-      if (flaw !== null) return `the ${watch} watch told ${show(entry)}, which ${flaw}`;
+      if (flaw !== null) return `the ${watch} watch reported ${show(entry)}, which ${flaw}`;
       at++;
     } else {
       const { operation } = entry.request;
@@ -87,7 +87,7 @@ function checkStaying(session: SessionRecord, watch: 'recursive' | 'persistent',
       at = pastRepeats(expected, at, null, moved);
       const next = expected?.[at];
       if (next !== undefined && next.zxid <= entry.answer.zxid) {
-        return `an answer at zxid ${entry.answer.zxid} came before the event ${show(next)} of the ${watch} watch`;
+        return `a response at zxid ${entry.answer.zxid} arrived before the event ${show(next)} of the ${watch} watch`;
       }
       if (removes(entry, watch, root)) expected = null;
     }
@@ -140,7 +140,7 @@ function checkOneShot(session: SessionRecord, changes: readonly ReferenceChange[
       const key = `${entry.watch} ${entry.path}`;
       const watch = armed.get(key);
       if (watch === undefined || !isDue(watch, entry, changes)) {
-        return `a one-shot watch (${key}) told ${show(entry)}; due was ${watch?.due === undefined ? 'none' : show(watch.due)}`;
+        return `a one-shot watch (${key}) reported ${show(entry)}; expected ${watch?.due === undefined ? 'none' : show(watch.due)}`;
       }
       armed.delete(key);
     } else if (entry.type === 'answer') {
@@ -148,7 +148,7 @@ function checkOneShot(session: SessionRecord, changes: readonly ReferenceChange[
         passUndone(watch, entry.answer.zxid, changes);
         const { due } = watch;
         if (due !== undefined && due.zxid <= entry.answer.zxid) {
-          return `an answer at zxid ${entry.answer.zxid} came before the one-shot event ${show(due)} (${key})`;
+          return `a response at zxid ${entry.answer.zxid} arrived before the one-shot event ${show(due)} (${key})`;
         }
       }
       for (const [key, { watch, path }] of armed) if (removes(entry, watch, path)) armed.delete(key);

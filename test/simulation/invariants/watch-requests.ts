@@ -41,7 +41,7 @@ function flawOf(session: SessionRecord): string | null {
       const { type, path, watcherType = 'any' } = operation;
       const found = KINDS_OF[watcherType].map((kind) => `${kind} ${path}`).filter((key) => watches.has(key));
       const due = found.length > 0 ? 0 : ErrorCode.NOWATCHER;
-      if (code !== due) return `${type} of ${watcherType} on ${path} was answered ${code} at zxid ${zxid}; due was ${due}`;
+      if (code !== due) return `${type} of ${watcherType} on ${path} returned code ${code} at zxid ${zxid}; expected ${due}`;
       if (type === 'removeWatches') for (const key of found) watches.delete(key);
     } else if ('watch' in operation && operation.watch) {
       const kind = oneShotOf(operation.type, code);

@@ -17,19 +17,19 @@ export function checkWatchStreams(history: History, replayed: Replayed, report: 
         if (!isSame) {
           report(
             'watch streams',
-            `${name} on ${path} from ${startZxid} was told ${show(event)}; the next change was ${show(next ?? null)}`,
+            `${name} on ${path} from zxid ${startZxid} received ${show(event)}, but the next change was ${show(next ?? null)}`,
           );
           return;
         }
         const flaw = valuesFlaw(event, watcher, next);
         if (flaw !== null) {
-          report('watch streams', `${name} on ${path} was told ${show(event)}, which ${flaw}`);
+          report('watch streams', `${name} on ${path} received ${show(event)}, which ${flaw}`);
           return;
         }
       }
       const missed = expected[events.length];
       if (missed !== undefined && missed.zxid <= endZxid) {
-        report('watch streams', `${name} on ${path} is at zxid ${endZxid} and was not told ${show(missed)}`);
+        report('watch streams', `${name} on ${path} reached zxid ${endZxid} without receiving ${show(missed)}`);
         return;
       }
     }
