@@ -119,7 +119,7 @@ describe('requests', () => {
     ]);
     engine.state = {
       ...engine.state,
-      // It has come further since.
+      // The engine's membership has changed again since the reconfig.
       config: { members: [{ id: 5, incarnation: 'v', voter: true, peerAddress: 'h5:7420', clientAddress: 'h5:7411' }] },
     };
     const self = { replica: engine.status().replica, voter: true, incarnation: 'v', peerAddress: 'h1:7420', clientAddress: 'h1:7411' };
@@ -202,7 +202,7 @@ describe('requests', () => {
     const answered = (): number => client.told.length - 1;
     for (let id = 1; id <= 11; id += 1) {
       await engine.until(() => given(stream).length >= id);
-      // Never more than four that the engine has and has not answered.
+      // The engine never has more than four outstanding requests.
       expect(given(stream).length - (id - 1)).toBeLessThanOrEqual(4);
       answer(stream, id, 60 + id);
     }
@@ -246,7 +246,7 @@ describe('requests', () => {
     client.socket.removeAllListeners('data').on('data', (piece: Buffer) => told.push(piece));
     client.socket.write(Uint8Array.of(0, 0, 0, 8, 0, 0, 0, 1, 0, 1, 0, OpCode.sasl));
     await client.until(({ what }) => what === 'closed');
-    // A header alone: xid, zxid, error.
+    // The reply is only a header: xid, zxid, error.
     expect([...Buffer.concat(told)]).toEqual([0, 0, 0, 16, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 50, 255, 255, 255, 250]);
   });
 
@@ -353,7 +353,7 @@ test('requests right behind the first packet are answered in their turn, whoever
     { type: 'delete', path: '/a', version: -1 },
     { type: 'auth', scheme: 'nonsense', proof: new Uint8Array(0) },
   ]);
-  // In one piece; what is told is looked at by the conversation whose requests they are.
+  // Send everything in one chunk, and pass the replies to the conversation that made the requests.
   const told: Buffer[] = [];
   client.socket.removeAllListeners('data').on('data', (piece: Buffer) => told.push(piece));
   client.socket.write(Buffer.concat(bytes));
@@ -379,7 +379,7 @@ test('what was answered before a packet that is none leaves in its order, howeve
     stream.frames.push(Buffer.from(frame));
     for (let id = 1; id <= 8; id += 1) answer(stream, id, 60 + id, 0, { type: 'getData', data, stat: STAT });
   };
-  // The last packet has no whole header, and is read in one piece with the others; more than sockets hold is answered to these.
+  // The last packet has a truncated header and arrives in the same chunk as the others, whose replies exceed the socket buffers.
   client.socket.cork();
   const replies = client.requests(Array.from({ length: 8 }, () => ({ type: 'getData', path: '/a', watch: false }) as const));
   client.socket.write(Buffer.concat([Uint8Array.of(0, 0, 0, 7, 0, 0, 0, 1, 0, 0, 0), new Uint8Array(200_000)]));
@@ -417,7 +417,7 @@ test('a client that floods what is answered here, and reads nothing, is not read
   void new Conversation((bytes) => packets.push(bytes)).request({ type: 'auth', scheme: 'ip', proof: new Uint8Array(0) });
   const flood = Buffer.concat(new Array<Uint8Array>(1_000_000).fill(packets[0] ?? new Uint8Array(0)));
   client.socket.write(flood);
-  // As much as two kernels hold, and no more, leaves; then nothing moves.
+  // Data flows only until both socket buffers are full.
   for (
     let last = -1;
     last !== client.socket.bytesWritten - client.socket.writableLength;
@@ -472,7 +472,7 @@ test('what is answered while requests are read counts as unread from the moment 
   };
   void client.requests(Array.from({ length: 8 }, () => ({ type: 'getData', path: '/a', watch: false }) as const));
   while (unread.length < 8) await new Promise((resolve) => setImmediate(resolve));
-  // Nobody reads, and no write has called back before this turn ends.
+  // The client does not read, and no write completes in this event loop iteration.
   expect(unread.map((bytes) => Math.floor(bytes / data.length))).toEqual([0, 1, 1, 2, 2, 3, 3, 4]);
   expect(unread.every((bytes, at) => bytes > (unread[at - 1] ?? 0))).toBe(true);
 });
@@ -554,7 +554,7 @@ test('with a declared client buffer, data that could not be read is refused, and
   await server.close(0);
   await serve('--zookeeper-buffer-max-bytes', '1048575');
   const { client, stream } = await joined();
-  // 88 bytes are around it, and Java clients take 1,048,575.
+  // The response adds 88 bytes to the data, and Java clients accept 1,048,575.
   const largest = new Uint8Array(1_048_487);
   const refused = { type: 'setData', path: '/a', data: new Uint8Array(1_048_488), version: -1 } as const;
   expect(await client.request(refused)).toMatchObject({ error: ErrorCode.MARSHALLINGERROR });
@@ -581,7 +581,7 @@ test('hard quotas refuse where that is switched on, and warn elsewhere', async (
     answer(stream, 1, 60, ErrorCode.QUOTAEXCEEDED);
     return [stream.manner?.quotaWarnsOnly, (await reply)?.error];
   };
-  // From a member of before: no client of any age is told the code.
+  // An older member may still return the quota error. Its code is not passed to clients.
   expect(await asked()).toEqual([true, -1]);
   await server.close(0);
   await serve('--zookeeper-enforce-quota');

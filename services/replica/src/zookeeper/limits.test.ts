@@ -5,7 +5,7 @@ import { STAT, answer, engine, joined, serve, serveEachTest, server } from './co
 
 serveEachTest();
 
-/** Returns the reply that the client receives if the engine responds like this, or null if the connection ends. */
+/** Returns the client's reply for the given engine response, or null if the connection closes. */
 async function replyTo(request: ZooKeeperRequest, code: number, result?: OperationResult) {
   const { client, stream } = await joined();
   const reply = client.request(request);

@@ -39,7 +39,7 @@ function listening(overrides: Partial<FrameListener>): FrameListener {
   return { onStarted: () => undefined, onAnswer: () => undefined, onPong: () => undefined, onEnded: () => undefined, ...overrides };
 }
 
-/** The reply to a request of this type, from the engine's answer. */
+/** Translates an engine response into the reply to a request of the given type. */
 function replyTo(
   type: number,
   answer: Uint8Array,
@@ -47,7 +47,7 @@ function replyTo(
 ): { zxid: number; error: number; result: ZooKeeperResult | null } {
   const builder = new SessionResponseBuilder();
   builder.answer(5, answer);
-  // Whatever is behind an answer is read as well.
+  // Add a trailing item, to check that parsing continues after the response.
   builder.event(1, '/behind', 9);
   const writer = new JuteWriter();
   const replies: ReplyTranslation = new ReplyTranslation(
@@ -221,7 +221,7 @@ describe('answers', () => {
   test.each<[Stat['kind'], Partial<Stat>, number]>([
     ['persistent', {}, 0],
     ['ephemeral', { ownerSessionId: 2 ** 45 + 3 }, 2 ** 45 + 3],
-    // Only in ZooKeeper's own log do these two stand in it.
+    // ZooKeeper encodes these two kinds in ephemeralOwner only in its own log.
     ['container', {}, 0],
     ['ttl', { ttlMs: 2 ** 40 - 1 }, 0],
   ])('of a znode that lives as %s ephemeralOwner tells the session, if one owns it', (kind, stat, owner) => {

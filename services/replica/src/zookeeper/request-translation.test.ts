@@ -7,7 +7,7 @@ import { CONFIG_NOTE, RequestTranslation } from './request-translation';
 const OPEN = [{ rights: 31, scheme: 'world', id: 'anyone' }];
 const DATA = Uint8Array.of(1, 2, 3);
 
-/** What becomes of a request: the operation, or the code with which it is refused. */
+/** Returns the translated operation, or the error code if the request is rejected. */
 function translated(request: ZooKeeperRequest, translation = new RequestTranslation()): Operation | number {
   const jute = new JuteWriter();
   writeRequest(jute, 7, request);
@@ -227,7 +227,7 @@ describe('requests', () => {
     ['the kind TTL, but without one', { ...create, path: '/a', flags: CreateFlag.ttl }],
     ['a time to live for a kind that has none', { ...create, type: 'createTtl', path: '/a', flags: CreateFlag.ephemeral, ttlMs: 1 }],
     ['a time to live of 0 for a kind that has none', { ...create, type: 'createTtl', path: '/a', flags: CreateFlag.persistent, ttlMs: 0 }],
-    // ZooKeeper 3.9.5 dies of this one.
+    // This request crashes ZooKeeper 3.9.5.
     ['a negative one for a kind that has none', { ...create, type: 'createTtl', path: '/a', flags: CreateFlag.container, ttlMs: -1 }],
   ])('a create with %s is left to the tree, which refuses it in its turn', (_name, request) => {
     expect(translated(request)).toEqual({ ...made, path: '/a', kind: 'ttl' });

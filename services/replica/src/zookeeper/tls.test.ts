@@ -29,7 +29,7 @@ async function serve(...flags: string[]): Promise<void> {
   port = await server.listen('127.0.0.1', 0);
 }
 
-/** A client; `subject`: of the certificate that it shows, null for none. */
+/** Connects a client that presents a certificate for `subject`, or none if it is null. */
 function dial(issuer: TestAuthority, subject: string | null): Conversation {
   const own = subject === null ? null : issuer.issue(subject);
   const certificate = own === null ? {} : { cert: own.cert, key: own.key };
