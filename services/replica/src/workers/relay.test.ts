@@ -6,7 +6,7 @@ import { CallRelay } from './call-relay';
 import { RelayReader, RelayWriter } from './relay-records';
 import { RelayedCalls } from './relayed-calls';
 
-test.each([7, 1_000, 65_536])('records come out whole from chunks of %i bytes, also where the pipe keeps what was written', (size) => {
+test.each([7, 1_000, 65_536])('records are reassembled from %i-byte chunks, even if the pipe retains written buffers', (size) => {
   const payloads = [0, 1, 100, 3 * size, 0, 5 * size, 2 * size, 2 * size].map((length) => randomBytes(length));
   const kept: Uint8Array[] = [];
   const writer = new RelayWriter((bytes) => kept.push(bytes) < 0);
@@ -45,7 +45,7 @@ describe('a relayed call', () => {
     return { replica, handler, outer, inner, client };
   }
 
-  test('has its caller and its failure unchanged', async () => {
+  test('preserves the caller and the failure status', async () => {
     const { inner, outer } = await opened();
     const failure = { code: 5, details: 'no /ä', status: Buffer.of(0, 255) };
     inner.fail(failure);
@@ -65,7 +65,7 @@ describe('a relayed call', () => {
     expect(written).toHaveBeenCalledTimes(1);
   });
 
-  test.each(['aborted', 'its worker is lost'])('is gone once, and hears no more, when %s', async (how) => {
+  test.each(['aborted', 'its worker is lost'])('closes once and receives no more messages when %s', async (how) => {
     const { inner, replica, client, handler } = await opened();
     client.onMessage(Buffer.of(1));
     client.onGone();

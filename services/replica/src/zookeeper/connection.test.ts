@@ -24,7 +24,7 @@ import {
 serveEachTest();
 
 describe('requests', () => {
-  test('that come in one piece go to the engine as one frame, in their order', async () => {
+  test('in one chunk reach the engine as one frame, in order', async () => {
     const { client, stream } = await joined();
     void client.requests([
       { type: 'create', path: '/a', data: null, acl: OPEN, flags: 0 },
@@ -38,7 +38,7 @@ describe('requests', () => {
     expect(given(stream)).toEqual(['create 1', 'getData 2', 'setData 3', 'ping 2']);
   });
 
-  test('that come in pieces are put together', async () => {
+  test('split across chunks are reassembled', async () => {
     const { client, stream } = await joined();
     const bytes: number[] = [];
     const conversation = new Conversation((piece) => bytes.push(...piece));
@@ -51,7 +51,7 @@ describe('requests', () => {
     expect(given(stream)).toEqual(['delete 1', 'getAcl 2', 'whoAmI 3']);
   });
 
-  test('are answered by their own numbers, and every ping that was sent', async () => {
+  test('are answered with their xids, and every ping is answered', async () => {
     const { client, stream } = await joined();
     const replies = client.requests([
       { type: 'delete', path: '/a', version: -1 },
@@ -73,7 +73,7 @@ describe('requests', () => {
     ]);
   });
 
-  test('that this side answers alone are answered in their turn', async () => {
+  test('that are answered locally keep their position in the order', async () => {
     const { client, stream } = await joined();
     const replies = client.requests([
       { type: 'delete', path: '/a', version: -1 },
@@ -93,7 +93,7 @@ describe('requests', () => {
     ]);
   });
 
-  test('to change the members is done in its turn, what comes behind waits for it, and the answer is the new configuration', async () => {
+  test('for reconfig run in order, block later requests and return the new configuration', async () => {
     await server.close(0);
     await serve('--zookeeper-reconfig');
     const { client, stream } = await joined();
@@ -139,7 +139,7 @@ describe('requests', () => {
     expect(client.told.slice(1).map(({ what }) => what)).toEqual(['reply', 'event', 'reply', 'reply']);
   });
 
-  test('to take out the replica that is asked is answered with the members that are left', async () => {
+  test('that remove the connected replica return the remaining members', async () => {
     await server.close(0);
     await serve('--zookeeper-reconfig');
     const { client, stream } = await joined();
@@ -153,7 +153,7 @@ describe('requests', () => {
     expect(given(stream)).toEqual([]);
   });
 
-  test('to change the members are refused as the cluster refuses them, and where they make no sense here', async () => {
+  test('for reconfig fail if the cluster rejects them or they are invalid', async () => {
     await server.close(0);
     await serve('--zookeeper-reconfig');
     const { client, stream } = await joined();
@@ -177,7 +177,7 @@ describe('requests', () => {
     expect(given(stream)).toEqual([]);
   });
 
-  test('come before the events behind them, and behind those before them', async () => {
+  test('have replies that keep their order relative to watch events', async () => {
     const { client, stream } = await joined();
     void client.request({ type: 'delete', path: '/a', version: -1 });
     await engine.until(() => stream.frames.length > 0);
@@ -194,7 +194,7 @@ describe('requests', () => {
     ]);
   });
 
-  test('above the bound wait in the socket, and go on as answers leave', async () => {
+  test('above the limit stay unread until earlier ones are answered', async () => {
     await server.close(0);
     await serve('--outstanding-max-requests', '4');
     const { client, stream } = await joined();
@@ -214,7 +214,7 @@ describe('requests', () => {
     ['with a header that is cut off', [0, 0, 0, 7, 0, 0, 0, 1, 0, 0, 0]],
     ['with a proof of identity that is cut off', [0, 0, 0, 8, 0, 0, 0, 1, 0, 0, 0, OpCode.auth]],
     ['of a length that is absurd', [0x7f, 0xff, 0xff, 0xff]],
-  ])('%s end the connection, and those before them are done', async (_name, bytes) => {
+  ])('%s close the connection after earlier requests are executed', async (_name, bytes) => {
     const { client, stream } = await joined();
     const before: Uint8Array[] = [];
     void new Conversation((piece) => before.push(piece)).requests([{ type: 'delete', path: '/a', version: -1 }, { type: 'ping' }]);
@@ -224,7 +224,7 @@ describe('requests', () => {
     expect(stream.isDisconnected).toBe(true);
   });
 
-  test('with a body that is cut off are told so, and the connection goes on', async () => {
+  test('with a truncated body get an error, and the connection stays open', async () => {
     const { client, stream } = await joined();
     client.socket.write(Uint8Array.of(0, 0, 0, 12, 0, 0, 0, 9, 0, 0, 0, 4, 0, 0, 0, 99));
     const told = await client.until(({ what }) => what === 'reply');
@@ -233,14 +233,14 @@ describe('requests', () => {
     await engine.until(() => given(stream).length > 0);
   });
 
-  test('of a type that no server knows are the last of their connection', async () => {
+  test('of an unknown type close the connection', async () => {
     const { client } = await joined();
     const reply = await client.request({ type: 'deleteContainer', path: '/a' });
     expect(reply?.error).toBe(ErrorCode.UNIMPLEMENTED);
     await client.until(({ what }) => what === 'closed');
   });
 
-  test('of an unknown type whose last 16 bits are a known one’s are not taken for it', async () => {
+  test('of an unknown type are not confused with a known type that has the same low 16 bits', async () => {
     const { client } = await joined();
     const told: Buffer[] = [];
     client.socket.removeAllListeners('data').on('data', (piece: Buffer) => told.push(piece));
@@ -250,7 +250,7 @@ describe('requests', () => {
     expect([...Buffer.concat(told)]).toEqual([0, 0, 0, 16, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 50, 255, 255, 255, 250]);
   });
 
-  test('a close is answered, and then the connection ends', async () => {
+  test('for closeSession are answered before the connection closes', async () => {
     const { client, stream } = await joined();
     const reply = client.request({ type: 'closeSession' });
     await engine.until(() => stream.frames.length > 0);
@@ -263,7 +263,7 @@ describe('requests', () => {
     expect(await client.until(() => false)).toEqual({ what: 'closed' });
   });
 
-  test('an answer that is not the next one is a fault of this process, not to be passed over', async () => {
+  test('cause an internal error if the engine responds out of order', async () => {
     const { client, stream } = await joined();
     void client.request({ type: 'whoAmI' });
     await engine.until(() => stream.frames.length > 0);
@@ -271,14 +271,14 @@ describe('requests', () => {
   });
 });
 
-describe('proofs of identity', () => {
+describe('credentials', () => {
   const auth = (scheme: string): { type: 'auth'; scheme: string; proof: Uint8Array } => ({
     type: 'auth',
     scheme,
     proof: Uint8Array.from(Buffer.from('bob:secret')),
   });
 
-  test('of the scheme digest go to the session; the answer has no zxid', async () => {
+  test('with the digest scheme go to the session, and the reply has no zxid', async () => {
     const { client, stream } = await joined();
     const reply = client.request(auth('digest'));
     await engine.until(() => stream.frames.length > 0);
@@ -287,13 +287,13 @@ describe('proofs of identity', () => {
     expect(await reply).toMatchObject({ xid: Xid.auth, zxid: 0, error: 0 });
   });
 
-  test('of the scheme ip are known already', async () => {
+  test('with the ip scheme are accepted without the engine', async () => {
     const { client } = await joined();
     expect(await client.request(auth('ip'))).toMatchObject({ xid: Xid.auth, zxid: 0, error: 0 });
   });
 
   test.each(['x509', 'sasl', 'world', 'auth', 'kerberos', ''])(
-    'of the scheme "%s", not proven here, are refused, and the connection ends',
+    'with the unauthenticated scheme "%s" are rejected, and the connection closes',
     async (scheme) => {
       const { client, stream } = await joined();
       expect(await client.request(auth(scheme))).toMatchObject({ xid: Xid.auth, zxid: 0, error: ErrorCode.AUTHFAILED });
@@ -302,7 +302,7 @@ describe('proofs of identity', () => {
     },
   );
 
-  test('a login by SASL is refused, and the connection ends', async () => {
+  test('sent with an unsupported SASL mechanism are rejected, and the connection closes', async () => {
     const { client } = await joined();
     expect(await client.request({ type: 'sasl', token: new Uint8Array(3) })).toMatchObject({ error: ErrorCode.AUTHFAILED });
     await client.until(({ what }) => what === 'closed');
@@ -320,7 +320,7 @@ describe('without a leader', () => {
     return { client, stream };
   }
 
-  test('a close where there is no session ends the connection, behind what came before it', async () => {
+  test('closeSession without a session closes the connection after earlier replies', async () => {
     const { client, stream } = await joinedReadOnly(0);
     const replies = client.requests([{ type: 'whoAmI' }, { type: 'closeSession' }]);
     await engine.until(() => stream.frames.length > 0);
@@ -330,7 +330,7 @@ describe('without a leader', () => {
     await client.until(({ what }) => what === 'closed');
   });
 
-  test('a close of a session that lives elsewhere is the engine’s to refuse, and the connection goes on', async () => {
+  test('closeSession for an existing session is rejected by the engine, and the connection stays open', async () => {
     const { client, stream } = await joinedReadOnly(77);
     const reply = client.request({ type: 'closeSession' });
     await engine.until(() => stream.frames.length > 0);
@@ -342,7 +342,7 @@ describe('without a leader', () => {
   });
 });
 
-test('requests right behind the first packet are answered in their turn, whoever answers them', async () => {
+test('requests pipelined after the connect request are answered in order, locally or by the engine', async () => {
   const client = await dial();
   const bytes: Uint8Array[] = [];
   const behind = new Conversation((piece) => bytes.push(piece));
@@ -371,7 +371,7 @@ test('requests right behind the first packet are answered in their turn, whoever
   ]);
 });
 
-test('what was answered before a packet that is none leaves in its order, however late the client reads it', async () => {
+test('replies before a malformed packet are delivered in order, even to a slow reader', async () => {
   const { client, stream } = await joined();
   client.socket.pause();
   const data = new Uint8Array(1_000_000).fill(5);
@@ -393,7 +393,7 @@ test('what was answered before a packet that is none leaves in its order, howeve
   await client.until(({ what }) => what === 'closed');
 });
 
-test('while the engine speaks it is not spoken to: a frame that is read on would overtake the one at hand', async () => {
+test('the engine is not re-entered while it delivers a frame', async () => {
   await server.close(0);
   await serve('--outstanding-max-requests', '4');
   const { client, stream } = await joined();
@@ -410,7 +410,7 @@ test('while the engine speaks it is not spoken to: a frame that is read on would
   expect((await Promise.all(replies)).map((reply) => reply?.xid)).toEqual(Array.from({ length: 12 }, (_, at) => at + 1));
 });
 
-test('a client that floods what is answered here, and reads nothing, is not read any more', async () => {
+test('reading stops if a client floods locally answered requests without reading the replies', async () => {
   const { client } = await joined();
   client.socket.pause();
   const packets: Uint8Array[] = [];
@@ -428,7 +428,7 @@ test('a client that floods what is answered here, and reads nothing, is not read
   expect(client.socket.writableLength).toBeGreaterThan(0);
 });
 
-test('a session that does not start is given up, so that the client looks elsewhere', async () => {
+test('the connection closes if the session does not start in time', async () => {
   jest.useFakeTimers({ doNotFake: ['setImmediate', 'nextTick', 'performance', 'queueMicrotask'] });
   try {
     const client = await dial();
@@ -443,7 +443,7 @@ test('a session that does not start is given up, so that the client looks elsewh
   }
 });
 
-test('packets that are begun and not ended take no more memory together than may be', async () => {
+test('partial packets stay within the shared memory limit', async () => {
   await server.close(0);
   await serve('--clients-backlog-max-bytes', String(1024 * 1024));
   const clients = [];
@@ -458,7 +458,7 @@ test('packets that are begun and not ended take no more memory together than may
   await engine.until(() => stream.frames.length > 0);
 });
 
-test('what is answered while requests are read counts as unread from the moment that the engine gave it', async () => {
+test('responses produced during request processing count as backlog immediately', async () => {
   const { client, stream } = await joined();
   client.socket.pause();
   const unread: number[] = [];
@@ -477,14 +477,14 @@ test('what is answered while requests are read counts as unread from the moment 
   expect(unread.every((bytes, at) => bytes > (unread[at - 1] ?? 0))).toBe(true);
 });
 
-describe('the end', () => {
-  test('of a client’s connection is told to the engine', async () => {
+describe('closing', () => {
+  test('by the client is reported to the engine', async () => {
     const { client, stream } = await joined();
     client.socket.destroy();
     await engine.until(() => stream.isDisconnected);
   });
 
-  test('by the engine comes behind what was said before it', async () => {
+  test('by the engine happens after earlier replies are sent', async () => {
     const { client, stream } = await joined();
     say(stream, (builder) => {
       builder.event(3, '/a', 60);
@@ -496,7 +496,7 @@ describe('the end', () => {
   });
 });
 
-test('without a leader the connection ends at once, so that the client goes on to the next server; one that would read alone may wait', async () => {
+test('happens immediately without a leader, unless the client accepts read-only mode', async () => {
   engine.state = { ...engine.state, ready: false };
   const client = await dial();
   void client.connect().catch(() => undefined);
@@ -508,7 +508,7 @@ test('without a leader the connection ends at once, so that the client goes on t
   expect(await connected).toMatchObject({ readOnly: true });
 });
 
-test('a leader that is lost while a session starts ends the connection too', async () => {
+test('happens if the leader is lost while a session starts', async () => {
   const client = await dial();
   void client.connect().catch(() => undefined);
   const stream = await streamOf(0);
@@ -517,11 +517,11 @@ test('a leader that is lost while a session starts ends the connection too', asy
   expect(stream.isDisconnected).toBe(true);
 });
 
-describe('without room for writes', () => {
+describe('without capacity for writes', () => {
   const create = { type: 'create', path: '/a', data: null, acl: OPEN, flags: 0 } as const;
   const remove = { type: 'delete', path: '/b', version: -1 } as const;
 
-  test('one waits, and what was sent behind it, until there is room', async () => {
+  test('a write and later requests wait until there is capacity', async () => {
     const { client, stream } = await joined();
     engine.crowdedOut.add(OperationField.create);
     const replies = client.requests([remove, create, remove]);
@@ -537,7 +537,7 @@ describe('without room for writes', () => {
     expect((await Promise.all(replies)).map((reply) => reply?.error)).toEqual([0, 0, 0]);
   });
 
-  test('one that waits for a third of the timeout ends the connection, and nothing behind it is done', async () => {
+  test('the connection closes after a third of the timeout, and later requests are not executed', async () => {
     await server.close(0);
     await serve('--session-timeout-min-ms', '600');
     const { client, stream } = await joined({ timeoutMs: 600 });
@@ -550,7 +550,7 @@ describe('without room for writes', () => {
   });
 });
 
-test('with a declared client buffer, data that could not be read is refused, and a response that is too long is an error', async () => {
+test('with a declared client buffer, oversized data is rejected and an oversized response is an error', async () => {
   await server.close(0);
   await serve('--zookeeper-buffer-max-bytes', '1048575');
   const { client, stream } = await joined();
@@ -573,7 +573,7 @@ test('with a declared client buffer, data that could not be read is refused, and
   expect(stream.manner?.listBytesMax).toBe(1_048_575);
 });
 
-test('hard quotas refuse where that is switched on, and warn elsewhere', async () => {
+test('hard quotas reject writes if enforced, and otherwise only warn', async () => {
   const asked = async (): Promise<[boolean | undefined, number | undefined]> => {
     const { client, stream } = await joined();
     const reply = client.request({ type: 'delete', path: '/a', version: -1 });

@@ -7,7 +7,7 @@ const RESPONSE = 'username="chris",nonce="OA6MG9tEQGm2hh",cnonce="OA6MHXh6VqTrRk
 const secretOf = (user: string) =>
   user === 'chris' ? createHash('md5').update('chris:elwood.innosoft.com:secret').digest('hex') : undefined;
 
-test('a response is accepted and confirmed once, and for its own challenge alone', () => {
+test('a response is accepted only once and only for its own challenge', () => {
   const server = exchange();
   expect(server.check(Buffer.from(RESPONSE), secretOf)).toBe('chris');
   expect(String(server.confirmation)).toBe('rspauth=ea40f60335c427b5527b84dbabcdfffd');
@@ -22,4 +22,4 @@ test.each([
   `username="eve",${RESPONSE}`,
   `${RESPONSE},authzid="boss"`,
   `${RESPONSE},"`,
-])('response %# is refused', (response) => expect(exchange().check(Buffer.from(response), secretOf)).toBeNull());
+])('rejects invalid response %#', (response) => expect(exchange().check(Buffer.from(response), secretOf)).toBeNull());

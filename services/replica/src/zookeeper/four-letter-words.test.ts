@@ -8,7 +8,7 @@ import { FourLetterWords } from './four-letter-words';
 
 serveEachTest();
 
-describe('commands of four letters', () => {
+describe('four-letter words', () => {
   async function ask(word: string): Promise<string> {
     const socket = connect(port, '127.0.0.1', () => socket.write(word));
     sockets.push(socket);
@@ -19,7 +19,7 @@ describe('commands of four letters', () => {
     return text;
   }
 
-  test('srvr is answered, and what is not allowed is told so; others are no commands', async () => {
+  test('srvr works by default, disabled commands report that, and unknown words get no response', async () => {
     await joined();
     const words = (await ask('srvr')).split('\n').map((line) => line.replace(/:.*/, ''));
     expect(words).toEqual([
@@ -39,7 +39,7 @@ describe('commands of four letters', () => {
     expect(await ask('isro')).toBe('rw');
   });
 
-  test('all are answered where all are allowed', async () => {
+  test('all commands work if all are enabled', async () => {
     await server.close(0);
     const dataDir = mkdtempSync(join(tmpdir(), 'grove-words-'));
     for (const folder of ['log', 'snapshots', 'snapshots/1']) mkdirSync(join(dataDir, folder));
@@ -115,7 +115,7 @@ describe('commands of four letters', () => {
     rmSync(dataDir, { recursive: true });
   });
 
-  test('a word is asked for once, in however many pieces it comes, and whatever comes behind it', async () => {
+  test('a command runs once, regardless of chunking or trailing bytes', async () => {
     await server.close(0);
     const asked = jest.spyOn(FourLetterWords.prototype, 'answer');
     await serve('--four-letter-words', 'dirs', '--data-dir', '/nowhere');
@@ -134,7 +134,7 @@ describe('commands of four letters', () => {
     asked.mockRestore();
   });
 
-  test('what was refused is counted', async () => {
+  test('rejections are counted', async () => {
     await server.close(0);
     await serve('--four-letter-words', 'mntr,conf', '--zookeeper-address-connections-max', '2');
     const { client } = await joined();

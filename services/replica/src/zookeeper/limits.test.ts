@@ -18,11 +18,11 @@ test.each<ZooKeeperRequest>([
   { type: 'getData', path: '/a', watch: true },
   { type: 'exists', path: '/a', watch: true },
   { type: 'delete', path: '/a', version: -1 },
-])('a throttled $type ends the connection', async (request) => {
+])('a throttled $type closes the connection', async (request) => {
   expect(await replyTo(request, ErrorCode.THROTTLEDOP)).toBeNull();
 });
 
-test('a list that is too long ends the connection', async () => {
+test('an oversized list closes the connection', async () => {
   expect(await replyTo({ type: 'getEphemerals', path: '/' }, ErrorCode.LISTTOOLONG)).toBeNull();
 });
 

@@ -11,7 +11,7 @@ const asked = (of: Partial<Reconfig>) =>
 const four = { replica: 4, peerAddress: 'h4:7420', clientAddress: 'h4:7410' };
 const five = { replica: 5, peerAddress: '[::1]:7421', clientAddress: 'c5:7411' };
 
-test('who joins and who leaves, with the ports that Grove has', () => {
+test("converts joining and leaving servers, with Grove's ports", () => {
   expect(asked({ joining: 'server.4=h4:7420:7999:participant;2181', leaving: '2, 3' })).toEqual({
     version: null,
     joining: [four],
@@ -26,12 +26,12 @@ test('who joins and who leaves, with the ports that Grove has', () => {
   });
 });
 
-test('all members, as /zookeeper/config tells them', () => {
+test('converts a complete member list in /zookeeper/config format', () => {
   const members = 'server.4=h4:7420:7421:participant;h4:2181\nserver.5=[::1]:7421:7422:participant;c5:2182\nversion=6c';
   expect(asked({ members, leaving: '1' })).toEqual({ version: null, joining: [], leaving: [], members: [four, five] });
 });
 
-test('what is told of /zookeeper/config may be given back as it is, while one has no vote yet', () => {
+test('accepts the unchanged text of /zookeeper/config while a member is a learner', () => {
   const text = zooKeeperConfig(present, 108, DISTANCE);
   expect(text).toContain('server.4=h4:7420:7421:observer;');
   expect(asked({ members: text })).toEqual({
@@ -42,12 +42,12 @@ test('what is told of /zookeeper/config may be given back as it is, while one ha
   });
 });
 
-test('who is added as an observer is one for good', () => {
+test('a server added as an observer becomes a permanent observer', () => {
   const joining = 'server.4=h4:7420:7999:observer;2181,server.5=h5:7420:7999;2181';
   expect(asked({ joining })).toMatchObject({ joining: [{ replica: 5 }], observing: [{ replica: 4, peerAddress: 'h4:7420' }] });
 });
 
-test('a version that was never one is not any', () => {
+test('an out-of-range version is not treated as "any version"', () => {
   for (const configId of [-2n, 1n << 62n]) expect(asked({ leaving: '3', configId })).toMatchObject({ version: -2 });
 });
 
@@ -55,7 +55,7 @@ test.each([
   ['an observer among all that has a vote', { members: 'server.3=h3:7420:7999:observer;2181' }],
   ['an observer among all that is new', { members: 'server.5=h5:7420:7999:observer;2181' }],
   ['several addresses', { joining: 'server.4=h4:7420:7999|h5:7420:7999;2181' }],
-] satisfies [string, Partial<Reconfig>][])('%s: is refused behind the look at rights, as it is no mistake for ZooKeeper', (_what, of) => {
+] satisfies [string, Partial<Reconfig>][])('%s: is valid in ZooKeeper, so it is rejected only after the permission check', (_what, of) => {
   expect(asked(of)).toBe(NOT_HERE);
 });
 
@@ -66,6 +66,6 @@ test.each([
   ['no server', { joining: 'h4:7420:7999;2181' }],
   ['a name that leaves', { leaving: 'server.3' }],
   ['no members', { members: '' }],
-] satisfies [string, Partial<Reconfig>][])('%s: a text says why it is not taken', (_what, of) => {
+] satisfies [string, Partial<Reconfig>][])('%s: returns an error message', (_what, of) => {
   expect(asked(of)).toEqual(expect.any(String));
 });

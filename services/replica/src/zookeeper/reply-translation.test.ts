@@ -72,7 +72,7 @@ function replyTo(
   return { zxid, error, result };
 }
 
-describe('answers', () => {
+describe('replies', () => {
   const cases: readonly [string, number, OperationResult, ZooKeeperResult, (Uint8Array | null)?][] = [
     ['create', OpCode.create, { type: 'create', path: '/a', stat: STAT }, { type: 'create', path: '/a' }],
     ['create2', OpCode.create2, { type: 'create', path: '/a', stat: STAT }, { type: 'create2', path: '/a', stat: WIRE_STAT }],
@@ -191,7 +191,7 @@ describe('answers', () => {
     expect(replyTo(type, encodeAnswer({ zxid: 2 ** 45, code: 0, result }), note)).toEqual({ zxid: 2 ** 45, error: 0, result: expected });
   });
 
-  test('an error is a header alone, by a code that ZooKeeper’s clients know', () => {
+  test('an error is only a header, with a code that ZooKeeper clients know', () => {
     for (const [code, told] of [
       [ErrorCode.NONODE, -101],
       [ErrorCode.QUOTAEXCEEDED, -1],
@@ -204,7 +204,7 @@ describe('answers', () => {
     }
   });
 
-  test('a multi that failed has a header without an error, and every part its code', () => {
+  test('a failed multi has no error in its header and a code per operation', () => {
     const results = [ErrorCode.OK, ErrorCode.BADVERSION, ErrorCode.RUNTIMEINCONSISTENCY].map((code) => ({ code, result: null }));
     const answer = encodeAnswer({ zxid: 8, code: ErrorCode.BADVERSION, result: { type: 'multi', results } });
     expect(replyTo(OpCode.multi, answer, Uint8Array.of(1, 5, 2))).toEqual({
@@ -214,7 +214,7 @@ describe('answers', () => {
     });
   });
 
-  test('a multi that was refused at the door has but a code', () => {
+  test('a multi rejected at admission has only an error code', () => {
     expect(replyTo(OpCode.multi, encodeAnswer({ zxid: 8, code: ErrorCode.DATATOOLARGE }))).toEqual({ zxid: 8, error: -5, result: null });
   });
 
@@ -224,13 +224,13 @@ describe('answers', () => {
     // ZooKeeper encodes these two kinds in ephemeralOwner only in its own log.
     ['container', {}, 0],
     ['ttl', { ttlMs: 2 ** 40 - 1 }, 0],
-  ])('of a znode that lives as %s ephemeralOwner tells the session, if one owns it', (kind, stat, owner) => {
+  ])('ephemeralOwner of a %s znode is its owning session, if any', (kind, stat, owner) => {
     const answer = encodeAnswer({ zxid: 1, code: 0, result: { type: 'exists', stat: { ...STAT, ...stat, kind } } });
     const { result } = replyTo(OpCode.exists, answer);
     expect(result?.type === 'exists' && result.stat.ephemeralOwner).toBe(owner);
   });
 
-  test('the configuration is told in ZooKeeper’s form, and its length with it', () => {
+  test("/zookeeper/config is returned in ZooKeeper's format with a matching length", () => {
     const answer = encodeAnswer({ zxid: 1, code: 0, result: { type: 'getData', data: DATA, stat: STAT } });
     const { result } = replyTo(OpCode.getData, answer, CONFIG_NOTE);
     const data = Uint8Array.from(Buffer.from(`version=${(2 ** 41).toString(16)}`));
@@ -238,7 +238,7 @@ describe('answers', () => {
   });
 });
 
-test('a frame is told in its order, whatever it holds', () => {
+test('the items of a frame are delivered in order', () => {
   const builder = new SessionResponseBuilder();
   builder.started({
     sessionId: 2 ** 44,

@@ -215,7 +215,7 @@ describe('requests', () => {
       { type: 'reconfig', joining: 'server.9=a:1:2;3', leaving: null, members: null, configId: -1n },
       ErrorCode.RECONFIGDISABLED,
     ],
-  ])('%s is refused', (_name, request, code) => {
+  ])('%s is rejected', (_name, request, code) => {
     expect(translated(request)).toBe(code);
   });
 
@@ -229,11 +229,11 @@ describe('requests', () => {
     ['a time to live of 0 for a kind that has none', { ...create, type: 'createTtl', path: '/a', flags: CreateFlag.persistent, ttlMs: 0 }],
     // This request crashes ZooKeeper 3.9.5.
     ['a negative one for a kind that has none', { ...create, type: 'createTtl', path: '/a', flags: CreateFlag.container, ttlMs: -1 }],
-  ])('a create with %s is left to the tree, which refuses it in its turn', (_name, request) => {
+  ])('a create with %s is passed on for the tree to reject', (_name, request) => {
     expect(translated(request)).toEqual({ ...made, path: '/a', kind: 'ttl' });
   });
 
-  test('a time to live that no number can hold is too long a one', () => {
+  test('a TTL beyond the safe integer range is treated as too long', () => {
     const jute = new JuteWriter();
     writeRequest(jute, 1, { ...create, type: 'createTtl', path: '/a', flags: CreateFlag.ttl, ttlMs: 1 });
     const packet = jute.take();
@@ -247,7 +247,7 @@ describe('requests', () => {
     expect([translation.read(), translation.write(writer, 2)]).toEqual([0, 0]);
   });
 
-  test('an empty access control list becomes one that the tree refuses, and not one that is open to all', () => {
+  test('an empty ACL becomes an invalid ACL, not an open one', () => {
     const operation = translated({ ...create, path: '/a', flags: 0, acl: [] });
     expect(operation).toEqual({ ...made, path: '/a', kind: 'persistent', acl: [{ rights: 0, identity: { scheme: '', id: '' } }] });
   });
@@ -257,7 +257,7 @@ describe('requests', () => {
     [1, [31, 0, 1], [31, 1]],
     [1, [0, 32], [0, 0]],
     [2, [31, 0, 1], [31, 0, 1]],
-  ])('at feature level %i, rights %j become %j: the same is granted, and no list becomes empty', (level, given, passed) => {
+  ])('at feature level %i, the permissions %j become %j', (level, given, passed) => {
     const translation = new RequestTranslation();
     translation.featureLevel = () => level;
     const acl = given.map((rights) => ({ rights, scheme: 'ip', id: '::1' }));
@@ -266,7 +266,7 @@ describe('requests', () => {
     expect(operation.acl.map(({ rights }) => rights)).toEqual(passed);
   });
 
-  test('a request that is cut off anywhere is refused or another one, and nothing throws', () => {
+  test('truncating a request at any byte never throws', () => {
     const translation = new RequestTranslation();
     for (const [, request] of cases) {
       const jute = new JuteWriter();
@@ -278,7 +278,7 @@ describe('requests', () => {
     }
   });
 
-  test('the answer to a getData of the configuration is marked, and to no other', () => {
+  test('only a getData of /zookeeper/config is marked for conversion', () => {
     const translation = new RequestTranslation();
     const noteOf = (path: string): Uint8Array | null => {
       const jute = new JuteWriter();

@@ -3,8 +3,8 @@ import { serveEachTest, SECRET, STARTED, engine, server, serve, dial, given, say
 
 serveEachTest();
 
-describe('the first packet', () => {
-  test('opens a session, whose secret is the password, with the timeout that is asked for', async () => {
+describe('a connect request', () => {
+  test('opens a session with the requested timeout and returns its secret as the password', async () => {
     const client = await dial();
     const connected = client.connect({ timeoutMs: 12_345 });
     const stream = await streamOf(0);
@@ -22,14 +22,14 @@ describe('the first packet', () => {
     });
   });
 
-  test('of a client of before 3.4 is answered in its own form', async () => {
+  test('from a client older than 3.4 gets a response in the old format', async () => {
     const client = await dial();
     const connected = client.connect({ readOnly: null });
     say(await streamOf(0), (builder) => builder.started(STARTED));
     expect((await connected).readOnly).toBeNull();
   });
 
-  test('attaches to a session, and the client sees its password again', async () => {
+  test('attaches to an existing session and echoes the password', async () => {
     const client = await dial();
     const connected = client.connect({ sessionId: 77n, password: SECRET, lastZxidSeen: 49, readOnly: true });
     const stream = await streamOf(0);
@@ -39,7 +39,7 @@ describe('the first packet', () => {
     expect([response.sessionId, [...response.password]]).toEqual([77n, [...SECRET]]);
   });
 
-  test('of a session that is gone gets a timeout of 0, and the end', async () => {
+  test('for an expired session gets a timeout of 0, and the connection closes', async () => {
     const client = await dial();
     const connected = client.connect({ sessionId: 77n, password: SECRET });
     const { sink } = await streamOf(0);
@@ -56,14 +56,14 @@ describe('the first packet', () => {
     ['an id of 64 bits, as ZooKeeper gives them', { sessionId: 0x1000_0000_0000_0001n, password: SECRET }],
     ['a negative id', { sessionId: -1n, password: SECRET }],
     ['a password of another length', { sessionId: 5n, password: SECRET.subarray(1) }],
-  ])('with %s is of no session here, without asking the engine', async (_name, request) => {
+  ])('with %s is reported as expired without calling the engine', async (_name, request) => {
     const client = await dial();
     expect((await client.connect(request)).timeoutMs).toBe(0);
     await client.until(({ what }) => what === 'closed');
     expect(engine.streams).toHaveLength(0);
   });
 
-  test('of a client that has seen more than there is ends the connection, and no session stays behind', async () => {
+  test('with a zxid from the future closes the connection and leaves no session', async () => {
     const client = await dial();
     void client.connect({ lastZxidSeen: 51 }).catch(() => undefined);
     const stream = await streamOf(0);
@@ -73,7 +73,7 @@ describe('the first packet', () => {
     expect(stream.isDisconnected).toBe(true);
   });
 
-  test('is waited for no longer than the shortest timeout of a session', async () => {
+  test('must arrive within the minimum session timeout', async () => {
     await server.close(0);
     await serve('--session-timeout-min-ms', '100');
     const client = await dial();
@@ -87,7 +87,7 @@ describe('the first packet', () => {
     ['a packet of nothing', [0, 0, 0, 0]],
     ['a request in the place of a first packet', [0, 0, 0, 8, 0, 0, 0, 1, 0, 0, 0, 11]],
     ['HTTP', [...Buffer.from('GET / HTTP/1.1\r\n\r\n')]],
-  ])('that is %s ends the connection, and nobody else’s', async (_name, bytes) => {
+  ])('that is %s closes only its own connection', async (_name, bytes) => {
     const { client: other, stream } = await joined();
     const client = await dial();
     client.socket.write(Uint8Array.from(bytes));

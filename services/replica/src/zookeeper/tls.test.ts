@@ -76,7 +76,7 @@ test.each([
   expect(proof?.error).toBe(identities.length > 1 ? 0 : -115);
 });
 
-test('where a certificate is demanded, who has none is not let in', async () => {
+test('--client-tls-require rejects clients without a trusted certificate', async () => {
   await serve('--client-tls-require');
   for (const client of [dial(authority, null), dial(strangers, 'CN=mallory')]) {
     await expect(client.connect()).rejects.toThrow('closed');
@@ -87,7 +87,7 @@ test('where a certificate is demanded, who has none is not let in', async () => 
   await engine.until(() => engine.streams.length === 1);
 });
 
-test('plain text is not talked on a port with TLS, and a handshake that never comes takes no longer than a session’s start', async () => {
+test('a TLS port rejects plaintext and times out a missing handshake', async () => {
   await serve('--session-timeout-min-ms', '100');
   for (const words of ['srvr', '']) {
     const socket = connectTcp(port, '127.0.0.1', () => socket.write(words));
