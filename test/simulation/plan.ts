@@ -2,7 +2,7 @@ import { SeededRandom } from './random';
 import type { DiskPlan } from './simulated-disk';
 import type { NetworkPlan } from './simulated-network';
 
-/** Mistakes built in on purpose, to prove that the simulation would find them. */
+/** Deliberate bugs, used to verify that the simulation detects them. */
 export const PLANTED_FAULTS = [
   'vote-forgotten',
   'fsync-skipped',
@@ -36,7 +36,7 @@ export const PLANTED_FAULTS = [
 ] as const;
 export type PlantedFault = (typeof PLANTED_FAULTS)[number];
 
-/** What goes wrong during a run. */
+/** The kinds of fault injected during a run. */
 export const FAULTS = [
   'crash',
   'crashInTurn',
@@ -78,36 +78,39 @@ export const FAULTS = [
 export type Fault = (typeof FAULTS)[number];
 
 export interface ReplicaClockPlan {
-  /** Local milliseconds per simulated millisecond. */
+  /** Milliseconds on the replica's clock per simulated millisecond. */
   readonly rate: number;
-  /** Added to the wall clock. */
+  /** Constant offset of the replica's wall clock. */
   readonly wallOffsetMs: number;
 }
 
-/** Everything that one seed decides before the run starts; the rest comes from streams of the same seed. */
+/** The parameters that a seed fixes before the run starts. All later choices come from random streams derived from the same seed. */
 export interface SimulationPlan {
   readonly seed: number;
   readonly replicas: number;
   readonly clients: number;
-  /** Who makes unary calls; who reads Watch streams. */
+  /** Number of unary callers. */
   readonly callers: number;
   readonly callMs: number;
   readonly watchers: number;
-  /** Queues, backlogs and the history are small enough to run full. */
+  /** Whether the limits on queues, backlogs and the watch history are small enough to be reached. */
   readonly smallBounds: boolean;
-  /** Faults happen until then; then everything heals and the cluster must come together. */
+  /** Faults are injected until this time. Then they are healed and the cluster must converge. */
   readonly faultsEndMs: number;
   /** Mean time between faults. */
   readonly faultEveryMs: number;
-  /** How often each kind of fault is chosen, relative to the others; 0 never. */
+  /** Relative frequency of each kind of fault. 0 disables it. */
   readonly weights: Readonly<Record<Fault, number>>;
-  /** Replicas that are none of the first members, and may be added. */
+  /** Number of spare replicas that are not initial members and can be added later. */
   readonly latecomers: number;
-  /** How often a replica is started in another version, until the cluster is raised to the new one; null: all are new from the beginning. */
+  /**
+   * Interval between restarts of a replica in the other version, until the feature level is raised. Null if all replicas start at the new
+   * version.
+   */
   readonly upgradeEveryMs: number | null;
-  /** How often a second operator asks for something about the members; null: never. */
+  /** Interval between membership requests from a second operator, or null to disable them. */
   readonly meddleEveryMs: number | null;
-  /** Chance that a replica ends soon after it gave its vote, and is back at once: what it promised must be on its disk. */
+  /** Probability that a replica crashes and restarts right after voting, which tests that its vote is durable. */
   readonly crashAfterVoteChance: number;
   readonly downMsMax: number;
   readonly network: NetworkPlan;
@@ -125,23 +128,23 @@ export interface SimulationPlan {
   readonly pipelineMax: number;
   readonly heartbeatIntervalMs: number;
   readonly sessionTimeoutMs: number;
-  /** Chance that a client takes a replica without a leader for reads. */
+  /** Probability that a client allows reads from a replica that has no leader. */
   readonly readOnlyChance: number;
-  /** After the faults a word of one replica's memory changes: the others must notice. */
+  /** Whether one replica's in-memory state is corrupted after the faults end, to test divergence detection. */
   readonly corruptsMemory: boolean;
   readonly planted: PlantedFault | null;
 }
 
-/** A seed runs on past `faultsEndMs` until so many entries are committed. */
+/** A run continues past `faultsEndMs` until at least this many entries are committed. */
 export const ENTRIES_MIN = 500;
 export const SIMULATED_MS_MIN = 30_000;
 
-/** Seldom: while a member is away no volume is lost. */
+/** Kept low, because no data directory can be lost while a member is removed. */
 const MEMBERSHIP_CHANGES_CHANCE = 0.2;
 const MEMORY_CORRUPTED_CHANCE = 0.1;
 const UPGRADES_CHANCE = 0.25;
 
-/** Of all clients together, a good half of them writes. */
+/** Range of the total request rate of all clients. Slightly more than half of the requests are writes. */
 const REQUESTS_PER_SECOND = [26, 46] as const;
 
 const WEIGHTS: Readonly<Record<Fault, number>> = {
@@ -183,20 +186,20 @@ const WEIGHTS: Readonly<Record<Fault, number>> = {
   membersSwapped: 6,
 };
 const OF_THE_MEMBERS: readonly Fault[] = ['memberDemoted', 'memberRemoved', 'memberAdded', 'memberMoved', 'membersSwapped', 'strayStarted'];
-/** Drawn apart from the others. */
+/** The weights of these faults come from separate random streams. */
 const MEMBERSHIP_FAULTS: ReadonlySet<Fault> = new Set<Fault>(['memberAdded', 'memberMoved', 'strayStarted']);
 const JOURNAL_FAULTS: ReadonlySet<Fault> = new Set<Fault>(['corruptJournal', 'loseJournal']);
 
 const WRONG_CLOCK_CHANCE = 0.4;
-/** Elsewhere than on Linux there is none. */
+/** Models platforms other than Linux, which have no journal. */
 const NO_JOURNAL_CHANCE = 0.1;
-/** So few that it begins again often. */
+/** Range of the journal size in pages. Small, so that the journal wraps around often. */
 const JOURNAL_PAGES = [8, 64] as const;
 
 export function planOf(seed: number, planted: PlantedFault | null = null): SimulationPlan {
   const random = new SeededRandom(seed, 1);
   const weights: Record<Fault, number> = { ...WEIGHTS };
-  // Each seed leaves some faults out: some mistakes show only where another fault does not hide them.
+  // Each seed disables some faults, because one fault can mask a bug that another would expose.
   const apart = new SeededRandom(seed, 3);
   const ofJournal = new SeededRandom(seed, 5);
   const ofVersions = new SeededRandom(seed, 6);

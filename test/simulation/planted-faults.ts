@@ -31,9 +31,9 @@ import {
 import type { EngineFactory } from './simulated-replica';
 
 /**
- * Mistakes that a consensus system must not make, put in on purpose: a simulation that does not find them is worth
- * nothing. None of them needs a hook in the product; each is put around or over a part from outside, for the rest of the
- * process's life (`fsync-skipped` and `journal-write-lost` are properties of the simulated disk: see DiskPlan; `answer-before-apply` is an engine of its own).
+ * Plants a deliberate bug, to verify that the simulation detects it. The product has no test hooks: each bug is patched in from outside and
+ * lasts until the process exits. Exceptions: `fsync-skipped` and `journal-write-lost` are options of the simulated disk (see DiskPlan), and
+ * `answer-before-apply` is an engine subclass.
  */
 export function plant(fault: PlantedFault): void {
   PLANTS[fault]?.();
@@ -74,7 +74,7 @@ export function engineFactory(fault: PlantedFault | null): EngineFactory {
     : (options, ports) => new Engine(options, ports);
 }
 
-/** The term reaches the disk, the vote does not: after a restart the replica votes again in the same term. */
+/** Persists the term but not the vote, so that a restarted replica can vote again in the same term. */
 function forgetVotes(): void {
   const persist = LogStore.prototype.persist;
   LogStore.prototype.persist = function (hardState, truncateFrom, blocks, done): void {
@@ -82,7 +82,7 @@ function forgetVotes(): void {
   };
 }
 
-/** What the rule of commitment looks at. */
+/** The Raft state that the commit rule reads. */
 interface CountedCore {
   leading: { peers: Map<number, { match: number }> } | null;
   options: { id: number };
@@ -91,7 +91,7 @@ interface CountedCore {
   commitIndex: number;
 }
 
-/** The leader commits whatever a majority holds, older terms' blocks too (Raft figure 3.7). */
+/** Makes the leader commit any block stored on a majority, including blocks of older terms (Raft figure 3.7). */
 function commitOlderTerms(): void {
   const commit = ruleOfRaft('commit.js', 'advanceCommit');
   commit.advanceCommit = (core: CountedCore): void => {
@@ -104,7 +104,7 @@ function commitOlderTerms(): void {
   };
 }
 
-/** Answers writes when they come in, with the zxid they will likely get. */
+/** Acknowledges writes on arrival, with a guessed zxid. */
 class HastyEngine extends Engine {
   override openStream(sink: ClientSink): SessionStream {
     const stream = super.openStream(sink);

@@ -1,6 +1,6 @@
 import { JOURNAL_PAGE_BYTES, JournaledStore } from '@grove/storage';
 
-/** Mistakes of the journal under the log, put over the compiled parts from outside. */
+/** Planted faults in the log journal, patched into the compiled modules. */
 
 interface OpenJournaledStore {
   held: unknown[];
@@ -8,7 +8,7 @@ interface OpenJournaledStore {
   fits(ops: unknown): boolean;
 }
 
-/** What the journal has and the store has not is not taken over, and counts as if it were in the store. */
+/** Skips the journal replay on startup, but treats its records as merged into the store. */
 export function ignoreJournal(): void {
   const open = JournaledStore.open.bind(JournaledStore);
   JournaledStore.open = (store, journal, options, done): void => {
@@ -19,11 +19,11 @@ export function ignoreJournal(): void {
   };
 }
 
-/** A full journal begins again before the store is synced: records are overwritten that nothing on the disk has but they. */
+/** Wraps a full journal before the store is synced, overwriting the only durable copy of some records. */
 export function beginJournalEarly(): void {
   const prototype = JournaledStore.prototype as unknown as OpenJournaledStore;
   const { fits } = prototype;
-  /** Those whose journal is known to begin behind what the store has on the disk. */
+  /** Stores whose journal has already wrapped early. */
   const begun = new WeakSet();
   prototype.fits = function (ops): boolean {
     if (!fits.call(this, ops) && begun.has(this)) this.position = JOURNAL_PAGE_BYTES;

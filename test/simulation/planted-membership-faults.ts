@@ -2,9 +2,12 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import type { ClusterConfig } from '@grove/raft';
 
-/** Mistakes of the rules by which members change, put over the compiled parts from outside. */
+/** Planted faults in the membership rules, patched into the compiled modules. */
 
-/** A module of the consensus package in which this function may be replaced: others call it by way of the module. */
+/**
+ * Returns the compiled Raft module that exports `name`. Other modules call the function through the exports object, so it can be replaced
+ * there.
+ */
 export function ruleOfRaft<Name extends string>(file: string, name: Name): Record<Name, unknown> {
   const require = createRequire(__filename);
   const found: unknown = require(join(dirname(require.resolve('@grove/raft')), file));
@@ -12,14 +15,14 @@ export function ruleOfRaft<Name extends string>(file: string, name: Name): Recor
   return found as Record<Name, unknown>;
 }
 
-/** While it changes several voters a cluster asks for a majority of the new ones alone. */
+/** Makes a joint configuration require a majority of the new voters only. */
 export function forgetJointMajority(): void {
   ruleOfRaft('quorum.js', 'electorateOf').electorateOf = ({ members }: ClusterConfig) => [
     members.filter(({ voter }) => voter).map(({ id }) => id),
   ];
 }
 
-/** A new leader takes a change of the members before anything of its term is committed. */
+/** Lets a new leader accept a membership change before it has committed an entry of its term. */
 export function changeMembersEarly(): void {
   const membership = ruleOfRaft('membership.js', 'proposeConfig');
   const propose = membership.proposeConfig as (core: object, config: ClusterConfig) => void;

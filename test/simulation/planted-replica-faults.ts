@@ -9,9 +9,9 @@ import { RequestIds } from '@grove/tree/dist/state/request-ids';
 import { RowWriter } from '@grove/tree/dist/snapshot/row-writer';
 import { EntryKind } from '@grove/wire';
 
-/** Mistakes of tree, sessions and watches, put over the compiled parts from outside. */
+/** Planted faults in the tree, sessions and watches, patched into the compiled modules. */
 
-/** One event in so many is not told; one row in so many is not in the snapshot. */
+/** One in this many watch events or snapshot rows is dropped. */
 const DROPPED_ONE_IN = 25;
 
 export function dropWatchEvents(): void {
@@ -30,7 +30,7 @@ interface OpenTree {
   applyWrite(zxid: number, entry: EntryView, outcome: Outcome): void;
 }
 
-/** A numbered write that is met again is done again before its first answer is given. */
+/** Applies a duplicate session write again before returning its original response. */
 export function applyRepeats(): void {
   const prototype = Tree.prototype as unknown as OpenTree;
   const { applyWrite } = prototype;
@@ -47,12 +47,12 @@ export function forgetRequestIds(): void {
   RequestIds.prototype.find = () => false;
 }
 
-/** The leader takes note of no sign of life but an attach. */
+/** Makes the leader ignore all session activity except an attach. */
 export function expireHeardSessions(): void {
   SessionExpiry.prototype.touch = (): boolean => true;
 }
 
-/** A read that was to be linearizable is answered from what is here. */
+/** Serves linearizable reads from local state. */
 export function readStale(): void {
   ReadBarrier.prototype.linearizable = function (waiter): void {
     this.atLeast(0, waiter);
@@ -67,7 +67,7 @@ export function missSnapshotRows(): void {
   };
 }
 
-/** Whoever goes on from a cursor begins one change too late. */
+/** Skips one change when a watch resumes from its cursor. */
 export function skipOnResume(): void {
   const { positionAfter } = ChangeHistory.prototype;
   ChangeHistory.prototype.positionAfter = function (zxid, ordinal): number {
@@ -75,7 +75,7 @@ export function skipOnResume(): void {
   };
 }
 
-/** A leader ignores the other voters' clocks. */
+/** Makes a leader ignore the other voters' clocks. */
 export function trustOwnClock(): void {
   VoterClocks.prototype.evidence = function () {
     const { clock } = this as unknown as { clock: { wallMs(): number } };

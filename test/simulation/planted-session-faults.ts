@@ -13,14 +13,14 @@ import { Field } from '@grove/tree/dist/memory/znode-columns';
 import { isWrite, operationTypeOf } from '@grove/wire';
 import type { RequestView, SessionResponseBuilder } from '@grove/wire';
 
-/** Mistakes in what sessions ask for beside plain reads and writes, put over the compiled parts from outside. */
+/** Planted faults in session features other than plain reads and writes, patched into the compiled modules. */
 
 interface OpenPages {
   readonly store: { readonly columns: { get(row: number, field: number): number } };
   firstAfter(token: unknown, parent: number): number;
 }
 
-/** A page begins one child too late. */
+/** Skips one child at the start of a page. */
 export function skipChildren(): void {
   const prototype = PagedChildren.prototype as unknown as OpenPages;
   const { firstAfter } = prototype;
@@ -30,7 +30,7 @@ export function skipChildren(): void {
   };
 }
 
-/** Every type of event is told, whatever was asked for. */
+/** Reports every event type, ignoring the watch's filter. */
 export function ignoreFilters(): void {
   const { add } = WatchTable.prototype;
   WatchTable.prototype.add = function (kind, path, watcher, options): void {
@@ -38,7 +38,7 @@ export function ignoreFilters(): void {
   };
 }
 
-/** removeWatches says that it is done, and does nothing. Who leaves takes his watches with him. */
+/** Makes removeWatches succeed without removing anything. Watches are still removed when the client disconnects. */
 export function keepRemovedWatches(): void {
   const { remove } = WatchTable.prototype;
   WatchTable.prototype.remove = function (path, watcher, kinds): boolean {
@@ -52,7 +52,7 @@ interface OpenConnection {
   takeReadOnly(frame: Uint8Array, request: RequestView): void;
 }
 
-/** A replica without a leader says of a write that it is done. */
+/** Makes a replica without a leader acknowledge writes. */
 export function acceptWritesWithoutLeader(): void {
   const prototype = SessionConnection.prototype as unknown as OpenConnection;
   const { takeReadOnly } = prototype;
@@ -67,7 +67,7 @@ export function acceptWritesWithoutLeader(): void {
   };
 }
 
-/** What a session that is closed had made for its own life stays. */
+/** Keeps a session's ephemeral znodes after it is closed. */
 export function leaveEphemerals(): void {
   const { end } = SessionExecutor.prototype;
   SessionExecutor.prototype.end = function (session, expired): void {
@@ -76,7 +76,7 @@ export function leaveEphemerals(): void {
   };
 }
 
-/** Nobody looks at the digests that the others tell. */
+/** Ignores the digests that peers report. */
 export function compareNoDigests(): void {
   DigestGuard.prototype.onNews = (): void => {};
 }
@@ -85,7 +85,7 @@ interface OpenReplica {
   tree(): { readonly state: { readonly origins: { readonly positions: Map<number, unknown> } } };
 }
 
-/** How far the forwards of a member were applied is forgotten when it is taken out. */
+/** Discards a member's deduplication state for forwarded writes when the member is removed. */
 export function forgetRemovedOrigins(): void {
   const { onConfigApplied } = LiveReplica.prototype;
   LiveReplica.prototype.onConfigApplied = function (config, index, term): void {
@@ -101,7 +101,7 @@ interface OpenRequests {
   succeeded(request: unknown, config: unknown, version: number): void;
 }
 
-/** A change of the members is told to be done as soon as a leader has put it into its log. */
+/** Acknowledges a membership change as soon as the leader has appended it, before it is committed. */
 export function tellMembersEarly(): void {
   const prototype = ChangeRequests.prototype as unknown as OpenRequests;
   prototype.settle = function (request): void {
@@ -109,13 +109,13 @@ export function tellMembersEarly(): void {
   };
 }
 
-/** Whoever dials under a member's number counts, as long as it is the newest. */
+/** Accepts the newest process that connects with a member's ID, without verifying it. */
 export function countCopies(): void {
   PeerProcesses.prototype.judge = (_peer, _dialler, judged): void => judged('counts');
   PeerProcesses.prototype.counts = (): boolean => true;
 }
 
-/** A volume that asks under a member's number is taken in where that member is not heard, wherever it is. */
+/** Admits a new data directory under an unresponsive member's ID, regardless of its address. */
 export function takeInStrays(): void {
   VolumeReplacement.prototype.take = function (probe): void {
     const { host } = this as unknown as { readonly host: MemberLookup };

@@ -1,6 +1,6 @@
 /**
- * The only source of chance in a run: a 32-bit counter generator (sfc32), seeded by the run's number. Parts take
- * their own stream with `fork`, so that one part drawing more numbers does not shift what the others draw.
+ * The only source of randomness in a run: an sfc32 generator initialized from the seed. Each component gets its own stream from `fork`, so
+ * extra draws in one component do not affect the others.
  */
 export class SeededRandom {
   private a: number;
@@ -12,11 +12,11 @@ export class SeededRandom {
     this.a = seed | 0;
     this.b = Math.imul(stream + 0x9e37, 0x85ebca6b) | 0;
     this.c = 0x243f6a88;
-    // The first outputs of neighbouring seeds resemble each other; these are thrown away.
+    // Discard the first outputs, which are similar for adjacent seeds.
     for (let i = 0; i < 12; i++) this.uint32();
   }
 
-  /** A stream of its own; its numbers depend on this stream's position now and on nothing drawn later. */
+  /** Returns an independent stream, determined only by this stream's current state. */
   fork(): SeededRandom {
     return new SeededRandom(this.uint32(), this.uint32());
   }
@@ -30,17 +30,17 @@ export class SeededRandom {
     return sum >>> 0;
   }
 
-  /** Uniform in [0, 1). */
+  /** Returns a uniformly distributed number in [0, 1). */
   next(): number {
     return this.uint32() / 4294967296;
   }
 
-  /** An integer in [0, bound). */
+  /** Returns an integer in [0, bound). */
   below(bound: number): number {
     return Math.floor(this.next() * bound);
   }
 
-  /** Uniform in [min, max). */
+  /** Returns a uniformly distributed number in [min, max). */
   between(min: number, max: number): number {
     return min + this.next() * (max - min);
   }
@@ -49,7 +49,7 @@ export class SeededRandom {
     return this.next() < probability;
   }
 
-  /** Exponential with this mean: the time between independent events. */
+  /** Returns an exponentially distributed number with this mean, which models the time between independent events. */
   exponential(mean: number): number {
     return -mean * Math.log(1 - this.next());
   }

@@ -1,8 +1,8 @@
 import { RecipesRun } from './recipes-run';
 
 /**
- * `node test/dist/simulation/recipes-main.js FROM COUNT`: a line of JSON for each seed; ends with the first promise that is broken. With
- * `planted` behind it, clients never doubt their sessions, and a promise is broken soon.
+ * Usage: `node test/dist/simulation/recipes-main.js FROM COUNT [planted]`. Prints one JSON line per seed and exits at the first violation.
+ * With `planted`, clients never suspend their sessions, which quickly causes a violation.
  */
 async function main([from = '1', count = '50', planted]: readonly string[]): Promise<void> {
   for (let seed = Number(from); seed < Number(from) + Number(count); seed++) {

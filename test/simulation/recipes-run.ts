@@ -10,13 +10,13 @@ const FAULTS_MS = 30_000;
 const CALM_MS = 12_000;
 const PERMITS = 2;
 
-/** What a run has seen, so that nothing is proved by nothing happening. */
+/** Counts of what happened in a run, so that tests can detect a run that exercised nothing. */
 export interface RecipesSeen {
   readonly seed: number;
   readonly holds: number;
-  /** Holds that ended by a loss. */
+  /** Number of holds that were lost rather than released. */
   readonly lost: number;
-  /** Sessions that had to be replaced. */
+  /** Number of sessions that had to be replaced. */
   readonly renewed: number;
   readonly cacheChanges: number;
 }
@@ -29,8 +29,8 @@ class RecipesProcess extends SimulatedProcess {
 }
 
 /**
- * Processes use locks, leadership and caches while replicas and they themselves are killed, stopped and cut off. Time is exact here: after every
- * single event it is checked that no two processes believe to hold what one may hold.
+ * Simulates client processes that use the lock, leader election and cache recipes while both replicas and clients are killed, paused and
+ * partitioned. Mutual exclusion is checked after every simulated event.
  */
 export class RecipesRun {
   readonly cluster: TestCluster;
@@ -51,7 +51,7 @@ export class RecipesRun {
 
   constructor(
     private readonly seed: number,
-    /** A planted fault: clients that take a session for alive until they hear of its end. */
+    /** Planted fault: clients consider a session alive until they are notified of its end. */
     neverDoubts = false,
   ) {
     this.cluster = new TestCluster(REPLICAS, {}, seed);
@@ -81,7 +81,7 @@ export class RecipesRun {
     return { seed: this.seed, holds: this.holds, lost: this.lost, renewed, cacheChanges: this.cacheChanges };
   }
 
-  /** What a process does all the time. */
+  /** The main loop of a client process. */
   private async use(process: RecipesProcess, recipes: Recipes): Promise<void> {
     this.recipes.push(recipes);
     await this.teamwork.register(process.name, recipes);
@@ -135,7 +135,7 @@ export class RecipesRun {
 
   private async write(recipes: Recipes): Promise<void> {
     const { client } = recipes;
-    // Whether an earlier write without an answer took effect is read first.
+    // Read first, because an earlier write with an unknown outcome may have been applied.
     const stat = await client.exists('/shown');
     if (stat === null) await client.create('/shown', '0');
     const { data } = await client.getData('/shown');
@@ -147,11 +147,11 @@ export class RecipesRun {
   private async work(process: RecipesProcess, kind: Kind, hold: Hold): Promise<void> {
     this.holds += 1;
     process.held.set(kind, hold);
-    // Some work long, so that doubt comes to one who is at work.
+    // Sometimes work for a long time, so that a session is suspended in the middle of the work.
     const steps = this.cluster.random() < 0.05 ? 100 : 1;
     for (let step = 0; step < steps && hold.isHeld; step++) {
       await this.pauseOf(process, 200);
-      // The first look behind a stop of the process, say, before anything else has run.
+      // This may be the first code to run after the process was paused, before any timer has fired.
       this.judge();
     }
     if (!hold.isHeld) this.lost += 1;
@@ -162,7 +162,7 @@ export class RecipesRun {
     return new Promise((resolve) => void process.after(this.cluster.random() * msMax, resolve));
   }
 
-  /** One fault after another, and sometimes two at once. */
+  /** Injects faults one after another, sometimes two at once. */
   private async disturb(): Promise<void> {
     const { cluster, processes } = this;
     const pick = <T>(from: readonly T[]): T => from[Math.floor(cluster.random() * from.length)] as T;

@@ -17,22 +17,22 @@ const LIFE_MS = 6_000;
 const CALL_EVERY_MS = 15;
 const REQUEST_ID_BYTES = 16;
 const SETTLED_MS_MAX = 30_000;
-/** Beyond all that the cluster before can have given. */
+/** Number of zxids that recovery skips, more than the old cluster can have issued. */
 const LEFT_OUT = 2 ** 40;
 
 export interface RecoverySeen {
   readonly acknowledged: number;
-  /** Acknowledged writes that the folder did not have. */
+  /** Number of acknowledged writes missing from the surviving data directory. */
   readonly missing: number;
-  /** Writes that the recovered cluster acknowledged. */
+  /** Number of writes that the recovered cluster acknowledged. */
   readonly acknowledgedAfter: number;
-  /** Old folders that came back and ended themselves. */
+  /** Number of replicas that restarted with a pre-recovery data directory and exited. */
   readonly turnedAway: number;
 }
 
 /**
- * A cluster under crashes and losses of power ends as a whole; one folder of the three is left, and a new cluster begins with it. The lost ones come back at
- * odd times, sometimes both at once. Throws where a promise is broken.
+ * Simulates disaster recovery. A cluster suffers crashes and power losses, then fails completely. A new cluster is bootstrapped from one of
+ * its three data directories. The other two replicas return with their old data at random times, sometimes together. Throws on a violation.
  */
 export class RecoveryRun implements ReplicaListener {
   private readonly queue = new EventQueue();
@@ -113,7 +113,7 @@ export class RecoveryRun implements ReplicaListener {
     };
   }
 
-  /** The folder of before, at the address that the recovered cluster has for its number. */
+  /** Starts a replica with its pre-recovery data directory, at the address that the recovered cluster has for its ID. */
   private comeBack(replica: SimulatedReplica): void {
     this.old.add(replica);
     replica.start();
@@ -134,7 +134,7 @@ export class RecoveryRun implements ReplicaListener {
     });
   }
 
-  /** A write now and then, by whichever replica runs; one that is not sure to have happened is forgotten. */
+  /** Writes periodically through a running replica. Only acknowledged writes are recorded. */
   private write(): void {
     this.queue.after(this.random.exponential(CALL_EVERY_MS), null, Phase.io, () => {
       if (!this.isWriting) return;

@@ -26,34 +26,34 @@ export interface SessionEnd {
   readonly expired: boolean;
 }
 
-/** What the committed log means, by the reference tree. */
+/** The expected results, computed by replaying the committed log against the reference tree. */
 export interface Replayed {
   readonly tree: ReferenceTree;
-  /** What each session's numbered write must answer, by `writeKey`. */
+  /** Expected response to each session write with a sequence number, keyed by `writeKey`. */
   readonly numbered: ReadonlyMap<string, ReferenceAnswer>;
-  /** What the writes under each request id must answer, by zxid: one, but where the id was forgotten in between. */
+  /** Expected responses for each request ID, keyed by zxid. There is more than one only if the ID expired between attempts. */
   readonly identified: ReadonlyMap<string, ReadonlyMap<number, ReferenceAnswer>>;
-  /** What the entry at a zxid must answer where it has neither number nor id. */
+  /** Expected response to each write with neither a sequence number nor a request ID, keyed by zxid. */
   readonly plain: ReadonlyMap<number, { readonly answer: ReferenceAnswer; readonly sessionId: number; readonly operation: string }>;
   readonly changes: readonly ReferenceChange[];
   readonly sessionEnds: ReadonlyMap<number, SessionEnd>;
-  /** The identities that each session had when it was last seen. */
+  /** The last known identities of each session. */
   readonly identities: ReadonlyMap<number, readonly string[]>;
-  /** What each read had to answer at the zxid of its answer. */
+  /** Expected response to each read, at the zxid that it returned. */
   readonly reads: ReadonlyMap<RequestRecord, ReferenceAnswer>;
-  /** All children at the zxid of the answer, where a page was asked for, or more than names. */
+  /** The complete list of children at the response's zxid, for requests with pagination, data or Stat. */
   readonly listings: ReadonlyMap<RequestRecord, ReferenceListing>;
   readonly lastZxid: number;
 }
 
-/** The server's default: nothing that the workload writes comes near it. */
+/** The server's default limit. The workload's data is far smaller. */
 const DATA_BYTES_MAX = 1024 * 1024 - 1;
 
 export function writeKey(sessionId: number, sequence: number): string {
   return `${sessionId}/${sequence}`;
 }
 
-/** Replays the log from its beginning; `reads` are evaluated at the zxids of their answers. */
+/** Replays the log from the start. Each of `reads` is evaluated at the zxid of its response. */
 export function replay(blocks: readonly DurableBlock[], reads: readonly RequestRecord[]): Replayed {
   const tree = new ReferenceTree(DATA_BYTES_MAX);
   const secretHashes = new Map<number, string>();
@@ -178,7 +178,7 @@ export function replay(blocks: readonly DurableBlock[], reads: readonly RequestR
     },
     onEntry: (origin, entry) => {
       zxid++;
-      // A stamp of which nothing took effect is forgotten.
+      // A timestamp is discarded if none of its entries took effect.
       if (isNext(origins, origin)) apply(entry);
       readUpTo(zxid);
     },
@@ -207,19 +207,22 @@ export function replay(blocks: readonly DurableBlock[], reads: readonly RequestR
   };
 }
 
-/** A list by pages, or with data or Stat. */
+/** Whether the operation is a getChildren with pagination, data or Stat. */
 export function isListing(operation: Operation): operation is GetChildrenOperation {
   if (operation.type !== 'getChildren') return false;
   const { pageSize, pageToken, withData, withStat } = operation;
   return pageSize !== undefined || pageToken !== undefined || withData === true || withStat === true;
 }
 
-/** Codes that say that a numbered write has not taken its number. */
+/** Whether a session write that returned this code consumed its sequence number. */
 function isEffect(code: number): boolean {
   return code !== -112 && code !== -118 && code !== -1003;
 }
 
-/** An origin's entries count in order, each once; a new life of its process starts a new count. */
+/**
+ * Whether this is the next entry from its origin replica. Entries apply once and in order, and numbering restarts when the origin's process
+ * restarts.
+ */
 function isNext(origins: Map<number, { epoch: number; number: number }>, origin: Origin): boolean {
   if (origin.number === 0) return false;
   let last = origins.get(origin.replica);

@@ -6,19 +6,19 @@ import type { SeedOutcome, SeedTask } from './worker';
 
 export interface RunOptions {
   readonly from: number;
-  /** At most so many seeds. */
+  /** Maximum number of seeds to run. */
   readonly seeds: number;
-  /** No new seed is begun after this. */
+  /** No new seed is started after this many minutes. */
   readonly minutes: number;
   readonly jobs: number;
   readonly planted: PlantedFault | null;
   readonly stopAtFirstViolation: boolean;
-  /** Compiled worker; the tests, whose own code is not compiled, name it. */
+  /** Path of the compiled worker script. Tests must set it, because they run from source. */
   readonly workerFile?: string;
   readonly onOutcome?: (outcome: SeedOutcome, summary: Summary) => void;
 }
 
-/** Runs seeds in worker processes, one seed at a time in each, and adds up what they saw. */
+/** Runs seeds in worker processes, one seed at a time per worker, and aggregates the results. */
 export function runSeeds(options: RunOptions): Promise<Summary> {
   const summary = new Summary();
   const endsAt = performance.now() + options.minutes * 60_000;
@@ -42,7 +42,7 @@ export function runSeeds(options: RunOptions): Promise<Summary> {
       let task = first;
       const worker = fork(options.workerFile ?? join(__dirname, 'worker.js'), {
         stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
-        // What a run makes lives for milliseconds, or as long as the run: room for it saves a tenth of the time.
+        // Most objects live for only milliseconds. A larger young generation saves about 10% of the run time.
         execArgv: ['--max-semi-space-size=32'],
       });
       workers.push(worker);

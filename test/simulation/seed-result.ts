@@ -1,7 +1,7 @@
 import type { PlantedFault } from './plan';
 import type { Violation } from './violation';
 
-/** What a run saw and did: added up over all seeds. */
+/** Statistics of one run, which the summary aggregates over all seeds. */
 export interface SeedResult {
   readonly seed: number;
   readonly violation: Violation | null;

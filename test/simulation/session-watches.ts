@@ -13,7 +13,7 @@ export interface WatchingUser {
   ask(operation: Operation, succeeded?: () => void): void;
   onEvent(watch: WatchName, event: SessionWatchEvent): void;
   onLost(watch: StayingName): void;
-  /** Runs it in a turn of its own, if the session lives on. */
+  /** Runs `action` in a separate event loop iteration after the delay, if the session is still alive. */
   later(delayMs: number, action: () => void): void;
   report(message: string): void;
 }
@@ -24,11 +24,14 @@ const FILTERS: Readonly<Record<StayingName, readonly (readonly WatchEventType[])
   persistent: [[], [], ['childrenChanged'], ['created', 'deleted']],
 };
 
-/** The watches of one session, set as the client package sets them for its own users: removed at times, and set again with other wishes. */
+/**
+ * Manages one session's watches through the client package's watch registry. Watches are occasionally removed and set again with different
+ * options.
+ */
 export class SessionWatches {
-  /** Those that stay and are set, with what they ask for. */
+  /** The active persistent watches and their options. */
   private readonly staying = new Map<StayingName, Wishes>();
-  /** One for each kind and path: a watch that is asked for twice tells once. */
+  /** One listener per kind and path, so that a watch that is set twice fires once. */
   private readonly listeners = new Map<string, (event: SessionWatchEvent) => void>();
 
   constructor(
@@ -40,7 +43,7 @@ export class SessionWatches {
     const take = registry.take.bind(registry);
     registry.take = (event) => {
       const found = take(event);
-      // What a watch that stays was told already it may be told again while it is set again: the registry keeps that back.
+      // A restored persistent watch may receive events again. The registry filters out those duplicates.
       if (found.length === 0 && !this.isWatched(event)) {
         user.report(`session ${core.id} was told ${event.type} ${event.path} at ${event.zxid}, which it does not watch`);
       }
@@ -48,7 +51,7 @@ export class SessionWatches {
     };
   }
 
-  /** Sets one that stays, with wishes of its own. */
+  /** Sets a persistent watch with random options. */
   add(watch: StayingName): void {
     const { random } = this;
     const types = random.pick(FILTERS[watch]);
@@ -75,7 +78,7 @@ export class SessionWatches {
     });
   }
 
-  /** The answer of a request that sets or removes a watch. */
+  /** Handles the response to a request that sets or removes a watch. */
   onAnswer(operation: Operation, code: number): void {
     if ('watch' in operation && operation.watch) this.addOneShot(operation, code);
     if (operation.type !== 'removeWatches' || code !== 0) return;
