@@ -56,7 +56,7 @@ export class SeededRandom {
 
   pick<T>(items: readonly T[]): T {
     const item = items[this.below(items.length)];
-    if (item === undefined) throw new Error('pick from an empty list');
+    if (item === undefined) throw new Error('cannot pick from an empty array');
     return item;
   }
 

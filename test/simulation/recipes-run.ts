@@ -129,7 +129,7 @@ export class RecipesRun {
 
   private processOf(name: string): RecipesProcess {
     const found = this.processes.find((process) => process.name === name);
-    if (found === undefined) throw new RangeError(`no process ${name}`);
+    if (found === undefined) throw new RangeError(`unknown process ${name}`);
     return found;
   }
 

@@ -61,7 +61,7 @@ export class RecoveryRun implements ReplicaListener {
     this.advance(LIFE_MS);
 
     this.isWriting = false;
-    for (const replica of this.replicas.values()) replica.crash('the end of all', this.random.chance(0.5));
+    for (const replica of this.replicas.values()) replica.crash('total cluster failure', this.random.chance(0.5));
     this.advance(5_000);
     const before = new Map(this.acknowledged);
     const left = this.random.pick(IDS);
@@ -69,16 +69,16 @@ export class RecoveryRun implements ReplicaListener {
     const has = (path: string): boolean => rescued.tree.lookup(path) !== null;
     for (const [path, zxid] of before) {
       if (zxid <= rescued.committed && !has(path))
-        this.fail(`${path} of zxid ${zxid} is missing, though all up to ${rescued.committed} was there`);
+        this.fail(`${path} (zxid ${zxid}) is missing, although the recovered log was committed up to ${rescued.committed}`);
     }
     const missing = [...before].filter(([path]) => !has(path));
     const firstMissing = Math.min(...missing.map(([, zxid]) => zxid));
     const behind = [...before].find(([path, zxid]) => zxid > firstMissing && has(path));
-    if (behind !== undefined) this.fail(`${behind[0]} is there, and an earlier write is not`);
+    if (behind !== undefined) this.fail(`${behind[0]} exists, but an earlier write is missing`);
 
     const lost = IDS.filter((id) => id !== left).map((id) => this.replicas.get(id) as SimulatedReplica);
     const begun = this.begin(left, rescued);
-    if (begun < Math.max(0, ...before.values()) + LEFT_OUT - this.writes) this.fail(`the new cluster begins at ${begun}`);
+    if (begun < Math.max(0, ...before.values()) + LEFT_OUT - this.writes) this.fail(`the recovered cluster starts at zxid ${begun}, which is too low`);
     for (const [path] of missing) this.acknowledged.delete(path);
     this.replicas.get(left)?.start();
     this.isWriting = true;
@@ -88,23 +88,23 @@ export class RecoveryRun implements ReplicaListener {
       if (!isAtOnce) this.advance(this.random.between(0, 3_000));
       this.comeBack(replica);
     }
-    this.await('all old folders are turned away', () => this.old.size === 0);
+    this.await('all replicas with old data have exited', () => this.old.size === 0);
     for (const { id } of lost) {
       this.replicas.set(id, this.made(id));
       this.replicas.get(id)?.start();
       this.advance(this.random.between(0, 500));
     }
-    this.await('three voters', () => this.statusOf(left)?.config.members.filter(({ voter }) => voter).length === 3);
+    this.await('the cluster has three voters', () => this.statusOf(left)?.config.members.filter(({ voter }) => voter).length === 3);
     this.advance(2_000);
     this.isWriting = false;
-    this.await('all have the same', () => {
+    this.await('all replicas have converged', () => {
       const states = IDS.map((id) => this.statusOf(id));
       return states.every(
         (state) => state?.ready === true && state.appliedIndex === states[0]?.appliedIndex && state.digest === states[0].digest,
       );
     });
     for (const id of IDS)
-      for (const path of this.acknowledged.keys()) if (!this.exists(id, path)) this.fail(`${path} is lost at replica ${id}`);
+      for (const path of this.acknowledged.keys()) if (!this.exists(id, path)) this.fail(`${path} is missing on replica ${id}`);
     return {
       acknowledged: before.size,
       missing: missing.length,
@@ -151,7 +151,7 @@ export class RecoveryRun implements ReplicaListener {
             (bytes) => {
               const answer = decodeAnswer(bytes);
               if (answer.code !== ErrorCode.OK) return;
-              if (replica !== undefined && this.old.has(replica)) this.fail('a folder of before acknowledges a write');
+              if (replica !== undefined && this.old.has(replica)) this.fail('a replica with pre-recovery data acknowledged a write');
               this.acknowledged.set(path, answer.zxid);
             },
           );
@@ -168,7 +168,7 @@ export class RecoveryRun implements ReplicaListener {
     engine?.call({ operation, sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0 }, (bytes) => {
       ({ code } = decodeAnswer(bytes));
     });
-    this.await('an answer', () => code !== null);
+    this.await('a response arrives', () => code !== null);
     return code === ErrorCode.OK;
   }
 
@@ -186,9 +186,9 @@ export class RecoveryRun implements ReplicaListener {
         },
       );
     });
-    this.await('the folder is read', () => rescued !== null);
-    replica?.crash('it was read', false);
-    if (rescued === null) throw new Error('nothing was read');
+    this.await('the surviving data directory has been read', () => rescued !== null);
+    replica?.crash('finished reading the data directory', false);
+    if (rescued === null) throw new Error('could not read the surviving data directory');
     return rescued;
   }
 
@@ -202,8 +202,8 @@ export class RecoveryRun implements ReplicaListener {
         begun = zxid;
       });
     });
-    this.await('the new folder is written', () => begun !== 0);
-    fresh.crash('it was written', true);
+    this.await('the new data directory has been written', () => begun !== 0);
+    fresh.crash('finished writing the data directory', true);
     return begun;
   }
 
@@ -233,7 +233,7 @@ export class RecoveryRun implements ReplicaListener {
     const untilMs = this.queue.nowMs + SETTLED_MS_MAX;
     while (!isSo()) {
       if (this.queue.nowMs >= untilMs)
-        this.fail(`waited in vain: ${what}; ${IDS.map((id) => JSON.stringify(this.statusOf(id))).join(' ')}`);
+        this.fail(`timed out waiting until ${what}; ${IDS.map((id) => JSON.stringify(this.statusOf(id))).join(' ')}`);
       this.advance(20);
     }
   }
@@ -249,7 +249,7 @@ export class RecoveryRun implements ReplicaListener {
 
   onFatal(replica: SimulatedReplica, reason: string, error: Error | null): void {
     if (this.old.delete(replica) && reason.startsWith('this folder belongs to the cluster as it was before')) this.turnedAway += 1;
-    else this.fail(`replica ${replica.id} ended itself: ${reason} ${error?.stack ?? ''}`);
+    else this.fail(`replica ${replica.id} exited with a fatal error: ${reason} ${error?.stack ?? ''}`);
   }
 
   onThrown(replica: SimulatedReplica, error: unknown): void {

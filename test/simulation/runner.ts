@@ -61,7 +61,7 @@ export function runSeeds(options: RunOptions): Promise<Summary> {
       worker.once('error', reject);
       worker.once('exit', (code, signal) => {
         if (code !== 0 || signal !== null) {
-          summary.add({ ok: false, seed: task.seed, message: `its process ended with ${signal ?? code}` });
+          summary.add({ ok: false, seed: task.seed, message: `the worker process exited with ${signal ?? code}` });
           stopped = true;
         }
         resolve();

@@ -45,7 +45,7 @@ export class SessionWatches {
       const found = take(event);
       // A restored persistent watch may receive events again. The registry filters out those duplicates.
       if (found.length === 0 && !this.isWatched(event)) {
-        user.report(`session ${core.id} was told ${event.type} ${event.path} at ${event.zxid}, which it does not watch`);
+        user.report(`session ${core.id} received ${event.type} ${event.path} at zxid ${event.zxid} without a matching watch`);
       }
       return found;
     };
