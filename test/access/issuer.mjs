@@ -1,4 +1,7 @@
-/** An OpenID Connect provider on loopback. It sends its address to its parent; POST /rotate makes it sign with a new key at once, without announcing it. */
+/**
+ * An OpenID Connect provider on loopback. Sends its address to the parent process. POST /rotate switches to a new signing key immediately,
+ * without publishing it in advance.
+ */
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { createServer } from 'node:http';
 import Provider from 'oidc-provider';

@@ -1,18 +1,18 @@
 import { rightNames, type AccessRule } from '@grove/wire';
 import type { Verb } from './ways-in';
 
-/** What each operation answers under each rule, written down from deploy/access.md and not from the code. */
+/** The expected result of each operation under each access rule. Derived from docs/operations/access-control.md, not from the code. */
 
 const who = 'role:team';
 
-/** The columns of the table: each is a subtree /m/NAME. In `listed` the znodes' own lists allow reading alone. */
+/** The table's columns. Each is a subtree /m/NAME. In `listed`, the znodes' own ACLs allow only reads. */
 export const areas = ['none', 'read', 'write', 'create', 'delete', 'admin', 'all', 'noWrite', 'denied', 'listed'] as const;
 
 export const rules: readonly AccessRule[] = [
   ...rightNames.map((right) => ({ path: `/m/${right}`, who, allow: [right] })),
   { path: '/m/all', who, allow: rightNames },
   { path: '/m/noWrite', who, allow: rightNames, deny: ['write'] },
-  // A denial above, by another name, wins over a grant below.
+  // A deny rule on an ancestor overrides an allow rule on a descendant, even if it matches another identity of the caller.
   { path: '/m/denied', who: 'ip:127.0.0.0/8', deny: rightNames },
   { path: '/m/denied/in', who, allow: rightNames },
   { path: '/m/listed', who, allow: rightNames },
@@ -20,7 +20,7 @@ export const rules: readonly AccessRule[] = [
 
 const [OK, NO, MISS, DUP] = ['OK', 'NOAUTH', 'NONODE', 'NODEEXISTS'];
 
-/** Operation, whether its znode exists, and the answer to a member of the team in each area. */
+/** Each row holds an operation, whether its znode exists, and the result for a team member in each area. */
 // prettier-ignore
 export const table: readonly (readonly [Verb, boolean, ...string[]])[] = [
   //                     none read  write create delete admin all   noWrite denied listed
@@ -43,12 +43,14 @@ export const table: readonly (readonly [Verb, boolean, ...string[]])[] = [
   ['setAcl',      true,  NO,  NO,   NO,   NO,    NO,    OK,   OK,   OK,     NO,    NO],
 ];
 
-/** What a member of the team finds below /m. */
+/** The children of /m that a team member can see. */
 export const visibleAreas = ['all', 'listed', 'noWrite', 'read'];
 
 /**
- * `stranger`: proved, and in no rule. `anonymous`: a session may still log in, so its requests are NOAUTH, and single calls AUTHFAILED.
- * `refused`: its credential is wrong.
+ * The kind of caller.
+ * `stranger`: authenticated, but matched by no rule.
+ * `anonymous`: gets NOAUTH in a session (which may still authenticate) and AUTHFAILED in unary calls.
+ * `refused`: presents an invalid credential.
  */
 export type Standing = 'team' | 'admin' | 'stranger' | 'anonymous' | 'refused';
 

@@ -4,7 +4,7 @@ import { GroveError, connect, errorName, openAcl } from '@grove/client';
 import type { ZooKeeperRequest } from '@grove/zookeeper-wire';
 import { CallError, UnaryClient } from '../cluster/unary-client';
 
-/** The same operations by each protocol. */
+/** Adapters that run the same operations over each client protocol. */
 
 export type Verb =
   | 'exists'
@@ -26,9 +26,9 @@ export interface Proof {
 }
 
 export interface Way {
-  /** `OK`, or the name of the error. */
+  /** Returns `OK` or the error name. */
   do(verb: Verb, path: string): Promise<string>;
-  /** The children, and their number by the parent's Stat. */
+  /** Returns the children, and the child count from the parent's Stat. */
   list(path: string): Promise<readonly [readonly string[], number]>;
   close(): unknown;
 }
@@ -96,7 +96,7 @@ function unary(endpoint: string, proof?: Proof): Promise<Way> {
   );
 }
 
-/** One call as JSON. `method`: with its service, where that is not CoordinationService. @throws CallError */
+/** Makes one JSON call. `method` must include the service name unless that is CoordinationService. @throws CallError */
 export async function post(endpoint: string, method: string, request: object, proof?: Proof): Promise<unknown> {
   const authorization = headerOf(proof);
   const response = await fetch(`http://${endpoint}/grove.v1.${method.includes('/') ? '' : 'CoordinationService/'}${method}`, {

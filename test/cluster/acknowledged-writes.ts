@@ -2,31 +2,31 @@ import { CallError, UnaryClient } from './unary-client';
 import { pause } from './until';
 
 const PAUSE_AFTER_FAILURE_MS = 20;
-/** About so much is read in one call. */
+/** Approximate number of bytes to read per call. */
 const READ_BYTES = 100_000;
 const BYTES_BESIDE_DATA = 200;
 
 export interface WriteLoadOptions {
   readonly endpoints: readonly string[];
-  /** Ends the load where nobody stops it. */
+  /** Stops the load if `stop` is never called. */
   readonly closed: AbortSignal;
-  /** An existing znode; the load writes below it. */
+  /** An existing znode under which the load writes. */
   readonly root: string;
   readonly workers: number;
-  /** Bytes of each znode's data. */
+  /** Data size of each znode, in bytes. */
   readonly dataBytes: number;
 }
 
 /**
- * Writes without pause and remembers what was acknowledged. A write whose call failed may or may not have
- * happened: nothing is claimed of it, and its path is never used again.
+ * Writes continuously and records the acknowledged writes. A failed call has an unknown outcome, so it is not checked and its path is never
+ * reused.
  */
 export class WriteLoad {
-  /** Path to the data that was acknowledged there. */
+  /** Maps each path to its acknowledged data. */
   readonly acknowledged = new Map<string, string>();
-  /** When (performance.now) and where the last write was acknowledged. */
+  /** The time (performance.now) and path of the last acknowledged write. */
   lastAcknowledgedAtMs = 0;
-  /** Calls that failed, by gRPC status and reason. */
+  /** Counts of failed calls, by gRPC status and reason. */
   readonly failures = new Map<string, number>();
   private stopped = false;
   private readonly workers: Promise<void>[] = [];
@@ -35,7 +35,7 @@ export class WriteLoad {
     for (let worker = 0; worker < options.workers; worker++) this.workers.push(this.work(worker));
   }
 
-  /** Sends nothing more and waits for the calls under way. */
+  /** Stops sending and waits for in-flight calls. */
   async stop(): Promise<void> {
     this.stopped = true;
     await Promise.all(this.workers);
@@ -70,7 +70,7 @@ export class WriteLoad {
   }
 }
 
-/** Paths of acknowledged writes that a replica does not show, or with other data; it is asked to sync first. */
+/** Syncs the replica, then returns the paths of acknowledged writes that are missing or have different data. */
 export async function missingWrites(endpoint: string, acknowledged: ReadonlyMap<string, string>): Promise<string[]> {
   const client = new UnaryClient(endpoint);
   try {

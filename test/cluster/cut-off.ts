@@ -1,6 +1,6 @@
 import { connect as dial, createServer, type Server, type Socket } from 'node:net';
 
-/** A relay in front of one replica's client port: what goes through it can be cut off without harm to the replica. */
+/** A TCP proxy in front of a replica's client port. Lets a test drop client connections without affecting the replica. */
 export class CutOff {
   private readonly pairs = new Set<readonly [Socket, Socket]>();
   private refuses = false;
@@ -10,7 +10,7 @@ export class CutOff {
     private readonly port: number,
   ) {}
 
-  /** Listens on a free port of its own. */
+  /** Starts the proxy on a free port. */
   static start(target: string): Promise<CutOff> {
     const [host = '', port = ''] = target.split(':');
     return new Promise((resolve, reject) => {
@@ -29,7 +29,7 @@ export class CutOff {
     });
   }
 
-  /** Where clients connect, host:port. */
+  /** The address that clients connect to, as host:port. */
   get endpoint(): string {
     return `127.0.0.1:${this.port}`;
   }
@@ -38,13 +38,13 @@ export class CutOff {
     return this.pairs.size;
   }
 
-  /** Resets every connection; new ones are let through. */
+  /** Resets all connections. New connections are still accepted. */
   disconnect(): void {
     for (const pair of this.pairs) for (const socket of pair) socket.resetAndDestroy();
     this.pairs.clear();
   }
 
-  /** Resets every connection and lets no new one through, until told otherwise. */
+  /** If `refuses` is true, resets all connections and rejects new ones until called with false. */
   refuse(refuses: boolean): void {
     this.refuses = refuses;
     if (refuses) this.disconnect();

@@ -9,10 +9,10 @@ import { Hopeless, until } from './until';
 const START_MS = 30_000;
 const STOP_MS = 20_000;
 const STATUS_MS = 2_000;
-/** Set by jest's configuration for tests whose replicas live for seconds. */
+/** Set by the jest configuration for tests with short-lived replicas. */
 const NODE_ARGS = (globalThis as { replicaNodeArgs?: readonly string[] }).replicaNodeArgs ?? [];
 
-/** What `/status` answers, as far as tests read it. */
+/** The fields of the `/status` response that tests use. */
 export interface ReplicaStatus {
   readonly replica: number;
   readonly role: 'leader' | 'follower' | 'learner' | 'candidate';
@@ -38,29 +38,29 @@ export interface ReplicaStatus {
 }
 
 export interface GroveClusterOptions {
-  /** For the data folder's name. */
+  /** Used in the name of the cluster's directory. */
   readonly name: string;
   /** Default 3. */
   readonly replicas?: number;
-  /** So many form the cluster, and `startAll` starts them; the others know of these and of themselves. Default all. */
+  /** Number of initial members, which `startAll` starts. Each other replica is configured with these and itself. Default: all. */
   readonly founders?: number;
-  /** More flags of every replica, by their names without dashes. */
+  /** Extra flags for every replica, keyed by name without the leading dashes. */
   readonly flags?: Readonly<Record<string, string | number>>;
-  /** More environment of every replica. */
+  /** Extra environment variables for every replica. */
   readonly env?: Readonly<Record<string, string>>;
-  /** Environment of one replica on top of it, by its data folder. */
+  /** Returns environment variables for one replica, which override `env`. */
   readonly envOf?: (dataFolder: string, id: number) => Readonly<Record<string, string>>;
-  /** Arguments of node itself. */
+  /** Node.js arguments for every replica. */
   readonly nodeArgs?: readonly string[];
-  /** And those of one replica. */
+  /** Returns extra Node.js arguments for one replica. */
   readonly nodeArgsOf?: (id: number) => readonly string[];
-  /** What is run, where it is not `REPLICA_PROGRAM`. */
+  /** The program to run. Default: `REPLICA_PROGRAM`. */
   readonly program?: string;
-  /** Where a replica listens, and what stands before its command (e.g. to enter a network namespace); loopback where absent. */
+  /** Returns a replica's listen address and command prefix (for example, to enter a network namespace). Default: loopback. */
   readonly hostOf?: (id: number) => { readonly address: string; readonly launcher: readonly string[] };
-  /** Whether every replica serves ZooKeeper's own clients too, on a port of its own. */
+  /** Whether every replica also serves the ZooKeeper protocol, on a separate port. */
   readonly zooKeeper?: boolean;
-  /** A folder to use instead of a new one; it stays when the cluster is closed. */
+  /** An existing directory to use. It is not removed when the cluster closes. */
   readonly folder?: string;
 }
 
@@ -73,7 +73,7 @@ interface Member {
   process: ServerProcess | null;
 }
 
-/** Replicas as real processes on loopback, on free ports, their data in one folder; addressed by their numbers. */
+/** A cluster of replica processes on free loopback ports, with all data under one directory. Replicas are addressed by ID. */
 export class GroveCluster {
   private readonly closing = new AbortController();
 
@@ -83,7 +83,7 @@ export class GroveCluster {
     private readonly options: GroveClusterOptions,
   ) {}
 
-  /** Makes the folder and chooses the ports; starts nothing. */
+  /** Creates the directory and allocates ports, but does not start any replica. */
   static async make(options: GroveClusterOptions): Promise<GroveCluster> {
     const count = options.replicas ?? 3;
     const ports = await freePorts(4 * count);
@@ -98,7 +98,7 @@ export class GroveCluster {
     return new GroveCluster(options.folder ?? newDataFolder(options.name), members, options);
   }
 
-  /** A cluster whose replicas are all ready. */
+  /** Starts a cluster and waits until all replicas are ready. */
   static async start(options: GroveClusterOptions): Promise<GroveCluster> {
     const cluster = await GroveCluster.make(options);
     try {
@@ -115,22 +115,22 @@ export class GroveCluster {
     return this.members.map(({ id }) => id);
   }
 
-  /** Where clients connect, host:port, of every replica or of those given. */
+  /** Returns the client endpoints (host:port) of the given replicas, by default all. */
   endpoints(ids: readonly number[] = this.ids): string[] {
     return ids.map((id) => this.endpoint(id));
   }
 
-  /** Where clients of one replica connect, host:port. */
+  /** Returns a replica's client endpoint, as host:port. */
   endpoint(id: number): string {
     return `${this.host(id).address}:${this.member(id).clientPort}`;
   }
 
-  /** Where ZooKeeper's clients connect, host:port, of every replica; where the cluster was made to serve them. */
+  /** Returns the ZooKeeper endpoints (host:port) of all replicas. Requires the `zooKeeper` option. */
   zooKeeperEndpoints(): string[] {
     return this.ids.map((id) => `${this.host(id).address}:${this.member(id).zooKeeperPort}`);
   }
 
-  /** Where it listens for its peers, host:port. */
+  /** Returns a replica's peer address, as host:port. */
   peerAddress(id: number): string {
     return `${this.host(id).address}:${this.member(id).peerPort}`;
   }
@@ -163,7 +163,7 @@ export class GroveCluster {
     for (const id of this.ids) if (this.isFounder(id)) this.startReplica(id);
   }
 
-  /** Starts one replica, of another program where one is given; `waitReady` tells when it serves. */
+  /** Starts one replica, optionally with a different program. Use `waitReady` to wait until it serves requests. */
   startReplica(id: number, program = this.options.program ?? REPLICA_PROGRAM): void {
     if (this.isRunning(id)) throw new Error(`replica ${id} runs already`);
     const why = whyNotRunnable();
@@ -183,30 +183,30 @@ export class GroveCluster {
       name: `replica ${id}`,
       file,
       args,
-      // As deploy/Dockerfile and packages/local set it.
+      // Same value as in deploy/Dockerfile and packages/local.
       env: { MALLOC_ARENA_MAX: '2', ...this.options.env, ...this.options.envOf?.(this.dataFolder(id), id) },
       logFile: this.logFile(id),
     });
   }
 
-  /** SIGKILL: the process gets no chance to do anything. */
+  /** Kills a replica with SIGKILL. */
   async kill(id: number): Promise<void> {
     await this.process(id).stop('SIGKILL', STOP_MS);
   }
 
-  /** SIGKILL to all at the same moment. */
+  /** Sends SIGKILL to all replicas simultaneously. */
   async killAll(): Promise<void> {
     const running = this.ids.filter((id) => this.isRunning(id));
     for (const id of running) this.process(id).signal('SIGKILL');
     await Promise.all(running.map((id) => this.process(id).ended));
   }
 
-  /** SIGTERM: the graceful way; answers how the process ended. */
+  /** Requests a graceful shutdown with SIGTERM and returns the exit status. */
   stopReplica(id: number): Promise<ProcessEnd> {
     return this.process(id).stop('SIGTERM', STOP_MS);
   }
 
-  /** SIGSTOP: hung, its connections open. */
+  /** Sends SIGSTOP, so the replica hangs with its connections open. */
   pause(id: number): void {
     this.process(id).signal('SIGSTOP');
   }
@@ -221,7 +221,7 @@ export class GroveCluster {
     return (await response.json()) as ReplicaStatus;
   }
 
-  /** Waits until these replicas (default: all that run) say on /readyz that they serve. */
+  /** Waits until /readyz succeeds on the given replicas (default: all running replicas). */
   async waitReady(ids: readonly number[] = this.ids.filter((id) => this.isRunning(id)), timeoutMs = START_MS): Promise<void> {
     await Promise.all(
       ids.map((id) =>
@@ -234,7 +234,7 @@ export class GroveCluster {
     );
   }
 
-  /** The replica that says it leads, in the highest term that anyone knows. */
+  /** Waits for a replica that reports itself as leader in the highest known term, and returns its ID. */
   leader(timeoutMs = START_MS): Promise<number> {
     return until('one replica leads', timeoutMs, async () => {
       const statuses = await this.statuses();
@@ -243,7 +243,7 @@ export class GroveCluster {
     });
   }
 
-  /** A running replica that does not lead. */
+  /** Returns the ID of a running replica other than the leader. */
   async follower(): Promise<number> {
     const leader = await this.leader();
     const follower = this.ids.find((id) => id !== leader && this.isRunning(id));
@@ -251,16 +251,13 @@ export class GroveCluster {
     return follower;
   }
 
-  /** Status of every replica that runs and answers. */
+  /** Returns the status of every running replica that responds. */
   async statuses(): Promise<ReplicaStatus[]> {
     const asked = await Promise.allSettled(this.ids.filter((id) => this.isRunning(id)).map((id) => this.status(id)));
     return asked.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
   }
 
-  /**
-   * Waits until every replica has applied the same entries and shows the same digest at the same zxid (P11), and
-   * answers that digest.
-   */
+  /** Waits until all replicas have applied the same entries and report the same digest at the same zxid (P11). Returns that digest. */
   waitSameDigest(timeoutMs = START_MS): Promise<{ readonly digest: string; readonly digestZxid: number }> {
     return until('all replicas show one digest at one zxid', timeoutMs, async () => {
       const statuses = await Promise.all(this.ids.map((id) => this.status(id)));
@@ -274,12 +271,12 @@ export class GroveCluster {
     });
   }
 
-  /** Aborted when the cluster is closed: whatever works on it ends then, also where its test has failed. */
+  /** Aborted when the cluster closes, so that background work stops even if its test has failed. */
   get closed(): AbortSignal {
     return this.closing.signal;
   }
 
-  /** Ends every process; removes the data unless told to keep it. */
+  /** Stops all processes and removes the data unless `keepData` is set. */
   async close({ keepData = false } = {}): Promise<void> {
     if (this.closed.aborted) return;
     this.closing.abort();
@@ -308,12 +305,12 @@ export class GroveCluster {
     return this.options.hostOf?.(id) ?? { address: '127.0.0.1', launcher: [] };
   }
 
-  /** The flags with which this replica is started, for its other commands. */
+  /** Returns the flags that the replica is started with, for use with `grove-replica` subcommands. */
   settings(id: number): readonly string[] {
     return this.flags(this.member(id));
   }
 
-  /** All that it has logged. */
+  /** Returns the replica's complete log. */
   saidBy(id: number): string {
     return readFileSync(this.logFile(id), 'utf8');
   }

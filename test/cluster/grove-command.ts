@@ -10,7 +10,7 @@ export interface Ran {
   readonly err: string;
 }
 
-/** Runs `grove` to its end. */
+/** Runs the `grove` CLI and waits for it to exit. */
 export function grove(endpoints: readonly string[], ...args: readonly string[]): Promise<Ran> {
   const child = spawn(process.execPath, [GROVE, '--endpoints', endpoints.join(','), ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
   let out = '';

@@ -1,9 +1,9 @@
 /*
- * Loaded into a replica by `node --require`: writes down each time its event loop was busy for long, one JSON line
- * `{ at, ms, waitedMs }` in the file that GROVE_TEST_STALLS names.
+ * Preloaded into a replica with `node --require`. Appends one JSON line `{ at, ms, waitedMs }` per event loop stall to the file named by
+ * GROVE_TEST_STALLS.
  *
- * at: milliseconds since 1970. ms: how late the loop's timer was. waitedMs: of it, for how long the kernel kept the main thread waiting for a
- * processor (/proc/self/schedstat, for the main thread): what other processes of the machine took, and no work of the replica.
+ * `at` is the Unix time in milliseconds. `ms` is how late the timer fired. `waitedMs` is the part of `ms` that the main thread spent
+ * waiting for a CPU (from schedstat), which is caused by other processes and not by the replica.
  */
 'use strict';
 
@@ -13,13 +13,13 @@ const EVERY_MS = 5;
 const TOLD_FROM_MS = 15;
 const file = process.env.GROVE_TEST_STALLS;
 
-/** Nanoseconds in which the main thread could have run and did not. */
+/** Returns the total time that the main thread was runnable but not running, in nanoseconds. */
 function waitedNs() {
   return Number(readFileSync('/proc/thread-self/schedstat', 'latin1').split(' ')[1]);
 }
 
 if (file) {
-  // The file says that somebody looks, also where there is nothing to tell.
+  // Create the file even if no stall occurs, to show that monitoring is active.
   appendFileSync(file, '');
   let last = performance.now();
   let waited = waitedNs();

@@ -1,24 +1,24 @@
 import { createServer, type Server } from 'node:net';
 
 /**
- * Ports below Linux's ephemeral range (32768 and up): an outgoing connection never takes one of them while the
- * process that owns it is down on purpose.
+ * The port range is below Linux's ephemeral range (32768 and up), so an outgoing connection cannot take the port of a replica that a test
+ * has stopped.
  */
 const PORT_MIN = 12_000;
 const PORT_MAX = 31_000;
 
 /**
- * Ports are taken a block at a time. A process owns a block while it listens on the block's last port, so that two
- * test processes never start replicas at the same port, not even where a replica is down just then.
+ * Ports are reserved in blocks. A process owns a block while it listens on the block's last port, so two test processes never use the same
+ * port, even while a replica is down.
  */
 const BLOCK = 64;
 const BLOCKS = Math.floor((PORT_MAX - PORT_MIN) / BLOCK);
 
-/** What is left of the newest block of this process. */
+/** The unused range of this process's latest port block. */
 let next = 0;
 let end = 0;
 
-/** `count` TCP ports on loopback, next to each other, on which nothing listens and which no other caller gets while this process runs. */
+/** Returns `count` consecutive free TCP ports on loopback, reserved for the lifetime of this process. */
 export async function freePorts(count: number): Promise<number[]> {
   if (count >= BLOCK) throw new Error(`at most ${BLOCK - 1} ports at a time, not ${count}`);
   for (;;) {
@@ -34,7 +34,7 @@ export async function freePorts(count: number): Promise<number[]> {
   }
 }
 
-/** The last port of a block that no other process owns. */
+/** Reserves an unowned port block and returns its last port. */
 async function ownBlock(): Promise<number> {
   const start = Math.floor(Math.random() * BLOCKS);
   for (let block = 0; block < BLOCKS; block++) {

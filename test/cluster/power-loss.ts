@@ -19,17 +19,17 @@ import { repositoryRoot } from './repository';
 const SOURCE = join(repositoryRoot, 'test', 'integration', 'fsync-shim', 'fsync-shim.c');
 const LIBRARY = join(repositoryRoot, '.grove', 'test', 'fsync-shim.so');
 
-/** What the preloaded library (fsync-shim.c) is told by a replica's environment. */
+/** The files that a replica's environment passes to the preloaded library (fsync-shim.c). */
 export interface ShimFiles {
   readonly record: string;
   readonly fault: string;
 }
 
-/** Compiles the library; null, and said on standard error, where this machine cannot. */
+/** Compiles the library. If that is not possible on this machine, prints the reason to stderr and returns null. */
 export function buildShim(): string | null {
   if (process.platform !== 'linux') return leftOut('it works on Linux alone');
   mkdirSync(dirname(LIBRARY), { recursive: true });
-  // Under another name first: a replica of another run that starts meanwhile would go on without a library that is half there.
+  // Build under a temporary name. A replica of a concurrent run would silently ignore a partially written library.
   const made = `${LIBRARY}.${process.pid}`;
   const built = spawnSync('cc', ['-shared', '-fPIC', '-O2', '-Wall', '-Werror', '-o', made, SOURCE], { encoding: 'utf8' });
   if (built.status !== 0) return leftOut(`no C compiler, or it failed: ${built.error?.message ?? built.stderr}`);
@@ -42,19 +42,21 @@ function leftOut(why: string): null {
   return null;
 }
 
-/** Where the library of one replica records what is safe on disk, and where a fault is asked for. */
+/** Returns the paths of a replica's sync record and fault injection file. */
 export function shimFiles(dataFolder: string): ShimFiles {
   return { record: `${dataFolder}.synced`, fault: `${dataFolder}.fault` };
 }
 
-/** The environment that preloads the library into one replica. */
+/** Returns the environment variables that preload the library into a replica. */
 export function shimEnvironment(library: string, { record, fault }: ShimFiles): Record<string, string> {
   return { LD_PRELOAD: library, GROVE_SHIM_RECORD: record, GROVE_SHIM_FAULT: fault };
 }
 
 /**
- * From now on, until `clearFault`, every sync, and every write that is one (O_DSYNC), fails with EIO, or hangs, or does nothing and says that it did; or no
- * write finds space; or writes to RocksDB's tables fail with EIO.
+ * Injects a disk fault until `clearFault` is called.
+ * `eio`, `hang`, `skip`: every sync, including O_DSYNC writes, fails with EIO, hangs, or reports success without syncing.
+ * `nospace`: every write fails with ENOSPC.
+ * `tables`: writes to RocksDB table files fail with EIO.
  */
 export function setFault({ fault }: ShimFiles, kind: 'eio' | 'hang' | 'skip' | 'nospace' | 'tables'): void {
   writeFileSync(fault, kind[0] ?? '');
@@ -64,27 +66,27 @@ export function clearFault({ fault }: ShimFiles): void {
   rmSync(fault, { force: true });
 }
 
-/** All files of a replica that is down were removed, and not by itself: their inodes are others' soon. */
+/** Clears the sync record. Call this after deleting all files of a stopped replica, because their inodes will be reused. */
 export function forgetSynced({ record }: ShimFiles): void {
   writeFileSync(record, '');
 }
 
-/** Removes a file of a replica that is down, as the library would have seen it: its inode is another file's soon. */
+/** Removes a file of a stopped replica and notes that in the sync record, because its inode will be reused. */
 export function removeFile({ record }: ShimFiles, file: string): void {
   const { dev, ino } = statSync(file);
   appendFileSync(record, `${dev} ${ino} -1\n`);
   rmSync(file);
 }
 
-/** What is known of one file: its length at the last sync, and what was overwritten since, oldest first. */
+/** A file's length at its last sync, and the ranges overwritten since then, oldest first. */
 interface SafePart {
   length: number;
   overwritten: { readonly offset: number; readonly bytes: Buffer }[];
 }
 
 /**
- * Turns the data folder of a killed replica into what a power loss would have left: every file is cut back to its length
- * at its last sync, and what was overwritten since is put back. Answers the number of bytes that were lost.
+ * Simulates a power loss in the data directory of a killed replica: truncates every file to its length at the last sync and undoes later
+ * overwrites. Returns the number of bytes lost.
  */
 export function losePower(dataFolder: string, { record }: ShimFiles): number {
   const safe = safeParts(record);
@@ -100,7 +102,7 @@ export function losePower(dataFolder: string, { record }: ShimFiles): number {
   return lost;
 }
 
-/** Newest first: the oldest bytes are the ones that were synced. */
+/** Undoes overwrites newest first, because the oldest saved bytes are the synced ones. */
 function putBack(file: string, overwritten: SafePart['overwritten']): number {
   if (overwritten.length === 0) return 0;
   const descriptor = openSync(file, 'r+');
@@ -127,7 +129,7 @@ function safeParts(record: string): Map<string, SafePart> {
   return safe;
 }
 
-/** A write that was synced by itself: of what was overwritten before, so much must not be put back, and the rest must. */
+/** Records a synchronous write. Earlier overwrites inside its range must no longer be undone; those outside it still must. */
 function noteSynced(part: SafePart, from: number, to: number): void {
   part.length = Math.max(part.length, to);
   part.overwritten = part.overwritten

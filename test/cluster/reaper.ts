@@ -2,8 +2,8 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { Socket } from 'node:net';
 
 /**
- * Kills the servers that a run leaves behind however the run ends (kill -9 included): a small process of its own that
- * is told every pid, and whose standard input ends with the run.
+ * Kills leftover servers however the test run ends, including by kill -9. The reaper is a separate process that reads pids from stdin and
+ * kills them when stdin closes.
  */
 const SCRIPT = `
   const pids = new Set();
@@ -22,12 +22,12 @@ const SCRIPT = `
 
 let reaper: ChildProcess | null = null;
 
-/** The process is ours until `forgotten`. */
+/** Registers a process to be killed when the test run ends. */
 export function remembered(pid: number): void {
   tell(`+${pid}`);
 }
 
-/** The process has ended; its pid may soon be another's. */
+/** Unregisters a process that has exited, because its pid may be reused. */
 export function forgotten(pid: number): void {
   tell(`-${pid}`);
 }
@@ -36,7 +36,7 @@ function tell(line: string): void {
   if (reaper === null) {
     reaper = spawn(process.execPath, ['-e', SCRIPT], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
     reaper.unref();
-    // A pipe that keeps nobody alive.
+    // The pipe must not keep the test process alive.
     if (reaper.stdin instanceof Socket) reaper.stdin.unref();
   }
   reaper.stdin?.write(`${line}\n`);

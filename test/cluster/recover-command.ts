@@ -8,7 +8,7 @@ export interface RecoverEnded {
   readonly said: string;
 }
 
-/** Runs `grove-replica recover` with the settings that the replica has. */
+/** Runs `grove-replica recover` with the replica's settings. */
 export function recover(cluster: GroveCluster, id: number, ...more: readonly string[]): Promise<RecoverEnded> {
   return new Promise((done) => {
     execFile(process.execPath, [REPLICA_PROGRAM, 'recover', ...more, ...cluster.settings(id)], (error, out, said) => {

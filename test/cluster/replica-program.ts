@@ -2,16 +2,16 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from './repository';
 
-/** The program that is run, in one file: servers under test are real processes, so they run what was built. */
+/** The bundled replica. Servers under test are real processes, so they run the build output. */
 export const REPLICA_PROGRAM = join(repositoryRoot, 'services', 'replica', 'dist', 'replica.js');
 
-/** The same as the modules that it is made of, for tests that put something else in the place of one. */
+/** The unbundled entry point, for tests that replace a module. */
 export const REPLICA_MODULES = join(repositoryRoot, 'services', 'replica', 'dist', 'main.js');
 
 const REMEDY = 'run `node .config/setup.mjs`';
 let checked: string | undefined;
 
-/** What is wrong with the program, with what to do about it; null: it is of what the compiler has written last. */
+/** Returns the problem and its remedy if the bundle is missing or older than the compiler output, otherwise null. */
 export function whyNotRunnable(): string | null {
   checked ??= check();
   return checked === '' ? null : checked;

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-/** The repository's root: this file runs both from its source (jest) and from test/dist. */
+/** The repository root. It is found by search because this file runs both from source (jest) and from test/dist. */
 export const repositoryRoot = findRoot(__dirname);
 
 function findRoot(from: string): string {
@@ -12,8 +12,8 @@ function findRoot(from: string): string {
 }
 
 /**
- * A new folder for one run's data, under `.grove/` of the repository: on a real disk, where fsync means
- * something, which the system's temporary folder (often memory) does not promise.
+ * Creates a directory for one run's data under the repository's `.grove/`. The system's temporary directory is avoided because it is often
+ * in memory, where fsync has no effect.
  */
 export function newDataFolder(name: string): string {
   const parent = join(repositoryRoot, '.grove', 'test');

@@ -2,24 +2,23 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { forgotten, remembered } from './reaper';
 
-/** How a process ended. */
 export interface ProcessEnd {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
 }
 
 export interface ServerCommand {
-  /** For messages. */
+  /** The name used in error messages. */
   readonly name: string;
   readonly file: string;
   readonly args: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
   readonly cwd?: string;
-  /** Standard output and standard error are appended to it. */
+  /** The file to which stdout and stderr are appended. */
   readonly logFile: string;
 }
 
-/** A server under test, as a process of its own, ended by its pid alone. */
+/** A server under test, running as a child process. It is only ever signalled by pid. */
 export class ServerProcess {
   readonly ended: Promise<ProcessEnd>;
   private readonly child: ChildProcess;
@@ -43,7 +42,7 @@ export class ServerProcess {
         resolve(this.end);
       });
     });
-    // Whoever awaits `ended` sees the error; nobody has to.
+    // Avoid an unhandled rejection if no caller awaits `ended`.
     this.ended.catch(() => undefined);
   }
 
@@ -53,7 +52,7 @@ export class ServerProcess {
     return pid;
   }
 
-  /** How it ended; null while it runs. */
+  /** The exit status, or null while the process is running. */
   get endState(): ProcessEnd | null {
     return this.end;
   }
@@ -62,7 +61,7 @@ export class ServerProcess {
     if (this.end === null && this.child.pid !== undefined) this.child.kill(signal);
   }
 
-  /** Sends a signal and waits for the end; after `graceMs` it is killed, which is an error. */
+  /** Sends a signal and waits for the process to exit. After `graceMs`, kills it and throws. */
   async stop(signal: NodeJS.Signals, graceMs: number): Promise<ProcessEnd> {
     this.signal(signal);
     let killed = false;
@@ -79,7 +78,7 @@ export class ServerProcess {
     }
   }
 
-  /** The last lines of its log, for messages. */
+  /** Returns the last lines of the log, for error messages. */
   logTail(lines = 15): string {
     try {
       return readFileSync(this.command.logFile, 'utf8').trimEnd().split('\n').slice(-lines).join('\n');
@@ -89,11 +88,11 @@ export class ServerProcess {
   }
 }
 
-/** CPU time used by a process so far, in milliseconds, and its resident memory in bytes (Linux); null where unknown. */
+/** Returns a process's CPU time in milliseconds and resident memory in bytes, or null if unavailable. Linux only. */
 export function processUsage(pid: number, only?: 'main thread'): { readonly cpuMs: number; readonly residentBytes: number } | null {
   try {
     const stat = readFileSync(only === undefined ? `/proc/${pid}/stat` : `/proc/${pid}/task/${pid}/stat`, 'utf8');
-    // The command's name, in parentheses, may hold spaces: the fields are counted after it.
+    // The command name, in parentheses, may contain spaces, so count fields after it.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     const CLOCK_TICK_MS = 10;
     const PAGE_BYTES = 4096;

@@ -1,4 +1,7 @@
-/* The `rocksdb` binding with write buffers of 256 KiB (GROVE_ROCKSDB_MODULE): flushes and compactions come after a second of writes. */
+/*
+ * Wraps the `rocksdb` binding (via GROVE_ROCKSDB_MODULE) with 256 KiB write buffers, so that a second of writes triggers flushes and
+ * compactions.
+ */
 const rocksdb = require('rocksdb');
 
 module.exports = (folder) => {

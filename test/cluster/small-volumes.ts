@@ -7,7 +7,7 @@ import { until } from './until';
 const START_MS = 10_000;
 const PIECE = Buffer.alloc(256 * 1024);
 const FILLER = 'filler';
-/** A mount namespace of its own, as root or as the root of a user namespace. */
+/** Ways to create a mount namespace: as root, or as root of a user namespace. */
 const WAYS = [
   { unshare: ['--mount'], enter: ['--mount'] },
   { unshare: ['--user', '--map-root-user', '--mount'], enter: ['--user', '--preserve-credentials', '--mount'] },
@@ -16,8 +16,8 @@ const WAYS = [
 export type SmallVolumesWay = (typeof WAYS)[number];
 
 /**
- * Folders that are small file systems of their own, in memory, for the processes that are started with `launcher` alone: the mounts lie in a
- * mount namespace that ends with this run, however it ends. This process reaches into them by way of /proc.
+ * Mounts small tmpfs file systems that are visible only to processes started with `launcher`. The mounts are in a mount namespace that
+ * disappears however the test run ends. The test process accesses them through /proc.
  */
 export class SmallVolumes {
   private constructor(
@@ -26,7 +26,10 @@ export class SmallVolumes {
     private readonly enter: readonly string[],
   ) {}
 
-  /** How a mount namespace is made here; null where nobody may mount, or `unshare` and `nsenter` are missing. */
+  /**
+   * Returns a method of creating a mount namespace that works here, or null if mounting is not permitted or `unshare` or `nsenter` is
+   * missing.
+   */
   static way(): SmallVolumesWay | null {
     const probe = 'mount -t tmpfs -o size=1m none /tmp && command -v nsenter';
     return WAYS.find(({ unshare }) => spawnSync('unshare', [...unshare, 'sh', '-c', probe], { stdio: 'ignore' }).status === 0) ?? null;
@@ -47,7 +50,7 @@ export class SmallVolumes {
     return new SmallVolumes(holder, holder.pid, way.enter);
   }
 
-  /** Stands before the command of a process that is to see the small file systems. */
+  /** The command prefix for a process that should see the file systems. */
   get launcher(): readonly string[] {
     return ['nsenter', '--target', String(this.holderPid), ...this.enter, '--'];
   }
@@ -57,19 +60,19 @@ export class SmallVolumes {
     return bavail * bsize;
   }
 
-  /** Takes space as another program would, until no more than `leftBytes` are free. */
+  /** Writes a filler file until at most `leftBytes` are free. */
   fill(folder: string, leftBytes: number): void {
     const descriptor = openSync(join(this.seen(folder), FILLER), 'a');
     while (this.freeBytes(folder) > leftBytes) writeSync(descriptor, PIECE);
     closeSync(descriptor);
   }
 
-  /** Gives back what `fill` took. */
+  /** Frees the space used by `fill`. */
   empty(folder: string): void {
     rmSync(join(this.seen(folder), FILLER), { force: true });
   }
 
-  /** After the processes in it have ended. */
+  /** Releases the namespace. Call this after the processes in it have exited. */
   async close(): Promise<void> {
     if (this.holder.exitCode === null) {
       const ended = new Promise((resolve) => this.holder.once('exit', resolve));

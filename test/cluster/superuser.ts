@@ -1,6 +1,6 @@
 import { digestIdentity } from '@grove/client';
 
-/** The superuser of clusters that have an access policy: the replicas' setting, and how to prove it. */
+/** The superuser for clusters with an access policy: the replica flag and the matching credential. */
 export const superuser = {
   flags: { 'superuser-digest': digestIdentity('super', 'secret').id },
   auth: [{ scheme: 'digest', credential: 'super:secret' }],

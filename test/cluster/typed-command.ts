@@ -11,11 +11,11 @@ export interface TypedOptions {
   readonly columns?: number;
 }
 
-/** A program in a terminal of its own, as a person uses it. */
+/** An interactive program running in a pseudo-terminal. */
 export interface TypedCommand {
-  /** All that the terminal was sent. */
+  /** Returns all terminal output so far. */
   readonly screen: () => string;
-  /** Types the keys, then waits until a text appears behind the one that was waited for last; without colours and moves of the cursor. */
+  /** Types the keys, then waits for `shown` to appear after the previous match. Colours and cursor movements are ignored. */
   type(keys: string, shown: RegExp | string): Promise<void>;
   /** The exit code. */
   readonly ended: Promise<number | null>;
@@ -24,13 +24,13 @@ export interface TypedCommand {
 
 export const keys = { tab: '\t', enter: '\r', up: '\x1b[A', left: '\x1b[D', ctrlC: '\x03', ctrlD: '\x04' } as const;
 
-/** By `script`, which is in every Linux. */
+/** Runs a command in a pseudo-terminal, using the Linux `script` utility. */
 export function typedCommand(command: string, { environment = {}, columns = 120 }: TypedOptions = {}): TypedCommand {
   const child = spawn('script', ['--quiet', '--return', '--command', `stty cols ${columns} rows 40; exec ${command}`, '/dev/null'], {
     env: { ...process.env, TERM: 'xterm-256color', NO_COLOR: '', ...environment },
   });
   let screen = '';
-  /** So much of its text was waited for. */
+  /** The offset in the output up to which text has been matched. */
   let seen = 0;
   child.stdout.on('data', (data) => (screen += String(data)));
   return {
@@ -50,7 +50,7 @@ export function typedCommand(command: string, { environment = {}, columns = 120 
   };
 }
 
-/** `grove` itself, for a command line. */
+/** The shell command that runs `grove`. */
 export const groveCommand = `'${process.execPath}' '${GROVE}'`;
 
 function textIn(screen: string): string {
