@@ -19,7 +19,7 @@ export class CutOff {
       server.listen(0, '127.0.0.1', () => {
         const address = server.address();
         if (address === null || typeof address === 'string') {
-          reject(new Error('the relay has no port'));
+          reject(new Error('the proxy has no port'));
           return;
         }
         const relay = new CutOff(server, address.port);

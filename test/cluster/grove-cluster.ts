@@ -165,7 +165,7 @@ export class GroveCluster {
 
   /** Starts one replica, optionally with a different program. Use `waitReady` to wait until it serves requests. */
   startReplica(id: number, program = this.options.program ?? REPLICA_PROGRAM): void {
-    if (this.isRunning(id)) throw new Error(`replica ${id} runs already`);
+    if (this.isRunning(id)) throw new Error(`replica ${id} is already running`);
     const why = whyNotRunnable();
     if (why !== null) throw new Error(why);
     const member = this.member(id);
@@ -227,7 +227,7 @@ export class GroveCluster {
       ids.map((id) =>
         until(`replica ${id} is ready; log: ${this.logFile(id)}`, timeoutMs, async () => {
           const end = this.member(id).process?.endState ?? null;
-          if (end !== null) throw new Hopeless(`replica ${id} has ended: ${JSON.stringify(end)}\n${this.process(id).logTail()}`);
+          if (end !== null) throw new Hopeless(`replica ${id} exited: ${JSON.stringify(end)}\n${this.process(id).logTail()}`);
           return (await fetch(this.httpUrl(id, '/readyz'), { signal: AbortSignal.timeout(STATUS_MS) })).ok;
         }),
       ),
@@ -236,7 +236,7 @@ export class GroveCluster {
 
   /** Waits for a replica that reports itself as leader in the highest known term, and returns its ID. */
   leader(timeoutMs = START_MS): Promise<number> {
-    return until('one replica leads', timeoutMs, async () => {
+    return until('a leader is elected', timeoutMs, async () => {
       const statuses = await this.statuses();
       const term = Math.max(...statuses.map((status) => status.term));
       return statuses.find((status) => status.role === 'leader' && status.term === term)?.replica;
@@ -247,7 +247,7 @@ export class GroveCluster {
   async follower(): Promise<number> {
     const leader = await this.leader();
     const follower = this.ids.find((id) => id !== leader && this.isRunning(id));
-    if (follower === undefined) throw new Error('no follower runs');
+    if (follower === undefined) throw new Error('no follower is running');
     return follower;
   }
 
@@ -259,7 +259,7 @@ export class GroveCluster {
 
   /** Waits until all replicas have applied the same entries and report the same digest at the same zxid (P11). Returns that digest. */
   waitSameDigest(timeoutMs = START_MS): Promise<{ readonly digest: string; readonly digestZxid: number }> {
-    return until('all replicas show one digest at one zxid', timeoutMs, async () => {
+    return until('all replicas report the same digest at the same zxid', timeoutMs, async () => {
       const statuses = await Promise.all(this.ids.map((id) => this.status(id)));
       const lastSeen = statuses.map((status) => `${status.replica}: ${status.digest}@${status.digestZxid}`).join(', ');
       const [first] = statuses;

@@ -20,7 +20,7 @@ let end = 0;
 
 /** Returns `count` consecutive free TCP ports on loopback, reserved for the lifetime of this process. */
 export async function freePorts(count: number): Promise<number[]> {
-  if (count >= BLOCK) throw new Error(`at most ${BLOCK - 1} ports at a time, not ${count}`);
+  if (count >= BLOCK) throw new Error(`cannot reserve ${count} ports at once; the maximum is ${BLOCK - 1}`);
   for (;;) {
     if (next + count > end) {
       end = await ownBlock();

@@ -27,18 +27,18 @@ export interface ShimFiles {
 
 /** Compiles the library. If that is not possible on this machine, prints the reason to stderr and returns null. */
 export function buildShim(): string | null {
-  if (process.platform !== 'linux') return leftOut('it works on Linux alone');
+  if (process.platform !== 'linux') return leftOut('Linux is required');
   mkdirSync(dirname(LIBRARY), { recursive: true });
   // Build under a temporary name. A replica of a concurrent run would silently ignore a partially written library.
   const made = `${LIBRARY}.${process.pid}`;
   const built = spawnSync('cc', ['-shared', '-fPIC', '-O2', '-Wall', '-Werror', '-o', made, SOURCE], { encoding: 'utf8' });
-  if (built.status !== 0) return leftOut(`no C compiler, or it failed: ${built.error?.message ?? built.stderr}`);
+  if (built.status !== 0) return leftOut(`the C compiler is missing or failed: ${built.error?.message ?? built.stderr}`);
   renameSync(made, LIBRARY);
   return LIBRARY;
 }
 
 function leftOut(why: string): null {
-  process.stderr.write(`left out: power loss and failing disks: ${why}\n`);
+  process.stderr.write(`skipping the power loss and disk failure tests: ${why}\n`);
   return null;
 }
 

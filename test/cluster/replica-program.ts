@@ -18,7 +18,7 @@ export function whyNotRunnable(): string | null {
 }
 
 function check(): string {
-  if (!existsSync(REPLICA_PROGRAM)) return `there is no ${REPLICA_PROGRAM}: ${REMEDY}`;
+  if (!existsSync(REPLICA_PROGRAM)) return `${REPLICA_PROGRAM} does not exist: ${REMEDY}`;
   const madeMs = statSync(REPLICA_PROGRAM).mtimeMs;
   const packages = join(repositoryRoot, 'packages');
   const folders = readdirSync(packages).map((name) => join(packages, name, 'dist'));

@@ -8,7 +8,7 @@ function findRoot(from: string): string {
   for (let folder = from; folder !== dirname(folder); folder = dirname(folder)) {
     if (existsSync(join(folder, 'proto')) && existsSync(join(folder, 'package-lock.json'))) return folder;
   }
-  throw new Error(`no repository above ${from}`);
+  throw new Error(`no repository root found above ${from}`);
 }
 
 /**

@@ -71,7 +71,7 @@ export class ServerProcess {
     }, graceMs);
     try {
       const end = await this.ended;
-      if (killed) throw new Error(`${this.command.name} did not end within ${graceMs} ms of ${signal}; log: ${this.command.logFile}`);
+      if (killed) throw new Error(`${this.command.name} did not exit within ${graceMs} ms of ${signal}; log: ${this.command.logFile}`);
       return end;
     } finally {
       clearTimeout(timer);

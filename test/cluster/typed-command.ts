@@ -37,7 +37,7 @@ export function typedCommand(command: string, { environment = {}, columns = 120 
     screen: () => screen,
     type: async (typed, shown) => {
       child.stdin.write(typed);
-      await until(`${String(shown)} behind ${JSON.stringify(typed)}`, SHOWN_MS, () => {
+      await until(`${String(shown)} appears after typing ${JSON.stringify(typed)}`, SHOWN_MS, () => {
         const more = textIn(screen).slice(seen);
         const found = typeof shown === 'string' ? more.indexOf(shown) : more.search(shown);
         if (found < 0) throw new Error(JSON.stringify(more));
