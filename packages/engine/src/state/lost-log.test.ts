@@ -2,7 +2,7 @@ import { decodeWitness } from '@grove/storage';
 import { address, ask, cluster, outcome } from '../testing/member-commands';
 import { TestClient, create, type TestCluster, type TestReplica } from '../testing/test-cluster';
 
-/** Leaves what a start finds after the log's store was set aside. */
+/** Simulates the state after the log store has been set aside. */
 function loseLog(replica: TestReplica): void {
   replica.log.dropRange(new Uint8Array(0), Uint8Array.of(0xff));
 }

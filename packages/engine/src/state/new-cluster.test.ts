@@ -20,7 +20,7 @@ function read(made: TestCluster, replica: TestReplica): RescuedVolume {
   return read;
 }
 
-/** The replica of this number begins a new cluster with what the volume has; the others get empty ones. */
+/** Recovers a new cluster from this replica's data directory, and wipes the other replicas. */
 function recovered(made: TestCluster, from: TestReplica): number {
   const rescued = read(made, from);
   const fresh = made.replaced(from);
@@ -107,13 +107,13 @@ test('numbers of sequential children are not given twice, whatever the lost repl
 test('whatever is recovered later begins above all that an earlier recovery can have given', () => {
   const day = 86_400_000;
   const beganMs = Date.UTC(2026, 0, 1);
-  // What a cluster has that writes 100,000 times a second without pause.
+  // The zxid of a cluster that sustains 100,000 writes per second.
   const after = (begun: number, ms: number): number => begun + ms * 100;
   const never = after(1, 30 * day);
   const first = firstZxid(never, beganMs, beganMs + 1_000);
   const backup = after(first, 60_000);
   const savedMs = beganMs + 61_000;
-  // The same backup again and again, within seconds and days, and an older one in between.
+  // Restore the same backup repeatedly, seconds and days apart, with an older backup in between.
   let highest = after(first, 120_000);
   for (const [known, knownMs, wallMs] of [
     [backup, savedMs, savedMs + 60_000],

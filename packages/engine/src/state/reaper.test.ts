@@ -59,7 +59,7 @@ test.each([YEAR_MS, -YEAR_MS])('a leader whose wall clock is wrong by %d ms dele
   const elsewhere = new TestClient(made).open(leaderOf(made), 1_000_000);
   made.clock.run(40_000);
   expect(isThere(elsewhere, '/a')).toBe(true);
-  // It goes all the same: where the clock is behind, when it has come as far as the stamps were; at the latest the next right leader's.
+  // The znode still expires after the clocks are corrected.
   for (const replica of made.replicas) replica.wallOffsetMs = 0;
   made.clock.run(30_000);
   expect(isThere(elsewhere, '/a')).toBe(false);
@@ -72,11 +72,11 @@ test('what a leader proposed to reap is not done after it was deposed', () => {
   const other = made.replicas.find(({ id }) => id !== old)?.id ?? 0;
   const client = new TestClient(made).open(other, 1_000_000);
   expect(client.do(ttl('/a', 2_000)).code).toBe(0);
-  // The leader looks, alone: what it proposes is committed by nobody.
+  // Partition the leader just before its scan, so that its proposal is not committed.
   made.clock.run(1_700);
   for (const { id } of made.replicas) if (id !== old) made.partition(old, id);
   made.clock.until(() => made.leader !== undefined && made.leader.id !== old);
-  // The znode is made anew under another zxid.
+  // Recreate the znode with a different zxid.
   expect(client.do({ type: 'delete', path: '/a', version: null }).code).toBe(0);
   expect(client.do(ttl('/a', 60_000)).code).toBe(0);
   made.clock.run(2_000);

@@ -2,10 +2,10 @@ import { openChunk, sealChunk } from '@grove/storage';
 import { TestClient, TestCluster, create, type TestReplica } from '../testing/test-cluster';
 
 const CHUNK_ROWS = 0x63;
-/** Of a header: its type, then the number of the format. */
+/** Offset of the format number in a snapshot header, after the type byte. */
 const FORMAT_AT = 1;
 
-/** Every snapshot of this replica becomes one of another format, whole otherwise. Answers how to put it back. */
+/** Changes the format number of all of this replica's snapshots. Returns a function that undoes the change. */
 function ofFormat(format: number, { snapshots }: TestReplica): () => void {
   const rows = snapshots.dump().filter(({ key }) => key[0] === CHUNK_ROWS);
   const write = (values: readonly { readonly key: Uint8Array; readonly value: Uint8Array }[]): void => {
@@ -44,7 +44,7 @@ function compacted(size: number): { readonly made: TestCluster; readonly write: 
   return { made, write };
 }
 
-// The number before the first that was ever written stands for an old one.
+// The number below the first real format stands in for an older one.
 test.each([
   ['older', 2],
   ['newer', 9],
@@ -95,7 +95,7 @@ test('a snapshot of another format that a leader sends is refused at its first c
   expect(replica.said.filter((line) => line.includes('is refused: it is of format 9'))).toHaveLength(1);
   expect(replica.engine?.status().appliedIndex).toBeLessThan((leader.engine?.status().appliedIndex ?? 0) - 50);
   expect(replica.snapshots.dump()).toHaveLength(before);
-  // The two are not busy with it (it is sent again a few times a second, not thousands), and a crash of it leaves a volume that starts.
+  // The snapshot is resent only a few times per second, and the replica can still start after a crash.
   expect(sent).toBeLessThan(50);
   replica.crash();
   replica.start();

@@ -9,13 +9,13 @@ import type { Recovered } from './startup';
 
 const MIB = 1024 * 1024;
 
-/** A schedule over what it asks for: time, the state's place, the disk; and what it does. */
+/** A snapshot schedule with a fake clock, log position and disk, which records the snapshots taken. */
 class Scheduled {
   nowMs = 0;
   index = 0;
   appliedBytes = 0;
   shortage: { freeBytes: number } | null = null;
-  /** Bytes of the next snapshot. */
+  /** Size of the next snapshot. */
   bytes = MIB;
   readonly takenAt: number[] = [];
   readonly levels: number[] = [];
@@ -64,7 +64,7 @@ class Scheduled {
     );
   }
 
-  /** For so many seconds, in each so many entries are applied, which takes so long. */
+  /** Simulates `seconds` seconds, in each of which `entries` entries take `ms` to apply. */
   run(seconds: number, entries: number, ms: number): this {
     for (let second = 0; second < seconds; second += 1) {
       this.nowMs += 1_000;
@@ -77,11 +77,11 @@ class Scheduled {
 }
 
 test('a snapshot is taken as soon as a start would replay for a second, but not for more than a tenth of a core', () => {
-  // It applies at less than half the speed then.
+  // Replay at startup is assumed to run at less than half the speed.
   expect(new Scheduled().run(20, 1_000, 40).takenAt).toEqual([10_000, 20_000]);
-  // Not more often than each 5 s.
+  // At most one snapshot every 5 s.
   expect(new Scheduled().run(16, 1_000, 900).takenAt).toEqual([5_000, 10_000, 15_000]);
-  // 160 MiB cost some 2 s.
+  // A 160 MiB snapshot costs about 2 s of CPU time.
   const large = new Scheduled();
   large.bytes = 160 * MIB;
   expect(large.run(50, 1_000, 500).takenAt).toEqual([5_000, 26_000, 47_000]);
@@ -105,7 +105,7 @@ test('where the disk is short one snapshot is kept, and another is taken if it l
   expect(short.run(2, 1, 0).takenAt).toHaveLength(1);
   short.shortage = { freeBytes: 100 * MIB };
   expect(short.run(5, 1, 0).takenAt).toEqual([10_000, 15_000]);
-  // What was deleted is in that one.
+  // The last snapshot may still contain deleted data.
   expect(short.run(40, 1, 0).takenAt).toEqual([10_000, 15_000, 45_000]);
   expect(short.run(40, 0, 0).takenAt).toEqual([10_000, 15_000, 45_000, 75_000]);
   expect(short.run(40, 0, 0).takenAt).toHaveLength(4);

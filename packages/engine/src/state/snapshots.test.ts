@@ -63,7 +63,7 @@ test('snapshots of a state that is contradicted are gone wherever the one under 
       ended(error);
       discarded = true;
     });
-    // A new one does not begin.
+    // No new snapshot is started.
     take();
     queue.runAll();
     expect({ turns, discarded, taken }).toEqual({ turns, discarded: true, taken: before });
@@ -72,7 +72,7 @@ test('snapshots of a state that is contradicted are gone wherever the one under 
     whole += before;
     if (ran < turns) break;
   }
-  // The last rounds contradict a snapshot that had been told of.
+  // The last rounds discarded a snapshot that had already been reported as complete.
   expect(whole).toBeGreaterThan(0);
 });
 

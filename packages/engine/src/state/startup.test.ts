@@ -1,7 +1,7 @@
 import { ErrorCode } from '@grove/wire';
 import { TestClient, TestCluster, create, type TestReplica } from '../testing/test-cluster';
 
-/** Snapshots were taken, and the log before them is gone: the log alone is not the state. */
+/** A cluster whose logs were compacted, so the state cannot be rebuilt without a snapshot. */
 function compacted(size: number): TestCluster {
   const made = new TestCluster(size, { snapshotEveryEntries: 20, logKeepEntries: 5 });
   made.start();
@@ -13,7 +13,7 @@ function compacted(size: number): TestCluster {
   return made;
 }
 
-/** Rows of the snapshot store: `m` and a name is its metadata, `c` its chunks. */
+/** In the snapshot store, metadata keys start with `m` and chunk keys with `c`. */
 const losses: readonly (readonly [string, (replica: TestReplica) => void])[] = [
   ['missing', ({ snapshots }) => void snapshots.dropRange(new Uint8Array(0), Uint8Array.of(0xff))],
   ['without their chunks', ({ snapshots }) => void snapshots.dropRange(Uint8Array.of(0x63), Uint8Array.of(0x64))],
@@ -32,7 +32,7 @@ describe.each(losses)('all snapshots %s, with a log that continues them', (_, lo
     replica.crash();
     lose(replica);
     made.clock.run(10);
-    // Each time anew: nothing is thrown away that an operator could still bring back.
+    // Every start fails the same way, because nothing that an operator could recover is deleted.
     for (let start = 1; start <= 2; start += 1) {
       replica.start();
       made.clock.run(2_000);
@@ -50,7 +50,7 @@ describe.each(losses)('all snapshots %s, with a log that continues them', (_, lo
     for (const id of [1, 2, 3]) made.replica(id).crash();
     lose(made.replica(lost));
     made.clock.run(10);
-    // What was acknowledged may be on the leader and on this one alone: its vote would elect the third without it.
+    // An acknowledged write may exist only on the leader and this replica, whose vote would elect the third replica without it.
     made.replica(lost).start();
     made.replica(other).start();
     made.clock.run(5_000);

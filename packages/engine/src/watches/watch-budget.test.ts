@@ -46,7 +46,7 @@ const routes: [string, (path: string) => Operation][] = [
   ['addWatch', addWatch],
 ];
 
-/** Returns how many watches were refused. The client keeps no response. */
+/** Sets many watches and returns how many were rejected. The client keeps no responses. */
 function watchMany(client: TestClient, count: number, operation: (n: number) => Operation): number {
   let refused = 0;
   for (let n = 0; n < count; n += 1) {

@@ -64,7 +64,7 @@ test('after a reconnect a watcher is told of a change once, however many of its 
 });
 
 test('S38 behind the history watches that stay are refused whole, one-shot ones are judged by what is there', () => {
-  // Room for one change: the history begins at zxid 3.
+  // The history holds one change, so it begins at zxid 3.
   const { tree, table } = treeWithChanges('/a/b', 40);
   expect(tree.history.firstZxid).toBe(3);
   const set = (relativeZxid: number, kinds: readonly WatchKind[]): [number, string[]] => {
@@ -82,7 +82,7 @@ test('S38 behind the history watches that stay are refused whole, one-shot ones 
     expect(table.size).toBe(0);
   }
   expect(set(1, ['exists'])).toEqual([0, ['1 /a 2']]);
-  // The first zxid that is held whole.
+  // The first zxid that the history covers completely.
   expect(set(2, ['persistentRecursive'])).toEqual([0, ['1 /a/b 3']]);
 });
 
@@ -126,7 +126,7 @@ describe('by the rules of ZooKeeper', () => {
   });
 });
 
-/** A tree in which the path and its ancestors were made, one zxid each, from zxid 2 on. */
+/** A tree in which the path and its ancestors were created one zxid apart, starting at zxid 2. */
 function treeWithChanges(path: string, historyMaxBytes = 65536): { tree: Tree; table: WatchTable<string> } {
   const tree = new Tree({ maxDataBytes: 1024, maxMultiParts: 10, historyMaxBytes });
   const outcome: Outcome = { disposition: 'applied', code: 0, answer: new Uint8Array(0), repeated: false };

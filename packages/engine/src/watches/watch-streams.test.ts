@@ -10,11 +10,11 @@ import { ReadBarrier } from '../reads/read-barrier';
 import { encodeCursor } from './cursor';
 import { WatchStreams } from './watch-streams';
 
-/** Room for three changes of a path of two bytes. */
+/** Enough for three changes with two-byte paths. */
 const HISTORY_BYTES = 110;
 const WHOLE_ZXID = 0xffffffff;
 
-/** What a stream was sent: all paths, and after each response how many there were and where it said that it was. */
+/** What a stream received: all event paths and, for each response, the event count so far and the reported position. */
 interface Seen {
   readonly paths: string[];
   readonly progress: { readonly told: number; readonly cursor: Uint8Array }[];
@@ -22,7 +22,7 @@ interface Seen {
   backlogBytes: number;
 }
 
-/** A watched tree; each operation is the next zxid, from 1 on. */
+/** A tree with Watch streams. Operations get consecutive zxids starting at 1. */
 class Watched {
   readonly tree: Tree;
   isFresh = true;
@@ -73,7 +73,7 @@ class Watched {
     expect(outcome.code).toBe(0);
   }
 
-  /** Opens a stream on everything; `backlogBytes`: what its client has not read. */
+  /** Opens a recursive stream on the root. `backlogBytes` simulates unread responses. */
   open(startCursor: Uint8Array): Seen {
     const seen: Seen = { paths: [], progress: [], endCode: null, backlogBytes: 0 };
     this.streams.open(
@@ -98,7 +98,7 @@ function create(path: string): Extract<Operation, { type: 'create' }> {
   return { type: 'create', path, data: new Uint8Array(0), kind: 'persistent', sequential: false };
 }
 
-/** Zxid 1 made /a, /b and /c; 2 made /d, 3 /e. The history has lost /a and /b. */
+/** Zxid 1 created /a, /b and /c; zxid 2 created /d; zxid 3 created /e. The history has dropped /a and /b. */
 function watchedPastItsHistory(): Watched {
   const watched = new Watched();
   watched.apply({ type: 'multi', parts: [create('/a'), create('/b'), create('/c')] });

@@ -30,7 +30,7 @@ function again(relativeZxid: number, rest: Partial<SetWatchesOperation>): SetWat
 
 const text = (bytes: Uint8Array | undefined): string | undefined => (bytes === undefined ? undefined : new TextDecoder().decode(bytes));
 
-/** A Watch stream's events, and the code it ended with. */
+/** Opens a Watch stream and records its events and its end code. */
 function openWatch(
   made: TestCluster,
   replica: number,
@@ -57,7 +57,7 @@ function openWatch(
 
 const EPHEMERALS = 2 * CHANGES_PER_TURN + 500;
 
-/** A session with so many ephemerals that the events of its end come in three turns, and one that watches them. */
+/** Creates a session whose ephemeral znodes take three ticks of events to delete, and a session that watches them. */
 function manyEphemerals(made: TestCluster): { owner: TestClient; watcher: TestClient } {
   const owner = new TestClient(made).open(1, 40_000);
   owner.do(create('/e'));
@@ -79,7 +79,7 @@ test('a Watch stream of a session that this replica does not know yet waits for 
   made.replica(leader).engine?.openSession(40_000, (result) => {
     if (!result.ok) throw new Error(result.message);
     const { sessionId, sessionSecret } = result.value;
-    // Its entry is not known to be committed there.
+    // That replica does not know yet that the session's entry is committed.
     streams.push(openWatch(made, other, { sessionId, sessionSecret }));
     streams.push(openWatch(made, other, { sessionId, sessionSecret: new Uint8Array(16) }));
   });
@@ -278,7 +278,7 @@ describe('READ', () => {
     expect(shown(stranger.events)).toEqual(allowed);
     expect(shown(anonymous.events)).toEqual(allowed);
     expect(shown(known.events)).toEqual(all);
-    // It had fired at the creation that it was not told of.
+    // The one-shot watch was consumed by the suppressed creation event.
     expect(stranger.do({ type: 'checkWatches', path: '/a', watcherType: 'data' }).code).toBe(ErrorCode.NOWATCHER);
 
     for (const [client, expected] of [
@@ -333,7 +333,7 @@ test('S42 an exists watch reports a znode that came and went while its client wa
   const { zxid } = writer.do(create('/blink'));
   expect(writer.do({ type: 'delete', path: '/blink', version: null }).code).toBe(0);
   client.attach(2);
-  // Beside it one of which nothing is to be told.
+  // The second watch has no missed event.
   expect(client.do(again(since, { existsPaths: ['/blink', '/never'] })).code).toBe(0);
   expect(client.events).toEqual([{ type: 'created', path: '/blink', zxid }]);
   expect(client.do({ type: 'checkWatches', path: '/blink', watcherType: 'data' }).code).toBe(ErrorCode.NOWATCHER);
@@ -359,7 +359,7 @@ test('S41 100,000 watches are set again at another replica, in frames under the 
   client.disconnect();
   expect(made.replica(1).engine?.status().watches).toBe(0);
   const seenZxid = client.lastZxid;
-  // While it was away one of them came, which setting them again tells at once.
+  // One znode is created while the client is disconnected, so setWatches replays its event.
   owner.do(create('/watched-5'));
   client.attach(2);
   made.clock.until(() => client.told[client.told.length - 1] === 'started');
@@ -393,7 +393,7 @@ test('P6 P7: four changes of one entry that a thousand sessions watch come in se
   const [first, last] = [watchers[0], watchers[WATCHERS - 1]];
   if (first === undefined || last === undefined) throw new Error('no watchers');
   made.clock.until(() => first.events.length > 0);
-  // The rest of the entry is still to come: nobody is shown what it did, and the one who breaks off goes on behind what he has.
+  // Events are still pending, so no read may show the entry. The disconnected client resumes from its cursor.
   const read = last.add({ type: 'getChildren', path: '/w', watch: false });
   last.flush();
   expect(first.events.map(({ path }) => path)).toEqual(['/w/a', '/w/b']);
