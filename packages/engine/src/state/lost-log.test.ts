@@ -96,7 +96,7 @@ test('the last voter of a cluster that has shrunk stops, although its settings n
   expectStop(made, leader, 'this replica is the only voter');
 });
 
-test('the first member of a cluster that has grown is repaired, although its settings name only itself', () => {
+test('the first member of a cluster that has grown is repaired, although its settings list only itself', () => {
   const { made, leader: first } = cluster(1);
   first.overrides = { initialMembers: made.options(first.id).initialMembers };
   for (let added = 0; added < 2; added++) {

@@ -47,8 +47,8 @@ function written(options = {}): { made: TestCluster; client: TestClient } {
 describe.each([
   ['all of it lies in the log', {}],
   ['a snapshot holds most of it', { snapshotEveryEntries: 20, logKeepEntries: 5 }],
-])('two of three volumes are lost; %s', (_, options) => {
-  test('every acknowledged write that is on the third goes on in a new cluster, which grows to three voters by itself', () => {
+])('two of three data directories are lost; %s', (_, options) => {
+  test("the recovered cluster has all of the survivor's acknowledged writes and grows back to three voters", () => {
     const { made, client } = written(options);
     made.untilConverged();
     const { lastZxid } = client;
@@ -74,7 +74,7 @@ describe.each([
   });
 });
 
-test('sessions of the cluster before have ended, with their ephemerals, and its cursors are COMPACTED', () => {
+test("the old cluster's sessions and ephemeral znodes are gone, and its cursors fail with COMPACTED", () => {
   const { made, client } = written();
   expect(client.do({ type: 'create', path: '/mine', data: new Uint8Array(0), kind: 'ephemeral', sequential: false }).code).toBe(0);
   made.untilConverged();
@@ -91,7 +91,7 @@ test('sessions of the cluster before have ended, with their ephemerals, and its 
   made.assertHealthy();
 });
 
-test('numbers of sequential children are not given twice, whatever the lost replicas had given', () => {
+test('sequence numbers that the lost replicas may have assigned are not reused', () => {
   const { made, client } = written();
   const sequential = { ...create('/n1/lock-'), sequential: true };
   expect(client.do(sequential).result).toMatchObject({ path: '/n1/lock-0000000000' });
@@ -104,7 +104,7 @@ test('numbers of sequential children are not given twice, whatever the lost repl
   expect(next.result).toMatchObject({ path: '/n1/lock-0001000001' });
 });
 
-test('whatever is recovered later begins above all that an earlier recovery can have given', () => {
+test('a later recovery starts above every zxid that an earlier recovery can have reached', () => {
   const day = 86_400_000;
   const beganMs = Date.UTC(2026, 0, 1);
   // The zxid of a cluster that sustains 100,000 writes per second.
@@ -131,7 +131,7 @@ test('whatever is recovered later begins above all that an earlier recovery can 
   expect(late).toBeGreaterThan(highest + 2 ** 39);
 });
 
-test('an empty folder is said to be one, and nothing is written into it', () => {
+test('reading an empty data directory fails without writing to it', () => {
   const made = new TestCluster(1);
   let said = '';
   readVolume(
@@ -147,7 +147,7 @@ test('an empty folder is said to be one, and nothing is written into it', () => 
   expect([...made.replica(1).log.dump()]).toEqual([]);
 });
 
-test('what is known to be committed can be read where all others are gone, without a snapshot and without a leader', () => {
+test('committed entries are readable after a restart without a snapshot, a leader or any peer', () => {
   const { made } = written();
   made.untilConverged();
   made.clock.run(3_000);

@@ -2,7 +2,7 @@ import type { QuotaOverrun } from '@grove/tree';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 import { QuotaWarnings } from './quota-warnings';
 
-test('a soft limit is told of when it is exceeded and when it is kept again, each once', () => {
+test('logs once when a soft limit is exceeded and once when it no longer is', () => {
   let overruns: QuotaOverrun[] = [];
   const told: string[] = [];
   const warnings = new QuotaWarnings({

@@ -27,7 +27,7 @@ function isThere(client: TestClient, path: string): boolean {
   return client.do({ type: 'exists', path, watch: false }, { linearizable: true }).code === 0;
 }
 
-test('a TTL znode goes when it was not modified for its time, a container when its last child went, on all replicas, without other writes', () => {
+test('deletes expired TTL znodes and emptied containers on all replicas, even without other writes', () => {
   const made = cluster();
   const client = new TestClient(made).open(1, 1_000_000);
   expect(client.do(ttl('/short', 5_000)).code).toBe(0);
@@ -47,7 +47,7 @@ test('a TTL znode goes when it was not modified for its time, a container when i
   made.assertHealthy();
 });
 
-test.each([YEAR_MS, -YEAR_MS])('a leader whose wall clock is wrong by %d ms deletes no TTL znode before its time', (offsetMs) => {
+test.each([YEAR_MS, -YEAR_MS])('a leader whose wall clock is wrong by %d ms deletes no TTL znode early', (offsetMs) => {
   const made = cluster();
   const client = new TestClient(made).open(1, 1_000_000);
   expect(client.do(ttl('/a', 60_000)).code).toBe(0);
@@ -66,7 +66,7 @@ test.each([YEAR_MS, -YEAR_MS])('a leader whose wall clock is wrong by %d ms dele
   made.assertHealthy();
 });
 
-test('what a leader proposed to reap is not done after it was deposed', () => {
+test("a deposed leader's proposed deletions are not applied", () => {
   const made = cluster({ reapIntervalMs: 200 });
   const old = leaderOf(made);
   const other = made.replicas.find(({ id }) => id !== old)?.id ?? 0;

@@ -48,7 +48,7 @@ function compacted(size: number): { readonly made: TestCluster; readonly write: 
 test.each([
   ['older', 2],
   ['newer', 9],
-])('a snapshot of a format that is %s ends the start, says what to do, and stays for the version that can read it', (_, format) => {
+])('a snapshot whose format is %s fails startup with instructions and is left unchanged', (_, format) => {
   const { made } = compacted(1);
   const replica = made.replica(1);
   replica.crash();
@@ -73,7 +73,7 @@ test.each([
   expect(new TestClient(made).open(1).do({ type: 'exists', path: '/n1', watch: false }).code).toBe(0);
 });
 
-test('a snapshot of another format that a leader sends is refused at its first chunk, told of once, and nothing of it is kept', () => {
+test("a leader's snapshot in another format is rejected at its first chunk, logged once and not stored", () => {
   const { made, write } = compacted(3);
   const down = [1, 2, 3].find((id) => id !== made.leader?.id) ?? 0;
   made.replica(down).crash();

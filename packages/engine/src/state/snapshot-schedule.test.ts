@@ -76,7 +76,7 @@ class Scheduled {
   }
 }
 
-test('a snapshot is taken as soon as a start would replay for a second, but not for more than a tenth of a core', () => {
+test('takes a snapshot once replay would take a second, within a CPU budget of a tenth of a core', () => {
   // Replay at startup is assumed to run at less than half the speed.
   expect(new Scheduled().run(20, 1_000, 40).takenAt).toEqual([10_000, 20_000]);
   // At most one snapshot every 5 s.
@@ -87,14 +87,14 @@ test('a snapshot is taken as soon as a start would replay for a second, but not 
   expect(large.run(50, 1_000, 500).takenAt).toEqual([5_000, 26_000, 47_000]);
 });
 
-test('whatever that takes, entries and bytes have their bounds', () => {
+test('always takes a snapshot at the entry and byte thresholds', () => {
   expect(new Scheduled().run(8, 50_000, 0).takenAt).toEqual([4_000, 8_000]);
   const long = new Scheduled().run(1, 1, 0);
   long.appliedBytes = defaultEngineOptions.snapshotEveryBytes;
   expect(long.run(2, 1, 0).takenAt).toEqual([2_000]);
 });
 
-test('where the disk is short one snapshot is kept, and another is taken if it lets a longer log go and has room', () => {
+test('under disk pressure, keeps one snapshot and takes another if it frees log space and fits', () => {
   const short = new Scheduled().run(10, 1, 40);
   expect(short.takenAt).toEqual([10_000]);
   short.shortage = { freeBytes: 100 * MIB };
@@ -114,7 +114,7 @@ test('where the disk is short one snapshot is kept, and another is taken if it l
   expect(short.kept).toBe(3);
 });
 
-test('deletions on a disk that is short of space let log and snapshots shrink', () => {
+test('deletions shrink the log and the snapshots under disk pressure', () => {
   const made = new TestCluster(1, { diskReserveBytes: 100 * MIB, logKeepEntries: 1 });
   made.start();
   made.untilReady();
@@ -131,7 +131,7 @@ test('deletions on a disk that is short of space let log and snapshots shrink', 
   made.assertHealthy();
 });
 
-test('the volume gets the feature level of a loaded state, unless this version would refuse it then', () => {
+test("records a loaded state's feature level only if this version supports it", () => {
   const { featureLevel } = defaultEngineOptions;
   expect([new Scheduled(featureLevel).levels, new Scheduled(featureLevel + 1).levels]).toEqual([[featureLevel], []]);
 });

@@ -40,7 +40,7 @@ function opened(kv: MemoryKeyValueStore, queue: CallbackQueue): { readonly snaps
   };
 }
 
-test('snapshots of a state that is contradicted are gone wherever the one under way had got to, and nothing is compacted for them', () => {
+test('discards the snapshots of a diverged state at any stage of writing, without compacting the log', () => {
   let whole = 0;
   for (let turns = 0; ; turns++) {
     const queue = new CallbackQueue();
@@ -76,7 +76,7 @@ test('snapshots of a state that is contradicted are gone wherever the one under 
   expect(whole).toBeGreaterThan(0);
 });
 
-test('a snapshot takes two slices of a turn, and a chunk is several of them: the longest turns are those of which every part takes its share', () => {
+test('writes two slices per tick, so a chunk spans several ticks', () => {
   const SLICES = 10;
   const queue = new CallbackQueue();
   const kv = new MemoryKeyValueStore({ schedule: queue.schedule, random: () => 0.5 });

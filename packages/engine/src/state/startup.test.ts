@@ -25,8 +25,8 @@ const losses: readonly (readonly [string, (replica: TestReplica) => void])[] = [
   ],
 ];
 
-describe.each(losses)('all snapshots %s, with a log that continues them', (_, lose) => {
-  test('S13 a replica that is alone refuses to start: an empty tree is no answer (ZK-2325, 3056, 3644)', () => {
+describe.each(losses)('all snapshots %s after log compaction', (_, lose) => {
+  test('S13 a sole replica refuses to start instead of serving an empty tree (ZK-2325, 3056, 3644)', () => {
     const made = compacted(1);
     const replica = made.replica(1);
     replica.crash();
@@ -43,7 +43,7 @@ describe.each(losses)('all snapshots %s, with a log that continues them', (_, lo
     }
   });
 
-  test('S13 one of three has neither a vote nor an answer before the others gave it the state (ZK-2325, 3056, 3644)', () => {
+  test('S13 one of three replicas neither votes nor serves until it has the state from its peers (ZK-2325, 3056, 3644)', () => {
     const made = compacted(3);
     const leader = made.leader?.id ?? 0;
     const [lost, other] = [1, 2, 3].filter((id) => id !== leader) as [number, number];
@@ -65,7 +65,7 @@ describe.each(losses)('all snapshots %s, with a log that continues them', (_, lo
   });
 });
 
-test('a replica that starts with a log behind its snapshot is ready when it has applied what the leader has committed, not before', () => {
+test("a restarted replica becomes ready only after applying up to the leader's commit index", () => {
   const made = compacted(3);
   const leader = made.leader?.id ?? 0;
   const follower = made.replica((leader % 3) + 1);

@@ -89,7 +89,7 @@ describe.each([3, 4])('at feature level %i', (level) => {
     expect([it.exists('/hour'), it.timestampErrorMinutes()]).toEqual([true, 0]);
   });
 
-  test('a clock that jumps while its replica leads expires no TTL early', () => {
+  test("a jump of the leader's clock expires no TTL early", () => {
     const it = new Scenario(3, level);
     it.createTtl('/a', 8_000);
     it.leader.wallOffsetMs = 2 * HOUR_MS;
@@ -98,7 +98,7 @@ describe.each([3, 4])('at feature level %i', (level) => {
     it.expectTtlsWork();
   });
 
-  test.each([1, 3])('the downtime of a whole cluster of %i counts', (size) => {
+  test.each([1, 3])('downtime of a whole cluster of %i counts towards TTLs', (size) => {
     const it = new Scenario(size, level);
     it.createTtl('/hour', HOUR_MS);
     it.createTtl('/day', 24 * HOUR_MS);
@@ -109,7 +109,7 @@ describe.each([3, 4])('at feature level %i', (level) => {
   });
 });
 
-test('a leader whose peers report no time does not jump', () => {
+test('cluster time does not jump if the peers report no clocks', () => {
   const it = new Scenario(3, 3);
   const send = it.cluster.send.bind(it.cluster);
   it.cluster.send = (from, to, channel, bytes, sender) => {

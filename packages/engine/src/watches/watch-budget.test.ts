@@ -96,7 +96,7 @@ test.each<[string, (path: string) => Operation, number]>([
   30_000,
 );
 
-test.each(routes)('watches are limited in bytes, and the memory returns with the connection: %s', (_, operation) => {
+test.each(routes)('watch memory is limited, and is freed on disconnect: %s', (_, operation) => {
   const { cluster, client, memoryBytes } = start({ maxWatchBytes: MIB });
   client.do(create('/a'));
   const other = new TestClient(cluster).open(1, 40_000);
@@ -125,7 +125,7 @@ test('a setWatches beyond the limit ends the stream, so that the client cannot l
   expect(engine.status()).toMatchObject({ watches: 0, watchLimitReached: true });
 });
 
-test('a setWatches beyond the limit on the number of watches ends the stream too', () => {
+test('a setWatches beyond the watch count limit also ends the stream', () => {
   const { client, engine } = start({ maxWatchesPerSession: 2 });
   expect(() => client.do(setWatches('/a', '/b', '/c'))).toThrow('--session-watches-max');
   expect(engine.status().watches).toBe(0);

@@ -15,7 +15,7 @@ test.each([
   expect(isAtOrBelow(path, root)).toBe(expected);
 });
 
-test('the parent of a path', () => {
+test('parentOf returns the parent path', () => {
   expect(['/a', '/a/b', '/a/b/c'].map(parentOf)).toEqual(['/', '/a', '/a/b']);
 });
 
@@ -33,14 +33,14 @@ test.each([
   expect(events).toEqual(expected);
 });
 
-test('a cursor survives its encoding; other bytes are none', () => {
+test('a cursor round-trips, and invalid bytes decode to null', () => {
   expect(decodeCursor(encodeCursor(2 ** 52, 17))).toEqual({ zxid: 2 ** 52, ordinal: 17 });
   expect(decodeCursor(new Uint8Array([9, 1, 1]))).toBeNull();
   expect(decodeCursor(new Uint8Array([1, 0x80]))).toBeNull();
   expect(decodeCursor(new Uint8Array(0))).toBeNull();
 });
 
-test('after a reconnect a watcher is told of a change once, however many of its watches match', () => {
+test('replays each change once, even if several watches match', () => {
   const { tree, table } = treeWithChanges('/a/b');
   const events: string[] = [];
   const telling = rearm(
@@ -63,7 +63,7 @@ test('after a reconnect a watcher is told of a change once, however many of its 
   expect(events).toEqual(['1 /a 2', '1 /a/b 3']);
 });
 
-test('S38 behind the history watches that stay are refused whole, one-shot ones are judged by what is there', () => {
+test('S38 if the history is too short, persistent watches fail the request and one-shot watches use the current state', () => {
   // The history holds one change, so it begins at zxid 3.
   const { tree, table } = treeWithChanges('/a/b', 40);
   expect(tree.history.firstZxid).toBe(3);
@@ -86,7 +86,7 @@ test('S38 behind the history watches that stay are refused whole, one-shot ones 
   expect(set(2, ['persistentRecursive'])).toEqual([0, ['1 /a/b 3']]);
 });
 
-describe('by the rules of ZooKeeper', () => {
+describe("with ZooKeeper's rules", () => {
   const set = (
     historyMaxBytes: number,
     relativeZxid: number,
@@ -102,7 +102,7 @@ describe('by the rules of ZooKeeper', () => {
     return { code, events, left: paths.map(({ kind, path }) => table.has(kind, path, 'watcher')) };
   };
 
-  test('an exists watch fires where the znode is there, whenever it was made, and stays where it is not', () => {
+  test('an exists watch fires if the znode exists, whenever it was created, and is restored otherwise', () => {
     const paths = [
       { kind: 'exists', path: '/a' },
       { kind: 'exists', path: '/c' },
@@ -110,7 +110,7 @@ describe('by the rules of ZooKeeper', () => {
     for (const since of [1, 2, 3]) expect(set(65536, since, paths)).toEqual({ code: 0, events: ['1 /a 2'], left: [false, true] });
   });
 
-  test('data and child watches fire for what is newer than the zxid that was seen, as for every client', () => {
+  test('data and child watches fire for changes after the last zxid seen', () => {
     const paths = [
       { kind: 'data', path: '/a' },
       { kind: 'child', path: '/a' },
@@ -119,7 +119,7 @@ describe('by the rules of ZooKeeper', () => {
     expect(set(65536, 2, paths)).toEqual({ code: 0, events: ['4 /a 3', '2 /gone 3'], left: [true, false, false] });
   });
 
-  test('watches that stay are told what they missed, and are set without a word where the history does not reach back', () => {
+  test('persistent watches receive missed events, and are restored silently if the history is too short', () => {
     const paths = [{ kind: 'persistentRecursive', path: '/a' }] as const;
     expect(set(65536, 1, paths)).toEqual({ code: 0, events: ['1 /a 2', '1 /a/b 3'], left: [true] });
     expect(set(40, 1, paths)).toEqual({ code: 0, events: [], left: [true] });

@@ -108,14 +108,14 @@ function watchedPastItsHistory(): Watched {
   return watched;
 }
 
-test('P7: a cursor from whose zxid on all is held goes on behind it', () => {
+test('P7: resumes after a cursor if the history has all later changes', () => {
   const watched = watchedPastItsHistory();
   const seen = watched.open(encodeCursor(1, WHOLE_ZXID));
   watched.streams.flush(0);
   expect(seen).toMatchObject({ paths: ['/d', '/e'], endCode: null });
 });
 
-test('P7, S38: a cursor behind the history gets COMPACTED, also from the middle of the zxid that is gone in part', () => {
+test('P7, S38: fails with COMPACTED for a cursor older than the history, even within a partly retained zxid', () => {
   const watched = watchedPastItsHistory();
   for (const cursor of [encodeCursor(0, WHOLE_ZXID), encodeCursor(1, 0)]) {
     const seen = watched.open(cursor);
@@ -124,7 +124,7 @@ test('P7, S38: a cursor behind the history gets COMPACTED, also from the middle 
   }
 });
 
-test('P7, S38, S40: a reader that does not read costs no memory, and gets COMPACTED when it is behind the history', () => {
+test('P7, S38, S40: a stalled reader uses no extra memory and gets COMPACTED once it falls out of the history', () => {
   const watched = new Watched();
   const seen = watched.open(new Uint8Array(0));
   watched.apply(create('/a'));
@@ -141,7 +141,7 @@ test('P7, S38, S40: a reader that does not read costs no memory, and gets COMPAC
   expect(seen).toMatchObject({ paths: ['/a'], endCode: ErrorCode.COMPACTED });
 });
 
-describe('S39 progress is never ahead of events: from any cursor on come exactly those that were not told before it', () => {
+describe('S39 resuming from any reported cursor delivers exactly the remaining events', () => {
   function expectExact(watched: Watched, seen: Seen, all: readonly string[]): void {
     expect(seen.paths).toEqual(all.slice(0, seen.paths.length));
     for (const { told, cursor } of seen.progress) {
@@ -156,7 +156,7 @@ describe('S39 progress is never ahead of events: from any cursor on come exactly
     }
   }
 
-  test('where one change fills several responses', () => {
+  test('if one entry fills several responses', () => {
     const watched = new Watched(4 * 1024 * 1024);
     const paths = Array.from({ length: 10 }, (_, n) => `/${'n'.repeat(60_000)}${n}`);
     watched.apply(create('/first'));
@@ -167,7 +167,7 @@ describe('S39 progress is never ahead of events: from any cursor on come exactly
     expectExact(watched, seen, ['/first', ...paths]);
   });
 
-  test('where many streams share a turn, and some of them come no further than a part of it', () => {
+  test("if many streams share one tick's budget and some advance only partly", () => {
     const watched = new Watched(4 * 1024 * 1024);
     const paths = Array.from({ length: 1_100 }, (_, n) => `/n${n}`);
     for (const path of paths) watched.apply(create(path));

@@ -71,7 +71,7 @@ function manyEphemerals(made: TestCluster): { owner: TestClient; watcher: TestCl
   return { owner, watcher };
 }
 
-test('a Watch stream of a session that this replica does not know yet waits for it', () => {
+test('a Watch stream waits for a session that this replica does not know yet', () => {
   const made = cluster();
   const leader = made.leader?.id ?? 0;
   const other = (leader % 3) + 1;
@@ -90,7 +90,7 @@ test('a Watch stream of a session that this replica does not know yet waits for 
 });
 
 describe('an entry with very many changes', () => {
-  test('P6, S39: is told of in several turns, and answers and pongs show nothing of it before', () => {
+  test('P6, S39: is delivered over several ticks, and no response or pong shows it before its events', () => {
     const made = cluster();
     const { owner, watcher } = manyEphemerals(made);
     owner.add({ type: 'close' });
@@ -117,7 +117,7 @@ describe('an entry with very many changes', () => {
     made.assertHealthy();
   });
 
-  test('P7: in several frames, what one change tells of a znode and of its parent is in one of them, and each ends with a cursor', () => {
+  test("P7: keeps a change's znode and parent events in the same frame, and ends each frame with a cursor", () => {
     const made = cluster();
     const client = new TestClient(made).open(1, 40_000);
     client.do(create('/p'));
@@ -134,7 +134,7 @@ describe('an entry with very many changes', () => {
     }
   });
 
-  test('P7: cut in the middle, the watcher goes on elsewhere behind its cursor: nothing is lost and nothing comes twice', () => {
+  test('P7: can be resumed from a cursor on another replica without lost or duplicate events', () => {
     const made = cluster();
     const { owner, watcher } = manyEphemerals(made);
     owner.add({ type: 'close' });
@@ -155,8 +155,8 @@ describe('an entry with very many changes', () => {
   });
 });
 
-describe('values', () => {
-  test('come with events on request: live on both streams, and to a watcher that was away', () => {
+describe('event values', () => {
+  test('are included on request, on both kinds of stream and in a replay', () => {
     const made = cluster();
     const writer = new TestClient(made).open(1, 40_000);
     const watcher = new TestClient(made).open(2, 40_000);
@@ -192,7 +192,7 @@ describe('values', () => {
     expect(watcher.events.map(({ type }, at) => shown(type, watcher.details[at] ?? {}))).toEqual(expected);
   });
 
-  test('S37: a replica that was started again tells all events, and says which values it has no more', () => {
+  test('S37: a restarted replica replays all events and marks the lost values as absent', () => {
     const made = cluster({ snapshotEveryEntries: 20 });
     const writer = new TestClient(made).open(1, 40_000);
     writer.do(create('/v', 'one'));
@@ -218,7 +218,7 @@ describe('values', () => {
   });
 });
 
-test('S39: a watcher goes on at a replica that a snapshot brought up: every change once, by setWatches and by cursor', () => {
+test('S39: a watcher resumes on a replica that installed a snapshot and gets every change once, by setWatches or by cursor', () => {
   const made = cluster({ snapshotEveryEntries: 50, logKeepEntries: 10 });
   const writer = new TestClient(made).open(1, 40_000);
   writer.do(create('/s'));
@@ -247,10 +247,10 @@ test('S39: a watcher goes on at a replica that a snapshot brought up: every chan
   made.assertHealthy();
 });
 
-describe('READ', () => {
+describe('READ permission', () => {
   const mine: readonly Acl[] = [{ rights: 31, identity: { scheme: 'auth', id: '' } }];
 
-  test('is judged by the list at the change: live, by setWatches and on a Watch stream; a one-shot watch is gone all the same', () => {
+  test('is checked against the ACL at the time of the change, for live, replayed and Watch stream events', () => {
     const made = cluster();
     const owner = new TestClient(made).open(1, 40_000);
     const user = { scheme: 'digest', credential: encodeUtf8('u:p') };
@@ -294,7 +294,7 @@ describe('READ', () => {
   });
 });
 
-test('a session has a bounded number of watches, and more than that are refused one by one', () => {
+test('limits the number of watches per session and rejects each additional one', () => {
   const made = cluster({ maxWatchesPerSession: 2 });
   const client = new TestClient(made).open(1, 40_000);
   expect(client.do({ type: 'exists', path: '/a', watch: true }).code).toBe(ErrorCode.NONODE);
@@ -309,7 +309,7 @@ test('a session has a bounded number of watches, and more than that are refused 
   expect(client.do({ type: 'addWatch', path: '/b', mode: 'persistent' }).code).toBe(0);
 });
 
-test('what was missed is told once, to a watcher with watches that stay and one-shot ones on the same znode', () => {
+test('replays a missed event once for a client with persistent and one-shot watches on the same znode', () => {
   const made = cluster();
   const client = new TestClient(made).open(1, 40_000);
   client.do(create('/a'));
@@ -323,7 +323,7 @@ test('what was missed is told once, to a watcher with watches that stay and one-
   expect(client.do({ type: 'checkWatches', path: '/a', watcherType: 'children' }).code).toBe(ErrorCode.NOWATCHER);
 });
 
-test('S42 an exists watch reports a znode that came and went while its client was away, and is used up', () => {
+test('S42 an exists watch fires for a znode that was created and deleted while the client was disconnected', () => {
   const made = cluster();
   const writer = new TestClient(made).open(1, 40_000);
   const client = new TestClient(made).open(1, 40_000);
@@ -341,7 +341,7 @@ test('S42 an exists watch reports a znode that came and went while its client wa
   made.untilConverged();
 });
 
-test('S41 100,000 watches are set again at another replica, in frames under the limit, and each tells once', () => {
+test('S41 restores 100,000 watches on another replica in frames within the size limit, and each fires once', () => {
   const WATCHES = 100_000;
   const FRAMES = 10;
   const made = cluster();
@@ -373,7 +373,7 @@ test('S41 100,000 watches are set again at another replica, in frames under the 
   expect(client.events.map(({ path }) => path)).toEqual(['/watched-5', '/watched-99999', '/watched-50000']);
 });
 
-test('P6 P7: four changes of one entry that a thousand sessions watch come in several turns: who is cut off in between misses nothing', () => {
+test('P6 P7: four changes of one entry reach 1,200 sessions over several ticks, and a client that disconnects midway misses nothing', () => {
   const WATCHERS = 1_200;
   const CHILDREN = ['/w/a', '/w/b', '/w/c', '/w/d'];
   const made = cluster();
@@ -414,7 +414,7 @@ test('P6 P7: four changes of one entry that a thousand sessions watch come in se
   made.assertHealthy();
 });
 
-test('values of a change are told to so many at once as their bytes allow', () => {
+test('limits the bytes of event values sent per tick', () => {
   const BYTES = 512 * 1024;
   const made = cluster();
   const owner = new TestClient(made).open(1, 40_000);
