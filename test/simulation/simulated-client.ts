@@ -25,25 +25,25 @@ export type Connect = (replica: SimulatedReplica, client: SimulatedClient, event
 
 const REQUESTS_WAITING_MAX = 40;
 
-/** One life of a client's session: the core of the client package, and what its user was told. */
+/** The state of one client session: the client package's session core, and a record of what it delivered. */
 interface Life {
   readonly core: SessionCore;
   readonly watches: SessionWatches;
   record: SessionRecord | null;
   generation: number;
-  /** Its replica has no leader. */
+  /** Whether the session is connected to a replica that has no leader. */
   isReadOnly: boolean;
-  /** What every session asks first was asked. */
+  /** Whether the session's setup requests have been sent. */
   prepared: boolean;
   writesAnswered: number;
   unanswered: number;
-  /** Its user asked for its end, or left it. */
+  /** Whether the application closed or abandoned the session. */
   left: boolean;
 }
 
 /**
- * One user of the cluster: the client package's own session logic over the simulated clock and network. What is judged is what its
- * user is told: answers in their order, and the events between them.
+ * A client that runs the client package's session logic on the simulated clock and network. The invariants check what it delivers to the
+ * application: responses and events, in order.
  */
 export class SimulatedClient implements EventOwner {
   readonly alive = true;
@@ -77,7 +77,7 @@ export class SimulatedClient implements EventOwner {
     action();
   }
 
-  /** Everything that was asked has been answered, and nothing more will be asked. */
+  /** Whether the client has stopped sending and has received all responses. */
   get finished(): boolean {
     return this.finishing && this.life.unanswered === 0 && this.life.core.state === 'CONNECTED';
   }
@@ -90,7 +90,7 @@ export class SimulatedClient implements EventOwner {
     return this.life.unanswered;
   }
 
-  /** The session that its user may rely on now: a lock holder goes on. 0: none. */
+  /** ID of the session that the application may currently rely on, for example to hold a lock. 0 if there is none. */
   get trustedSession(): number {
     const { state } = this.life.core;
     if (this.pausedUntilMs > this.queue.nowMs || this.life.left) return 0;
@@ -102,7 +102,7 @@ export class SimulatedClient implements EventOwner {
     this.thinkLater();
   }
 
-  /** Asks nothing more; goes on until all is answered. */
+  /** Stops sending new requests. The client keeps running until all responses have arrived. */
   finish(): void {
     this.finishing = true;
   }
@@ -111,27 +111,29 @@ export class SimulatedClient implements EventOwner {
     this.link?.cut();
   }
 
-  /** Packets between the client and its replica vanish; TCP sends them again when it is over. */
+  /** Drops packets between the client and its replica for `durationMs`. TCP retransmits them afterwards. */
   blackHole(toServer: boolean, toClient: boolean, durationMs: number): void {
     this.link?.hold(toServer, toClient, durationMs);
   }
 
-  /** Its process stands still: its session may expire. */
+  /** Pauses the client process. Its session may expire in the meantime. */
   pause(durationMs: number): void {
     this.pausedUntilMs = Math.max(this.pausedUntilMs, this.queue.nowMs + durationMs);
   }
 
-  /** Its process ends without a word; another one begins with a session of its own. */
+  /** Simulates a client crash: abandons the session without closing it and opens a new one. */
   leave(): void {
     const { life, link } = this;
     life.left = true;
-    // First, or the end of a close that was under way would begin another one.
+    // Open the new session first. Otherwise the completion of a pending close would open a second one.
     this.begin();
     life.core.abandon();
     link?.cut();
   }
 
-  /** Closes its session and opens another one. What it asked before is answered first; what it asks behind must come to nothing. */
+  /**
+   * Closes the session and opens a new one. Earlier requests must complete first, and requests sent after the close must have no effect.
+   */
   closeSession(asksBehind: boolean): void {
     const { life } = this;
     const { core } = life;
@@ -146,7 +148,7 @@ export class SimulatedClient implements EventOwner {
     if (asksBehind) this.askSeveral(life);
   }
 
-  /** Somebody else with its secret closes its session, while it goes on. */
+  /** Closes the session from another connection, using its secret, while this client keeps using it. */
   closeElsewhere(replica: SimulatedReplica): void {
     const { credentials } = this.life.core;
     const { process } = replica;
@@ -247,7 +249,7 @@ export class SimulatedClient implements EventOwner {
     };
   }
 
-  /** A connection of its session has begun: told by the link, before the core reads the frame. */
+  /** Called by the link when the session has started on a connection, before the core reads the frame. */
   onStarted(started: Pick<SessionStarted, 'sessionId' | 'timeoutMs' | 'generation' | 'zxid' | 'replica' | 'readOnly'>): void {
     const { life } = this;
     const { sessionId, timeoutMs, generation, zxid, replica, readOnly } = started;
@@ -259,11 +261,11 @@ export class SimulatedClient implements EventOwner {
     } else if (!readOnly) this.history.moves++;
     if (record.id === 0) record.id = sessionId;
     if (sessionId !== record.id) this.report('session', `${this.name} attached to ${record.id} and got ${sessionId}`);
-    // To read takes no entry: the session stays where it is.
+    // A read-only attach writes no log entry, so the generation does not have to increase.
     if (readOnly ? generation < life.generation : generation <= life.generation) {
       this.report('session', `session ${record.id} went from generation ${life.generation} to ${generation}`);
     }
-    // Without a session there is nothing that tells the replica; what the user then sees is judged all the same.
+    // Without a session, the replica does not know the client's last zxid. The responses are still checked.
     if (sessionId !== 0 && zxid < life.core.lastZxidSeen) {
       this.report('single system image', `session ${record.id} had seen ${life.core.lastZxidSeen} and was started at ${zxid}`);
     }
@@ -278,7 +280,7 @@ export class SimulatedClient implements EventOwner {
     if (life.prepared) return;
     life.prepared = true;
     this.history.sessionsOpened++;
-    // Asked as soon as there is a session, before anything else.
+    // Send the setup requests as soon as the session exists, before any other request.
     this.queue.after(0, this, Phase.check, () => this.prepare(life));
   }
 
@@ -341,7 +343,7 @@ export class SimulatedClient implements EventOwner {
     const { code, zxid } = answer;
     const { operation } = record;
     if (this.trace.enabled) this.trace.add(this.name, `${operation.type} of ${record.sentMs} ms: ${code} at ${zxid}`);
-    // The session's end: told by the client itself, or by the last answers before it.
+    // The session has ended, as detected by the client or reported in a response.
     if (life.core.ending !== null || code === ErrorCode.SESSIONEXPIRED) {
       record.abandoned = true;
       return;

@@ -5,29 +5,29 @@ import { SimulatedJournal, type PagesWrite } from './simulated-journal';
 
 export type StoreName = 'log' | 'snapshots' | 'witness';
 
-/** How a disk behaves; a part of what the seed decides. Milliseconds. */
+/** Disk behaviour, chosen by the seed. Times are in milliseconds. */
 export interface DiskPlan {
   readonly writeMs: number;
   readonly syncMs: number;
   readonly readMs: number;
-  /** Chance that an operation takes `slowMs` more. */
+  /** Probability that an operation is delayed by an extra `slowMs`. */
   readonly slowChance: number;
   readonly slowMs: number;
-  /** Planted fault: a synced write is answered as if it were on disk and is not. */
+  /** Planted fault: synced writes are acknowledged without being durable. */
   readonly syncsAreSkipped: boolean;
-  /** Planted fault: a write of the journal is answered as if it were on disk and is not. */
+  /** Planted fault: journal writes are acknowledged without being durable. */
   readonly journalIsSkipped: boolean;
-  /** Pages of the journal; null: the replica has none. */
+  /** Journal size in pages, or null if the replica has no journal. */
   readonly journalPages: number | null;
 }
 
-/** Learns what has reached the platter: what a power loss at this moment would leave. */
+/** Observes the durable state, which is what would survive a power loss at this moment. */
 export interface DurableObserver {
   onDurablePut(store: StoreName, key: Uint8Array, value: Uint8Array): void;
   onDurableDelete(store: StoreName, key: Uint8Array): void;
-  /** All operations of one batch have been told. */
+  /** Called after all operations of a batch have been reported. */
   onDurableBatch(store: StoreName): void;
-  /** The whole content of the journal; it is not changed afterwards. */
+  /** Reports the journal's entire content. The buffer is not modified afterwards. */
   onDurableJournal(content: Uint8Array, change?: PagesWrite): void;
   onWiped(): void;
 }
@@ -35,7 +35,7 @@ export interface DurableObserver {
 interface Change {
   readonly key: string;
   readonly value: Uint8Array | null;
-  /** What was there before it was carried out: for taking it back at a power loss. */
+  /** The previous value, used to roll back the change on a power loss. */
   before: Uint8Array | null;
 }
 
@@ -47,26 +47,26 @@ interface Write {
 const SLOW_FACTOR = 30;
 
 /**
- * One replica's disk: it outlives the process. Writes of one store finish in the order of their calls; a crash keeps
- * a random prefix of what was not synced, batches in flight included, whole batches only.
+ * One replica's disk, which outlives its processes. Writes to one store complete in call order. A crash keeps a random prefix of the
+ * unsynced batches, including those in flight. Each batch is atomic.
  */
 export class SimulatedDisk {
   readonly log: SimulatedStore;
   readonly snapshots: SimulatedStore;
   readonly witness: SimulatedStore;
   readonly journal: SimulatedJournal | null;
-  /** No operation finishes before this. */
+  /** No operation completes before this time. */
   hangsUntilMs = 0;
-  /** The next write fails: its callback gets an error, and it is not on the disk though later ones are. */
+  /** Makes the next write fail: its callback gets an error and it is not stored, although later writes are. */
   failNextWrite = false;
   writeFailed = false;
-  /** No write succeeds before this: the volume is full. */
+  /** The disk is full, and all writes fail, until this time. */
   fullUntilMs = 0;
-  /** Everything takes `SLOW_FACTOR` times as long before this. */
+  /** Operations take `SLOW_FACTOR` times as long until this time. */
   slowUntilMs = 0;
-  /** The next read of a row gives another row's bytes. */
+  /** Makes the next read return another row's value. */
   misdirectNextRead = false;
-  /** Bytes on it, or bytes it gave out, are not what was written: the process may end over it. */
+  /** Whether the disk has stored or returned corrupted data, in which case the process is allowed to exit. */
   damaged = false;
 
   constructor(
@@ -85,7 +85,7 @@ export class SimulatedDisk {
         : new SimulatedJournal(this, journalPages, (content, change) => observer.onDurableJournal(content, change));
   }
 
-  /** The process is gone. `powerLoss` false: only the process died, the operating system still writes everything. */
+  /** Handles the exit of the process. If `powerLoss` is false, the operating system still flushes all completed writes. */
   crash(powerLoss: boolean): void {
     this.failNextWrite = false;
     this.writeFailed = false;
@@ -95,7 +95,7 @@ export class SimulatedDisk {
     this.journal?.crash(powerLoss);
   }
 
-  /** The volume is empty: the replica lost its disk and got a new one. */
+  /** Erases everything, as if the disk had been replaced. */
   wipe(): void {
     for (const store of [this.log, this.snapshots, this.witness]) store.wipe();
     this.journal?.wipe();
@@ -103,7 +103,7 @@ export class SimulatedDisk {
     this.observer.onWiped();
   }
 
-  /** What lies on the other one at this moment, as a copy of its files has it. */
+  /** Copies another disk's current contents, as copying its files would. */
   copyFrom(other: SimulatedDisk): void {
     this.log.copyFrom(other.log);
     this.snapshots.copyFrom(other.snapshots);
@@ -117,7 +117,7 @@ export class SimulatedDisk {
     return factor * baseMs * (0.5 + random.next()) + (random.chance(plan.slowChance) ? random.next() * plan.slowMs : 0);
   }
 
-  /** Unless the process that asked is gone by then; later where the disk hangs. */
+  /** Calls `finish` at `atMs`, or later if the disk hangs. Does nothing if the requesting process has exited by then. */
   finishAt(atMs: number, isWanted: () => boolean, finish: () => void): void {
     this.queue.at(atMs, null, Phase.io, () => {
       if (!isWanted()) return;
@@ -127,7 +127,7 @@ export class SimulatedDisk {
   }
 }
 
-/** Bytes as a string of code units 0 to 255: equal order, usable as a Map key. */
+/** Converts bytes to a string with one code unit per byte. It sorts in the same order and can be used as a Map key. */
 export function keyOf(bytes: Uint8Array): string {
   return Reflect.apply(String.fromCharCode, null, bytes) as string;
 }
@@ -140,18 +140,18 @@ export function bytesOfKey(key: string): Uint8Array {
 
 const WITNESS_KEY = 'witness';
 
-/** One key-value store (or the witness file, as a store of one row) of a disk. */
+/** One key-value store on a disk. The tail marker file (`witness`) is modelled as a store with a single row. */
 export class SimulatedStore {
   private readonly rows = new Map<string, Uint8Array>();
-  /** The keys of `rows`, ordered. */
+  /** The keys of `rows`, sorted. */
   private readonly keys: string[] = [];
-  /** Carried out, not synced. */
+  /** Writes that have completed but are not synced. */
   private unsynced: Write[] = [];
   private inFlight: Write[] = [];
-  /** What is to be done with each write at its end, in their order. */
+  /** Completion handlers of the pending writes, in order. */
   private readonly finishers: (() => void)[] = [];
   private lastFinishMs = 0;
-  /** Grows with each crash: what an earlier life started does nothing any more. */
+  /** Incremented on each crash, to cancel operations started by the previous process. */
   private life = 0;
 
   constructor(
@@ -185,7 +185,7 @@ export class SimulatedStore {
       if (sync && !disk.plan.syncsAreSkipped) this.makeDurable(this.unsynced.length);
       queue.after(0, owner, Phase.io, () => done(null));
     });
-    // Whichever moment comes first is that of the oldest: a hang that is over early lets nobody pass.
+    // Always complete the oldest write, so that writes stay in order even if a hang ends early.
     this.finishAt(this.lastFinishMs, () => this.finishers.shift()?.());
   }
 
@@ -202,7 +202,7 @@ export class SimulatedStore {
     return value === undefined ? null : value.slice();
   }
 
-  /** The key whose bytes a read of this one gives. */
+  /** Returns the key whose value a read of `key` actually returns. */
   private misdirected(key: string): string {
     const { disk } = this;
     if (!disk.misdirectNextRead || this.keys.length < 2 || !this.rows.has(key)) return key;
@@ -238,7 +238,7 @@ export class SimulatedStore {
     }
     this.inFlight = [];
     this.finishers.length = 0;
-    // RocksDB writes what it recovers from its log into synced table files when it opens.
+    // On open, RocksDB flushes what it recovers from its WAL to synced table files.
     this.makeDurable(this.unsynced.length);
     this.lastFinishMs = 0;
   }
@@ -257,7 +257,7 @@ export class SimulatedStore {
     this.keys.push(...keys);
   }
 
-  /** Flips one bit of a random stored value in [gte, lt); false where there is none. */
+  /** Flips one bit of a random value with a key in [gte, lt). Returns false if there is none. */
   corrupt(gte: string, lt: string): boolean {
     const from = this.position(gte);
     const to = this.position(lt);
@@ -273,7 +273,7 @@ export class SimulatedStore {
     return true;
   }
 
-  /** The last value was written in part only: what lies behind is what was there before, zeros. */
+  /** Simulates a torn write by zeroing the end of the last value. */
   tear(): boolean {
     for (let at = this.keys.length - 1; at >= 0; at--) {
       const key = this.keys[at] ?? '';
@@ -327,7 +327,7 @@ export class SimulatedStore {
     else this.keys.splice(this.position(key), 0, key);
   }
 
-  /** The first position whose key is not below `key`. */
+  /** Returns the index of the first key that is greater than or equal to `key`. */
   private position(key: string): number {
     let low = 0;
     let high = this.keys.length;
@@ -340,7 +340,7 @@ export class SimulatedStore {
   }
 }
 
-/** The key-value port of one life of a process. `effect` is called first: where the process may end between two effects. */
+/** The key-value store port of one process. Each operation first calls `effect`, at which point the process may crash. */
 export class StorePort implements KeyValueStore {
   constructor(
     private readonly store: SimulatedStore,
@@ -350,7 +350,7 @@ export class StorePort implements KeyValueStore {
 
   batch(ops: readonly KeyValueOp[], sync: boolean, done: (error: Error | null) => void): void {
     this.effect();
-    // Values are copied when the disk carries the batch out: a buffer changed before its callback shows.
+    // Values are copied only when the disk executes the batch, which exposes callers that modify a buffer before the callback.
     this.store.write(
       this.owner,
       () => ops.map((op) => ({ key: keyOf(op.key), value: op.type === 'put' ? op.value.slice() : null, before: null })),

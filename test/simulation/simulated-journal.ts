@@ -3,30 +3,30 @@ import { Phase, type EventOwner } from './event-queue';
 import type { SimulatedDisk } from './simulated-disk';
 
 export interface PagesWrite {
-  /** The caller's own buffer: it is copied when the disk carries the write out, so that one changed too early shows. */
+  /** The caller's buffer. It is copied only when the disk executes the write, which exposes callers that modify it too early. */
   readonly pages: Uint8Array;
   readonly offset: number;
 }
 
-/** Writes that a journal whose writes are lost may take back. */
+/** Maximum number of writes that the `journal-write-lost` planted fault can undo. */
 const LOST_WRITES_MAX = 8;
 
 /**
- * The journal of a disk: a file of so many pages that is overwritten in place. A write that was carried out is on the platter; of the
- * one that a crash or an error cuts off the first pages may be there, as many as it likes.
+ * A disk's journal: a fixed-size file that is overwritten in place. A completed write is durable. A write interrupted by a crash or an
+ * error may persist any prefix of its pages.
  */
 export class SimulatedJournal {
   readonly byteLength: number;
   private content: Uint8Array;
   private inFlight: PagesWrite | null = null;
-  /** Planted fault: what was there before the newest writes, oldest first. */
+  /** For the planted fault: the contents that the latest writes replaced, oldest first. */
   private readonly unkept: PagesWrite[] = [];
   private life = 0;
 
   constructor(
     private readonly disk: SimulatedDisk,
     pages: number,
-    /** What a loss of power would leave of it is another content now. */
+    /** Called when the durable content changes. */
     private readonly onDurable: (content: Uint8Array, change?: PagesWrite) => void,
   ) {
     this.byteLength = pages * JOURNAL_PAGE_BYTES;
@@ -49,7 +49,7 @@ export class SimulatedJournal {
     const { queue, random } = disk;
     const write = { pages, offset };
     this.inFlight = write;
-    // Its pages are there already: on a volume that is full most file systems go on overwriting them, some do not.
+    // The journal is preallocated. Most file systems can still overwrite it when the disk is full, but some cannot.
     const isFull = disk.fullUntilMs > queue.nowMs && random.chance(0.3);
     const failed = disk.failNextWrite || isFull;
     if (failed) {
@@ -94,7 +94,7 @@ export class SimulatedJournal {
     this.content = content.slice();
   }
 
-  /** The file is gone, and made anew, of zeros, at the next start. */
+  /** Simulates the loss of the file. The next startup recreates it, filled with zeros. */
   lose(): boolean {
     this.wipe();
     this.disk.damaged = true;
@@ -103,11 +103,13 @@ export class SimulatedJournal {
   }
 
   /**
-   * Flips one bit of a record that the store has not yet, or of the header. Never of the last record: one that was cut off before it
-   * was acknowledged looks the same, and only the witness, if it came to the disk, knows better. False where nothing was in it yet.
+   * Flips one bit of the header or of a record that is not yet in the store. Returns false if the journal has never been used.
+   *
+   * The last record is never corrupted, because that would be indistinguishable from a torn, unacknowledged write unless the tail marker
+   * had reached the disk.
    */
   corrupt(mark: JournalMark | null): boolean {
-    // Nothing was ever put into it: nobody would miss anything.
+    // The journal has never been used, so there is nothing to lose.
     if (mark === null) return false;
     const { random } = this.disk;
     const header = { from: 0, bytes: HEADER_BYTES };
@@ -120,7 +122,7 @@ export class SimulatedJournal {
     return true;
   }
 
-  /** Where the records lie that are above the mark. */
+  /** Returns the byte ranges of the records after the mark. */
   private recordsAfter(mark: JournalMark): { from: number; bytes: number }[] {
     const found: { from: number; bytes: number }[] = [];
     let from = JOURNAL_PAGE_BYTES;
@@ -133,7 +135,7 @@ export class SimulatedJournal {
     return found;
   }
 
-  /** Some first pages of it, none and all included. */
+  /** Returns the byte length of a random prefix of the write's pages, from none to all. */
   private partOf({ pages }: PagesWrite): number {
     return JOURNAL_PAGE_BYTES * this.disk.random.below(pages.length / JOURNAL_PAGE_BYTES + 1);
   }
@@ -160,7 +162,7 @@ export class SimulatedJournal {
   }
 }
 
-/** Of the journal's format (packages/storage): the part of the first page that says something, and the head of a record. */
+/** Sizes from the journal format (packages/storage): the used part of the first page, and a record header. */
 const HEADER_BYTES = 20;
 const RECORD_HEADER_BYTES = 32;
 const BODY_LENGTH_AT = 24;

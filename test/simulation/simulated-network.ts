@@ -2,39 +2,41 @@ import type { PeerChannel, PeerEvents, PeerIdentity, PeerStanding, PeerTransport
 import { Phase, type EventOwner, type EventQueue, type SimulatedEvent } from './event-queue';
 import type { SeededRandom } from './random';
 
-/** How the network behaves; a part of what the seed decides. Milliseconds. */
+/** Network behaviour, chosen by the seed. Times are in milliseconds. */
 export interface NetworkPlan {
   readonly delayMsMin: number;
   readonly delayMsMax: number;
-  /** Chance that a message, and so all behind it on its channel, takes `lateMs` more. */
+  /** Probability that a message, and all later ones on its channel, is delayed by an extra `lateMs`. */
   readonly lateChance: number;
   readonly lateMs: number;
-  /** A connection that delivers nothing for so long is reset by its keepalive. */
+  /** Keepalive timeout: a connection that delivers nothing for this long is reset. */
   readonly keepaliveMs: number;
   readonly redialBackoffMs: number;
 }
 
-/** A process that takes part: replaced by another object at each restart. */
+/** A process on the network. Each restart creates a new object. */
 export interface NetworkProcess extends EventOwner {
   readonly id: number;
-  /** What its connections say of it; left out: nothing. */
+  /** The identity that the process presents to peers, if any. */
   readonly identity?: PeerIdentity;
-  /** Where it listens; left out: wherever it is looked for. */
+  /** The listen address. If omitted, the process is reachable at any address. */
   readonly address?: string;
-  /** Its door is open; left out: it is. */
+  /** Whether the process accepts connections. Defaults to true. */
   readonly isListening?: boolean;
-  /** On a machine of its own: what cuts off the replica of its number does not concern it. */
+  /** Whether the process runs on a separate machine, unaffected by partitions of the replica with the same ID. */
   readonly isApart?: boolean;
   readonly peerEvents: PeerEvents | null;
 }
 
 export interface NetworkObserver {
-  /** A message leaves a process. */
+  /** Called when a process sends a message. */
   onSend(from: number, to: number, channel: PeerChannel, bytes: Uint8Array): void;
 }
 
 const UNNAMED: PeerIdentity = { incarnation: '', process: '', volumeAge: null };
-/** As `services/replica`: how long somebody is asked who he is, how long one whose door is closed, and how long one that does not count keeps its connection. */
+/**
+ * Timeouts matching `services/replica`: for identifying a peer, for a refused connection, and for closing an unverified peer's connection.
+ */
 const IDENTIFY_MS = 1_000;
 const REFUSED_MS = 100;
 const UNCOUNTED_MS = 1_000;
@@ -46,41 +48,41 @@ interface MessageInFlight {
   event: SimulatedEvent | null;
 }
 
-/** The connection that one replica dials to another for one channel. Messages go from the dialler to the other alone. */
+/** A connection from one replica to another for one channel. Messages flow only from the dialer to the listener. */
 interface Connection {
   readonly from: NetworkProcess;
   readonly to: number;
   readonly channel: PeerChannel;
-  /** Where the other is looked for. */
+  /** The address being dialed. */
   readonly address: string;
   state: 'closed' | 'dialling' | 'open';
-  /** The process at the other end while it is open, or judges who dials. */
+  /** The remote process, while the connection is open or the dialer is being verified. */
   peer: NetworkProcess | null;
-  /** How the dialler stands there. */
+  /** The dialer's verification status at the remote process. */
   standing: PeerStanding;
-  /** Counts the dials: what comes of an earlier one is void. */
+  /** Number of dial attempts. Results of earlier attempts are ignored. */
   dials: number;
   lastArrivalMs: number;
-  /** Sent and not arrived, in order; those behind a partition have no event. */
+  /** Messages sent but not yet delivered, in order. Those held by a partition have no scheduled event. */
   inFlight: MessageInFlight[];
-  /** Since when a partition has held messages back; null where nothing is held. */
+  /** The time since which a partition has held messages, or null if none are held. */
   heldSinceMs: number | null;
   dial: SimulatedEvent | null;
   keepalive: SimulatedEvent | null;
 }
 
 /**
- * The network between replicas. On one connection messages arrive in order or not at all, as the port promises; the
- * channels of a pair overtake one another. The port allows no duplicates, so there are none. A partition holds
- * messages back, each direction by itself, as TCP does; when it ends they arrive late, or the connection is reset and they are lost.
+ * The network between replicas. As the port guarantees, messages on one connection arrive in order or not at all, and are never duplicated.
+ * Different channels can overtake each other. A partition holds messages back in each direction independently, as TCP does. When it heals,
+ * they arrive late, or the connection is reset and they are lost.
  */
 export class SimulatedNetwork {
-  /** Several of one number, where one was started under a wrong one: each listens at an address of its own. */
+  /** Several processes can share a replica ID if one was started by mistake. Each has its own address. */
   private readonly processes = new Set<NetworkProcess>();
   private readonly connections = new Map<string, Connection>();
-  /** Directions through which nothing passes, `from>to`, and how many faults block each. */
+  /** Blocked directions (`from>to`), with the number of faults that block each. */
   private readonly blocked = new Map<string, number>();
-  /** Those of them whose connections no keepalive ends. */
+  /** The blocked directions that are black holes, which keepalives do not detect. */
   private readonly swallowed = new Map<string, number>();
 
   constructor(
@@ -90,12 +92,12 @@ export class SimulatedNetwork {
     private readonly observer: NetworkObserver,
   ) {}
 
-  /** A process starts to listen. */
+  /** Registers a process that has started listening. */
   join(process: NetworkProcess): void {
     this.processes.add(process);
   }
 
-  /** A process ended: its kernel resets all its connections; the last things it wrote may not have left. */
+  /** Removes a process that has exited. All of its connections are reset, and its last messages may be lost. */
   leave(process: NetworkProcess): void {
     this.processes.delete(process);
     for (const connection of this.connections.values()) {
@@ -116,7 +118,7 @@ export class SimulatedNetwork {
     }
   }
 
-  /** Nothing passes from `from` to `to` any more. */
+  /** Blocks all traffic from `from` to `to`. */
   block(from: number, to: number): void {
     const key = `${from}>${to}`;
     this.blocked.set(key, (this.blocked.get(key) ?? 0) + 1);
@@ -149,7 +151,7 @@ export class SimulatedNetwork {
     }
   }
 
-  /** Nothing passes between the two, and nobody is told: no keepalive notices it. What was sent meanwhile is gone when it ends. */
+  /** Creates a black hole between two replicas: messages are lost in both directions, and keepalives do not detect it. */
   swallow(a: number, b: number): void {
     for (const key of [`${a}>${b}`, `${b}>${a}`]) this.swallowed.set(key, (this.swallowed.get(key) ?? 0) + 1);
     this.block(a, b);
@@ -170,12 +172,12 @@ export class SimulatedNetwork {
     return this.blocked.has(`${from}>${to}`);
   }
 
-  /** Nothing passes from this process to that number, or back. */
+  /** Whether traffic from this process to replica `to` is blocked, or the reverse direction if `back` is set. */
   private isCut(from: NetworkProcess, to: number, back = false): boolean {
     return from.isApart !== true && (back ? this.isBlocked(to, from.id) : this.isBlocked(from.id, to));
   }
 
-  /** Resets one open connection between the two, both directions; what was on its way is lost from some message on. */
+  /** Resets a channel's connections between two replicas in both directions. A random suffix of the messages in flight is lost. */
   resetBetween(a: number, b: number, channel: PeerChannel): void {
     for (const [from, to] of [
       [a, b],
@@ -244,7 +246,7 @@ export class SimulatedNetwork {
     this.queue.after(3 * this.delayMs(), null, Phase.io, () => ask(REFUSED_MS));
   }
 
-  /** The other side ends the connection, and neither takes that for news: it is dialled anew. */
+  /** Closes the connection from the listener's side and redials, without reporting a reset to either process. */
   private hangUp(connection: Connection): void {
     this.loseTail(connection, 0);
     connection.peer = null;
@@ -297,7 +299,7 @@ export class SimulatedNetwork {
       const { from, to } = connection;
       if (!from.alive) return;
       if (this.isCut(from, to) || this.isCut(from, to, true)) {
-        // The dial is neither answered nor refused.
+        // The connection attempt times out.
         this.dialLater(connection, this.plan.redialBackoffMs);
         return;
       }
@@ -310,7 +312,7 @@ export class SimulatedNetwork {
       connection.peer = peer;
       const { dials } = connection;
       this.queue.after(0, peer, Phase.io, () => {
-        // Who dials is dialled.
+        // An incoming connection triggers an immediate redial in the opposite direction.
         for (const back of this.connections.values()) {
           if (back.from === peer && back.to === from.id && back.state !== 'open' && back.peer === null) this.dialLater(back, 0);
         }
@@ -332,13 +334,13 @@ export class SimulatedNetwork {
       this.queue.after(UNCOUNTED_MS, null, Phase.io, () => {
         if (connection.dials === dials && connection.peer === peer && from.alive) this.hangUp(connection);
       });
-      // Where it does not count it has no other connections.
+      // An unverified dialer gets only the control channel.
       if (channel !== 'control') return;
     }
     connection.state = 'open';
     this.queue.after(0, from, Phase.io, () => {
       if (connection.peer !== peer || connection.dials !== dials) return;
-      // Who could not be asked whether he is there can be asked now.
+      // A peer that could not be verified because it was unreachable can now be verified.
       for (const other of this.connections.values()) {
         if (other.from === peer && other.peer === from && other.standing === 'unreached') this.hangUp(other);
       }
@@ -356,7 +358,7 @@ export class SimulatedNetwork {
   private send(from: NetworkProcess, to: number, channel: PeerChannel, bytes: Uint8Array): void {
     const connection = this.connections.get(connectionKey(from, to, channel));
     if (connection === undefined || connection.from !== from || connection.state !== 'open') return;
-    // What a copy says is no word of the replica of its number.
+    // Messages from a cloned replica are not attributed to the replica with the same ID.
     if (from.isApart !== true) this.observer.onSend(from.id, to, channel, bytes);
     const message: MessageInFlight = { bytes, event: null };
     connection.inFlight.push(message);
@@ -404,7 +406,7 @@ export class SimulatedNetwork {
     this.dialLater(connection, this.random.between(0.5, 1) * this.plan.redialBackoffMs);
   }
 
-  /** Only the first `kept` messages in flight still arrive; none of those that a partition holds. */
+  /** Drops all but the first `kept` messages in flight. Messages held by a partition are always dropped. */
   private loseTail(connection: Connection, kept: number): void {
     for (const [position, message] of connection.inFlight.entries()) {
       if (position >= kept && message.event !== null) message.event.cancelled = true;
@@ -419,7 +421,10 @@ export class SimulatedNetwork {
     if (connection.keepalive !== null) connection.keepalive.cancelled = true;
   }
 
-  /** `notBeforeMs`: what arrived on a connection is read before its end is noticed. `of`: whose connection to this process it was. */
+  /**
+   * Notifies a process of a connection reset. `notBeforeMs` ensures that delivered messages are read first. `of` is the process that dialed
+   * the connection.
+   */
   private tellReset(process: NetworkProcess, peer: number, notBeforeMs = 0, of?: NetworkProcess): void {
     const atMs = Math.max(notBeforeMs, this.queue.nowMs + this.delayMs());
     const identity = of === undefined ? undefined : (of.identity ?? UNNAMED);

@@ -5,12 +5,12 @@ import type { TestCluster, TestReplica } from '@grove/engine/dist/testing/test-c
 import { Recipes, Sessions } from '@grove/recipes';
 
 /**
- * A process that uses recipes: the product's own code, promises included, over virtual time. It can be stopped, and then goes on as Node does:
- * timers first, then what was received.
+ * A client process that runs the real recipes code, including its promises, in virtual time. After a pause it resumes as Node does: timers
+ * first, then received frames.
  */
 export class SimulatedProcess {
   renewed = 0;
-  /** What is on the way while the process is cut off from all replicas; null where it is not. */
+  /** Deliveries held back while the process is partitioned from all replicas. Null if it is not partitioned. */
   private cutOff: (() => void)[] | null = null;
   private paused: { readonly timers: (() => void)[]; readonly frames: (() => void)[] } | null = null;
 
@@ -33,7 +33,7 @@ export class SimulatedProcess {
     return recipes;
   }
 
-  /** Resolves after a while, and not while the process is stopped. */
+  /** Calls `fire` after the delay, or on resume if the process is paused at that time. */
   after(ms: number, fire: () => void): object {
     return this.run.cluster.clock.after(ms, () => this.whenAwake('timers', fire));
   }
@@ -58,7 +58,7 @@ export class SimulatedProcess {
     for (const arrive of held) arrive();
   }
 
-  /** Between it and a replica, either way. */
+  /** Delivers a message between this process and a replica, in either direction. */
   overNetwork(arrive: () => void): void {
     this.run.cluster.clock.after(0.2, () => {
       if (this.cutOff === null) arrive();
@@ -107,13 +107,13 @@ export class SimulatedProcess {
 
 /** Connects simulated processes to a cluster, and runs their promises in virtual time. */
 export class ProcessHost {
-  /** A process has run: its continuations must run before time advances. */
+  /** Set when a process has run, because its promise continuations must run before time advances. */
   isTouched = false;
   private readonly links = new Set<{ readonly replica: TestReplica; readonly drop: () => void }>();
 
   constructor(
     readonly cluster: TestCluster,
-    /** A planted fault: clients consider a session alive until they are notified of its end. */
+    /** Planted fault: clients consider a session alive until they are notified of its end. */
     readonly neverDoubts = false,
   ) {}
 
@@ -123,7 +123,7 @@ export class ProcessHost {
     for (const link of [...this.links]) if (link.replica === replica) link.drop();
   }
 
-  /** Advances time event by event. After each event that a process sees, its continuations run, and then `check`. */
+  /** Advances time one event at a time. After each event that reaches a process, runs its promise continuations and then `check`. */
   async advance(durationMs: number, check: () => void = () => undefined): Promise<void> {
     const { clock } = this.cluster;
     const endMs = clock.nowMs + durationMs;
@@ -143,7 +143,7 @@ export class ProcessHost {
     let isOpen = true;
     const link = {
       replica,
-      // Behind what is on its way.
+      // The close arrives after the frames already in flight.
       drop: () =>
         process.overNetwork(() =>
           process.whenAwake('frames', () => {

@@ -6,45 +6,45 @@ import { StorePort, WitnessPort, type SimulatedDisk } from './simulated-disk';
 import { JournalPort } from './simulated-journal';
 import type { NetworkProcess, SimulatedNetwork } from './simulated-network';
 
-/** Thrown through the engine where its process ends in the middle of a turn; nothing of that process runs afterwards. */
+/** Thrown through the engine to crash its process in the middle of an event loop iteration. None of the process's code runs afterwards. */
 const PROCESS_ENDED = new Error('the simulated process has ended');
 
-/** The wall clock's reading when a run starts. */
+/** The wall clock time at the start of a run. */
 export const WALL_START_MS = 1_700_000_000_000;
 
 export type EngineFactory = (options: EngineOptions, ports: EnginePorts) => EngineApi;
 
-/** Learns what a replica does. */
+/** Observes a replica's lifecycle and status. */
 export interface ReplicaListener {
   onStarted(replica: SimulatedReplica): void;
   onEnded(replica: SimulatedReplica, reason: string): void;
-  /** After a turn in which something was applied, committed, or the role changed. */
+  /** Called after an event loop iteration that changed the applied index, the commit index or the role. */
   onStatus(replica: SimulatedReplica, status: EngineStatus): void;
-  /** The engine ended its process. */
+  /** Called when the engine exits with a fatal error. */
   onFatal(replica: SimulatedReplica, reason: string, error: Error | null): void;
-  /** The engine threw: a mistake. */
+  /** Called when the engine throws, which is always a bug. */
   onThrown(replica: SimulatedReplica, error: unknown): void;
   onLog(replica: SimulatedReplica, level: string, message: string, fields: string): void;
 }
 
-/** One life of a replica's process: its event loop, its clock, and the engine in it. */
+/** One process lifetime of a replica, with its event loop, clock and engine. */
 export class ReplicaProcess implements NetworkProcess {
   alive = true;
   pausedUntilMs = 0;
   engine: EngineApi | null = null;
-  /** The process ends instead of its effect number so and so from now; null: it does not. */
+  /** Number of further effects before the process crashes, or null if no crash is scheduled. */
   endsAfterEffects: number | null = null;
   effectsThisTurn = 0;
-  /** As last seen by the invariants. */
+  /** The value that the invariants last saw. */
   appliedIndex = 0;
-  /** Something happened in this turn that the invariants want to see. */
+  /** Whether the invariants must be checked after this event loop iteration. */
   dirty = false;
   isListening = false;
 
   constructor(
     readonly id: number,
     readonly address: string,
-    /** Of this start. */
+    /** Unique name of this process. */
     private readonly name: string,
     private readonly replica: SimulatedReplica,
   ) {}
@@ -80,7 +80,7 @@ export class ReplicaProcess implements NetworkProcess {
     }
   }
 
-  /** Called by every port before it does what it is asked. */
+  /** Called by every port before it performs an operation. Throws if the process has crashed or is due to crash. */
   readonly effect = (): void => {
     if (!this.alive) throw PROCESS_ENDED;
     if (this.endsAfterEffects !== null) {
@@ -96,14 +96,14 @@ export class ReplicaProcess implements NetworkProcess {
   }
 }
 
-/** A replica over its lives: the disk stays, processes come and go. */
+/** A replica across restarts: one disk, used by a succession of processes. */
 export class SimulatedReplica {
   process: ReplicaProcess | null = null;
   crashesBetweenEffects = 0;
   starts = 0;
-  /** Where its next process listens for its peers. */
+  /** The peer address on which the next process will listen. */
   peerAddress: string;
-  /** On a machine that no partition cuts off. */
+  /** Whether the replica runs on a separate machine that partitions do not affect. */
   isApart = false;
   /** Added to the planned wall clock; survives restarts. */
   clockErrorMs = 0;
@@ -116,7 +116,7 @@ export class SimulatedReplica {
     private readonly network: SimulatedNetwork,
     random: SeededRandom,
     private readonly clockPlan: ReplicaClockPlan,
-    /** As they are set when it starts: by then others may have moved. */
+    /** Evaluated at each start, because peer addresses may have changed. */
     private readonly options: () => EngineOptions,
     private readonly makeEngine: EngineFactory,
     private readonly listener: ReplicaListener,
@@ -154,7 +154,7 @@ export class SimulatedReplica {
     });
   }
 
-  /** A process that works on the disk without an engine; `crash` ends it. */
+  /** Starts a process that accesses the disk without an engine. Call `crash` to end it. */
   work(run: (ports: EnginePorts) => void): void {
     this.starts++;
     const process = new ReplicaProcess(this.id, this.peerAddress, `${this.peerAddress} ${this.starts}`, this);
@@ -162,7 +162,7 @@ export class SimulatedReplica {
     this.queue.after(0, process, Phase.io, () => run(this.portsOf(process)));
   }
 
-  /** Ends the process between two turns. */
+  /** Crashes the process between two event loop iterations. */
   crash(reason: string, powerLoss: boolean): void {
     const { process } = this;
     if (process === null) return;
@@ -177,7 +177,7 @@ export class SimulatedReplica {
     if (this.process !== null) this.process.pausedUntilMs = Math.max(this.process.pausedUntilMs, this.queue.nowMs + durationMs);
   }
 
-  /** The engine is asked to stop, as on SIGTERM; `done` when its process is gone. */
+  /** Starts a graceful shutdown, as on SIGTERM. Calls `done` after the process has exited. */
   stopGracefully(done: () => void): void {
     const { process } = this;
     this.queue.after(0, process, Phase.io, () => {
@@ -226,7 +226,7 @@ export class SimulatedReplica {
 
   private clockOf(process: ReplicaProcess): Clock {
     const { queue, clockPlan } = this;
-    // A monotonic clock starts anywhere, and anew with each life of the machine.
+    // A monotonic clock has an arbitrary origin, which changes on each restart.
     const startMs = queue.nowMs;
     const baseMs = this.random.between(0, 1e6);
     return {
@@ -247,7 +247,7 @@ export class SimulatedReplica {
     const nothing = (): void => {};
     return {
       fatal: (reason, error) => {
-        // The engine took the end of its own process for an error of its own.
+        // The engine caught the simulated crash and reported it as a fatal error.
         if (error === PROCESS_ENDED) throw PROCESS_ENDED;
         this.listener.onFatal(this, reason, error);
         process.end();
