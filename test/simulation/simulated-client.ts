@@ -240,7 +240,7 @@ export class SimulatedClient implements EventOwner {
         connect: (endpoint, events) => {
           const replica = this.replicas[Number(endpoint.slice(1)) - 1];
           if (replica === undefined) throw new Error(`no replica at ${endpoint}`);
-          if (this.trace.enabled) this.trace.add(this.name, `dials ${endpoint}`);
+          if (this.trace.enabled) this.trace.add(this.name, `connects to ${endpoint}`);
           const link = this.connect(replica, this, events);
           this.link = link;
           return link;
@@ -260,20 +260,20 @@ export class SimulatedClient implements EventOwner {
       this.history.sessions.push(record);
     } else if (!readOnly) this.history.moves++;
     if (record.id === 0) record.id = sessionId;
-    if (sessionId !== record.id) this.report('session', `${this.name} attached to ${record.id} and got ${sessionId}`);
+    if (sessionId !== record.id) this.report('session', `${this.name} attached to session ${record.id} but got session ${sessionId}`);
     // A read-only attach writes no log entry, so the generation does not have to increase.
     if (readOnly ? generation < life.generation : generation <= life.generation) {
       this.report('session', `session ${record.id} went from generation ${life.generation} to ${generation}`);
     }
     // Without a session, the replica does not know the client's last zxid. The responses are still checked.
     if (sessionId !== 0 && zxid < life.core.lastZxidSeen) {
-      this.report('single system image', `session ${record.id} had seen ${life.core.lastZxidSeen} and was started at ${zxid}`);
+      this.report('single system image', `session ${record.id} had seen zxid ${life.core.lastZxidSeen} but was resumed at zxid ${zxid}`);
     }
     life.isReadOnly = readOnly;
     record.entries.push({ type: 'started', replica, generation, zxid });
     if (readOnly) {
       this.history.readOnlyStarts++;
-      if (!this.allowsReadOnly) this.report('read-only', `${this.name} was started without a leader, and had not asked for that`);
+      if (!this.allowsReadOnly) this.report('read-only', `${this.name} was connected in read-only mode without allowing it`);
       return;
     }
     life.generation = generation;
@@ -342,14 +342,14 @@ export class SimulatedClient implements EventOwner {
   private onAnswer(life: Life, record: RequestRecord, answer: Answer): void {
     const { code, zxid } = answer;
     const { operation } = record;
-    if (this.trace.enabled) this.trace.add(this.name, `${operation.type} of ${record.sentMs} ms: ${code} at ${zxid}`);
+    if (this.trace.enabled) this.trace.add(this.name, `${operation.type} sent at ${record.sentMs} ms: code ${code} at zxid ${zxid}`);
     // The session has ended, as detected by the client or reported in a response.
     if (life.core.ending !== null || code === ErrorCode.SESSIONEXPIRED) {
       record.abandoned = true;
       return;
     }
     if (code === ErrorCode.GAP || code === ErrorCode.SESSIONMOVED || code === ErrorCode.OUTCOMEUNKNOWN) {
-      this.report('exactly once', `${this.name}: a ${operation.type} of session ${record.sessionId} was answered ${code}`);
+      this.report('exactly once', `${this.name}: a ${operation.type} in session ${record.sessionId} returned code ${code}`);
       return;
     }
     const flaw = readOnlyFlaw(life.isReadOnly, record, code);

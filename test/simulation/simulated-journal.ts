@@ -42,9 +42,9 @@ export class SimulatedJournal {
   }
 
   write(owner: EventOwner, pages: Uint8Array, offset: number, done: (error: Error | null) => void): void {
-    if (offset % JOURNAL_PAGE_BYTES !== 0 || pages.length % JOURNAL_PAGE_BYTES !== 0) throw new Error('not whole pages of the journal');
-    if (offset < 0 || offset + pages.length > this.byteLength) throw new Error('a write behind the end of the journal');
-    if (this.inFlight !== null) throw new Error('two writes to the journal at once');
+    if (offset % JOURNAL_PAGE_BYTES !== 0 || pages.length % JOURNAL_PAGE_BYTES !== 0) throw new Error('journal write is not page-aligned');
+    if (offset < 0 || offset + pages.length > this.byteLength) throw new Error('journal write extends past the end of the file');
+    if (this.inFlight !== null) throw new Error('concurrent journal writes');
     const { disk } = this;
     const { queue, random } = disk;
     const write = { pages, offset };

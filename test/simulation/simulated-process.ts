@@ -135,7 +135,7 @@ export class ProcessHost {
       await new Promise((resolve) => setImmediate(resolve));
       check();
     }
-    if (clock.nowMs > endMs + 1) throw new Error('time ran away');
+    if (clock.nowMs > endMs + 1) throw new Error('virtual time advanced past the requested end');
     this.cluster.assertHealthy();
   }
 
@@ -150,7 +150,7 @@ export class ProcessHost {
             if (!isOpen) return;
             isOpen = false;
             this.links.delete(link);
-            events.onClosed('the replica is gone');
+            events.onClosed('the replica exited');
           }),
         ),
     };

@@ -195,14 +195,14 @@ export class SimulatedReplica {
     if (this.process !== process) return;
     if (process.alive && process.effectsThisTurn > 0) this.crashesBetweenEffects++;
     this.crash(
-      process.alive ? `crash after ${process.effectsThisTurn} effects of a turn` : 'ended itself',
+      process.alive ? `crash after ${process.effectsThisTurn} effects in one event loop iteration` : 'exited',
       process.alive && this.random.chance(0.5),
     );
   }
 
   onThrown(process: ReplicaProcess, error: unknown): void {
     if (this.process !== process) return;
-    this.crash('the engine threw', false);
+    this.crash('uncaught exception in the engine', false);
     this.listener.onThrown(this, error);
   }
 
