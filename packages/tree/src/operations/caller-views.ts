@@ -41,8 +41,8 @@ export class CallerViews implements CallersApi {
       this.path = path;
     }
     const bits = grants.at(this.pathBytes, 0, this.pathLength);
-    if ((bits & Right.read) === 0) return (bits & Mark.leads) === 0 ? Sight.none : Sight.name;
-    const hidesChildren = (bits & Mark.hidesBelow) !== 0 && grants.exceptionsBelow(this.pathBytes, 0, this.pathLength, false).length > 0;
+    if ((bits & Right.read) === 0) return (bits & Mark.readableBelow) === 0 ? Sight.none : Sight.name;
+    const hidesChildren = (bits & Mark.hiddenBelow) !== 0 && grants.exceptionsBelow(this.pathBytes, 0, this.pathLength, false).length > 0;
     return hidesChildren ? Sight.someChildren : Sight.whole;
   }
 

@@ -14,6 +14,7 @@ import type { UndoLog } from '../state/undo-log';
 import type { ZnodeStore } from '../state/znode-store';
 import type { TreeOptions } from '../types';
 import { Right, type AccessCheck } from './access-check';
+import type { CreationContext, DeletionContext } from './command-context';
 import { CHECK_FIELD, CHECK_NOT_EXISTS_FIELD, type Operation } from './operation';
 import type { ValueRecorder } from './value-recorder';
 import { ZnodeCreation } from './znode-creation';
@@ -30,7 +31,7 @@ const PATH_BYTES_MAX = 1024 * 1024 - 1;
  *
  * All checks run before any state is changed.
  */
-export class CommandExecutor {
+export class CommandExecutor implements CreationContext, DeletionContext {
   /** The row of the last successful operation other than a delete. */
   row = 0;
   /** Error message that supplements the code. It is stored in replicated state and hashed, so existing messages must not change. */

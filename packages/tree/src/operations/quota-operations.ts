@@ -126,7 +126,7 @@ export class QuotaOperations {
     const { rules } = this.access;
     if (rules.allowsRow(QUOTA_ROW, Right.read)) return true;
     const bytes = utf8Bytes(path);
-    return (rules.at(bytes, 0, bytes.length) & (Right.read | Mark.hidesBelow)) === Right.read;
+    return (rules.at(bytes, 0, bytes.length) & (Right.read | Mark.hiddenBelow)) === Right.read;
   }
 
   /** Lists the quotas on, above and below the path, sorted by path. Writes the result, or returns a nonzero error code. */

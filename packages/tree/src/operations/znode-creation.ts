@@ -11,7 +11,7 @@ import type { ZnodeStore } from '../state/znode-store';
 import { CREATED_PARENTS_MAX, TTL_MS_MAX } from '../tree-limits';
 import { Right, type AccessCheck } from './access-check';
 import { AclRequest } from './acl-request';
-import type { CommandExecutor } from './command-executor';
+import type { CreationContext } from './command-context';
 import type { Operation } from './operation';
 
 const SEQUENCE_DIGITS = 10;
@@ -32,7 +32,7 @@ export class ZnodeCreation {
   private missing = 0;
 
   constructor(
-    private readonly commands: CommandExecutor,
+    private readonly commands: CreationContext,
     private readonly store: ZnodeStore,
     private readonly access: AccessCheck,
     private readonly quotas: QuotaTable,

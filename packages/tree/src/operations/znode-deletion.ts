@@ -6,7 +6,7 @@ import { LAST_RESERVED_ROW, ROOT_ROW } from '../state/tree-state';
 import type { ZnodeStore } from '../state/znode-store';
 import { SUBTREE_DELETIONS_MAX } from '../tree-limits';
 import { Right, type AccessCheck } from './access-check';
-import type { CommandExecutor } from './command-executor';
+import type { DeletionContext } from './command-context';
 import type { Operation } from './operation';
 
 /** Implements delete for a single znode or an entire subtree. */
@@ -17,7 +17,7 @@ export class ZnodeDeletion {
   private deletedBySubtrees = 0;
 
   constructor(
-    private readonly commands: CommandExecutor,
+    private readonly commands: DeletionContext,
     private readonly store: ZnodeStore,
     private readonly access: AccessCheck,
   ) {}
@@ -36,7 +36,7 @@ export class ZnodeDeletion {
     }
     // If the policy hides or protects a descendant, NOTEMPTY or a deletion count would reveal it.
     const needed = operation.subtree ? Right.delete | Right.read : Right.delete;
-    if ((this.access.rules.at(buffer, pathStart, pathEnd) & (needed | Mark.keepsBelow)) !== needed) {
+    if ((this.access.rules.at(buffer, pathStart, pathEnd) & (needed | Mark.protectedBelow)) !== needed) {
       return ErrorCode.NOAUTH;
     }
     const parent = pathEnd - pathStart === 1 ? ROOT_ROW : commands.parentRow(buffer, pathStart);

@@ -4,15 +4,15 @@ import type { RulePaths } from './rule-paths';
 /** Flags that describe a path's descendants. They share a bit mask with `Permission`. */
 export const Mark = {
   /** A descendant is readable, so this path's name is visible even if the path itself is not readable. */
-  leads: 32,
+  readableBelow: 32,
   /** A descendant is not readable. */
-  hidesBelow: 64,
+  hiddenBelow: 64,
   /** A rule denies reading or deleting a descendant. */
-  keepsBelow: 128,
+  protectedBelow: 128,
 } as const;
 
 /** Bits that allow the caller to know that a znode exists. */
-export const VISIBLE = Right.read | Mark.leads;
+export const VISIBLE = Right.read | Mark.readableBelow;
 
 /** A rule with its path as an index into RulePaths and its permissions as bits. */
 export interface PlacedRule {
@@ -47,7 +47,7 @@ export class Grants {
       const own = bits[place] ?? 0;
       const parent = places[place]?.parent ?? 0;
       const marks =
-        (own & Right.read ? Mark.leads : Mark.hidesBelow) | ((denied[place] ?? 0) & (Right.read | Right.delete) ? Mark.keepsBelow : 0);
+        (own & Right.read ? Mark.readableBelow : Mark.hiddenBelow) | ((denied[place] ?? 0) & (Right.read | Right.delete) ? Mark.protectedBelow : 0);
       bits[parent] = (bits[parent] ?? 0) | marks | (own & ~Right.all);
     }
     this.bits = bits;
@@ -86,7 +86,7 @@ export class Grants {
         this.visited += 1;
         const bits = this.bits[child] ?? 0;
         if (isRead !== ((bits & VISIBLE) !== 0)) found.push(this.paths.places[child]?.path ?? '');
-        else if (deep && (bits & Mark.hidesBelow) !== 0) open.push(child);
+        else if (deep && (bits & Mark.hiddenBelow) !== 0) open.push(child);
       }
     }
     return found;

@@ -46,7 +46,7 @@ export class RuleCheck {
   }
 
   private noted(bits: number): number {
-    if ((bits & (Right.read | Mark.hidesBelow)) !== Right.read) this.mayHide = true;
+    if ((bits & (Right.read | Mark.hiddenBelow)) !== Right.read) this.mayHide = true;
     return bits;
   }
 

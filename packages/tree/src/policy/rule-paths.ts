@@ -2,7 +2,7 @@ import { utf8Bytes } from '../memory/utf8';
 
 const SLASH = 0x2f;
 /** Word layout of a trie node. `pathIndex` is the index of the rule path that ends at the node, or 0. */
-const Node = { byte: 0, firstChild: 1, nextSibling: 2, place: 3, words: 4 } as const;
+const Node = { byte: 0, firstChild: 1, nextSibling: 2, pathIndex: 3, words: 4 } as const;
 
 /** A path named by a rule, or an ancestor of such a path. */
 export interface Place {
@@ -31,7 +31,7 @@ export class RulePaths {
     this.numbers.set(path, number);
     let node = 0;
     for (const byte of utf8Bytes(path.slice(1))) node = this.childOf(node, byte) || this.addChild(node, byte);
-    this.nodes[node + Node.place] = number;
+    this.nodes[node + Node.pathIndex] = number;
     return number;
   }
 
@@ -43,11 +43,11 @@ export class RulePaths {
     this.isExact = false;
     for (let at = start + 1; at < end; at += 1) {
       const byte = bytes[at] ?? 0;
-      if (byte === SLASH) place = nodes[node + Node.place] || place;
+      if (byte === SLASH) place = nodes[node + Node.pathIndex] || place;
       node = this.childOf(node, byte);
       if (node === 0) return place;
     }
-    const own = nodes[node + Node.place] ?? 0;
+    const own = nodes[node + Node.pathIndex] ?? 0;
     this.isExact = own !== 0 || node === 0;
     return own || place;
   }

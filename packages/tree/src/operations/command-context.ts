@@ -1,0 +1,34 @@
+import type { PathScan } from '../memory/path-scan';
+import type { Policy } from '../policy/policy';
+import type { UndoLog } from '../state/undo-log';
+import type { Operation } from './operation';
+
+// The parts of CommandExecutor that ZnodeCreation and ZnodeDeletion call back into. The members are documented on that class.
+
+/** Path validation and error reporting, shared by create and delete. */
+interface CommandContext {
+  readonly scan: PathScan;
+  isValidPath(bytes: Uint8Array, start: number, end: number, sequential: boolean): boolean;
+  parentRow(bytes: Uint8Array, pathStart: number): number;
+  badArguments(reason: string): number;
+}
+
+export interface CreationContext extends CommandContext {
+  readonly zxid: number;
+  readonly timeMs: number;
+  readonly ordinal: number;
+  readonly featureLevel: number;
+  row: number;
+  reason: string;
+  dataFault(operation: Operation): number;
+  wantsNoData(operation: Operation): boolean;
+  policyIn(buffer: Uint8Array, operation: Operation): Policy | string;
+  attach(row: number, parent: number): void;
+}
+
+export interface DeletionContext extends CommandContext {
+  readonly undo: UndoLog | null;
+  isVersion(wanted: number, version: number): boolean;
+  remove(row: number): void;
+  endRemovals(): void;
+}
