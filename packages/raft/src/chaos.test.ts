@@ -31,6 +31,6 @@ describe('seeded random faults', () => {
   });
 
   it('expose an injected bug that reports unsynced writes as durable (§3.8)', () => {
-    expect(hunt({ skipSync: true })).toMatch(/lacks the committed|another block|touch committed|stale read|matched/);
+    expect(hunt({ skipSync: true })).toMatch(/lacks the committed|conflicting block|remove committed|stale read|matched/);
   });
 });

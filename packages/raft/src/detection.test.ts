@@ -219,7 +219,7 @@ describe('a hung disk', () => {
     expect(old.raft.role).toBe('leader');
     cluster.advance(60);
     expect(old.raft.role).not.toBe('leader');
-    expect(old.notes.join()).toMatch(/disk stalled for 40\d ms; replica \d takes over/);
+    expect(old.notes.join()).toMatch(/disk stalled for 40\d ms; transferring leadership to replica \d/);
     expect(cluster.leaders.map((leader) => leader.raft.ready)).toEqual([true]);
     // Entries that were durable on a majority survive.
     expect(cluster.leader.appliedBodies).toEqual(['x']);
@@ -234,7 +234,7 @@ describe('a hung disk', () => {
     cluster.lose = () => true;
     cluster.advance(420);
     expect(old.raft.role).not.toBe('leader');
-    expect(old.notes.join()).not.toContain('takes over');
+    expect(old.notes.join()).not.toContain('transferring leadership');
   });
 
   it('S24 on a follower does not block commits', () => {

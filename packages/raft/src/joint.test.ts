@@ -33,7 +33,7 @@ describe('joint consensus (§4.3)', () => {
     // Replacing a voter's incarnation takes two changes and cannot be done in one step.
     const replaced = { members: [member(1), member(2, true, 'another'), member(4)] };
     expect(stepTowards(BEFORE, replaced)).toBe(replaced);
-    expect(notes(change(start(), replaced))).toContain('one change at a time');
+    expect(notes(change(start(), replaced))).toContain('change one voter at a time');
   });
 
   it('is completed by the leader, and departing voters remain members until then', () => {
@@ -103,8 +103,8 @@ describe('joint consensus (§4.3)', () => {
   });
 
   it.each([
-    ['one of two that replaced others', [4, 5], 5, WANTED],
-    ['the only one', [4], 4, configOfIds([1, 2, 3, 4])],
+    ['one of two replacement voters', [4, 5], 5, WANTED],
+    ['the only new voter', [4], 4, configOfIds([1, 2, 3, 4])],
   ])('elects a new leader if a new voter has not received the change: %s', (_, learners, behind, wanted) => {
     for (let seed = 1; seed <= 10; seed++) {
       const cluster = new TestCluster({ learners, seed });
@@ -182,7 +182,7 @@ describe('joint consensus (§4.3)', () => {
 describe('a replica whose removal is known only to itself and the failed leader (§4.2.2)', () => {
   it.each([
     ['a follower', 1, [4]],
-    ['the leader itself, which comes back', 4, [4]],
+    ['the old leader after a restart', 4, [4]],
   ])('campaigns and leads until the removal is committed: %s', (_, first, learners) => {
     for (let seed = 1; seed <= 10; seed++) {
       const cluster = new TestCluster({ voters: [1, 2, 3, 4], seed });
@@ -229,7 +229,7 @@ describe('S21 the single-server membership change bug (Ongaro, raft-dev, July 20
     const { core } = cluster.at(2).raft as unknown as { readonly core: object };
     if (isEarly) Object.defineProperty(core, 'ready', { value: true });
     const answer = notes(change(cluster, configOfIds([2, 3, 4], [5]), 2));
-    expect(answer).toBe(isEarly ? '' : 'configuration refused: the no-op of this term is not committed yet');
+    expect(answer).toBe(isEarly ? '' : 'configuration change rejected: the leader has not yet committed an entry in its term');
     cluster.propose('x', 2);
     cluster.settle();
     apart([2, 3]);
@@ -241,7 +241,7 @@ describe('S21 the single-server membership change bug (Ongaro, raft-dev, July 20
   }
 
   it('loses committed entries if a new leader changes membership immediately', () => {
-    expect(() => twoChanges(true)).toThrow('applied another block');
+    expect(() => twoChanges(true)).toThrow('applied a conflicting block');
   });
 
   it('is prevented by rejecting changes until the leader has committed an entry in its term', () => {

@@ -9,7 +9,7 @@ describe('check-quorum', () => {
     expect(leader.raft.role).toBe('leader');
     cluster.advance(200);
     expect(leader.raft.role).not.toBe('leader');
-    expect(leader.notes.join()).toContain('stepped down: heard 1 of 3 voters');
+    expect(leader.notes.join()).toContain('stepped down: only 1 of 3 voters responded');
   });
 
   it('keeps a leader to which a bare majority responds', () => {

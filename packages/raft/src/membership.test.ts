@@ -61,9 +61,9 @@ describe('membership', () => {
     cluster.lose = (message) => message.to === 4;
     cluster.elect(1);
     cluster.advance(100);
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2, 3, 4]) }))).toContain('no learner that has caught up');
+    expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2, 3, 4]) }))).toContain('is not a caught-up learner');
     expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2, 3, 5], [4]) }))).toContain(
-      'no learner that has caught up',
+      'is not a caught-up learner',
     );
   });
 
@@ -96,9 +96,9 @@ describe('membership', () => {
     cluster.elect(1);
     cluster.advance(100);
     const refused = (config: ClusterConfig): string => notes(cluster.give(1, { type: 'proposeConfig', config }));
-    expect(refused(configOfIds([1, 2, 3]))).toContain('one change at a time');
+    expect(refused(configOfIds([1, 2, 3]))).toContain('change one voter at a time');
     expect(refused(configOfIds([]))).toContain('no voter');
-    expect(refused({ members: [...configOfIds([1, 2, 3, 4, 5]).members, member(5)] })).toContain('named twice');
+    expect(refused({ members: [...configOfIds([1, 2, 3, 4, 5]).members, member(5)] })).toContain('listed twice');
     cluster.lose = () => true;
     expect(refused(configOfIds([1, 2, 3, 4]))).toBe('');
     expect(refused(configOfIds([1, 2, 3]))).toContain('is not committed yet');
@@ -117,16 +117,16 @@ describe('membership', () => {
     cluster.elect(1);
     cluster.advance(100);
     const refused = (ids: number[]): string => notes(cluster.give(1, { type: 'proposeConfig', config: moved(cluster, ids) }));
-    expect(refused([1, 2])).toContain('no majority could go on');
+    expect(refused([1, 2])).toContain('would have no quorum');
     cluster.crash(3);
     cluster.advance(1_000);
-    expect(refused([2])).toContain('no majority could go on');
+    expect(refused([2])).toContain('would have no quorum');
     // The address of a voter that is already unreachable may be changed.
     expect(refused([3])).toBe('');
     const two = new TestCluster({ voters: [1, 2] });
     two.elect(1);
     two.advance(100);
-    expect(notes(two.give(1, { type: 'proposeConfig', config: moved(two, [2]) }))).toContain('no majority could go on');
+    expect(notes(two.give(1, { type: 'proposeConfig', config: moved(two, [2]) }))).toContain('would have no quorum');
     const sole = new TestCluster({ voters: [1] });
     sole.elect(1);
     sole.advance(100);
@@ -170,7 +170,7 @@ describe('membership', () => {
     cluster.lose = () => false;
     cluster.advance(500);
     expect(old.raft.role).toBe('learner');
-    expect(old.notes.join()).toContain('no voter any more');
+    expect(old.notes.join()).toContain('no longer a voter');
     expect(cluster.leaders).toHaveLength(1);
     expect(cluster.leader.id).not.toBe(1);
   });
@@ -223,9 +223,9 @@ describe('membership', () => {
     cluster.advance(100);
     cluster.crash(3);
     cluster.advance(2000);
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 3]) }))).toContain('only 1 are heard');
+    expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 3]) }))).toContain('only 1 are known to be reachable');
     // A leader may remove itself, unless only one of the two remaining voters is up.
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([2, 3]) }))).toContain('only 1 are heard');
+    expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([2, 3]) }))).toContain('only 1 are known to be reachable');
     expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2]) }))).toBe('');
     cluster.propose('x', 1);
     cluster.settle();
@@ -259,7 +259,7 @@ describe('membership', () => {
     expect([1, 2]).toContain(cluster.leader.id);
     expect(voterIds(cluster, cluster.leader.id)).toEqual([1, 2]);
     const { id } = cluster.leader;
-    expect(notes(cluster.give(id, { type: 'proposeConfig', config: configOfIds([1, 2, 3]) }))).toContain('no learner that has caught up');
+    expect(notes(cluster.give(id, { type: 'proposeConfig', config: configOfIds([1, 2, 3]) }))).toContain('is not a caught-up learner');
     expect(notes(cluster.give(id, { type: 'proposeConfig', config: configOfIds([1, 2], [3]) }))).toBe('');
     cluster.advance(1000);
     expect(cluster.at(3).raft).toMatchObject({ role: 'learner', canVote: false });
@@ -269,7 +269,7 @@ describe('membership', () => {
     const cluster = new TestCluster();
     cluster.lose = ({ message }) => message.type === 'append';
     cluster.elect(1);
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2]) }))).toContain('no-op of this term');
+    expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2]) }))).toContain('not yet committed an entry in its term');
     cluster.lose = () => false;
     cluster.advance(200);
     expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2]) }))).toBe('');
@@ -292,11 +292,11 @@ describe('membership', () => {
     );
     // It cannot become a voter immediately, since that would remove one voter and add another.
     const atOnce = change(replaced, (members) => members.map((one) => ({ ...one, voter: true })));
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: atOnce }))).toContain('one change at a time');
+    expect(notes(cluster.give(1, { type: 'proposeConfig', config: atOnce }))).toContain('change one voter at a time');
     cluster.lose = ({ to, message }) => to === 3 && message.type === 'append';
     expect(notes(cluster.give(1, { type: 'proposeConfig', config: replaced }))).toBe('');
     cluster.advance(200);
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: atOnce }))).toContain('no learner that has caught up');
+    expect(notes(cluster.give(1, { type: 'proposeConfig', config: atOnce }))).toContain('is not a caught-up learner');
     cluster.lose = () => false;
     cluster.advance(200);
     expect(cluster.at(3).raft).toMatchObject({ role: 'learner', canVote: false });
@@ -347,14 +347,14 @@ describe('leadership transfer', () => {
     cluster.give(1, { type: 'transferLeadership', to: 2 });
     cluster.advance(500);
     expect(cluster.at(1).raft).toMatchObject({ role: 'leader', canPropose: true, term: 1 });
-    expect(cluster.at(1).notes.join()).toContain('not taken over by replica 2');
+    expect(cluster.at(1).notes.join()).toContain('leadership transfer to replica 2 failed');
   });
 
   it('is refused for a learner, a non-member and the leader itself', () => {
     const cluster = new TestCluster({ learners: [4] });
     cluster.elect(1);
     cluster.advance(100);
-    for (const to of [1, 4, 9]) expect(notes(cluster.give(1, { type: 'transferLeadership', to }))).toContain('is no other voter');
+    for (const to of [1, 4, 9]) expect(notes(cluster.give(1, { type: 'transferLeadership', to }))).toContain('is the current leader or not a voter');
     expect(cluster.at(1).raft.canPropose).toBe(true);
   });
 });

@@ -159,7 +159,7 @@ describe('snapshots', () => {
       effect.data.fill(0);
     };
     cluster.advance(1000);
-    expect(follower.notes.join()).toContain('failed its checks');
+    expect(follower.notes.join()).toContain('failed verification');
     expect(follower.appliedIndex).toBe(21);
   });
 
@@ -235,7 +235,7 @@ describe('snapshots', () => {
     const { raft } = cluster.at(1);
     const meta = { ...raft.lastPosition, index: 99, config: raft.config };
     expect(() => raft.step(cluster.nowMs, { type: 'snapshotTaken', meta, chunks: 1, compactTo: raft.logStart })).toThrow(
-      /above what was committed/,
+      /beyond the reported commit index/,
     );
   });
 });

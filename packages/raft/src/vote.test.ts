@@ -276,9 +276,9 @@ describe('elections', () => {
     const { term } = leader.raft;
     const claim = { type: 'heartbeat', term, commitIndex: 9, round: 1 } as const;
     for (const id of [1, 2] as const) {
-      expect(notes(cluster.receive(id, 7, claim))).toContain('no member here');
+      expect(notes(cluster.receive(id, 7, claim))).toContain('is not a member');
       expect(cluster.at(id).raft.leader).toBe(1);
-      expect(() => cluster.receive(id, 3, claim)).toThrow(`both lead term ${term}`);
+      expect(() => cluster.receive(id, 3, claim)).toThrow(`are both leaders of term ${term}`);
     }
   });
 

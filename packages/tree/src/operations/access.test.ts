@@ -189,19 +189,19 @@ describe('permissions', () => {
 
 describe('ACLs', () => {
   it.each<[string, Entry[]]>([
-    ['no rights', [grant(0, 'world:anyone')]],
-    ['unknown rights', [grant(32, 'world:anyone')]],
-    ['negative rights', [grant(-1, 'world:anyone')]],
+    ['no permissions', [grant(0, 'world:anyone')]],
+    ['unknown permission bits', [grant(32, 'world:anyone')]],
+    ['negative permissions', [grant(-1, 'world:anyone')]],
     ['unknown scheme', [grant(1, 'sasl:bob')]],
-    ['super in a list', [grant(1, 'super:')]],
-    ['world, but somebody', [grant(1, 'world:bob')]],
+    ['the super scheme', [grant(1, 'super:')]],
+    ['world with an ID other than anyone', [grant(1, 'world:bob')]],
     ['a digest without its hash', [grant(1, 'digest:bob')]],
-    ['no address', [grant(1, 'ip:10.0.0')]],
-    ['one entry of two', [grant(1, 'world:anyone'), grant(1, 'ip:10.0.0.0/40')]],
-    ['auth of nobody', [grant(1, 'auth:')]],
-    ['too many', Array.from({ length: 257 }, (_, n) => grant(1, `ip:10.0.${n >> 8}.${n & 255}`))],
-    ['too long', Array.from({ length: 40 }, (_, n) => grant(1, `x509:${n}${'x'.repeat(1000)}`))],
-    ['one too long', [grant(1, `x509:${'x'.repeat(1020)}`)]],
+    ['a malformed IP address', [grant(1, 'ip:10.0.0')]],
+    ['one invalid entry among two', [grant(1, 'world:anyone'), grant(1, 'ip:10.0.0.0/40')]],
+    ['auth without an authenticated identity', [grant(1, 'auth:')]],
+    ['too many entries', Array.from({ length: 257 }, (_, n) => grant(1, `ip:10.0.${n >> 8}.${n & 255}`))],
+    ['an oversized ACL', Array.from({ length: 40 }, (_, n) => grant(1, `x509:${n}${'x'.repeat(1000)}`))],
+    ['an oversized identity', [grant(1, `x509:${'x'.repeat(1020)}`)]],
   ])('INVALIDACL: %s', (_, acl) => {
     const driver = new TreeDriver();
     driver.create('/p');
@@ -215,9 +215,9 @@ describe('ACLs', () => {
 
   it.each<[string, number[]]>([
     ['half of a surrogate pair', [0xed, 0xa0, 0x80]],
-    ['a byte that begins nothing', [0x41, 0xff, 0x41]],
-    ['a character that is cut off', [0x41, 0x41, 0xe2]],
-    ['a byte too long a form', [0x41, 0xc1, 0x81]],
+    ['an invalid lead byte', [0x41, 0xff, 0x41]],
+    ['a truncated character', [0x41, 0x41, 0xe2]],
+    ['an overlong encoding', [0x41, 0xc1, 0x81]],
   ])('INVALIDACL: an ID that is not valid UTF-8: %s', (_, bytes) => {
     const driver = new TreeDriver();
     const encoded = encodeOperation(create('/x', grant(1, 'x509:ABC')));
@@ -532,8 +532,8 @@ describe('session identities', () => {
   });
 
   it.each([
-    ['with a history that knows the lists', TEST_LIMITS.historyMaxBytes],
-    ['without one: nobody but the snapshot needs them any more', 0],
+    ['with a history that references the ACLs', TEST_LIMITS.historyMaxBytes],
+    ['without a history, so only the snapshot references them', 0],
   ])('S50 are captured in a snapshot along with all ACLs while both keep changing, %s', (_, historyMaxBytes) => {
     const driver = new TreeDriver(new Tree({ ...TEST_LIMITS, historyMaxBytes }));
     const sessionId = driver.open(1, 10_000, ['ip:10.0.0.1']);

@@ -47,7 +47,7 @@ describe("checks run in ZooKeeper's order (each case violates the named rule and
     ['create: path before size', create('/none/./x', { data: TOO_LARGE }), ErrorCode.BADARGUMENTS],
     ['create: size before parent', create('/none/x', { data: TOO_LARGE }), ErrorCode.DATATOOLARGE],
     ['create: the parent must exist', create('/none/x'), ErrorCode.NONODE],
-    ['create: nothing below the configuration', create('/zookeeper/config/x'), ErrorCode.NOAUTH],
+    ['create: not under /zookeeper/config', create('/zookeeper/config/x'), ErrorCode.NOAUTH],
     ['create: the znode must not exist', create('/p/c'), ErrorCode.NODEEXISTS],
     ['create: the root exists', create('/'), ErrorCode.NODEEXISTS],
     ['create: not below an ephemeral', create('/e/x'), ErrorCode.NOCHILDRENFOREPHEMERALS],
@@ -55,7 +55,7 @@ describe("checks run in ZooKeeper's order (each case violates the named rule and
     ['delete: path first', remove('/none/', 7), ErrorCode.BADARGUMENTS],
     ['delete: the root', remove('/', 7), ErrorCode.BADARGUMENTS],
     ['delete: /zookeeper', remove('/zookeeper', 7), ErrorCode.BADARGUMENTS],
-    ['delete: nothing below the configuration, before the znode is looked for', remove('/zookeeper/config/x'), ErrorCode.NOAUTH],
+    ['delete: not under /zookeeper/config, checked before existence', remove('/zookeeper/config/x'), ErrorCode.NOAUTH],
     ['delete: the parent first', remove('/absent/x'), ErrorCode.NONODE],
     ['delete: /zookeeper/config', remove('/zookeeper/config', 7), ErrorCode.BADARGUMENTS],
     ['delete: /zookeeper/quota', remove('/zookeeper/quota', 7), ErrorCode.BADARGUMENTS],
@@ -69,7 +69,7 @@ describe("checks run in ZooKeeper's order (each case violates the named rule and
     ['setData: the configuration is read-only', set('/zookeeper/config', 7), ErrorCode.NOAUTH],
     ['setData: version', set('/p', 0), ErrorCode.BADVERSION],
     ['close: there must be a session', { type: 'close' }, ErrorCode.BADARGUMENTS],
-    ['a read is no write', { type: 'exists', path: '/p', watch: false }, ErrorCode.UNIMPLEMENTED],
+    ['a read sent as a write', { type: 'exists', path: '/p', watch: false }, ErrorCode.UNIMPLEMENTED],
   ])('%s', (_, operation, code) => {
     const { driver } = furnished();
     const before = { digest: driver.tree.digest(), changes: driver.changes(), znodes: driver.tree.znodeCount };
@@ -133,9 +133,9 @@ describe('paths', () => {
     ['a stray continuation', [0x2f, 0x80]],
     ['an overlong slash', [0x2f, 0xc0, 0xaf]],
     ['an overlong letter of three bytes', [0x2f, 0xe0, 0x81, 0x81]],
-    ['a character cut off', [0x2f, 0xc3]],
-    ['a character of three bytes cut off', [0x2f, 0xe6, 0x97]],
-    ['a byte that UTF-8 does not have', [0x2f, 0xff]],
+    ['a truncated character', [0x2f, 0xc3]],
+    ['a truncated three-byte character', [0x2f, 0xe6, 0x97]],
+    ['a byte that is invalid in UTF-8', [0x2f, 0xff]],
   ])('rejects %s', (_, path) => {
     const driver = new TreeDriver();
     const message = Uint8Array.from([0x0a, path.length, ...path]);
@@ -149,8 +149,8 @@ describe('malformed operations', () => {
     ['nothing', [], ErrorCode.MARSHALLINGERROR],
     ['half a tag', [0x82], ErrorCode.MARSHALLINGERROR],
     ['a length beyond the end', [0x82, 0x01, 0x05, 0x0a], ErrorCode.MARSHALLINGERROR],
-    ['bytes behind the operation', [0x82, 0x01, 0x00, 0x00], ErrorCode.MARSHALLINGERROR],
-    ['a varint in the place of the message', [0x80, 0x01, 0x01], ErrorCode.MARSHALLINGERROR],
+    ['trailing bytes after the operation', [0x82, 0x01, 0x00, 0x00], ErrorCode.MARSHALLINGERROR],
+    ['a varint instead of the message', [0x80, 0x01, 0x01], ErrorCode.MARSHALLINGERROR],
     ['a field beyond its message', [0x82, 0x01, 0x02, 0x0a, 0x09], ErrorCode.MARSHALLINGERROR],
     ['field number 0', [0x82, 0x01, 0x02, 0x02, 0x00], ErrorCode.MARSHALLINGERROR],
     ['a varint of eleven bytes', [0x82, 0x01, 12, 0x18, ...Array<number>(11).fill(0x80)], ErrorCode.MARSHALLINGERROR],
@@ -356,7 +356,7 @@ describe('reads', () => {
     ['NONODE', { type: 'getData', path: '/none', watch: false }, ErrorCode.NONODE],
     ['BADARGUMENTS', { type: 'getChildren', path: 'p', watch: false }, ErrorCode.BADARGUMENTS],
     ['UNIMPLEMENTED for a write', { type: 'close' }, ErrorCode.UNIMPLEMENTED],
-    ['an answer to sync', { type: 'sync', path: '/p' }, 0],
+    ['a response to sync', { type: 'sync', path: '/p' }, 0],
   ])('returns %s with the current zxid', (_, operation, code) => {
     const { driver } = furnished();
     expect(driver.read(operation)).toMatchObject({ code, zxid: driver.zxid });

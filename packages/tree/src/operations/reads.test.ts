@@ -152,14 +152,14 @@ describe('pages of children', () => {
   });
 
   it.each<[string, GetChildrenOperation, number]>([
-    ['a path first', page('p', { pageSize: -1 }), ErrorCode.BADARGUMENTS],
+    ['the path first', page('p', { pageSize: -1 }), ErrorCode.BADARGUMENTS],
     ['existence', page('/none', { pageSize: -1 }), ErrorCode.NONODE],
     ['READ before the page', page('/hidden', { pageSize: -1 }), ErrorCode.NOAUTH],
     ['a negative size', page('/p', { pageSize: -1 }), ErrorCode.BADARGUMENTS],
-    ['a token cut off', page('/p', { pageToken: Uint8Array.of(1, 2) }), ErrorCode.BADARGUMENTS],
+    ['a truncated token', page('/p', { pageToken: Uint8Array.of(1, 2) }), ErrorCode.BADARGUMENTS],
     ['a token that is too long', page('/p', { pageToken: Uint8Array.of(1, 2, 3, 4, 5, 6) }), ErrorCode.BADARGUMENTS],
     ['a token of a later version', page('/p', { pageToken: Uint8Array.of(2, 2, 3, 4, 5) }), ErrorCode.BADARGUMENTS],
-    ['a token that names rows that never were', page('/p', { pageToken: Uint8Array.of(1, 0x7f, 0, 0xff, 0xff, 0x7f, 0xff, 0x7f) }), 0],
+    ['a token with nonexistent rows', page('/p', { pageToken: Uint8Array.of(1, 0x7f, 0, 0xff, 0xff, 0x7f, 0xff, 0x7f) }), 0],
   ])('check %s', (_, operation, code) => {
     const driver = withChildren(1);
     driver.create('/hidden', { acl: PRIVATE }, { caller: [OWNER] });
@@ -353,7 +353,7 @@ describe('reads and checks within a multi', () => {
     ['checkNotExists: path', { type: 'checkNotExists', path: 'bad' }, ErrorCode.BADARGUMENTS],
     ['checkNotExists: READ on the parent', { type: 'checkNotExists', path: '/hidden/x' }, ErrorCode.NOAUTH],
     ['checkNotExists: READ before existence', { type: 'checkNotExists', path: '/hidden/there' }, ErrorCode.NOAUTH],
-    ['checkNotExists: there', { type: 'checkNotExists', path: '/p/0' }, ErrorCode.NODEEXISTS],
+    ['checkNotExists: the znode exists', { type: 'checkNotExists', path: '/p/0' }, ErrorCode.NODEEXISTS],
     ['checkNotExists: the root', { type: 'checkNotExists', path: '/' }, ErrorCode.NODEEXISTS],
     ['checkNotExists: the parent need not exist', { type: 'checkNotExists', path: '/none/x' }, 0],
     ['getData: path', { type: 'getData', path: 'bad' }, ErrorCode.BADARGUMENTS],

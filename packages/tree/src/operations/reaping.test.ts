@@ -25,15 +25,15 @@ function due(driver: TreeDriver): string[] {
 describe('znode kinds', () => {
   // Kind and TTL are checked before the session, and the session before the path. Each case violates its own rule and all later ones.
   it.each<[string, CreateOperation, string]>([
-    ['a TTL znode without a time', create('bad', 'ttl'), 'a time to live is 1 to 1099511627775 ms'],
-    ['a time of 0', create('bad', 'ttl', { ttlMs: 0 }), 'a time to live is 1 to 1099511627775 ms'],
-    ['a negative time', create('bad', 'ttl', { ttlMs: -1 }), 'a time to live is 1 to 1099511627775 ms'],
-    ['a time above the most', create('bad', 'ttl', { ttlMs: TTL_MS_MAX + 1 }), 'a time to live is 1 to 1099511627775 ms'],
-    ['a time for another kind', create('bad', 'ephemeral', { ttlMs: 1 }), 'a time to live is for TTL znodes'],
-    ['a time for a container', create('bad', 'container', { ttlMs: 1 }), 'a time to live is for TTL znodes'],
+    ['a TTL znode without a TTL', create('bad', 'ttl'), 'a time to live is 1 to 1099511627775 ms'],
+    ['a TTL of 0', create('bad', 'ttl', { ttlMs: 0 }), 'a time to live is 1 to 1099511627775 ms'],
+    ['a negative TTL', create('bad', 'ttl', { ttlMs: -1 }), 'a time to live is 1 to 1099511627775 ms'],
+    ['a TTL above the maximum', create('bad', 'ttl', { ttlMs: TTL_MS_MAX + 1 }), 'a time to live is 1 to 1099511627775 ms'],
+    ['a TTL for another kind', create('bad', 'ephemeral', { ttlMs: 1 }), 'a time to live is for TTL znodes'],
+    ['a TTL for a container', create('bad', 'container', { ttlMs: 1 }), 'a time to live is for TTL znodes'],
     ['a sequential container', create('bad', 'container', { sequential: true }), 'a container is not sequential'],
     ['an ephemeral without a session', create('bad', 'ephemeral'), 'an ephemeral znode needs a session'],
-    ['a path', create('bad', 'ttl', { ttlMs: 1 }), 'invalid path'],
+    ['an invalid path', create('bad', 'ttl', { ttlMs: 1 }), 'invalid path'],
   ])('%s is BADARGUMENTS', (_, operation, reason) => {
     const driver = new TreeDriver();
     const applied = driver.write(operation);
@@ -162,7 +162,7 @@ describe('the reap entry', () => {
     ['modified', (driver) => driver.write(touch('/u'))],
     ['given a child', (driver) => driver.write(create('/u/x', 'persistent'))],
     [
-      'made anew, of the same kind',
+      'recreated with the same kind',
       (driver) => {
         driver.write(remove('/u'));
         driver.write(create('/u', 'ttl', { ttlMs: 1 }));
@@ -170,7 +170,7 @@ describe('the reap entry', () => {
       },
     ],
     [
-      'made anew, persistent',
+      'recreated as persistent',
       (driver) => {
         driver.write(remove('/u'));
         driver.write(create('/u', 'persistent'));

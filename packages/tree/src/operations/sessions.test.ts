@@ -351,8 +351,8 @@ describe('feature level and clock', () => {
   it('S51 throws for a zxid that does not increase or exceeds 2^53', () => {
     const driver = new TreeDriver();
     driver.tree.applyNoop(5);
-    expect(() => driver.tree.applyNoop(5)).toThrow('cannot follow');
-    expect(() => driver.tree.applyNoop(Number.MAX_SAFE_INTEGER + 1)).toThrow('cannot follow');
+    expect(() => driver.tree.applyNoop(5)).toThrow('invalid zxid');
+    expect(() => driver.tree.applyNoop(Number.MAX_SAFE_INTEGER + 1)).toThrow('invalid zxid');
     driver.tree.applyNoop(Number.MAX_SAFE_INTEGER);
     expect(driver.tree.appliedZxid).toBe(Number.MAX_SAFE_INTEGER);
   });

@@ -75,12 +75,12 @@ describe('create with parents', () => {
     ['the path comes first', create('/x//y', { parents: true }), ErrorCode.BADARGUMENTS],
     ['without the flag a missing parent is NONODE', create('/x/y'), ErrorCode.NONODE],
     ['CREATE on the lowest existing ancestor', create('/locked/x/y', { parents: true }), ErrorCode.NOAUTH],
-    ['a right above does not help', create('/open/locked/x/y', { parents: true }), ErrorCode.NOAUTH],
-    ['nothing below the configuration', create('/zookeeper/config/x/y', { parents: true }), ErrorCode.NOAUTH],
+    ['a permission on a higher ancestor is not enough', create('/open/locked/x/y', { parents: true }), ErrorCode.NOAUTH],
+    ['not under /zookeeper/config', create('/zookeeper/config/x/y', { parents: true }), ErrorCode.NOAUTH],
     ['the last name must be new', create('/open', { parents: true }), ErrorCode.NODEEXISTS],
     ['not below an ephemeral', create('/e/x/y', { parents: true }), ErrorCode.NOCHILDRENFOREPHEMERALS],
-    ['no more parents than the bound', create(`${'/n'.repeat(CREATED_PARENTS_MAX + 1)}/x`, { parents: true }), ErrorCode.BADARGUMENTS],
-    ['as many parents as the bound', create(`${'/n'.repeat(CREATED_PARENTS_MAX)}/x`, { parents: true }), 0],
+    ['more missing parents than the limit', create(`${'/n'.repeat(CREATED_PARENTS_MAX + 1)}/x`, { parents: true }), ErrorCode.BADARGUMENTS],
+    ['as many missing parents as the limit', create(`${'/n'.repeat(CREATED_PARENTS_MAX)}/x`, { parents: true }), 0],
   ])('%s', (_, operation, code) => {
     const driver = new TreeDriver();
     const session = driver.open();
@@ -138,11 +138,11 @@ describe('subtree deletion', () => {
   it.each<[string, Operation, number]>([
     ['path first', removeAll('/t/', 7), ErrorCode.BADARGUMENTS],
     ['not the root', removeAll('/', 7), ErrorCode.BADARGUMENTS],
-    ['not what is reserved', removeAll('/zookeeper', 7), ErrorCode.BADARGUMENTS],
+    ['not a reserved znode', removeAll('/zookeeper', 7), ErrorCode.BADARGUMENTS],
     ['parent missing', removeAll('/none/x', 7), ErrorCode.NONODE],
     ['DELETE on the parent before existence', removeAll('/locked/none', 7), ErrorCode.NOAUTH],
     ['znode missing', removeAll('/none', 7), ErrorCode.NONODE],
-    ['version before the rights below', removeAll('/open', 7), ErrorCode.BADVERSION],
+    ['version before the permissions on descendants', removeAll('/open', 7), ErrorCode.BADVERSION],
     ['DELETE on every parent below', removeAll('/open'), ErrorCode.NOAUTH],
     ['without the flag: NOTEMPTY', { type: 'delete', path: '/t', version: 0 }, ErrorCode.NOTEMPTY],
   ])('%s', (_, operation, code) => {

@@ -14,5 +14,5 @@ test('varints of every length round-trip, and truncated input is reported', () =
     expect(() => new RecordReader(Uint8Array.from(torn)).varint()).toThrow('inside a record');
   }
   const tooLarge = Uint8Array.from([0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f]);
-  expect(() => new RecordReader(tooLarge).varint()).toThrow('above 2^53');
+  expect(() => new RecordReader(tooLarge).varint()).toThrow('exceeds 2^53');
 });

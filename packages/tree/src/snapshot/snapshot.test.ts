@@ -203,7 +203,7 @@ describe('snapshots', () => {
   it('report their copy-on-write bytes, and free them on release', () => {
     const driver = populated();
     const cursor = driver.tree.beginSnapshot();
-    expect(() => driver.tree.beginSnapshot()).toThrow('being written');
+    expect(() => driver.tree.beginSnapshot()).toThrow('already in progress');
     expect(cursor.copiedAsideBytes).toBe(0);
     driver.write({ type: 'setData', path: '/n39', data: utf8Bytes('x'), version: null });
     const once = cursor.copiedAsideBytes;
@@ -233,9 +233,9 @@ describe('snapshots', () => {
     };
     expect(loadWith(() => {})).not.toThrow();
     expect(loadWith(() => {}, zxid + 1)).toThrow('zxid');
-    expect(loadWith((all) => all.pop())).toThrow('not complete');
-    expect(loadWith((all) => all.shift())).toThrow('out of place');
-    expect(loadWith((all) => all.splice(all.length - 3, 1))).toThrow('snapshot differs');
+    expect(loadWith((all) => all.pop())).toThrow('is incomplete');
+    expect(loadWith((all) => all.shift())).toThrow('unexpected snapshot record');
+    expect(loadWith((all) => all.splice(all.length - 3, 1))).toThrow('snapshot verification failed');
     expect(loadWith((all) => all.splice(all.length - 3, 0, all[all.length - 3] ?? new Uint8Array(0)))).toThrow('znodes');
     expect(loadWith((all) => all.splice(2, 1, (all[2] ?? new Uint8Array(0)).slice(0, -1)))).toThrow('ends');
     // Any flipped byte must cause an error and never a different state.
@@ -363,8 +363,8 @@ describe('history', () => {
     expect(history.oldestPosition).toBe(20_000 - 250);
     expect(history.firstZxid).toBe(20_000 - 249);
     expect(history.at(history.oldestPosition).zxid).toBe(history.firstZxid);
-    expect(() => history.at(history.oldestPosition - 1)).toThrow('not there');
-    expect(() => history.at(history.nextPosition)).toThrow('not there');
+    expect(() => history.at(history.oldestPosition - 1)).toThrow('does not exist');
+    expect(() => history.at(history.nextPosition)).toThrow('does not exist');
   });
 
   it('returns a tail of about the requested size that is complete from its first zxid', () => {
