@@ -84,5 +84,5 @@ test('subtree sizes include all descendants', async () => {
 
 test('rejects a state that does not match its digest', async () => {
   driver.create('/a');
-  await expect(saved('00000000000000ab')).rejects.toThrow(/file contains an invalid snapshot: .*digest should be 00000000000000ab/);
+  await expect(saved('00000000000000ab')).rejects.toThrow(/file contains an invalid snapshot: .*digest: expected 00000000000000ab/);
 });
