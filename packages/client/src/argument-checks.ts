@@ -14,6 +14,10 @@ function numberOf(value: unknown): number {
   return typeof value === 'string' && value.trim() !== '' ? Number(value) : NaN;
 }
 
+/**
+ * Validators for use with `checkOptions`.
+ * @internal
+ */
 export const optionTypes = {
   unchecked: { expected: '', accepts: () => true },
   flag: { expected: 'true or false', accepts: (value) => typeof value === 'boolean' || value === 0 || value === 1 || value === 'true' },
@@ -29,13 +33,18 @@ export function oneOf(...names: readonly string[]): OptionType {
   return { expected: `one of ${names.join(', ')}`, accepts: (value) => names.includes(value as string) };
 }
 
+/**
+ * Throws a TypeError if `value` is not a function.
+ * @internal
+ */
 export function checkFunction(value: unknown, name: string): void {
   if (typeof value !== 'function') throw new TypeError(`${name} must be a function, not ${typeof value}; check the order of the arguments`);
 }
 
 /**
- * Checks an options object. Null and undefined values count as absent. An unknown key is allowed, because callers share objects between
+ * Validates an options object. Null and undefined values count as absent. An unknown key is allowed, because callers share objects between
  * calls, unless it looks like a misspelling of an absent option.
+ * @internal
  */
 export function checkOptions(options: unknown, types: OptionTypes): void {
   if (typeof options !== 'object' || options === null || Array.isArray(options) || 'then' in options || 'aborted' in options) {

@@ -7,6 +7,7 @@ import type { TlsOptions } from './tls';
 
 /** Option and result types of the client's methods. */
 
+/** Options for {@link connect}. */
 export interface ConnectOptions extends Partial<Omit<SessionOptions, 'endpoints'>> {
   /** The `host:port` addresses of one or more replicas. */
   readonly endpoints: Endpoints;
@@ -22,6 +23,7 @@ export interface ConnectOptions extends Partial<Omit<SessionOptions, 'endpoints'
   readonly auth?: readonly Auth[];
 }
 
+/** A fixed credential. */
 export interface AuthOptions {
   /** `password`, `bearer` or `digest`. */
   readonly scheme: string;
@@ -31,10 +33,13 @@ export interface AuthOptions {
 
 /** A source of bearer tokens that the client renews automatically. */
 export interface TokenSource {
+  /** Only bearer tokens can be renewed. */
   readonly scheme: 'bearer';
+  /** Returns the current token. Called at the start and again before each token expires. */
   readonly credential: () => string | Promise<string>;
 }
 
+/** A fixed credential or a source of bearer tokens. */
 export type Auth = AuthOptions | TokenSource;
 
 export function isTokenSource(auth: Auth): auth is TokenSource {
@@ -55,6 +60,7 @@ export function credentialBytes(credential: string | Uint8Array): Uint8Array {
   return bytesOf(credential, 'the credential');
 }
 
+/** Consistency options for reads. */
 export interface FreshnessOptions {
   /** `local` reads the connected replica's state; `linearizable` reflects every write acknowledged before the call. Default: `local`. */
   readonly consistency?: 'local' | 'linearizable';
@@ -62,11 +68,13 @@ export interface FreshnessOptions {
   readonly minZxid?: number;
 }
 
+/** Options for reads that can set a watch. */
 export interface ReadOptions extends FreshnessOptions {
   /** Sets a one-shot watch. The listener is called once for the next change, unless the session ends first. */
   readonly watch?: WatchListener;
 }
 
+/** Options for {@link GroveClient.getChildrenPages} and {@link GroveClient.children}. */
 export interface ChildrenOptions extends ReadOptions {
   /** The maximum number of children per page. A page may contain fewer. Default: 1,000. */
   readonly pageSize?: number;
@@ -76,7 +84,9 @@ export interface ChildrenOptions extends ReadOptions {
   readonly withStat?: boolean;
 }
 
+/** One page of a znode's children. */
 export interface ChildrenPage {
+  /** The children in this page. */
   readonly children: readonly Child[];
   /** The Stat of the parent. */
   readonly stat: Stat;
@@ -100,11 +110,13 @@ export interface CreateOptions {
   readonly parents?: boolean;
 }
 
+/** Makes a write conditional on the znode's version. */
 export interface VersionOption {
   /** The expected version. The operation fails with BADVERSION if it differs. Default: −1 (any version). */
   readonly version?: number;
 }
 
+/** Options for {@link GroveClient.delete}. */
 export interface DeleteOptions extends VersionOption {
   /**
    * Also delete all descendants, atomically. Fails with BADARGUMENTS if the subtree exceeds the server's `maxSubtreeDeletions`. Default:
@@ -118,10 +130,13 @@ export type QuotaLimits = Partial<Quota>;
 
 /** A handle to a persistent watch. */
 export interface WatchHandle {
+  /** Removes this listener, and the server's watch if no other listener uses it. */
   remove(): Promise<void>;
 }
 
+/** Options for {@link GroveClient.addWatch}. */
 export interface AddWatchOptions {
+  /** Also watch all descendants. A recursive watch does not report `childrenChanged`. Default: false. */
   readonly recursive?: boolean;
   /** The event types to report. Default: all types that the watch supports. */
   readonly types?: readonly WatchEventType[];
@@ -135,6 +150,7 @@ export interface AddWatchOptions {
   readonly onLost?: (error: GroveError) => void;
 }
 
+/** Options for {@link GroveClient.removeWatches}. */
 export interface RemoveWatchesOptions {
   /** The type of watches to remove. Default: `any`. */
   readonly type?: WatcherType;

@@ -129,16 +129,22 @@ export class GroveClient {
   /** The number of addWatch requests in flight, by mode and path. */
   private readonly adding = new Map<string, number>();
 
+  /**
+   * Use {@link connect} instead.
+   * @internal
+   */
   constructor(
     private readonly core: SessionCore,
     private readonly streamOptions: Pick<WatchStreamOptions, 'endpoints' | 'credentials'>,
     private readonly transport: Pick<GrpcTransport, 'token'> = { token: null },
   ) {}
 
+  /** The current session state, recomputed from the clock on every read. Check it before acting as a lock holder. */
   get state(): SessionState {
     return this.core.state;
   }
 
+  /** The session ID; 0 for a session opened in read-only mode, until a leader is available. */
   get sessionId(): number {
     return this.core.id;
   }
@@ -213,6 +219,10 @@ export class GroveClient {
     return this.call(operation, path, noOptions, deleted);
   }
 
+  /**
+   * Replaces the znode's data and returns its new Stat and the zxid.
+   * @throws {@link GroveError} NONODE, BADVERSION, NOAUTH, QUOTAEXCEEDED or DATATOOLARGE.
+   */
   setData(path: string, data: DataInput | null, options: VersionOption = {}): Promise<{ readonly stat: Stat; readonly zxid: number }> {
     return this.call(() => ({ type: 'setData', path, ...dataOf(path, data), version: versionOf(options) }), path, noOptions, changed);
   }
@@ -398,6 +408,10 @@ export class GroveClient {
     return this.call(() => quotaOperation(path, limits), path, noOptions, done);
   }
 
+  /**
+   * Removes the quota of a subtree.
+   * @throws {@link GroveError} NONODE or NOAUTH.
+   */
   removeQuota(path: string): Promise<{ readonly zxid: number }> {
     return this.call({ type: 'removeQuota', path }, path, noOptions, done);
   }

@@ -14,14 +14,16 @@ import type { MembershipOptions } from './membership';
 import { channelCredentials } from './tls';
 import { ANSWER_MS, ask } from './unary';
 
+/** Selects the sessions that {@link listSessions} returns. */
 export interface SessionsFilter {
+  /** Return only this session. Default: all sessions. */
   readonly sessionId?: number;
   /** Return only sessions that own an ephemeral znode at or below this path. Default: all sessions. */
   readonly owningBelow?: string;
 }
 
 /**
- * Runs the health checks of the replica at `endpoint` (`host:port`). Default timeout: 3,000 ms.
+ * Runs the health checks of the replica at `endpoint` (`host:port`). Default timeout: 5,000 ms.
  * @throws {@link GroveError} NOAUTH if a superuser is configured and the caller is not one, CONNECTIONLOSS or OPERATIONTIMEOUT.
  */
 export function examine(endpoint: string, options: MembershipOptions = {}): Promise<Examination> {
@@ -29,7 +31,7 @@ export function examine(endpoint: string, options: MembershipOptions = {}): Prom
 }
 
 /**
- * Lists the cluster's sessions, with connection details for those connected to `endpoint`. `timeoutMs` (default: 3,000) applies to each
+ * Lists the cluster's sessions, with connection details for those connected to `endpoint`. `timeoutMs` (default: 5,000) applies to each
  * page. Fails like {@link examine}.
  */
 export async function listSessions(

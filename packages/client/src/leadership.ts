@@ -5,7 +5,7 @@ import type { MembershipOptions } from './membership';
 
 /**
  * Transfers leadership to replica `to` (default: 0, the most up-to-date voter) and returns the new leader's ID. `endpoint` must be the
- * current leader. Default timeout: 3,000 ms.
+ * current leader. Default timeout: 5,000 ms.
  * @throws {@link GroveError} BADARGUMENTS if `endpoint` is not the leader, NOAUTH if a superuser is configured and the caller is not one,
  * or OPERATIONTIMEOUT.
  */

@@ -15,6 +15,7 @@ import { channelCredentials } from './tls';
 import { ANSWER_MS as UNARY_TIMEOUT_MS } from './unary';
 import type { UnaryOptions } from './unary';
 
+/** Options for authenticated membership, maintenance and diagnostic calls. */
 export interface MembershipOptions extends UnaryOptions {
   /**
    * Credentials for the call. Changing the membership requires a superuser's, unless the connection already has that identity. Default:

@@ -2,6 +2,10 @@ import type { ClientClock, ClientRandom } from './session';
 
 const settled = Promise.resolve();
 
+/**
+ * The session clock, backed by Node.js timers.
+ * @internal
+ */
 export const nodeClock: ClientClock = {
   nowMs: () => performance.now(),
   setTimer: (delayMs, fire) => setTimeout(fire, delayMs),
@@ -15,6 +19,10 @@ export const nodeClock: ClientClock = {
   },
 };
 
+/**
+ * The session's random source, backed by `Math.random`.
+ * @internal
+ */
 export const nodeRandom: ClientRandom = { next: () => Math.random() };
 
 /** The longest delay of `setTimeout`. A longer timer fires immediately. */

@@ -9,6 +9,7 @@ import { GroveError } from './session';
 import { channelCredentials } from './tls';
 import type { UnaryOptions } from './unary';
 
+/** Options for {@link saveSnapshot}. */
 export interface SaveSnapshotOptions extends Omit<UnaryOptions, 'timeoutMs'> {
   /** Credentials for the call. Saving a snapshot requires a superuser. */
   readonly auth?: readonly Auth[];
@@ -21,7 +22,9 @@ export interface SaveSnapshotOptions extends Omit<UnaryOptions, 'timeoutMs'> {
   readonly signal?: AbortSignal;
 }
 
+/** A snapshot that is being downloaded. */
 export interface SavedSnapshot {
+  /** The snapshot's metadata. */
   readonly header: SavedSnapshotHeader;
   /** The snapshot's data. It can be iterated once, and throws if the snapshot is incomplete. */
   readonly chunks: AsyncIterable<Uint8Array>;

@@ -10,6 +10,7 @@ export interface TlsOptions {
   readonly ca?: Uint8Array;
   /** The client certificate, whose subject becomes the `x509` identity. Requires `key`. */
   readonly cert?: Uint8Array;
+  /** The private key of `cert`. */
   readonly key?: Uint8Array;
   /** The name to verify replica certificates against. Default: the endpoint's host. */
   readonly serverName?: string;

@@ -27,6 +27,7 @@ function writeOf(operation: UnaryWriteInput): UnaryWrite {
   return operation.type === 'setData' ? { ...operation, ...dataOf(operation.path, operation.data) } : operation;
 }
 
+/** Options for {@link writeOnce}. */
 export interface WriteOnceOptions extends UnaryOptions {
   /** The time limit for one attempt before the next replica is tried, in milliseconds. Default: 5,000. */
   readonly attemptTimeoutMs?: number;

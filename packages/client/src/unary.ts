@@ -9,6 +9,7 @@ import { GroveError } from './session';
 import { channelCredentials } from './tls';
 import type { TlsOptions } from './tls';
 
+/** Options for calls that need no session. */
 export interface UnaryOptions {
   /** The time limit for the call, in milliseconds. Default: 5,000, unless the function documents another. */
   readonly timeoutMs?: number;

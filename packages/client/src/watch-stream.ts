@@ -19,7 +19,9 @@ import type { TlsOptions } from './tls';
 
 const SILENCE_MS_MAX = 5_000;
 
+/** Options for {@link watchStream}. */
 export interface WatchStreamOptions {
+  /** The `host:port` addresses of one or more replicas, tried in order. */
   readonly endpoints: Endpoints;
   /** Also watch all descendants. Default: false. */
   readonly recursive?: boolean;
@@ -88,6 +90,7 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
   private unusableSinceMs = performance.now();
   private readonly liveWaiters: { resolve: () => void; reject: (error: GroveError) => void }[] = [];
 
+  /** Starts watching `path` immediately. Equivalent to {@link watchStream}. */
   constructor(
     private readonly path: string,
     private readonly options: WatchStreamOptions,
@@ -120,10 +123,15 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     return live;
   }
 
+  /** Returns this stream, for use with `for await`. */
   [Symbol.asyncIterator](): this {
     return this;
   }
 
+  /**
+   * Returns the next event. Only one call may be pending at a time.
+   * @throws {@link GroveError} COMPACTED, NOAUTH, AUTHFAILED, or the last connection error after `giveUpAfterMs`.
+   */
   next(): Promise<IteratorResult<WatchEvent, undefined>> {
     const event = this.take();
     if (event !== null) return Promise.resolve({ value: event, done: false });
@@ -287,7 +295,10 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
   }
 }
 
-/** Watches a znode over the Watch RPC; see WatchStream. */
+/**
+ * Watches a znode or subtree without opening a session. See {@link WatchStream}.
+ * @throws TypeError if an option or endpoint is malformed.
+ */
 export function watchStream(path: string, options: WatchStreamOptions): WatchStream {
   return new WatchStream(path, options);
 }

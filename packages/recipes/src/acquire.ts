@@ -11,6 +11,7 @@ import { Patience, nextChange, untilConfirmed, unless, whileAlive } from './wait
 import type { WaitOptions } from './waiting';
 import { checkedPath, createBelow, nameOf, remove } from './znodes';
 
+/** Options for acquiring a lock, permit or leadership. */
 export interface HoldOptions extends WaitOptions {
   /** Data stored in the lock node, such as the holder's name or address. Default: none. */
   readonly data?: DataInput;

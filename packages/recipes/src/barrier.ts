@@ -8,8 +8,13 @@ import { checkedPath, createBelow, patiently } from './znodes';
 
 /** A barrier that blocks all waiters for as long as its znode exists. */
 export class Barrier {
+  /**
+   * Use {@link Recipes.barrier} instead.
+   * @internal
+   */
   constructor(
     private readonly sessions: Sessions,
+    /** The path of the barrier's znode. */
     readonly path: string,
   ) {
     checkedPath(path);

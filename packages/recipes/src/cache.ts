@@ -30,8 +30,13 @@ export class Cache implements AsyncDisposable {
   private removeAccessListener = (): void => undefined;
   private readonly closing = new AbortController();
 
+  /**
+   * Use {@link Recipes.cache} instead.
+   * @internal
+   */
   constructor(
     private readonly sessions: Sessions,
+    /** The root of the cached subtree. */
     readonly path: string,
   ) {
     if (path !== '/') checkedPath(path);
@@ -73,6 +78,7 @@ export class Cache implements AsyncDisposable {
     return this.znodes.children(path);
   }
 
+  /** Iterates over all cached znodes, in no particular order. */
   values(): IterableIterator<CachedZnode> {
     return this.znodes.values();
   }
@@ -125,6 +131,7 @@ export class Cache implements AsyncDisposable {
     return Promise.resolve();
   }
 
+  /** Calls `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }

@@ -3,9 +3,16 @@ import { nameOf, parentOf } from './znodes';
 
 /** An immutable copy of a znode in a {@link Cache}. */
 export class CachedZnode {
+  /**
+   * Created by the cache.
+   * @internal
+   */
   constructor(
+    /** The absolute path. */
     readonly path: string,
+    /** The znode's data. */
     readonly data: Uint8Array,
+    /** The data version, as in the znode's Stat. */
     readonly version: number,
     /** The zxid of the znode's creation. */
     readonly czxid: number,
@@ -13,6 +20,7 @@ export class CachedZnode {
     readonly mzxid: number,
   ) {}
 
+  /** The last component of the path. */
   get name(): string {
     return nameOf(this.path);
   }
@@ -27,7 +35,9 @@ export function textOf(data: Uint8Array): string {
   return Buffer.from(data.buffer, data.byteOffset, data.byteLength).toString();
 }
 
+/** A change to one znode in a {@link Cache}. */
 export interface CacheChange {
+  /** The path of the znode that changed. */
   readonly path: string;
   /** The new state; null if the znode was deleted. */
   readonly znode: CachedZnode | null;

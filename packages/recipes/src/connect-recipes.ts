@@ -5,6 +5,7 @@ import { Recipes } from './recipes';
 import { Sessions } from './sessions';
 import type { SessionsPorts } from './sessions';
 
+/** Options for {@link connectRecipes}. */
 export interface RecipesOptions extends ConnectOptions {
   /** The ACL of every znode that the recipes create. Default: `world:anyone`, all permissions. */
   readonly acl?: readonly Acl[];

@@ -9,8 +9,13 @@ import { checkedPath, createBelow, patiently } from './znodes';
 
 /** An atomic integer counter, stored as decimal text in a znode. Compatible with kazoo's Counter. */
 export class Counter {
+  /**
+   * Use {@link Recipes.counter} instead.
+   * @internal
+   */
   constructor(
     private readonly sessions: Sessions,
+    /** The path of the counter's znode. */
     readonly path: string,
   ) {
     checkedPath(path);

@@ -8,10 +8,15 @@ import type { WaitOptions } from './waiting';
 export class Discovery implements AsyncDisposable {
   private readonly cache: Cache;
 
+  /**
+   * Use {@link Recipes.discover} instead.
+   * @internal
+   */
   constructor(sessions: Sessions, path: string) {
     this.cache = new Cache(sessions, path);
   }
 
+  /** Resolves after the initial load. {@link Recipes.discover} already waits for it. */
   async ready(): Promise<this> {
     await this.cache.ready();
     return this;
@@ -27,6 +32,7 @@ export class Discovery implements AsyncDisposable {
     return this.cache.isLive;
   }
 
+  /** Calls `listener` with all instances after each change. Returns a function that removes the listener. */
   onChange(listener: (instances: CachedZnode[]) => void): () => void {
     checkFunction(listener, 'the listener');
     return this.cache.onChange(() => listener(this.instances));
@@ -42,10 +48,12 @@ export class Discovery implements AsyncDisposable {
     return this.instances;
   }
 
+  /** Stops updating the list. */
   close(): Promise<void> {
     return this.cache.close();
   }
 
+  /** Calls `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }

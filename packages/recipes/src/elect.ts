@@ -7,6 +7,7 @@ import { hasCode } from './errors';
 import type { Hold } from './hold';
 import type { Sessions } from './sessions';
 
+/** The current leader of an election. */
 export interface Leader {
   /** The `data` that the leader passed to `elect`. */
   readonly data: Uint8Array;

@@ -24,10 +24,14 @@ const explanations: Readonly<Record<LossReason, string>> = {
  * with it if the hold was lost before the work finished.
  */
 export class HoldLostError extends Error {
+  /** Always `HoldLostError`. */
   override readonly name = 'HoldLostError';
 
+  /** Builds the error for a path and a reason. */
   constructor(
+    /** The path of the lock or queue item. */
     readonly path: string,
+    /** The reason that the hold ended. */
     readonly lost: LossReason,
   ) {
     super(`${path} is no longer held: ${explanations[lost]}`);
@@ -36,10 +40,14 @@ export class HoldLostError extends Error {
 
 /** Reports that a recipe's `timeoutMs` elapsed. */
 export class WaitTimeoutError extends Error {
+  /** Always `WaitTimeoutError`. */
   override readonly name = 'WaitTimeoutError';
 
+  /** Builds the error for a path and a timeout. */
   constructor(
+    /** The path of the recipe. */
     readonly path: string,
+    /** The timeout that elapsed, in milliseconds. */
     readonly timeoutMs: number,
   ) {
     super(`${path}: timed out after ${timeoutMs} ms`);

@@ -22,6 +22,10 @@ export class Hold implements AsyncDisposable {
   private removal: Promise<void> | null = null;
   private isLost = false;
 
+  /**
+   * Created by the recipes.
+   * @internal
+   */
   constructor(
     private readonly sessions: Sessions,
     private readonly client: GroveClient,
@@ -43,6 +47,7 @@ export class Hold implements AsyncDisposable {
     void this.watchDeletion();
   }
 
+  /** False once the hold is lost or released. It never becomes true again. */
   get isHeld(): boolean {
     return !this.signal.aborted;
   }
@@ -62,6 +67,7 @@ export class Hold implements AsyncDisposable {
     this.lose('released');
   }
 
+  /** Calls `release`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.release();
   }

@@ -10,6 +10,7 @@ export interface PutOptions extends WaitOptions {
   readonly delayMs?: number;
 }
 
+/** Options for {@link Queue.take}. The timeout and signal do not interrupt work that has started. */
 export interface TakeOptions extends WaitOptions {
   /**
    * The backoff after an item's second failure, in milliseconds. It doubles after each further failure; the first retry has no backoff.

@@ -25,7 +25,12 @@ export type { PutOptions, TakeOptions };
 
 /** A queue item that this worker has claimed. Other workers cannot take it while the claim is held. */
 export class TakenItem {
+  /**
+   * Created by the queue.
+   * @internal
+   */
   constructor(
+    /** The item's data. */
     readonly data: Uint8Array,
     private readonly hold: Hold,
     /** 1 for the first attempt at this item. Attempts whose worker crashed count too; those of kazoo workers do not. */
@@ -69,8 +74,13 @@ export class Queue {
   private readonly delayed: string;
   private clock: { readonly leaderMs: number; readonly atMs: number } | null = null;
 
+  /**
+   * Use {@link Recipes.queue} instead.
+   * @internal
+   */
   constructor(
     private readonly sessions: Sessions,
+    /** The path of the queue. */
     readonly path: string,
   ) {
     checkedPath(path);
@@ -79,6 +89,10 @@ export class Queue {
     this.delayed = `${path}/delayed`;
   }
 
+  /**
+   * Adds an item. A string is stored as UTF-8.
+   * @throws RangeError if `priority` or `delayMs` is out of range.
+   */
   async put(data: DataInput, options: PutOptions = {}): Promise<void> {
     checkPutOptions(options);
     const { priority = 100, delayMs = 0 } = options;

@@ -29,6 +29,10 @@ export type Work<T> = (hold: Hold) => Promise<T> | T;
  * Calls that wait reject with a {@link WaitTimeoutError} after `timeoutMs`, or with the reason of `signal`.
  */
 export class Recipes implements AsyncDisposable {
+  /**
+   * Use {@link connectRecipes} instead.
+   * @internal
+   */
   constructor(private readonly sessions: Sessions) {}
 
   /** The client of the current session, for direct operations. Do not store it: it changes when the session is replaced. */
@@ -46,6 +50,7 @@ export class Recipes implements AsyncDisposable {
     return this.sessions.close();
   }
 
+  /** Calls `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
@@ -57,6 +62,7 @@ export class Recipes implements AsyncDisposable {
    * @throws {@link WaitTimeoutError} if the lock is not acquired within `timeoutMs`.
    */
   lock<T>(path: string, work: Work<T>, options?: HoldOptions): Promise<T>;
+  /** Acquires an exclusive lock and returns the hold, which the caller must release. */
   lock(path: string, options?: HoldOptions): Promise<Hold>;
   lock<T>(path: string, work?: Work<T> | HoldOptions, options?: HoldOptions): Promise<T | Hold> {
     return this.hold(path, exclusive, work, options);
@@ -64,6 +70,7 @@ export class Recipes implements AsyncDisposable {
 
   /** Like {@link Recipes.lock}, but shared with other readers. Waits for writers that are ahead in the queue. */
   readLock<T>(path: string, work: Work<T>, options?: HoldOptions): Promise<T>;
+  /** Acquires a read lock and returns the hold, which the caller must release. */
   readLock(path: string, options?: HoldOptions): Promise<Hold>;
   readLock<T>(path: string, work?: Work<T> | HoldOptions, options?: HoldOptions): Promise<T | Hold> {
     return this.hold(path, reading, work, options);
@@ -71,6 +78,7 @@ export class Recipes implements AsyncDisposable {
 
   /** Like {@link Recipes.lock}, for the write side of a read-write lock. Waits for earlier readers and writers, and blocks later ones. */
   writeLock<T>(path: string, work: Work<T>, options?: HoldOptions): Promise<T>;
+  /** Acquires a write lock and returns the hold, which the caller must release. */
   writeLock(path: string, options?: HoldOptions): Promise<Hold>;
   writeLock<T>(path: string, work?: Work<T> | HoldOptions, options?: HoldOptions): Promise<T | Hold> {
     return this.hold(path, writing, work, options);
@@ -81,6 +89,7 @@ export class Recipes implements AsyncDisposable {
    * @throws RangeError if `permits` is not a positive 32-bit integer.
    */
   semaphore<T>(path: string, permits: number, work: Work<T>, options?: HoldOptions): Promise<T>;
+  /** Acquires one of `permits` permits and returns the hold, which the caller must release. */
   semaphore(path: string, permits: number, options?: HoldOptions): Promise<Hold>;
   semaphore<T>(path: string, permits: number, work?: Work<T> | HoldOptions, options?: HoldOptions): Promise<T | Hold> {
     if (!Number.isInteger(permits) || permits < 1 || permits > 2 ** 31 - 1)
@@ -150,10 +159,12 @@ export class Recipes implements AsyncDisposable {
     );
   }
 
+  /** Returns a handle to the counter at `path`. The znode is created by the first `add`. */
   counter(path: string): Counter {
     return new Counter(this.sessions, path);
   }
 
+  /** Returns a handle to the queue at `path`. Its znodes are created on first use. */
   queue(path: string): Queue {
     return new Queue(this.sessions, path);
   }

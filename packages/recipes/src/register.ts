@@ -13,6 +13,10 @@ export class Registration implements AsyncDisposable {
   private at: { readonly client: GroveClient; readonly znode: string } | null = null;
   private isRemoved = false;
 
+  /**
+   * Use {@link Recipes.register} instead.
+   * @internal
+   */
   constructor(
     private readonly sessions: Sessions,
     /** The path of the service. */
@@ -23,6 +27,7 @@ export class Registration implements AsyncDisposable {
     this.standing = new Standing(sessions, path, (client) => this.create(client));
   }
 
+  /** Resolves after the initial registration. {@link Recipes.register} already waits for it. */
   async ready(): Promise<this> {
     await this.standing.ready;
     return this;
@@ -48,12 +53,14 @@ export class Registration implements AsyncDisposable {
     }
   }
 
+  /** Deregisters the instance. Resolves once its znode is deleted, or the session is SUSPENDED or has ended. */
   async remove(): Promise<void> {
     this.isRemoved = true;
     this.standing.stop();
     if (this.at !== null) await remove(this.sessions, this.at.client, this.at.znode);
   }
 
+  /** Calls `remove`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.remove();
   }

@@ -15,6 +15,10 @@ export interface SessionsPorts {
   sleep(ms: number, signal?: AbortSignal): Promise<void>;
 }
 
+/**
+ * An event from {@link Recipes.onEvent}: the session was replaced (`renewed`), or a registration or cache could not be restored
+ * (`failed`).
+ */
 export type RecipeEvent =
   /** The session ended and was replaced. All holds are lost; registrations and caches are being restored. */
   | { readonly type: 'renewed'; readonly sessionId: number; readonly previousSessionId: number }

@@ -22,24 +22,32 @@ const RULE_PATH_LENGTH_MAX = 1_024;
 const RULE_DEPTH_MAX = 32;
 
 export const rightNames = ['read', 'write', 'create', 'delete', 'admin'] as const;
+/** The name of a permission in an {@link AccessRule}. */
 export type RightName = (typeof rightNames)[number];
 
 /** Grants or denies permissions on a subtree. A denial overrides every grant. */
 export interface AccessRule {
+  /** The root of the subtree that the rule applies to. */
   readonly path: string;
   /** The identity that the rule applies to, as `scheme:id`. */
   readonly who: string;
+  /** The permissions to grant. At least one of `allow` and `deny` is required. */
   readonly allow?: readonly RightName[];
+  /** The permissions to deny. */
   readonly deny?: readonly RightName[];
 }
 
+/** A named set of identities. */
 export interface AccessRole {
+  /** The role name: 1 to 128 letters, digits or `_ . @ / -`. */
   readonly name: string;
   /** The members, as `scheme:id`. Roles cannot be nested. */
   readonly members: readonly string[];
 }
 
+/** A user in the access policy. Create one with {@link newUser}. */
 export interface AccessUser {
+  /** The user name: 1 to 128 letters, digits or `_ . @ / -`. */
   readonly name: string;
   /** A random ID that logins are bound to, so that recreating a removed user does not revive its logins. */
   readonly id: string;
@@ -49,11 +57,15 @@ export interface AccessUser {
   readonly sasl?: string;
 }
 
+/** The cluster's users, roles and path rules. See docs/operations/access-control.md. */
 export interface AccessPolicy {
   /** Whether unauthenticated callers are served. */
   readonly anonymous: boolean;
+  /** The users that can authenticate with a password. */
   readonly users: readonly AccessUser[];
+  /** The roles. Members of `admin` are superusers. */
   readonly roles: readonly AccessRole[];
+  /** The rules, at most 10,000. */
   readonly rules: readonly AccessRule[];
 }
 

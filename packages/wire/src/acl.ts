@@ -6,6 +6,7 @@ import type { ByteWriter } from './byte-writer';
 /** The permission bits of an {@link Acl}, with ZooKeeper's values. Combine them with `|`. */
 export const Right = { read: 1, write: 2, create: 4, delete: 8, admin: 16, all: 31 } as const;
 
+/** Identifies a caller within an authentication scheme. */
 export interface Identity {
   /**
    * `world`, `auth`, `digest`, `ip`, `x509`, `spiffe`, `user`, `sasl`, `oidc`, `group`, `k8s` or `role`. `whoAmI` may also return `super`.
@@ -15,9 +16,11 @@ export interface Identity {
   readonly id: string;
 }
 
+/** An ACL entry, which grants permissions on one znode to one identity. ACLs are not inherited. */
 export interface Acl {
   /** A bit mask of {@link Right} values. */
   readonly rights: number;
+  /** The identity that receives the permissions. */
   readonly identity: Identity;
 }
 

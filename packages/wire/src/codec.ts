@@ -161,27 +161,49 @@ export function decodeCloseSessionResponse(bytes: Uint8Array): { readonly zxid: 
 
 /** The version and limits of a replica. A limit of 0 means that the server does not report it. */
 export interface ServerInfo {
+  /** The version of Grove. */
   readonly version: string;
+  /** The cluster's feature level. */
   readonly featureLevel: number;
+  /** The replica ID, 1 to 9. */
   readonly replica: number;
+  /** The maximum data size of a znode, in bytes. */
   readonly maxDataBytes: number;
+  /** The maximum size of a message to or from a client, in bytes. */
   readonly maxFrameBytes: number;
+  /** The maximum number of parts in a multi. */
   readonly maxMultiParts: number;
+  /** The minimum session timeout, in milliseconds. */
   readonly minSessionTimeoutMs: number;
+  /** The maximum session timeout, in milliseconds. */
   readonly maxSessionTimeoutMs: number;
+  /** The default session timeout, in milliseconds. */
   readonly defaultSessionTimeoutMs: number;
+  /** The maximum number of outstanding requests per session. */
   readonly maxOutstandingRequests: number;
+  /** The maximum number of sessions in the cluster. */
   readonly maxSessions: number;
+  /** The maximum number of watches per session. */
   readonly maxWatchesPerSession: number;
+  /** The maximum number of znodes in one subtree deletion. */
   readonly maxSubtreeDeletions: number;
+  /** The maximum number of entries in an ACL. */
   readonly maxAclEntries: number;
+  /** The maximum number of identities per session. */
   readonly maxIdentities: number;
+  /** The maximum number of request IDs retained for deduplicating writes. */
   readonly requestIdsKept: number;
+  /** How long a request ID is retained, in milliseconds. */
   readonly requestIdKeptMs: number;
+  /** The maximum size of a page of children, in bytes. */
   readonly maxPageBytes: number;
+  /** The maximum total size of the read results of one multi, in bytes. */
   readonly maxMultiReadBytes: number;
+  /** The interval between checks for expired container and TTL znodes, in milliseconds. */
   readonly reapIntervalMs: number;
+  /** The maximum total size of pending requests on this replica, in bytes. */
   readonly maxPendingBytes: number;
+  /** The maximum total size of the ACLs that one operation may evaluate, in bytes. */
   readonly maxAclBytesAsked: number;
 }
 
@@ -234,22 +256,37 @@ const roleNumber = {
 
 /** The status of a replica. */
 export interface ReplicaStatus {
+  /** The replica ID, 1 to 9. */
   readonly replica: number;
+  /** The Raft role: `leader`, `follower`, `learner` or `candidate`. */
   readonly role: (typeof roles)[number];
+  /** The current Raft term. */
   readonly term: number;
   /** The ID of the leader; 0 if unknown. */
   readonly leader: number;
+  /** The highest log index known to be committed. */
   readonly commitIndex: number;
+  /** The highest log index applied. */
   readonly appliedIndex: number;
+  /** The digest of the replicated state at `digestZxid`, as 16 hexadecimal digits. */
   readonly digest: string;
+  /** The zxid at which `digest` was computed. */
   readonly digestZxid: number;
+  /** The oldest zxid retained in the watch history. */
   readonly historyFirstZxid: number;
+  /** The number of znodes. */
   readonly znodes: number;
+  /** The number of watches on this replica. */
   readonly watches: number;
+  /** The number of live sessions in the cluster. */
   readonly sessions: number;
+  /** The number of client connections to this replica. */
   readonly connections: number;
+  /** The version of Grove. */
   readonly version: string;
+  /** The ID of the replica's process. */
   readonly pid: number;
+  /** The cluster's feature level, as applied by this replica. */
   readonly featureLevel: number;
   /** True for an observer: a learner that is never promoted automatically. */
   readonly observer?: boolean;

@@ -19,8 +19,11 @@ export interface SessionsQuery {
   readonly afterSessionId: number;
 }
 
+/** A session as seen by one replica, returned by {@link listSessions}. */
 export interface SessionDetails {
+  /** The session ID. */
   readonly sessionId: number;
+  /** The session timeout, in milliseconds. */
   readonly timeoutMs: number;
   /** The client's `host:port`, or only its host. Empty if unknown. */
   readonly address: string;
@@ -28,8 +31,11 @@ export interface SessionDetails {
   readonly protocol: string;
   /** The time since the session was last active on the queried replica, in milliseconds; null if it never was. */
   readonly silentMs: number | null;
+  /** The number of outstanding requests on the session's stream to the queried replica. */
   readonly outstandingRequests: number;
+  /** The number of watches on that stream. */
   readonly watches: number;
+  /** The number of ephemeral znodes that the session owns, limited to the `owningBelow` subtree if that is set. */
   readonly ephemerals: number;
   /** The paths of the first 100 ephemeral znodes. */
   readonly paths: readonly string[];
@@ -43,26 +49,38 @@ export interface SessionsPage {
 }
 
 const severities = ['note', 'warning', 'problem'] as const;
+/** The severity of a finding: informational (`note`), likely to become a problem (`warning`), or already one (`problem`). */
 export type Severity = (typeof severities)[number];
 
+/** A condition that an operator should review. */
 export interface Finding {
+  /** How urgent the finding is. */
   readonly severity: Severity;
   /** A stable, machine-readable name, such as `disk-slow`. */
   readonly name: string;
+  /** A one-sentence description of the problem. */
   readonly problem: string;
+  /** The recommended action, including a command if there is one. */
   readonly remedy: string;
   /** True if the finding applies to the entire cluster rather than to the reporting replica. */
   readonly ofCluster: boolean;
 }
 
+/** A replica's health report, returned by {@link examine}. */
 export interface Examination {
+  /** The replica's status. */
   readonly status: ReplicaStatus;
+  /** Current and impending problems; empty if there are none. */
   readonly findings: readonly Finding[];
+  /** The replica's wall clock, in milliseconds since the Unix epoch. */
   readonly clockMs: number;
   /** Integer measurements. Each name ends with its unit. */
   readonly figures: Readonly<Record<string, number>>;
+  /** The cluster's members, as applied by this replica. */
   readonly members: readonly ClusterMember[];
+  /** On the leader: the IDs of the other members that are reachable and caught up. */
   readonly inStep: readonly number[];
+  /** The highest feature level that the replica's version supports. */
   readonly featureLevelSupported: number;
 }
 

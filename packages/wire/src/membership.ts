@@ -5,15 +5,19 @@ import type { CallOptions } from './unary';
 
 /** Codecs for the membership messages of proto/grove/v1/maintenance.proto. */
 
+/** The ID and addresses of a member. */
 export interface MemberAddress {
   /** The replica ID, 1 to 9. */
   readonly replica: number;
   /** The peer address, as `host:port`. */
   readonly peerAddress: string;
+  /** The client address, as `host:port`. */
   readonly clientAddress: string;
 }
 
+/** A replica that belongs to the cluster. */
 export interface ClusterMember extends MemberAddress {
+  /** True for a voter; false for a learner or observer. */
   readonly voter: boolean;
   /** The random ID of the member's data directory; empty until an added member first connects. */
   readonly incarnation: string;
@@ -23,6 +27,7 @@ export interface ClusterMember extends MemberAddress {
   readonly replaced?: boolean;
 }
 
+/** The cluster's members and configuration version. */
 export interface Membership {
   /** The members, sorted by replica ID. */
   readonly members: readonly ClusterMember[];
@@ -38,11 +43,15 @@ export interface Membership {
 export interface DryRun {
   /** The {@link ErrorCode} with which the change would be rejected; 0 if it would be accepted. */
   readonly code: number;
+  /** The reason for the rejection, if any. */
   readonly message: string;
+  /** The state of each member, sorted by replica ID. */
   readonly members: readonly MemberState[];
 }
 
+/** A member's state as seen by the leader. */
 export interface MemberState {
+  /** The replica ID. */
   readonly replica: number;
   /** True if the leader has received a message from the member within the last election timeout. */
   readonly heard: boolean;
@@ -50,10 +59,13 @@ export interface MemberState {
   readonly behind: number;
 }
 
+/** A change for {@link changeMembers}. */
 export interface MembershipChange {
   /** The expected membership version; null for any. */
   readonly version: number | null;
+  /** Members to add. For existing members, updates the addresses. */
   readonly joining: readonly MemberAddress[];
+  /** The IDs of the members to remove. */
   readonly leaving: readonly number[];
   /** The complete new membership, instead of `joining` and `leaving`. Null or empty for an incremental change. */
   readonly members: readonly MemberAddress[] | null;

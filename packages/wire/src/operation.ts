@@ -63,10 +63,13 @@ export interface CheckNotExistsOperation {
 
 /** A read within a `multi` or `multiRead`. It supports neither pagination nor watches. */
 export interface ReadPart {
+  /** The read to perform. */
   readonly type: 'exists' | 'getData' | 'getChildren';
+  /** The absolute path. */
   readonly path: string;
 }
 
+/** One operation of a multi: `create`, `delete`, `setData`, `check`, `checkNotExists` or a read. */
 export type MultiPart = CreateOperation | DeleteOperation | SetDataOperation | CheckOperation | CheckNotExistsOperation | ReadPart;
 
 export interface GetChildrenOperation {

@@ -17,7 +17,9 @@ export interface Quota {
 
 /** A quota and its current usage. */
 export interface QuotaUse {
+  /** The root of the subtree. */
   readonly path: string;
+  /** The limits. */
   readonly quota: Quota;
   /** The current number of znodes. */
   readonly count: number;

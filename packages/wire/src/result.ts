@@ -47,13 +47,17 @@ export type MultiPartSuccess =
   | { readonly type: 'setData'; readonly stat: Stat }
   | ReadPartSuccess;
 
+/** The outcome of one part of a multi. */
 export interface MultiPartResult {
+  /** An {@link ErrorCode}; 0 on success. */
   readonly code: number;
   /** The part's result. Null for a check, or if the multi failed. */
   readonly result: MultiPartSuccess | null;
 }
 
+/** The outcome of one read of a `multiRead`. */
 export interface MultiReadPartResult {
+  /** An {@link ErrorCode}; 0 on success. */
   readonly code: number;
   /** The read's result; null if it failed. */
   readonly result: ReadPartSuccess | null;

@@ -6,6 +6,7 @@ import type { CallOptions } from './unary';
 
 /** Codecs for SaveSnapshot of proto/grove/v1/maintenance.proto. */
 
+/** The metadata of a snapshot. */
 export interface SavedSnapshotHeader {
   /** The zxid of the last write in the snapshot. */
   readonly zxid: number;
@@ -13,13 +14,19 @@ export interface SavedSnapshotHeader {
   readonly timeMs: number;
   /** The digest of the replicated state, as 16 hexadecimal digits. */
   readonly digest: string;
+  /** The number of znodes. */
   readonly znodes: number;
+  /** The number of live sessions. */
   readonly sessions: number;
+  /** The cluster's name. */
   readonly cluster: string;
   /** The ID of a recovered or restored cluster; empty for a bootstrapped cluster. */
   readonly clusterId: string;
+  /** The IDs of the clusters that this one was recovered or restored from. */
   readonly earlierClusterIds: readonly string[];
+  /** The cluster's feature level. */
   readonly featureLevel: number;
+  /** The members at the time of the snapshot. */
   readonly members: readonly ClusterMember[];
   /** The estimated total size of the chunks, in bytes. */
   readonly bytes: number;

@@ -1,6 +1,10 @@
 import type { ByteReader } from './byte-reader';
 import type { ByteWriter } from './byte-writer';
 
+/**
+ * The lifetime of a znode: until it is deleted (`persistent`), until its session ends (`ephemeral`), until its last child is deleted
+ * (`container`), or until it is childless and unmodified for its time to live (`ttl`).
+ */
 export type NodeKind = 'persistent' | 'ephemeral' | 'container' | 'ttl';
 
 /** The protocol values of `NodeKind`. 0 also means persistent. */
@@ -15,19 +19,31 @@ export function nodeKindOf(number: number): NodeKind | null {
 
 /** The metadata of a znode. */
 export interface Stat {
+  /** The zxid of the znode's creation. */
   readonly czxid: number;
+  /** The zxid of the last data change. */
   readonly mzxid: number;
+  /** The zxid at which a child was last created or deleted. */
   readonly pzxid: number;
+  /** The creation time by the leader's clock, in milliseconds since the Unix epoch. */
   readonly ctimeMs: number;
+  /** The time of the last data change, in milliseconds since the Unix epoch. */
   readonly mtimeMs: number;
+  /** The number of data changes. Pass it as `version` to make a write conditional. */
   readonly version: number;
+  /** The number of changes to the znode's children. */
   readonly cversion: number;
+  /** The number of ACL changes. */
   readonly aversion: number;
   /** The kind of znode. `unknown` is a kind introduced by a newer server, and must not be treated as persistent. */
   readonly kind: NodeKind | 'unknown';
+  /** The session that owns an ephemeral znode; 0 for other kinds. */
   readonly ownerSessionId: number;
+  /** The time to live of a TTL znode, in milliseconds; 0 for other kinds. */
   readonly ttlMs: number;
+  /** The size of the data, in bytes. */
   readonly dataLength: number;
+  /** The number of children. */
   readonly numChildren: number;
 }
 

@@ -7,8 +7,11 @@ import { ByteWriter } from './byte-writer';
 export interface TrafficShare {
   /** The client's address, or the path; empty for the total. */
   readonly name: string;
+  /** The number of reads. */
   readonly reads: number;
+  /** The number of writes. */
   readonly writes: number;
+  /** The total size of the requests, in bytes. */
   readonly requestBytes: number;
   /** The maximum amount by which the sum of `reads` and `writes` may be too low. */
   readonly error: number;
@@ -16,11 +19,15 @@ export interface TrafficShare {
   readonly sessionIds: readonly number[];
 }
 
+/** The busiest clients and paths of a replica, returned by {@link listTraffic}. Counts are estimates. */
 export interface Traffic {
+  /** The length of the measurement window, in milliseconds. */
   readonly periodMs: number;
   /** The clients, busiest first. */
   readonly clients: readonly TrafficShare[];
+  /** The paths, busiest first. */
   readonly paths: readonly TrafficShare[];
+  /** All requests in the window. */
   readonly total: TrafficShare;
 }
 

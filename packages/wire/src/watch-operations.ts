@@ -10,6 +10,7 @@ export type WatchMode = 'persistent' | 'persistentRecursive';
 /** The protocol values of `WatchMode`. */
 export const WatchModeNumber = { persistent: 1, persistentRecursive: 2 } as const;
 
+/** Selects among a session's watches on a path. `data` (from `getData` and `exists`) and `children` are one-shot watches. */
 export type WatcherType = 'children' | 'data' | 'any' | 'persistent' | 'persistentRecursive';
 
 /** The protocol values of `WatcherType`. 0 also means `any`. */

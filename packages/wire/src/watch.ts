@@ -6,6 +6,7 @@ import type { Stat } from './stat';
 
 /** Codecs for the Watch stream. */
 
+/** The type of change that a watch event reports. */
 export type WatchEventType = 'created' | 'deleted' | 'dataChanged' | 'childrenChanged';
 
 /** The protocol values of `EventType`. */
@@ -23,11 +24,13 @@ export interface EventDetails {
   readonly cursor?: Uint8Array;
   /** The new data. Absent if it was not requested, is no longer retained, or does not apply to the event type. */
   readonly data?: Uint8Array;
+  /** The Stat after the change, if data was requested. */
   readonly stat?: Stat;
   /** The previous data, if requested. */
   readonly previousData?: Uint8Array;
   /** True if the data was requested but is no longer retained. */
   readonly dataAbsent?: true;
+  /** True if the previous data was requested but is no longer retained. */
   readonly previousDataAbsent?: true;
   /** True if the new data is null rather than empty. `data` is then present and empty. */
   readonly noData?: true;
@@ -35,9 +38,13 @@ export interface EventDetails {
   readonly noPreviousData?: true;
 }
 
+/** A change reported by a {@link WatchStream}. */
 export interface WatchEvent extends EventDetails {
+  /** The type of change. */
   readonly type: WatchEventType;
+  /** The path of the znode that changed. */
   readonly path: string;
+  /** The zxid of the change. */
   readonly zxid: number;
   /** An opaque position. Pass it as `startCursor` to resume after this event. */
   readonly cursor: Uint8Array;

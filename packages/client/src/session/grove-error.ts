@@ -9,7 +9,9 @@ function abbreviated(path: string): string {
 
 /** The error of a failed operation. `code` and `name` identify an {@link ErrorCode}; see docs/reference/errors.md. */
 export class GroveError extends Error {
+  /** The name of the error code, such as `NONODE`. */
   override readonly name: string;
+  /** The numeric {@link ErrorCode}. */
   readonly code: number;
   /** The path of the operation; empty if it has none. */
   readonly path: string;
@@ -18,6 +20,7 @@ export class GroveError extends Error {
   /** For THROTTLEDOP, the delay before a retry, in milliseconds. Otherwise 0. */
   readonly retryAfterMs: number;
 
+  /** Builds an error whose message joins the code's name, the path and `detail`. */
   constructor(code: number, path: string, detail = '', zxid = 0, retryAfterMs = 0) {
     const name = errorName(code);
     super([name, abbreviated(path), detail].filter((part) => part !== '').join(': '));

@@ -6,6 +6,10 @@
  */
 export type TimerHandle = object | number;
 
+/**
+ * The time source and scheduler of a session.
+ * @internal
+ */
 export interface ClientClock {
   /** Returns monotonic time in milliseconds. It keeps advancing while the process is paused. */
   nowMs(): number;
@@ -20,6 +24,10 @@ export interface ClientClock {
   afterContinuations?(fire: () => void): void;
 }
 
+/**
+ * The random source of a session.
+ * @internal
+ */
 export interface ClientRandom {
   /** Uniform in [0, 1). */
   next(): number;
@@ -36,6 +44,10 @@ export interface ClientConnection {
   close(): void;
 }
 
+/**
+ * The callbacks of a Session stream.
+ * @internal
+ */
 export interface ConnectionEvents {
   /** Called with a complete SessionResponse. */
   onFrame(frame: Uint8Array): void;
@@ -43,6 +55,10 @@ export interface ConnectionEvents {
   onClosed(reason: string): void;
 }
 
+/**
+ * Opens Session streams.
+ * @internal
+ */
 export interface ClientTransport {
   /** Starts a stream to `endpoint` (host:port). Frames may be sent at once. */
   connect(endpoint: string, events: ConnectionEvents): ClientConnection;

@@ -48,6 +48,10 @@ interface Attempt {
   lastPingAtMs: number;
 }
 
+/**
+ * The I/O dependencies of a SessionCore.
+ * @internal
+ */
 export interface SessionPorts {
   readonly clock: ClientClock;
   readonly random: ClientRandom;

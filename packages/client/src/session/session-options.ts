@@ -10,7 +10,9 @@ export interface SessionOptions {
   readonly allowReadOnly: boolean;
   /** The time limit for one connection attempt, from dialing until the session starts. Default: 2,500. */
   readonly attemptTimeoutMs: number;
+  /** The initial delay after every endpoint has failed. It doubles with each failed round. Default: 50. */
   readonly backoffMsMin: number;
+  /** The maximum delay between rounds of connection attempts. Default: 1,000. */
   readonly backoffMsMax: number;
   /**
    * Fail over if the replica leaves a ping unanswered and sends nothing for this long, capped at a third of the session timeout. Default:
@@ -28,6 +30,7 @@ export interface SessionOptions {
   readonly maxInFlightBytes: number;
 }
 
+/** The default values of {@link SessionOptions}. */
 export const defaultSessionOptions: Omit<SessionOptions, 'endpoints'> = {
   shuffleEndpoints: true,
   sessionTimeoutMs: 10_000,

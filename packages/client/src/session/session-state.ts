@@ -13,6 +13,7 @@
  */
 export type SessionState = 'CONNECTING' | 'CONNECTED' | 'CONNECTED_READ_ONLY' | 'SUSPENDED' | 'EXPIRED' | 'CLOSED' | 'AUTH_FAILED';
 
+/** Called with the new and the previous session state. */
 export type StateListener = (state: SessionState, previous: SessionState) => void;
 
 /** Tracks when the leader last confirmed the session. It never underestimates the age of the confirmation. */

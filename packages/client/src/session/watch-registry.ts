@@ -2,11 +2,15 @@ import type { AddWatchOperation, EventDetails, SetWatchesOperation, WatchEventTy
 
 /** A change reported by one of the session's watches. */
 export interface SessionWatchEvent extends EventDetails {
+  /** The type of change. */
   readonly type: WatchEventType;
+  /** The path of the znode that changed. */
   readonly path: string;
+  /** The zxid of the change. */
   readonly zxid: number;
 }
 
+/** Receives watch events. An exception that it throws is rethrown asynchronously as an uncaught exception. */
 export type WatchListener = (event: SessionWatchEvent) => void;
 
 /** The event options of a persistent watch. */
