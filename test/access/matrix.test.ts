@@ -57,7 +57,10 @@ async function listening(server: Server): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-/** An endpoint in plain text that goes on by TLS with this certificate, so that every protocol's client can show one. */
+/**
+ * Starts a plaintext proxy that connects upstream over TLS with the given certificate, so that every protocol's client can use a client
+ * certificate.
+ */
 async function relayTo(endpoint: string, certificate?: typeof own): Promise<string> {
   const to = { host: '127.0.0.1', port: Number(endpoint.split(':')[1]), ca: authority.cert, ...certificate };
   const relay = createServer({ noDelay: true }, (socket) => pipeline(socket, connectTls(to).setNoDelay(), socket, () => undefined));

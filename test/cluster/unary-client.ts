@@ -6,7 +6,7 @@ import { repositoryRoot } from './repository';
 
 const CALL_MS = 10_000;
 
-/** Loaded from proto/ as any foreign client would: the tests share no code with what they test. */
+/** Loaded from proto/ as a third-party client would, so that the tests share no code with the system under test. */
 const definitions = loadSync(['grove/v1/coordination.proto', 'grove/v1/maintenance.proto'], {
   includeDirs: [join(repositoryRoot, 'proto')],
   keepCase: true,
@@ -48,7 +48,7 @@ export interface CallOptions {
   readonly min_zxid?: number;
 }
 
-/** A failed call: the gRPC status and what google.rpc.ErrorInfo says; `reason` is empty where there is none. */
+/** A failed call, with its gRPC status and google.rpc.ErrorInfo. `reason` is empty if there is no ErrorInfo. */
 export class CallError extends Error {
   constructor(
     readonly status: number,
@@ -74,7 +74,7 @@ const services = loadPackageDefinition(definitions) as unknown as {
   readonly grove: { readonly v1: { readonly CoordinationService: new (...args: ConstructorParameters<typeof Client>) => Stub } };
 };
 
-/** Unary calls to one replica. */
+/** A gRPC client for unary calls to one replica. */
 export class UnaryClient {
   private readonly stub: Stub;
 
@@ -84,15 +84,15 @@ export class UnaryClient {
   ) {
     this.stub = new services.grove.v1.CoordinationService(endpoint, credentials.createInsecure(), {
       'grpc.use_local_subchannel_pool': 1,
-      // A replica that was killed is back at the same address soon.
+      // Reconnect quickly, because tests soon restart a killed replica at the same address.
       'grpc.initial_reconnect_backoff_ms': 50,
       'grpc.max_reconnect_backoff_ms': 200,
     });
   }
 
   /**
-   * Resolves when the connection stands. After its replica was down the channel pauses before it dials again, and
-   * fails calls at once meanwhile, also when the replica has long been back.
+   * Resolves once the channel is connected. After an outage the channel backs off before reconnecting, and fails calls immediately during
+   * the backoff even if the replica is up again.
    */
   connected(timeoutMs = CALL_MS): Promise<void> {
     return new Promise((resolve, reject) => {
@@ -147,7 +147,7 @@ export class UnaryClient {
     return this.call('CloseSession', { session_id, session_secret });
   }
 
-  /** Makes any unary call. @throws CallError */
+  /** Makes a unary call. @throws CallError */
   call<T>(method: string, request: object, timeoutMs = CALL_MS): Promise<T> {
     return new Promise((resolve, reject) => {
       const unary = this.stub[method];

@@ -1,13 +1,12 @@
 const POLL_MS = 20;
 
-/** Thrown by a probe where waiting longer cannot help: ends the wait at once. */
+/** Thrown by a probe to fail `until` immediately, because waiting longer cannot help. */
 export class Hopeless extends Error {}
 
 /**
- * Waits for a condition, never for a time: asks `probe` every 20 ms until it gives something other than undefined, null
- * or false. A probe that throws has not been fulfilled yet.
+ * Polls `probe` every 20 ms until it returns a value other than undefined, null or false. If the probe throws, polling continues.
  *
- * @throws Error after `timeoutMs`, naming what was waited for and what the last probe said.
+ * @throws Error after `timeoutMs`, with the awaited condition and the last probe result.
  */
 export async function until<T>(what: string, timeoutMs: number, probe: () => T | Promise<T>): Promise<NonNullable<T>> {
   const deadline = performance.now() + timeoutMs;
@@ -26,7 +25,7 @@ export async function until<T>(what: string, timeoutMs: number, probe: () => T |
   }
 }
 
-/** Lets `ms` milliseconds go by. For pacing a load; to wait for something use `until`. */
+/** Sleeps for `ms` milliseconds. Use this to pace a load; use `until` to wait for a condition. */
 export function pause(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }

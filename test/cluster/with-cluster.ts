@@ -2,13 +2,13 @@ import { GroveCluster, type GroveClusterOptions } from './grove-cluster';
 
 const open = new Set<GroveCluster>();
 
-// A test whose time is over goes on unseen: its cluster must not go on into the next one.
+// A test that times out keeps running, so close its cluster before the next test starts.
 afterEach(async () => {
   for (const cluster of open) await cluster.close({ keepData: true });
   open.clear();
 });
 
-/** Runs `body` against a cluster that is ready; where it fails, data and logs stay and their place is printed. */
+/** Runs `body` against a ready cluster. On failure, keeps the data and logs and prints their location. */
 export async function withCluster(options: GroveClusterOptions, body: (cluster: GroveCluster) => Promise<void>): Promise<void> {
   const cluster = await GroveCluster.make(options);
   open.add(cluster);

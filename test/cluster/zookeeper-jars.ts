@@ -7,32 +7,32 @@ import { repositoryRoot } from './repository';
 const POM = join(repositoryRoot, 'test', 'clients', 'zookeeper', 'java', 'pom.xml');
 const FETCH_MS = 180_000;
 
-/** A class path, or what is missing for it and how to get that. */
+/** A class path, or a message that names the missing dependency and how to install it. */
 export type ClassPath = { readonly classPath: string } | { readonly missing: string };
 
-/** Debian's package; the jar's manifest names the other jars that it needs. A class path of several is fine. */
+/** Defaults to Debian's jar, whose manifest lists its dependencies. The variable may also hold a class path with several entries. */
 const INSTALLED_CLASS_PATH = process.env['GROVE_BENCH_ZOOKEEPER_JAR'] ?? '/usr/share/java/zookeeper.jar';
 
-/** The ZooKeeper that this machine has: server and command line, no more. */
+/** Returns the class path of the locally installed ZooKeeper (server and CLI only). */
 export function installedZooKeeper(): ClassPath {
   const [jar = ''] = INSTALLED_CLASS_PATH.split(':');
   if (!jar.includes('*') && !existsSync(jar)) return { missing: `no ${jar}: apt-get install zookeeper (or set GROVE_BENCH_ZOOKEEPER_JAR)` };
   return javaRuns() ? { classPath: INSTALLED_CLASS_PATH } : { missing: 'no java on the PATH: apt-get install default-jre-headless' };
 }
 
-/** The release whose behaviour Grove follows, with Curator: fetched once as the pom says, and kept under `.grove/`. */
+/** Returns the class path of Curator and the ZooKeeper release that Grove emulates. Maven downloads them once into `.grove/`. */
 export function fetchedZooKeeper(): ClassPath {
   return fetchedJars('zookeeper', POM);
 }
 
-/** For the benchmark: the one that the environment names, else the newest from Maven, else this machine's. */
+/** Returns the ZooKeeper to benchmark. In order of preference: GROVE_BENCH_ZOOKEEPER_JAR, the newest from Maven, the installed one. */
 export function newestZooKeeper(): ClassPath {
   if (process.env['GROVE_BENCH_ZOOKEEPER_JAR'] !== undefined) return installedZooKeeper();
   const fetched = fetchedJars('zookeeper', join(repositoryRoot, 'test', 'bench', 'targets', 'pom.xml'));
   return [fetched, installedZooKeeper()].find((jars) => 'classPath' in jars) ?? fetched;
 }
 
-/** What a pom names, with all that it needs. */
+/** Downloads the dependencies of a POM, including transitive ones, and returns their class path. */
 export function fetchedJars(name: string, pom: string): ClassPath {
   if (!javaRuns()) return { missing: 'no java on the PATH: apt-get install default-jdk-headless' };
   const version = createHash('sha256').update(readFileSync(pom)).digest('hex').slice(0, 12);

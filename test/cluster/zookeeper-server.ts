@@ -9,14 +9,14 @@ const START_MS = 60_000;
 const STOP_MS = 15_000;
 const ASK_MS = 2_000;
 
-/** One ZooKeeper of its own, on loopback. */
+/** A standalone ZooKeeper server on loopback. */
 export class ZooKeeperServer {
   private constructor(
     readonly endpoint: string,
     private readonly server: ServerProcess,
   ) {}
 
-  /** @param sweepMs how often it looks for znodes whose TTL is over and containers that are empty; a minute, as by default, where absent. */
+  /** @param sweepMs Interval between checks for expired TTL znodes and empty containers. Default: one minute, as in ZooKeeper. */
   static async start(folder: string, classPath: string, { sweepMs = 60_000, enforcesQuota = false } = {}): Promise<ZooKeeperServer> {
     const [port = 0] = await freePorts(1);
     mkdirSync(folder, { recursive: true });
@@ -52,7 +52,7 @@ export class ZooKeeperServer {
     return new ZooKeeperServer(endpoint, server);
   }
 
-  /** As it says itself, such as 3.8.0. */
+  /** Returns the version that the server reports, such as 3.8.0. */
   async version(): Promise<string> {
     return /version: ([0-9.]+)/.exec(await fourLetters(this.endpoint, 'srvr'))?.[1] ?? '';
   }
@@ -62,7 +62,7 @@ export class ZooKeeperServer {
   }
 }
 
-/** The answer to one of ZooKeeper's four-letter commands. */
+/** Sends a ZooKeeper four-letter command and returns the response. */
 export function fourLetters(endpoint: string, word: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const [host, port] = endpoint.split(':');

@@ -17,7 +17,7 @@ export interface HoldResponse {
 export async function hold(endpoint: string, request: HoldRequest): Promise<HoldResponse> {
   const response = await fetch(`http://${endpoint}/grove.v1.RecipeService/Hold`, {
     method: 'POST',
-    // Tests restart replicas, so a pooled connection could be a dead one.
+    // Tests restart replicas, so a pooled connection could be stale.
     headers: { 'content-type': 'application/json', connection: 'close' },
     body: JSON.stringify(request),
     signal: AbortSignal.timeout(CALL_MS),

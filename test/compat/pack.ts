@@ -3,12 +3,12 @@ import { dirname, join } from 'node:path';
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 
 /**
- * A folder in one compressed file, by nothing but Node: a line of JSON that names the files with their lengths, then their bytes. Files
- * that are mostly holes (RocksDB's and the journal's) take next to nothing, and what several files have in common is there once.
+ * The archive format needs only Node.js: a JSON line that lists the files and their lengths, followed by their bytes, all compressed
+ * together. Sparse files (from RocksDB and the journal) and content shared between files therefore take almost no space.
  */
 type Index = readonly { readonly path: string; readonly length: number }[];
 
-/** Files by their paths in the folder. */
+/** File contents by relative path. */
 export type Files = ReadonlyMap<string, Uint8Array>;
 
 export function pack(files: Files): Uint8Array {
@@ -31,7 +31,7 @@ export function unpack(packed: Uint8Array): Files {
   return files;
 }
 
-/** Every file below the folder. Empty folders are not kept. */
+/** Reads all files under a directory. Empty directories are omitted. */
 export function readFolder(folder: string): Files {
   const files = new Map<string, Uint8Array>();
   for (const path of readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort()) {

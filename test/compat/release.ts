@@ -8,13 +8,13 @@ import { unpack, writeFolder } from './pack';
 
 export interface Release {
   readonly commit: string;
-  /** The highest feature level that it supports. */
+  /** The highest feature level that the release supports. */
   readonly featureLevel: number;
-  /** Whether it has the recipes library, `RecipeService` and JSON calls. */
+  /** Whether the release has the recipes library, `RecipeService` and JSON calls. */
   readonly hasRecipes: boolean;
 }
 
-/** Oldest first. */
+/** All recorded releases, oldest first. */
 export const RELEASES = [
   { commit: '8de901c', featureLevel: 1, hasRecipes: false },
   { commit: '1326590', featureLevel: 3, hasRecipes: true },
@@ -25,27 +25,27 @@ export type ReleasedCommit = (typeof RELEASES)[number]['commit'];
 /** The exports of the client and, if the release has them, of the recipes. */
 export type Library = typeof ClientPackage & typeof RecipesPackage;
 
-/** Where the programs lie within a release's pack: the layout of the repository, as far as they look for files. */
+/** The paths of the programs in a release's archive. Programs that load files at run time keep their repository path. */
 export const ReleasedFile = {
   /** packages/tree and packages/wire. */
   stateMachine: 'state-machine.js',
   /** packages/client and packages/recipes. */
   client: 'client.js',
-  /** `run` of the `grove` command. */
+  /** The `run` function of the `grove` CLI. */
   command: 'command.js',
   replica: 'services/replica/dist/replica.js',
-  /** `readConfiguration` of the replica alone. */
+  /** The replica's `readConfiguration` function. */
   configuration: 'configuration.js',
 } as const;
 
-/** What is kept of a release, by the commit that it was made of. */
+/** Returns the path of a recorded file of the release built from `commit`. */
 export function keptFile(commit: string, name: string): string {
   return join(repositoryRoot, 'test', 'compat', commit, name);
 }
 
 /**
- * The path of a released program, unpacked where it finds the libraries that are installed here: the RocksDB binding alone is not in it.
- * It is unpacked once for each content of the pack.
+ * Returns the path of a released program, unpacking the archive once per content hash. It is unpacked inside the repository so that it can
+ * load the RocksDB binding, the only library that is not bundled.
  */
 export function releasedProgram(commit: string, file: (typeof ReleasedFile)[keyof typeof ReleasedFile]): string {
   const packed = readFileSync(keptFile(commit, 'programs.br'));
@@ -58,7 +58,7 @@ export function releasedProgram(commit: string, file: (typeof ReleasedFile)[keyo
     try {
       renameSync(unfinished, folder);
     } catch (error) {
-      // Another test was faster.
+      // A concurrent test has already unpacked the archive.
       rmSync(unfinished, { recursive: true });
       if (!existsSync(folder)) throw error;
     }

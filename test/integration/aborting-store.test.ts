@@ -30,7 +30,7 @@ async function write(cluster: GroveCluster, id: number): Promise<Map<string, str
   return acknowledged;
 }
 
-/** A start flushes the write-ahead logs to tables. */
+/** Restarts the replica, which flushes the write-ahead logs to tables, and then kills it. */
 async function flushAndKill(cluster: GroveCluster, id: number): Promise<void> {
   await cluster.kill(id);
   cluster.startReplica(id);

@@ -1,5 +1,5 @@
-// Holds a lock as programs do: it works whenever it finds that its session is connected. Each look is a line of the file.
-// usage: node lock-holder.cjs ENDPOINTS FILE
+// Holds a lock like a typical application, working whenever its session is connected. Appends one line to FILE per check.
+// Usage: node lock-holder.cjs ENDPOINTS FILE
 const { appendFileSync } = require('node:fs');
 const { connect } = require('@grove/client');
 

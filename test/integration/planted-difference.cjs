@@ -1,7 +1,7 @@
 'use strict';
 /**
- * Preloaded into a replica under test (`node --require`): when the file that GROVE_TEST_PLANT names is there, a word of this process's replicated
- * state becomes another one, as broken memory would have it, and the file is removed.
+ * Preloaded into a replica with `node --require` to simulate memory corruption. When the file named by GROVE_TEST_PLANT appears, changes
+ * one word of the replicated state and removes the file.
  */
 const { existsSync, rmSync } = require('node:fs');
 const { join } = require('node:path');

@@ -2,15 +2,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { connectRecipes } from '@grove/recipes';
 
 /**
- * Holds one of everything, says so, and looks at it without end and mostly without letting a timer run. When all is lost it writes when it last
- * believed in each, and begins again.
+ * Acquires one hold of every kind, reports that, and then checks the holds in a loop that rarely yields to timers. After losing all of
+ * them, prints when each last appeared to be held, and starts over.
  *
- * usage: node recipes-holder.js ENDPOINTS SESSION_TIMEOUT_MS
+ * Usage: node recipes-holder.js ENDPOINTS SESSION_TIMEOUT_MS
  */
 const [endpoints = '', sessionTimeoutMs = ''] = process.argv.slice(2);
 
 export interface HolderRecord {
-  /** Null: it holds them now. */
+  /** When each hold last appeared to be held, or null if they are all held now. */
   readonly lastHeldMs: Readonly<Record<string, number>> | null;
   readonly round: number;
 }
@@ -36,7 +36,7 @@ async function main(): Promise<void> {
       grove.doubleBarrier('/h/member', 1, keep('member')),
       grove.once(`/h/once/${round}`, keep('once')),
     ];
-    // Leadership stands again by itself: here once is enough.
+    // `elect` campaigns again automatically, but one term is enough here.
     const resigning = new AbortController();
     all.push(grove.elect('/h/leader', keep('leader'), { signal: resigning.signal }));
     const ends = Promise.allSettled(all);
@@ -60,7 +60,7 @@ async function main(): Promise<void> {
   }
 }
 
-/** The work ends when it is told to. */
+/** Calls `stop` when the signal is aborted. */
 function waitFor(signal: AbortSignal, stop: () => void): void {
   if (signal.aborted) stop();
   else signal.addEventListener('abort', stop, { once: true });

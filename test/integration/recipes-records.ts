@@ -1,10 +1,13 @@
-/** What the processes of `recipes-worker.ts` write, and what must hold for all of it together. Times are of the machine's monotonic clock. */
+/**
+ * The records that `recipes-worker.ts` processes print, and the invariants checked across them. Times come from the machine's monotonic
+ * clock.
+ */
 export interface HoldRecord {
   readonly type: 'hold';
   readonly kind: 'lock' | 'leader' | 'reader' | 'writer' | 'permit' | 'member' | 'impatient' | `item ${string}`;
   readonly token: number;
   readonly beganMs: number;
-  /** The last look that said: it is held; 0 for none. */
+  /** Time of the last check that found the hold valid, or 0 if none did. */
   readonly heldMs: number;
   readonly isLost: boolean;
 }
@@ -30,7 +33,7 @@ export type WrittenRecord = RecipeRecord & { readonly by: string };
 const name = (hold: HoldRecord & { readonly by: string }): string =>
   `${hold.by}: ${hold.kind} ${hold.token} from ${hold.beganMs} to ${hold.heldMs}`;
 
-/** Pairs of holds of which one began while the other still believed in itself, though they exclude each other. */
+/** Returns violations of mutual exclusion: holds that began while conflicting holds still appeared valid to their owners. */
 export function overlaps(
   holds: readonly (HoldRecord & { readonly by: string })[],
   room: number,
@@ -47,7 +50,7 @@ export function overlaps(
   return found;
 }
 
-/** Who holds later has a greater token. */
+/** Returns violations of the rule that a later holder has a greater fencing token. */
 export function tokensOutOfOrder(holds: readonly (HoldRecord & { readonly by: string })[]): readonly string[] {
   const sorted = holds.filter(({ heldMs }) => heldMs > 0).sort((one, other) => one.beganMs - other.beganMs);
   return sorted.filter((hold, at) => at > 0 && hold.token <= (sorted[at - 1]?.token ?? 0)).map(name);

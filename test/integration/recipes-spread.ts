@@ -6,8 +6,10 @@ import { startCluster } from '@grove/local';
 import { connectRecipes } from '@grove/recipes';
 
 /**
- * How soon a change shows in caches of other processes: `node test/dist/integration/recipes-spread.js [PROCESSES CACHES_EACH KEYS CHANGES_PER_S]`.
- * Each cache has a session of its own. Every key is written once (one key: 200 times); its value is the time at which it was sent.
+ * Measures how long a change takes to reach caches in other processes. Each cache has its own session. Every key is written once (200 times
+ * if there is only one key), with the send time as its value.
+ *
+ * Usage: node test/dist/integration/recipes-spread.js [PROCESSES CACHES_EACH KEYS CHANGES_PER_S]
  */
 const nowMs = (): number => Number(process.hrtime.bigint() / 1_000n) / 1_000;
 
@@ -39,7 +41,7 @@ async function measure(processes: number, each: number, keys: number, perSecond:
   const children: ChildProcess[] = [];
   try {
     const loads: number[] = [];
-    // A few at a time: they are to be there, not to be measured while they start.
+    // Start a few processes at a time, because startup contention is not what is being measured.
     while (children.length < processes) {
       const next = Array.from({ length: Math.min(4, processes - children.length) }, () =>
         fork(__filename, ['watch', grove.endpoints.join(','), `${each}`, `${keys}`]),

@@ -4,23 +4,24 @@ import { HoldLostError, WaitTimeoutError, connectRecipes, type Recipes } from '@
 import type { CountRecord, HoldRecord, RecipeRecord } from './recipes-records';
 
 /**
- * A process that uses every recipe at once, without end, and writes what it saw as lines of JSON. Others judge it: `recipes-faults.test.ts`.
+ * A process that runs every recipe concurrently in a loop and prints its observations as JSON lines, which `recipes-faults.test.ts`
+ * verifies.
  *
- * usage: node recipes-worker.js ENDPOINTS NAME SESSION_TIMEOUT_MS
+ * Usage: node recipes-worker.js ENDPOINTS NAME SESSION_TIMEOUT_MS
  */
 const [endpoints = '', name = '', sessionTimeoutMs = '1000'] = process.argv.slice(2);
 
-/** The same clock in all processes of a machine; it goes on while one is stopped. */
+/** The monotonic clock is shared by all processes on a machine, and keeps running while a process is suspended. */
 const nowMs = (): number => Number(process.hrtime.bigint() / 1_000n) / 1_000;
 const say = (record: RecipeRecord): void => void process.stdout.write(`${JSON.stringify({ by: name, ...record })}\n`);
 
-/** Looks again and again whether it holds, as a program does between its steps. */
+/** Repeatedly checks that the hold is still valid, as an application would between steps. */
 async function workWhileHeld(kind: HoldRecord['kind'], hold: { readonly token: number; readonly signal: AbortSignal }): Promise<void> {
   const beganMs = nowMs();
   let heldMs = 0;
   let isLost = false;
   for (const endMs = beganMs + 5 + Math.random() * 20; heldMs < endMs;) {
-    // Before the look: at this moment it held, if the look says so.
+    // Read the clock before the check: if the check passes, the hold was valid at this time.
     const atMs = nowMs();
     isLost = hold.signal.aborted;
     if (isLost) break;
@@ -30,7 +31,7 @@ async function workWhileHeld(kind: HoldRecord['kind'], hold: { readonly token: n
   say({ type: 'hold', kind, token: hold.token, beganMs, heldMs, isLost });
 }
 
-/** Again and again; what a lost session brings is part of it. */
+/** Repeats `step` forever, tolerating the errors caused by a lost session. */
 async function forever(step: () => Promise<unknown>): Promise<never> {
   for (;;) {
     try {

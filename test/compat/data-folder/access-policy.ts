@@ -9,7 +9,7 @@ export const Login = {
   bob: { scheme: 'password', credential: 'bob:second' },
 } as const satisfies Record<string, Auth>;
 
-/** Creates an access policy with users, roles, grants and a denial, and the znodes that it protects. */
+/** Creates an access policy with users, roles, allow rules and a deny rule, and the znodes that it protects. */
 export async function writeAccessPolicy(library: Library, admin: GroveClient): Promise<void> {
   await admin.create('/billing/keys', 'private', { parents: true });
   await library.createPolicy(admin, {

@@ -3,15 +3,15 @@ import type { GroveClient } from '@grove/client';
 
 type Client = typeof ClientPackage;
 
-/** The short one is due as soon as somebody looks. */
+/** The short TTL has already expired when the reaper first runs. */
 const TTL_MS = { long: 2 ** 40 - 1, short: 1 } as const;
 const LARGE_BYTES = 300_000;
 
 /**
- * Everything that a cluster can store, written by the client that is given: every kind of znode, data of every size, lists, quotas, versions,
- * writes with request ids, sessions that have proved who they are and own ephemerals.
+ * Uses the given client library to write every type of state that a cluster can store: all znode kinds, data of various sizes, ACLs,
+ * quotas, versions, writes with request IDs, and authenticated sessions that own ephemeral znodes.
  *
- * @param clients a superuser's session, and two more.
+ * @param clients A superuser session and two other sessions.
  */
 export async function furnish(
   library: Client,

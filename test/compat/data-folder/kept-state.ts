@@ -3,15 +3,15 @@ import type * as ClientPackage from '@grove/client';
 import type { HoldRequest, HoldResponse } from '../hold-call';
 import type { Listing } from './listing';
 
-/** Proves the superuser of every replica that wrote or opens a kept folder. */
+/** The superuser credential of every replica that writes or opens a recorded data directory. */
 export const SUPERUSER = { user: 'admin', password: 'secret' } as const;
 
 /** The name of the backup file within `backup.br`. */
 export const BACKUP_FILE = 'recorded.backup';
 
-/** What the released version said of its own state before it was killed. */
+/** The state that the released version reported before it was killed. */
 export interface KeptState {
-  /** Where the replicas of the folder are members, host:port for their peers; by number, from 1. */
+  /** The recorded peer addresses (host:port), in order of replica ID starting at 1. */
   readonly peerAddresses: readonly string[];
   readonly appliedIndex: number;
   readonly digest: string;
@@ -21,7 +21,7 @@ export interface KeptState {
   readonly sessionCount?: number;
   /** Absent if the release has no recipes. */
   readonly holds?: readonly KeptHold[];
-  /** The changes below `/watched` behind a cursor that a client kept, in base64. */
+  /** A saved watch cursor (base64), and the changes under `/watched` that follow it. */
   readonly watched: { readonly cursor: string; readonly changes: readonly WatchedChange[] };
 }
 
@@ -32,16 +32,16 @@ export interface KeptHold extends Pick<HoldResponse, 'state' | 'token' | 'znode'
 
 export interface KeptSession {
   readonly id: number;
-  /** In base64. */
+  /** Base64-encoded. */
   readonly secret: string;
-  /** scheme:id, those that addAuth proved too. */
+  /** Identities as scheme:id, including those added with addAuth. */
   readonly identities: readonly string[];
   readonly ephemerals: readonly string[];
 }
 
 export type WatchedChange = readonly [type: string, path: string, zxid: number];
 
-/** The next `count` changes below `/watched`. */
+/** Reads the next `count` changes under `/watched`. */
 export async function nextChanges(stream: ClientPackage.WatchStream, count: number): Promise<WatchedChange[]> {
   const changes: WatchedChange[] = [];
   while (changes.length < count) {

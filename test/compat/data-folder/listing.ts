@@ -1,20 +1,20 @@
 import type { GroveClient, QuotaUse } from '@grove/client';
 
-/** All that clients can see of a cluster's state, as JSON keeps it. */
+/** All client-visible state of a cluster, in a JSON-serializable form. */
 export interface Listing {
   readonly znodes: Readonly<Record<string, ListedZnode>>;
   readonly quotas: readonly QuotaUse[];
 }
 
 export interface ListedZnode {
-  /** In base64. */
+  /** Base64-encoded. */
   readonly data: string;
   readonly noData?: true;
   readonly stat: Readonly<Record<string, unknown>>;
   readonly acl: readonly string[];
 }
 
-/** The fields of a Stat as the first released version had them: later ones may be added. */
+/** The Stat fields of the first release. Later releases may add more. */
 const STAT_FIELDS = [
   'czxid',
   'mzxid',
@@ -31,7 +31,7 @@ const STAT_FIELDS = [
   'ttlMs',
 ] as const;
 
-/** Asked by the superuser, or what may not be read is missing. */
+/** Lists the cluster's state. `client` must be the superuser, or unreadable znodes are missing. */
 export async function listAll(client: GroveClient): Promise<Listing> {
   const znodes: Record<string, ListedZnode> = {};
   const visit = async (path: string): Promise<void> => {
@@ -54,7 +54,7 @@ export async function listAll(client: GroveClient): Promise<Listing> {
   return { znodes, quotas: quotas.map((quota) => ({ ...quota })) };
 }
 
-/** Returns what a recovery preserves: every znode except the ephemeral ones and the cluster's own. */
+/** Returns the znodes that a recovery preserves: all except ephemeral and system znodes. */
 export function persistentContents({ znodes }: Listing): unknown {
   return Object.entries(znodes)
     .filter(([path, { stat }]) => stat['kind'] !== 'ephemeral' && !path.startsWith('/zookeeper'))

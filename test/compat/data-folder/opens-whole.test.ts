@@ -8,7 +8,7 @@ import { listAll, persistentContents, type ListedZnode, type Listing } from './l
 import { connectAs, DAY_MS, openRecording, start, SUPERUSER_AUTH } from './recorded-cluster';
 
 const REAPED_MS = 20_000;
-/** Due since long ago when the folder is opened; nobody looks before the test lets the reaper run. */
+/** Znodes that expired long before the data directory is opened. They remain until the test enables the reaper. */
 const REAPED = ['/kinds/emptied', '/kinds/ttl-short'];
 
 function without(paths: readonly string[], { znodes }: Listing): Readonly<Record<string, ListedZnode>> {
@@ -22,7 +22,7 @@ test.each(RELEASES.flatMap(({ commit }) => [[commit, 'alone.br', 1] as const, [c
     const { cluster, state } = await openRecording(commit, pack, replicas, () => reaperIntervalMs);
     await start(cluster);
 
-    // Nothing but empty entries of new terms was applied: the digest is of the same state.
+    // Only the empty entries of new terms have been applied, so the digest must match the recorded one.
     await cluster.waitSameDigest();
     for (const id of cluster.ids) {
       const { digest, appliedIndex, znodes, sessions } = await cluster.status(id);
@@ -34,7 +34,7 @@ test.each(RELEASES.flatMap(({ commit }) => [[commit, 'alone.br', 1] as const, [c
       expect(appliedIndex).toBeGreaterThanOrEqual(state.appliedIndex);
     }
 
-    // Sessions live on, and are who they were.
+    // Sessions survive with their identities.
     const unary = new UnaryClient(cluster.endpoint(1));
     for (const { id, secret, identities, ephemerals } of state.sessions) {
       const session = { session_id: id, session_secret: Buffer.from(secret, 'base64') };
@@ -45,7 +45,7 @@ test.each(RELEASES.flatMap(({ commit }) => [[commit, 'alone.br', 1] as const, [c
       expect(owned.paths.sort()).toEqual(ephemerals);
     }
 
-    // Every znode, list and quota, and the history of changes.
+    // All znodes, ACLs and quotas survive, as does the change history.
     const client = await connectAs(cluster, SUPERUSER_AUTH);
     const listing = await listAll(client);
     expect(listing).toEqual(state.listing);
@@ -53,7 +53,7 @@ test.each(RELEASES.flatMap(({ commit }) => [[commit, 'alone.br', 1] as const, [c
     expect(await nextChanges(stream, state.watched.changes.length)).toEqual(state.watched.changes);
     await stream.return();
 
-    // It is written to and started anew.
+    // The cluster accepts writes and survives a restart.
     await client.create('/today', Buffer.from('new'));
     await client.setData('/kinds/persistent', Buffer.from('changed'), { version: 0 });
     await expect(client.create('/limited/b/c/d/e', new Uint8Array(0), { parents: true })).rejects.toMatchObject({ name: 'QUOTAEXCEEDED' });
@@ -67,7 +67,7 @@ test.each(RELEASES.flatMap(({ commit }) => [[commit, 'alone.br', 1] as const, [c
     const touched = ['/', '/kinds', '/kinds/persistent', '/kinds/job-0000000021', '/today'];
     expect(without(touched, changed)).toEqual(without(touched, state.listing));
 
-    // What was due goes when somebody looks, and ephemerals with their sessions.
+    // The reaper removes expired znodes, and closing a session removes its ephemeral znodes.
     for (const { id, secret } of state.sessions) {
       await unary.connected();
       await unary.call('CloseSession', { session_id: id, session_secret: Buffer.from(secret, 'base64') });
@@ -85,7 +85,7 @@ test.each(RELEASES.flatMap(({ commit }) => [[commit, 'alone.br', 1] as const, [c
     const left = Object.keys((await listAll(last)).znodes);
     expect(
       Object.keys(changed.znodes)
-        // Whether the empty directories of a queue stay is for the recipes to decide.
+        // The recipes may keep or remove a queue's empty parent znodes.
         .filter((path) => !left.includes(path) && !path.startsWith('/recipes/queue/'))
         .sort(),
     ).toEqual(gone.sort());

@@ -6,7 +6,7 @@ import type { KeptHold } from './kept-state';
 const CENTURY_MS = 100 * 365 * 86_400_000;
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
-/** Uses every recipe that stores something, and leaves its locks and its registration held. */
+/** Runs every recipe that stores data, without releasing the locks or the service registration. */
 export async function writeRecipeData(recipes: Recipes): Promise<void> {
   await recipes.lock('/recipes/lock', { data: 'library holder' });
   await recipes.readLock('/recipes/read-write');
@@ -26,7 +26,7 @@ export async function writeRecipeData(recipes: Recipes): Promise<void> {
   await queue.put('not due', { delayMs: CENTURY_MS });
 }
 
-/** Calls `Hold` with every kind, beside the holders of `writeRecipeData`. Returns each request with its response. */
+/** Calls `Hold` once for each kind, in addition to the holders from `writeRecipeData`. Returns each request with its response. */
 export async function writeHolds(endpoint: string, timeoutMs: number): Promise<KeptHold[]> {
   const asAlice = { credentials: [{ scheme: Login.alice.scheme, credential: base64(Login.alice.credential) }] };
   const requests: readonly HoldRequest[] = [

@@ -16,7 +16,7 @@ afterEach(async () => {
   for (const resource of opened.splice(0)) await resource.close();
 });
 
-/** Returns the files of a pack, and the state that the release reported when it wrote them. */
+/** Returns the files in a recorded archive, and the state that the release reported when it wrote them. */
 export function readRecording(commit: string, pack: string): { readonly files: Files; readonly state: KeptState } {
   const files = new Map(unpack(readFileSync(keptFile(commit, pack))));
   const state = JSON.parse(Buffer.from(files.get('state.json') ?? []).toString()) as KeptState;
@@ -25,8 +25,8 @@ export function readRecording(commit: string, pack: string): { readonly files: F
 }
 
 /**
- * Unpacks a recording into the directory of a cluster of the newest version, which is not started yet and is closed after the test.
- * The replicas get new ports; connections to a recorded peer address are routed to them.
+ * Unpacks a recording into a new cluster of the current version. The cluster is not started, and is closed after the test. The replicas get
+ * new ports; connections to a recorded peer address are routed to them.
  */
 export async function openRecording(
   commit: string,

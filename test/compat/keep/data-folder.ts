@@ -12,7 +12,7 @@ import { readFolder, type Files } from '../pack';
 import { ReleasedFile, releasedLibrary, releasedProgram } from '../release';
 
 const DAY_MS = 86_400_000;
-/** Entries: some snapshots are taken, and the log goes on behind the last. */
+/** Snapshot interval in entries, chosen so that several snapshots are taken and more entries follow the last one. */
 const SNAPSHOT_EVERY = 150;
 /** Small enough for the log to have several segments. */
 const SNAPSHOT_EVERY_BYTES = 65_536;
@@ -40,9 +40,9 @@ async function saveBackup(commit: string, cluster: GroveCluster): Promise<Uint8A
 }
 
 /**
- * Starts replicas of the released version, writes with its own client, asks it for all that it has, and kills it.
+ * Starts replicas of the released version, writes with the released client, reads back the full state, and kills the replicas.
  *
- * @returns the data directories as they were left, and a backup of the same state. Both come with `state.json`, a `KeptState`.
+ * @returns The resulting data directories, and a backup of the same state. Both include `state.json`, a `RecordedState`.
  */
 export async function writeDataFolder(commit: string, replicas: number): Promise<{ readonly folders: Files; readonly backup: Files }> {
   const library = releasedLibrary(commit);
@@ -70,7 +70,7 @@ export async function writeDataFolder(commit: string, replicas: number): Promise
     await writeAccessPolicy(library, admin);
     const alice = await library.connect({ endpoints, sessionTimeoutMs: DAY_MS, auth: [Login.alice] });
     await alice.create('/billing/alice', 'logged in by password', { ephemeral: true });
-    // RocksDB puts what it has into sorted files when it is opened: a folder has both, those and a log behind them.
+    // RocksDB flushes to SST files when it opens. Restart so that the recording contains both SST files and a write-ahead log.
     await cluster.killAll();
     cluster.startAll();
     await cluster.waitReady();
@@ -80,7 +80,7 @@ export async function writeDataFolder(commit: string, replicas: number): Promise
     await admin.create('/watched', new Uint8Array(0));
     await nextChanges(stream, 1);
     const cursor = Buffer.from(stream.cursor).toString('base64');
-    // One after another, as most entries of a log are.
+    // Write sequentially, which is how most log entries arise.
     for (let n = 0; n < CHANGES / 3; n++) {
       await admin.create(`/watched/${n}`, Buffer.from(`${n}`));
       await admin.setData(`/watched/${n}`, Buffer.from(`${n} again`));

@@ -9,7 +9,7 @@ import { bundlePrograms } from './programs';
 const USAGE =
   'Usage: node .config/run-built.mjs test/dist/compat/keep/main.js COMMIT --checkout DIR   (DIR: that commit, installed and built)';
 
-/** Writes what is kept of a release. */
+/** Records the programs and data directories of a release. */
 async function keep(commit: string, checkout: string): Promise<void> {
   const write = (name: string, bytes: Uint8Array): void => {
     const file = keptFile(commit, name);
@@ -30,6 +30,6 @@ if (commit === undefined || values.checkout === undefined) {
   console.error(USAGE);
   process.exitCode = 2;
 } else {
-  // Clients of replicas that were killed look for them still.
+  // Exit explicitly, because clients keep trying to reconnect to the killed replicas.
   void keep(commit, values.checkout).then(() => process.exit());
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { readFolder, type Files } from '../pack';
 import { ReleasedFile } from '../release';
 
-/** Beside the replica's program, what it looks for at run time. */
+/** Returns the files that the replica loads at run time, other than its bundle. */
 function filesOfReplica(checkout: string): readonly string[] {
   const replica = 'services/replica';
   const native = readdirSync(join(checkout, replica)).includes('native') ? readdirSync(join(checkout, replica, 'native')) : [];
@@ -16,7 +16,7 @@ function filesOfReplica(checkout: string): readonly string[] {
 /** The replica loads these worker threads from its own directory. */
 const WORKERS = ['reflection-worker', 'json-worker'];
 
-/** The programs of a checkout whose packages are installed, each in one file that can be read, with the files that they need. */
+/** Bundles each program of an installed checkout into one unminified file. Returns the bundles and the files that they need. */
 export async function bundlePrograms(checkout: string): Promise<Files> {
   const packages = readdirSync(join(checkout, 'packages'));
   const source = (name: string): string => join(checkout, 'packages', name, 'src', 'index.ts');

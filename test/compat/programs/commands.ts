@@ -1,18 +1,19 @@
 import type { ReleasedCommit } from '../release';
 
 /**
- * Every verb and option that the released `grove --help` documents. `expected`: the exit code, 0 where nothing is said.
+ * One CLI invocation. Together the steps cover every subcommand and option in the released `grove --help`. `expected` is the exit code
+ * (default 0).
  *
- * `FILE`, `LIST`, `DIR`, `OUT`, `BACKUP` and `ARCHIVE` stand for files of the run, `ZOOKEEPER` for where the cluster serves ZooKeeper's clients, `SERVING` for its replica, `PEER` and `CLIENT` for
- * addresses where nobody listens.
+ * Placeholders in arguments: `FILE`, `LIST`, `DIR`, `OUT`, `BACKUP` and `ARCHIVE` are temporary files, `ZOOKEEPER` is the cluster's
+ * ZooKeeper endpoint, `SERVING` is the replica's client endpoint, and `PEER` and `CLIENT` are unused addresses.
  */
 export interface Step {
   readonly args: readonly string[];
   readonly stdin?: string;
   readonly expected?: number;
-  /** Printed as text, not as JSON: the data alone. */
+  /** Run without `--json`, so that only the znode data is printed. */
   readonly plain?: boolean;
-  /** Runs again and again until the command has ended. */
+  /** A second command that runs repeatedly until this step exits. */
   readonly meanwhile?: readonly string[];
 }
 

@@ -18,12 +18,12 @@ interface Ran {
   readonly out: string;
 }
 
-/** Values that differ from run to run: what matters is that they are there. */
+/** Fields whose values differ between runs, so only their presence and type are compared. */
 const VOLATILE = /zxid$|^[cm]time|session|digest|term|cursor|index$|leader|pid$|epoch|incarnation|^znodes$|^connections$|^watches$/i;
 /** Also compared by type only: times, fencing tokens, sizes of backup files, the level of a new cluster, and the wording of messages. */
 const UNPINNED = /^(since|time|saved|seconds|token|fileBytes|featureLevel|message)$/;
 
-/** One folder of files for a run of all steps. */
+/** Creates the temporary files for one run of all steps. */
 function newFiles(): Readonly<Record<string, string>> {
   const folder = mkdtempSync(join(tmpdir(), 'grove-commands-'));
   const at = (name: string): string => join(folder, name);
@@ -56,7 +56,10 @@ async function runStep({ run }: Command, { args, stdin = '', plain }: Step, endp
   return { code, out };
 }
 
-/** All steps, one after another, against a new cluster of one replica; a second one is never started. `upgrade` replaces `program` before the first step. */
+/**
+ * Runs all steps in order against a new single-replica cluster; replica 2 is never started. If `upgrade` is given, it replaces `program`
+ * before the first step.
+ */
 async function runAll(steps: readonly Step[], command: Command, program: string, upgrade?: string): Promise<readonly Ran[]> {
   const ran: Ran[] = [];
   const flags = { 'superuser-digest': digestIdentity('admin', 'secret').id };
@@ -86,9 +89,9 @@ async function runAll(steps: readonly Step[], command: Command, program: string,
   return ran;
 }
 
-/** What a script can take from the output: JSON, of one value or one a line, else the text itself. */
+/** Returns the output as a script would parse it: one JSON value, JSON lines, or else the raw text. */
 function meaningOf({ args, meanwhile }: Step, { out }: Ran): unknown {
-  // How often the other command ran, and so how far zxids are, is chance.
+  // The number of times that the concurrent command ran is nondeterministic, and so are the zxids.
   const isChance = (key: string, value: unknown): boolean =>
     VOLATILE.test(key) ||
     UNPINNED.test(key) ||
@@ -134,7 +137,7 @@ test.each(RELEASES)(
         const [expected, seen] = [then[n], now[n]];
         if (expected === undefined || seen === undefined) throw new Error('a step is missing');
         const line = step.args.join(' ');
-        // More fields are no break.
+        // Additional fields are not a breaking change.
         expect({ line, code: seen.code, out: meaningOf(step, seen) }).toMatchObject({
           line,
           code: expected.code,

@@ -9,7 +9,7 @@ const REQUIRED = { replica: '1', members: '1=127.0.0.1:7420,2=127.0.0.1:7421', '
 /** Limits whose defaults may be relaxed. They are always set, so that only the meaning of an explicit value is compared. */
 const RELAXABLE_LIMITS = { 'multi-max-parts': '10000', 'session-watches-max': '100000', 'zookeeper-buffer-max-bytes': '1048575' } as const;
 const SETTING_COUNTS: Readonly<Record<ReleasedCommit, number>> = { '8de901c': 65, '1326590': 84 };
-/** Settings that are only right together, and what is asked of their values. */
+/** Values for settings that must be given together or that have constraints. */
 const VALUES: Readonly<Record<string, string>> = {
   ...REQUIRED,
   cluster: 'other',
@@ -54,7 +54,7 @@ interface Certificates {
 
 interface Setting {
   readonly flag: string;
-  /** Null for a switch. */
+  /** Null for a boolean flag. */
   readonly value: string | null;
 }
 
@@ -64,7 +64,7 @@ function fileOf(flag: string): string | undefined {
   return name && files.file(name);
 }
 
-/** Every flag that the released `--help` tells, with a value: one above the default where that is a number. */
+/** Returns every flag in the released `--help`, with a test value. Numeric flags get their default plus one. */
 function settingsOf({ readConfiguration }: Replica): readonly Setting[] {
   const help = readConfiguration(['--help'], {}, 'host', '1');
   if (help.type !== 'text') throw new Error('no help');
@@ -99,7 +99,7 @@ describe.each(RELEASES)('settings of a replica of $commit', ({ commit }) => {
   it.each(groups.map((group) => [group.map(({ flag }) => `--${flag}`).join(' '), group] as const))(
     '%s means the same as a flag and as a variable',
     (_, group) => {
-      // In a pod, the replica's number and the members follow from the host name.
+      // In a pod, the replica ID and the members are derived from the host name.
       const replaced = group.flatMap(({ flag }) => (flag === 'kubernetes-service' ? ['replica', 'members'] : [flag]));
       const all = [...required.filter(({ flag }) => !replaced.includes(flag)), ...group];
       const args = all.flatMap(({ flag, value }) => (value === null ? [`--${flag}`] : [`--${flag}`, value]));

@@ -9,7 +9,7 @@ const USER = { name: 'alice', id: '0123456789abcdef', password: `$scrypt$ln=15,r
 const SUBJECTS = ['world:anyone', 'auth:', 'user:alice', 'group:staff', 'role:team', 'ip:10.0.0.0/29', 'role:missing'];
 const PATHS = ['/', '/w', '/w/n1', '/q', '/e', '/k', '/a'];
 
-/** Returns a login by password or by token, as it is logged. */
+/** Returns a password or token login in its log entry encoding. */
 export function randomLogin(random: SeededRandom, timeMs: number): string {
   return random.chance(0.5)
     ? encodeLogin({ identities: [`user:${USER.name}`], expiresAtMs: 0, userId: USER.id })

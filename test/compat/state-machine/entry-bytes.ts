@@ -1,8 +1,8 @@
 import { ByteReader, ByteWriter, encodeOperation, type Operation } from '@grove/wire';
 
 /**
- * Entries as bytes, field by field as proto/grove/peer/v1/log.proto numbers them: what the newest version may log is said here in the
- * protocol's terms, whatever the names in the code are.
+ * A log entry, encoded here with the field numbers of proto/grove/peer/v1/log.proto. This describes what the current version may log in
+ * protocol terms, independently of names in the product code.
  */
 export interface LoggedEntry {
   readonly kind: number;
@@ -23,7 +23,7 @@ export interface LoggedOrigin {
   readonly number: number;
 }
 
-/** The body of a block with one entry. */
+/** Encodes the body of a block that contains one entry. */
 export function encodeBlock(timeMs: number, origin: LoggedOrigin, entry: LoggedEntry): Uint8Array {
   const writer = new ByteWriter(256);
   writer.integerField(1, timeMs);
@@ -48,7 +48,7 @@ export function encodeBlock(timeMs: number, origin: LoggedOrigin, entry: LoggedE
   return writer.take();
 }
 
-/** Where creates and setDatas lie in an operation, alone and in a multi, and the number of their field `no_data`. */
+/** The field paths of create and setData in an operation (standalone and within a multi), each with the number of its `no_data` field. */
 const NO_DATA: readonly (readonly [path: readonly number[], field: number])[] = [
   [[16], 8],
   [[18], 4],
@@ -56,7 +56,7 @@ const NO_DATA: readonly (readonly [path: readonly number[], field: number])[] = 
   [[19, 1, 3], 4],
 ];
 
-/** The operation with `no_data` in each create and setData. */
+/** Encodes the operation with `no_data` set on every create and setData. */
 export function encodeWithNoData(operation: Operation): Uint8Array {
   return NO_DATA.reduce<Uint8Array>(
     (bytes, [path, field]) => appendTo(bytes, path, Uint8Array.of(field << 3, 1)),
@@ -64,7 +64,7 @@ export function encodeWithNoData(operation: Operation): Uint8Array {
   );
 }
 
-/** Appends to the messages at the end of this path of field numbers. */
+/** Appends `more` to each nested message at the given path of field numbers. */
 function appendTo(message: Uint8Array, [field = 0, ...rest]: readonly number[], more: Uint8Array): Uint8Array {
   const reader = new ByteReader(message);
   const writer = new ByteWriter(message.length + 64);

@@ -18,7 +18,7 @@ import { Workload, USERS, digestOf } from '../../simulation/workload';
 import { randomLogin, randomPolicyWrite } from './access-entries';
 import { encodeWithNoData, type LoggedEntry, type LoggedOrigin } from './entry-bytes';
 
-/** Kinds that no version has, as one of a later version would be. */
+/** Entry kinds that do not exist yet, to simulate entries from a future version. */
 const UNKNOWN_KINDS = [EntryKind.reap + 1, EntryKind.reap + 2, 100];
 const ADDRESSES = ['ip:10.0.0.1', 'ip:10.0.0.9', 'ip:fe80::1'];
 const NO_RIGHTS: Acl = { rights: 0, identity: { scheme: 'world', id: 'anyone' } };
@@ -30,8 +30,8 @@ export interface RandomEntry {
 }
 
 /**
- * Entries of every kind as the newest version may log them, fields of later feature levels included. The workload is the simulation's, so
- * an operation that is added there is compared here too.
+ * Generates entries of every kind that the current version may log, including fields of later feature levels. It reuses the simulation's
+ * workload, so operations added there are compared here too.
  */
 export class RandomEntries {
   private readonly workload: Workload;
@@ -42,7 +42,7 @@ export class RandomEntries {
   private readonly sessions: number[] = [];
   private timeMs = 1_700_000_000_000;
 
-  /** `featureLevel`: the highest that is raised to. */
+  /** @param featureLevel The highest feature level that generated entries raise the cluster to. */
   constructor(
     private readonly random: SeededRandom,
     private readonly featureLevel: number,
@@ -61,18 +61,21 @@ export class RandomEntries {
     return this.hasPolicies && random.chance(0.5) ? randomLogin(random, this.timeMs) : digestOf(random.pick(USERS));
   }
 
-  /** The next one, with the tree as it is before it. */
+  /** Returns the next entry. `tree` is the state before that entry is applied. */
   next(tree: TreeApi): RandomEntry {
     const { random } = this;
     this.timeMs += random.chance(0.01) ? 400_000 : random.below(50);
-    // Stamps of a leader whose clock is behind.
+    // Occasionally simulate a leader whose clock is behind.
     const timeMs = this.timeMs - (random.chance(0.05) ? 10_000 : 0);
     const entry = this.entry(tree);
     if (entry.kind === EntryKind.sessionOpen) this.sessions.push(tree.appliedZxid + 1);
     return { timeMs, origin: this.origin(), entry };
   }
 
-  /** Mostly the next of one of three; else a duplicate, a gap, or of an earlier or a new life. */
+  /**
+   * Usually returns the next sequence number of one of three origins. Otherwise returns a duplicate, a gap, or an earlier or new
+   * incarnation.
+   */
   private origin(): LoggedOrigin {
     const { random } = this;
     const origin = random.pick(this.origins);
@@ -134,7 +137,7 @@ export class RandomEntries {
     return { kind: EntryKind.sessionExpire, operation: encodeSessionsExpired({ sessionIds, generations }) };
   }
 
-  /** Without a session's number, some with a request id, which may come again. */
+  /** Returns a write without a session sequence number. Some have a request ID, which may be repeated later. */
   private unaryWrite(): LoggedEntry {
     const { random } = this;
     const entry: LoggedEntry = {
@@ -147,7 +150,7 @@ export class RandomEntries {
     if (random.chance(0.5)) return entry;
     const identified = { ...entry, requestId: random.bytes(random.chance(0.95) ? 16 : 5) };
     this.requests.push(identified);
-    // The same id for something else is refused.
+    // Reusing a request ID for a different operation must be rejected.
     if (random.chance(0.1)) this.requests.push({ ...identified, operation: this.operation(this.workload.plainWrite()) });
     return identified;
   }
@@ -178,7 +181,7 @@ export class RandomEntries {
     return { ...numbers, kind: EntryKind.command, operation: this.operation(operation) };
   }
 
-  /** Encoded, some with what a later feature level allows, some damaged. */
+  /** Encodes an operation, sometimes with fields of a later feature level and sometimes corrupted. */
   private operation(operation: Operation): Uint8Array {
     const { random } = this;
     const at = random.next();
@@ -194,7 +197,7 @@ export class RandomEntries {
 
 const SECRET = new Uint8Array(32).fill(7);
 
-/** With empty data everywhere, as a client sends where there is none. */
+/** Replaces all data with empty bytes, which is what a client sends for absent data. */
 function withoutBytes(operation: Operation): Operation {
   const empty = (part: MultiPart): MultiPart =>
     part.type === 'create' || part.type === 'setData' ? { ...part, data: new Uint8Array(0) } : part;
@@ -202,7 +205,7 @@ function withoutBytes(operation: Operation): Operation {
   return operation.type === 'create' || operation.type === 'setData' ? { ...operation, data: new Uint8Array(0) } : operation;
 }
 
-/** With an entry that grants no right in each access control list. */
+/** Adds an entry without permissions to each ACL. */
 function withoutRights(operation: Operation): Operation {
   const and = (acl: readonly Acl[] | undefined): readonly Acl[] => [...(acl ?? []), NO_RIGHTS];
   if (operation.type === 'setAcl' || operation.type === 'create') return { ...operation, acl: and(operation.acl) };

@@ -6,16 +6,16 @@ import { RELEASES, ReleasedFile, releasedProgram } from '../release';
 import { encodeBlock } from './entry-bytes';
 import { RandomEntries, type RandomEntry } from './random-entries';
 
-/** The state machine of one version, with its own decoding of what lies in the log. */
+/** The state machine and log decoder of one version. */
 interface Version {
   readonly tree: typeof treeNow;
   readonly wire: typeof wireNow;
 }
 
-/** For the highest feature level of a release, and for each lower one. */
+/** Number of seeds for a release's highest feature level, and for each lower level. */
 const SEEDS = { highest: 20, lower: 5 };
 const STEPS = 400;
-/** Limits that the workload reaches. */
+/** Limits that are low enough for the workload to reach. */
 const OPTIONS: TreeOptions = { maxDataBytes: 1500, maxMultiParts: 3, historyMaxBytes: 20_000 };
 
 const now: Version = { tree: treeNow, wire: wireNow };
@@ -29,7 +29,7 @@ class Replica {
     this.tree = new version.tree.Tree(OPTIONS);
   }
 
-  /** Applies a block with one entry; answers all that others can see of it. */
+  /** Applies a block that contains one entry and returns all observable results. */
   apply(body: Uint8Array): object {
     const { tree, outcome } = this;
     let timeMs = 0;
@@ -50,7 +50,7 @@ class Replica {
     };
   }
 
-  /** All of it at once. */
+  /** Takes a complete snapshot in one step. */
   snapshot(): Snapshot {
     const cursor = this.tree.beginSnapshot();
     const chunks: Uint8Array[] = [];
@@ -88,7 +88,7 @@ function textOf({ chunks, ...rest }: Snapshot): object {
   return { ...rest, chunks: chunks.map((chunk) => Buffer.from(chunk).toString('latin1')) };
 }
 
-/** For messages. */
+/** Describes an entry for failure messages. */
 function describeEntry({ origin, entry }: RandomEntry): object {
   const operation = entry.kind === wireNow.EntryKind.command ? wireNow.decodeOperation(entry.operation) : null;
   return { origin, ...entry, operation: operation ?? Buffer.from(entry.operation).toString('hex') };
@@ -97,7 +97,7 @@ function describeEntry({ origin, entry }: RandomEntry): object {
 describe.each(RELEASES)('the state machine of $commit and the newest one', ({ commit, featureLevel: highest }) => {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- a program of its own, unpacked when it is needed
   const then = require(releasedProgram(commit, ReleasedFile.stateMachine)) as Version;
-  // What the seeds covered, so that a generator that stops producing a case fails.
+  // Track what the seeds cover, so that the test fails if the generator stops producing a case.
   const codesSeen = new Set<number>();
   const kindsSeen = new Set<number>();
   const levelsSeen = new Set<number>();
@@ -111,7 +111,7 @@ describe.each(RELEASES)('the state machine of $commit and the newest one', ({ co
         const random = new SeededRandom(seed, featureLevel);
         const entries = new RandomEntries(random.fork(), featureLevel);
         const [released, today] = [new Replica(then), new Replica(now)];
-        // Snapshots that are written while entries are applied.
+        // Cursors of snapshots that are taken while entries are being applied.
         let cursors: readonly [SnapshotCursor, SnapshotCursor] | null = null;
         for (let step = 0; step < STEPS; step++) {
           const chosen = entries.next(today.tree);
@@ -132,7 +132,7 @@ describe.each(RELEASES)('the state machine of $commit and the newest one', ({ co
             if (chunks[0] === null) cursors = null;
           }
           if (cursors === null && random.chance(0.02)) {
-            // Each goes on with what the other has stored: an update, and the way back.
+            // Each version continues from the other's snapshot, which simulates an upgrade and a rollback.
             const stored = [released.snapshot(), today.snapshot()] as const;
             released.load(stored[1]);
             today.load(stored[0]);

@@ -6,32 +6,32 @@ import { pause } from '../../cluster/until';
 const SESSION_MS = 30_000;
 const DATA_BYTES = 100;
 const REQUEST_ID_BYTES = 16;
-/** What asks for it: the replica did not take the call, or cannot tell what becomes of a write. */
+/** Retryable errors: the replica did not accept the call, or the outcome of a write is unknown. */
 const AGAIN: ReadonlySet<string> = new Set(['CONNECTIONLOSS', 'OUTCOMEUNKNOWN']);
 const AGAIN_MS = 20;
 const AGAIN_MAX = 100;
 
 export interface ClientLoadOptions {
   readonly endpoints: readonly string[];
-  /** Ends the load where nobody stops it. */
+  /** Stops the load if `stop` is never called. */
   readonly closed: AbortSignal;
-  /** An existing znode; the load writes below it. */
+  /** An existing znode under which the load writes. */
   readonly root: string;
-  /** So many sessions, and as many clients that make single calls. */
+  /** Number of session clients. The same number of unary clients is added. */
   readonly clients: number;
 }
 
 type Write = (path: string, data: Buffer) => Promise<void>;
 
 /**
- * Clients as users have them: each knows all replicas, and leaves it to its library to find one that works. Each writes a znode and reads it,
- * without pause. A single call is made again, with the same `request_id`, where proto/README.md says so; every other failure counts.
+ * A realistic client load. Each client knows all endpoints, relies on its library for failover, and continuously writes and reads back
+ * znodes. Unary calls are retried with the same `request_id` as docs/guides/grpc.md specifies; any other error counts as a failure.
  */
 export class ClientLoad {
-  /** Path to the data that was acknowledged there. */
+  /** Maps each path to its acknowledged data. */
   readonly acknowledged = new Map<string, string>();
   readonly failures: string[] = [];
-  /** The longest that one write and its read took. */
+  /** The longest duration of one write plus its read. */
   longestMs = 0;
   private stopped = false;
   private readonly work: readonly Promise<void>[];
@@ -41,7 +41,7 @@ export class ClientLoad {
     this.work = [...turns.map((turn) => this.inSession(turn)), ...turns.map((turn) => this.bySingleCalls(turn))];
   }
 
-  /** Sends nothing more and waits for the calls under way. */
+  /** Stops sending and waits for in-flight calls. */
   async stop(): Promise<void> {
     this.stopped = true;
     await Promise.all(this.work);
@@ -57,7 +57,7 @@ export class ClientLoad {
   }
 
   private async bySingleCalls(turn: number): Promise<void> {
-    // gRPC's own list of addresses: it takes the first one that answers.
+    // With an address list, gRPC uses the first address that accepts the connection.
     const client = new UnaryClient(`ipv4:${this.from(turn).join(',')}`);
     await this.write(`single-${turn}`, async (path, data) => {
       const call = { request_id: randomBytes(REQUEST_ID_BYTES) };
@@ -93,7 +93,7 @@ export class ClientLoad {
     }
   }
 
-  /** All endpoints, another one first for each. */
+  /** Returns all endpoints, rotated so that each client starts with a different one. */
   private from(turn: number): string[] {
     const { endpoints } = this.options;
     const first = turn % endpoints.length;

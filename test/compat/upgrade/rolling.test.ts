@@ -12,7 +12,7 @@ const WRITES_BETWEEN = 50;
 const WRITTEN_MS = 20_000;
 const LOCK = { path: '/lock', id: 'held-through-the-upgrade', timeoutMs: 40_000 };
 
-/** Before the feature level is raised the way back is open. */
+/** Rollback is possible until the feature level is raised. */
 test.each(RELEASES)(
   'replicas of $commit are replaced by the newest one after another under load, and back again: no request fails and nothing is lost',
   async ({ commit, hasRecipes }) => {
@@ -30,7 +30,7 @@ test.each(RELEASES)(
       for (const program of [REPLICA_PROGRAM, released]) {
         for (const id of cluster.ids) {
           const end = await cluster.stopReplica(id);
-          // The released one may close its log under a last write, and say so: nothing that it acknowledged is in that.
+          // The released version may close its log during a final write and log an error. That write was never acknowledged.
           if (program === released) expect(end).toEqual({ code: 0, signal: null });
           cluster.startReplica(id, program);
           await cluster.waitReady([id]);

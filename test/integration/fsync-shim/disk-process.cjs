@@ -1,10 +1,10 @@
 /*
- * A process that writes one synced batch after the other through RocksDB, one synced slot after the other through a
- * file, and one record after the other over the pages of a file whose writes are synced by themselves (O_DSYNC), and says what was
- * acknowledged. Its parent kills it.
+ * Writes in a loop until the parent kills it, and prints each acknowledged write. It writes synced RocksDB batches, a synced slot in a
+ * file, and records that overwrite the pages of an O_DSYNC file.
  *
- *   node disk-process.cjs FOLDER [pages]   writes the lines "page N", "put N", "slot N", or "error TEXT" and ends with 1;
- *                                          "pages": that file alone
+ * Usage: node disk-process.cjs DIRECTORY [pages]
+ * Prints "page N", "put N" and "slot N" lines. On failure, prints "error TEXT" and exits with 1. With "pages", only the O_DSYNC file is
+ * written.
  */
 'use strict';
 const fs = require('node:fs');
@@ -18,12 +18,12 @@ const fail = (error) => {
   process.exit(1);
 };
 
-/** As large as a record of the journal may be, and so many of them. */
+/** The maximum size of a journal record, and the number of record slots in the file. */
 const PLACE_BYTES = 16384;
 const PLACES = 4;
 const pages = fs.openSync(path.join(folder, 'pages'), fs.constants.O_RDWR | fs.constants.O_CREAT | fs.constants.O_DSYNC);
 
-/** Also in the last byte: what was put back must be the whole of it. */
+/** Fills the record up to its last byte, so that the test can detect a partial restore. */
 const writePage = (n, next) => {
   const text = Buffer.alloc(PLACE_BYTES, n & 0xff);
   text.write(String(n).padStart(8, '0'), 0);
@@ -35,7 +35,7 @@ const writePage = (n, next) => {
   });
 };
 
-// Far larger than anything that overwrites.
+// Preallocate the file with a write that is much larger than any overwrite.
 fs.writeSync(pages, Buffer.alloc(PLACES * PLACE_BYTES), 0, PLACES * PLACE_BYTES, 0);
 if (only === 'pages') {
   const next = (n) => writePage(n, next);
@@ -59,7 +59,7 @@ db.open({}, (openError) => {
           fs.fdatasync(slots, (syncError) => {
             if (syncError) return fail(syncError);
             say(`slot ${n}`);
-            // Written, never synced: nobody may count on it.
+            // This write is never synced, so a power loss may discard it.
             db.put(`unsynced-${n}`, 'x', { sync: false }, (error2) => (error2 ? fail(error2) : writePage(n, next)));
           });
         });
