@@ -12,7 +12,7 @@ import { ways } from './ways-in';
 const TOKEN_SECONDS = 10;
 const ROTATIONS = 4;
 
-test('while a real issuer changes its keys and tokens expire, no call with a valid token fails, and a session without a new one is told', async () => {
+test('valid tokens keep working while a real issuer rotates its keys, and a session is notified if its token expires without a replacement', async () => {
   const program = join(repositoryRoot, 'test', 'access', 'issuer.mjs');
   const child = fork(program, [String(TOKEN_SECONDS)], { stdio: ['ignore', 'ignore', 'ignore', 'ipc'], execArgv: [] });
   const [issuer] = (await once(child, 'message')) as [string];

@@ -101,9 +101,9 @@ afterAll(async () => {
   files.remove();
 });
 
-describe.each(Object.entries(ways))('by %s', (wayName, open) => {
+describe.each(Object.entries(ways))('over %s', (wayName, open) => {
   const fitting = callers.filter(({ proof }) => proof?.scheme !== 'sasl' || wayName === 'zookeeper');
-  test.each(fitting)('S47 $name is answered as $standing', async ({ name, standing, proof, certificate }) => {
+  test.each(fitting)('S47 $name is authorized as $standing', async ({ name, standing, proof, certificate }) => {
     const pathOf = (area: string, row: number): string => `/m/${area}/in/${wayName} ${name} ${row}`;
     const made = (area: string, row: number) =>
       root.create(pathOf(area, row), '', { parents: true, acl: area === 'listed' ? readOnlyAcl : openAcl });
@@ -124,7 +124,7 @@ describe.each(Object.entries(ways))('by %s', (wayName, open) => {
   });
 });
 
-test('a session whose token expires while it has no connection goes on with the next token', async () => {
+test('a session whose token expires while it is disconnected resumes with a new token', async () => {
   const expiresAtMs = Date.now() + 3_000;
   let token = oidc.token({ sub: 'bo', exp: expiresAtMs / 1000 });
   const auth = [{ scheme: 'bearer', credential: () => token }] as const;
@@ -136,6 +136,6 @@ test('a session whose token expires while it has no connection goes on with the 
   expect(await client.whoAmI().finally(() => client.close())).toContainEqual({ scheme: 'oidc', id: 'bo' });
 });
 
-test('all replicas have decided alike', async () => {
+test('all replicas end with the same digest', async () => {
   expect((await cluster.waitSameDigest()).digestZxid).toBeGreaterThan(0);
 });

@@ -151,7 +151,7 @@ export class UnaryClient {
   call<T>(method: string, request: object, timeoutMs = CALL_MS): Promise<T> {
     return new Promise((resolve, reject) => {
       const unary = this.stub[method];
-      if (unary === undefined) throw new Error(`no method ${method}`);
+      if (unary === undefined) throw new Error(`unknown method ${method}`);
       const metadata = new Metadata();
       if (this.authorization !== undefined) metadata.set('authorization', this.authorization);
       unary.call(this.stub, request, metadata, { deadline: Date.now() + timeoutMs }, (error, response) => {

@@ -20,7 +20,7 @@ export async function until<T>(what: string, timeoutMs: number, probe: () => T |
       if (error instanceof Hopeless) throw error;
       lastWord = error instanceof Error ? error.message : String(error);
     }
-    if (performance.now() > deadline) throw new Error(`waited ${timeoutMs} ms in vain: ${what} (last: ${lastWord})`);
+    if (performance.now() > deadline) throw new Error(`timed out after ${timeoutMs} ms waiting until: ${what} (last result: ${lastWord})`);
     await pause(POLL_MS);
   }
 }

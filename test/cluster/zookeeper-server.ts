@@ -44,7 +44,7 @@ export class ZooKeeperServer {
     });
     const endpoint = `127.0.0.1:${port}`;
     try {
-      await until(`ZooKeeper serves at ${endpoint}`, START_MS, async () => (await fourLetters(endpoint, 'srvr')).includes('Mode:'));
+      await until(`ZooKeeper is serving at ${endpoint}`, START_MS, async () => (await fourLetters(endpoint, 'srvr')).includes('Mode:'));
     } catch (error) {
       await server.stop('SIGKILL', STOP_MS);
       throw error;
@@ -72,7 +72,7 @@ export function fourLetters(endpoint: string, word: string): Promise<string> {
     socket.on('connect', () => socket.write(word));
     socket.on('data', (piece: string) => (answer += piece));
     socket.on('end', () => resolve(answer));
-    socket.on('timeout', () => socket.destroy(new Error(`no answer from ${endpoint}`)));
+    socket.on('timeout', () => socket.destroy(new Error(`no response from ${endpoint}`)));
     socket.on('error', reject);
   });
 }

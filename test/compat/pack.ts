@@ -27,7 +27,7 @@ export function unpack(packed: Uint8Array): Files {
     files.set(path, whole.subarray(position, position + length));
     position += length;
   }
-  if (position !== whole.length) throw new Error(`the pack has ${whole.length} bytes, its index names ${position}`);
+  if (position !== whole.length) throw new Error(`the archive has ${whole.length} bytes, but its index lists ${position}`);
   return files;
 }
 

@@ -44,7 +44,7 @@ export function overlaps(
   for (const hold of holds.filter(({ heldMs }) => heldMs > 0).sort((one, other) => one.beganMs - other.beganMs)) {
     for (let at = inside.length - 1; at >= 0; at--) if ((inside[at]?.heldMs ?? 0) < hold.beganMs) inside.splice(at, 1);
     const others = inside.filter((other) => excludes(hold, other));
-    if (others.length >= room) found.push(`${name(hold)}, beside ${others.map(name).join(' and ')}`);
+    if (others.length >= room) found.push(`${name(hold)}, overlapping ${others.map(name).join(' and ')}`);
     inside.push(hold);
   }
   return found;

@@ -19,7 +19,7 @@ async function watch(endpoints: readonly string[], count: number, keys: number):
   const caches = await Promise.all(Array.from({ length: count }, async () => (await connectRecipes({ endpoints })).cache('/spread')));
   const loadMs = nowMs() - beganMs;
   for (const cache of caches) {
-    if (cache.size !== keys + 1) throw new Error(`a cache shows ${cache.size} znodes, not ${keys + 1}`);
+    if (cache.size !== keys + 1) throw new Error(`a cache has ${cache.size} znodes, expected ${keys + 1}`);
     cache.onChange(({ znode }) => latencies.push(nowMs() - Number(znode?.text)));
   }
   process.on('message', () => process.send?.({ latencies }));
@@ -29,7 +29,7 @@ async function watch(endpoints: readonly string[], count: number, keys: number):
 function heard<T>(child: ChildProcess): Promise<T> {
   return new Promise((resolve, reject) => {
     child.once('message', (message) => resolve(message as T));
-    child.once('exit', (code) => reject(new Error(`a process ended with ${code}`)));
+    child.once('exit', (code) => reject(new Error(`a child process exited with ${code}`)));
   });
 }
 

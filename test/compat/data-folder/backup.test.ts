@@ -15,7 +15,7 @@ function restorable({ znodes }: Listing, root: string): unknown {
     .map(([path, { data, noData, acl, stat }]) => ({ path, data, noData, acl, kind: stat['kind'], ttlMs: stat['ttlMs'] }));
 }
 
-describe('a backup of 1326590', () => {
+describe('a backup written by release 1326590', () => {
   test('can be inspected, and its subtrees restored into a new cluster', async () => {
     const { cluster, state } = await openRecording('1326590', 'backup.br', 1);
     const file = join(cluster.folder, BACKUP_FILE);

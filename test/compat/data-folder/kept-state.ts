@@ -46,7 +46,7 @@ export async function nextChanges(stream: ClientPackage.WatchStream, count: numb
   const changes: WatchedChange[] = [];
   while (changes.length < count) {
     const { value, done } = await stream.next();
-    if (done === true) throw new Error(`the stream ended behind ${changes.length} changes`);
+    if (done === true) throw new Error(`the stream ended after ${changes.length} changes`);
     changes.push([value.type, value.path, value.zxid]);
   }
   return changes;

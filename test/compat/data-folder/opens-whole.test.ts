@@ -16,7 +16,7 @@ function without(paths: readonly string[], { znodes }: Listing): Readonly<Record
 }
 
 test.each(RELEASES.flatMap(({ commit }) => [[commit, 'alone.br', 1] as const, [commit, 'three.br', 3] as const]))(
-  'what %s stored opens whole, and goes on: %s',
+  'data stored by release %s opens intact and accepts writes: %s',
   async (commit, pack, replicas) => {
     let reaperIntervalMs = DAY_MS;
     const { cluster, state } = await openRecording(commit, pack, replicas, () => reaperIntervalMs);
@@ -96,7 +96,7 @@ test.each(RELEASES.flatMap(({ commit }) => [[commit, 'alone.br', 1] as const, [c
 );
 
 test.each(RELEASES)(
-  'one data directory of three that $commit stored recovers a cluster',
+  'a cluster can be recovered from one of the three data directories stored by release $commit',
   async ({ commit }) => {
     const { cluster, state } = await openRecording(commit, 'three.br', 3);
     expect(await recover(cluster, 3)).toMatchObject({ code: 0 });

@@ -7,7 +7,7 @@ import { writeDataFolder } from './data-folder';
 import { bundlePrograms } from './programs';
 
 const USAGE =
-  'Usage: node .config/run-built.mjs test/dist/compat/keep/main.js COMMIT --checkout DIR   (DIR: that commit, installed and built)';
+  'Usage: node .config/run-built.mjs test/dist/compat/keep/main.js COMMIT --checkout DIR   (DIR: an installed and built checkout of COMMIT)';
 
 /** Records the programs and data directories of a release. */
 async function keep(commit: string, checkout: string): Promise<void> {

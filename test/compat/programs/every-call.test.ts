@@ -8,7 +8,7 @@ import { RELEASES, releasedLibrary, type Library, type ReleasedCommit } from '..
 const SUPERUSER = { user: 'admin', password: 'secret' };
 const PROGRAMS = { '8de901c': everyCallOf8de901c, '1326590': everyCallOf1326590 } satisfies Record<ReleasedCommit, unknown>;
 
-describe.each(RELEASES)('a program that was written for the client of $commit', ({ commit }) => {
+describe.each(RELEASES)('a program written for the client of release $commit', ({ commit }) => {
   it.each([
     ['on the newest client', (): Library => ({ ...clientNow, ...recipesNow })],
     ['on the released client', (): Library => releasedLibrary(commit)],

@@ -36,7 +36,7 @@ async function expectShared(first: Recipes, second: Recipes, root: string): Prom
 }
 
 test.each(RELEASES.filter(({ hasRecipes }) => hasRecipes))(
-  'the recipes of $commit and the newest ones exclude each other and share a queue',
+  'recipes of release $commit and of the current version exclude each other and share a queue',
   async ({ commit }) => {
     await withCluster({ name: 'mixed-recipes', replicas: 1 }, async (cluster) => {
       const options = { endpoints: cluster.endpoints() };

@@ -118,7 +118,7 @@ function meaningOf({ args, meanwhile }: Step, { out }: Ran): unknown {
 }
 
 test.each(RELEASES)(
-  'scripts that were written for the command of $commit go on, with the released command and with the newest',
+  'scripts written for the CLI of release $commit keep working, with both the released and the current CLI',
   async ({ commit }) => {
     const steps = stepsOf[commit];
     // eslint-disable-next-line @typescript-eslint/no-require-imports -- a program of its own, unpacked when it is needed

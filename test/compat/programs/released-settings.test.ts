@@ -80,7 +80,7 @@ function settingsOf({ readConfiguration }: Replica): readonly Setting[] {
     .filter(({ flag }) => flag !== 'help' && flag !== 'version');
 }
 
-describe.each(RELEASES)('settings of a replica of $commit', ({ commit }) => {
+describe.each(RELEASES)('replica settings of release $commit', ({ commit }) => {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- a program of its own, unpacked when it is needed
   const released = require(releasedProgram(commit, ReleasedFile.configuration)) as Replica;
   const settings = settingsOf(released);
@@ -92,12 +92,12 @@ describe.each(RELEASES)('settings of a replica of $commit', ({ commit }) => {
     ...TOGETHER.map((flags) => settings.filter(({ flag }) => flags.includes(flag))),
   ].filter((group) => group.length > 0);
 
-  it('are all found in its help', () => {
+  it('are all listed in the released help', () => {
     expect(settings).toHaveLength(SETTING_COUNTS[commit]);
   });
 
   it.each(groups.map((group) => [group.map(({ flag }) => `--${flag}`).join(' '), group] as const))(
-    '%s means the same as a flag and as a variable',
+    '%s keeps its meaning as a flag and as an environment variable',
     (_, group) => {
       // In a pod, the replica ID and the members are derived from the host name.
       const replaced = group.flatMap(({ flag }) => (flag === 'kubernetes-service' ? ['replica', 'members'] : [flag]));

@@ -94,7 +94,7 @@ function describeEntry({ origin, entry }: RandomEntry): object {
   return { origin, ...entry, operation: operation ?? Buffer.from(entry.operation).toString('hex') };
 }
 
-describe.each(RELEASES)('the state machine of $commit and the newest one', ({ commit, featureLevel: highest }) => {
+describe.each(RELEASES)('the state machines of release $commit and of the current version', ({ commit, featureLevel: highest }) => {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- a program of its own, unpacked when it is needed
   const then = require(releasedProgram(commit, ReleasedFile.stateMachine)) as Version;
   // Track what the seeds cover, so that the test fails if the generator stops producing a case.
@@ -106,7 +106,7 @@ describe.each(RELEASES)('the state machine of $commit and the newest one', ({ co
 
   describe.each(levels)('at feature level %i', (featureLevel) => {
     it.each([...Array(featureLevel === highest ? SEEDS.highest : SEEDS.lower).keys()])(
-      'apply, answer, digest and store the same entries alike: seed %i',
+      'produce the same results, digests and snapshots from the same entries: seed %i',
       (seed) => {
         const random = new SeededRandom(seed, featureLevel);
         const entries = new RandomEntries(random.fork(), featureLevel);
@@ -144,7 +144,7 @@ describe.each(RELEASES)('the state machine of $commit and the newest one', ({ co
     );
   });
 
-  it('read the same entries from a block whose body is damaged', () => {
+  it('decode the same entries from a block with a corrupted body', () => {
     const random = new SeededRandom(1);
     const builder = new wireNow.EntryGroupBuilder();
     const fields = { kind: 0, sessionId: 300, generation: 1, acknowledgedSequence: 0, refusalCode: 0 };
@@ -169,7 +169,7 @@ describe.each(RELEASES)('the state machine of $commit and the newest one', ({ co
     }
   });
 
-  it('met every kind of entry and the errors of every part', () => {
+  it('were tested with every entry kind and the errors of every component', () => {
     expect([...kindsSeen]).toEqual(expect.arrayContaining(Object.values(then.wire.EntryKind)));
     expect([...codesSeen]).toEqual(
       expect.arrayContaining([-1005, -1003, -127, -125, -118, -114, -112, -111, -110, -103, -102, -101, -8, -6, -5, 0]),

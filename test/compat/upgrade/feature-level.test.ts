@@ -12,7 +12,7 @@ const RAISE = { version: null, joining: [], leaving: [], members: null, featureL
 const ENDED_MS = 30_000;
 
 test.each(RELEASES)(
-  'a level that $commit does not support is reached only without its replicas; it then refuses the data directory and leaves it intact',
+  'the feature level rises beyond release $commit only after its replicas are upgraded; the release then rejects the data directory and leaves it intact',
   async ({ commit, featureLevel }) => {
     const isOutdated = featureLevel < FEATURE_LEVEL_NEWEST;
     const released = releasedProgram(commit, ReleasedFile.replica);

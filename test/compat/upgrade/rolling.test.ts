@@ -14,7 +14,7 @@ const LOCK = { path: '/lock', id: 'held-through-the-upgrade', timeoutMs: 40_000 
 
 /** Rollback is possible until the feature level is raised. */
 test.each(RELEASES)(
-  'replicas of $commit are replaced by the newest one after another under load, and back again: no request fails and nothing is lost',
+  'a rolling upgrade from release $commit and a rollback, both under load, fail no request and lose no data',
   async ({ commit, hasRecipes }) => {
     const released = releasedProgram(commit, ReleasedFile.replica);
     await withCluster({ name: `upgrade-${commit}`, program: released }, async (cluster) => {
