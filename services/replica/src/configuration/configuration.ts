@@ -156,7 +156,7 @@ export function readConfiguration(
     addEnvironment(command, environment);
     return {
       type: 'configuration',
-      configuration: check({ ...unset, ...command.opts<SettingValues>() }, environment, hostname, memoryBytes),
+      configuration: buildConfiguration({ ...unset, ...command.opts<SettingValues>() }, environment, hostname, memoryBytes),
     };
   } catch (error) {
     if (error instanceof ConfigurationMistake) return { type: 'mistake', message: inOneLine(error.message) };
@@ -235,14 +235,51 @@ function parseValue(setting: Setting, value: string): string | number | boolean 
   return parsed;
 }
 
-/** Validates the constraints between settings and builds the configuration. */
-function check(
+/** Validates the constraints between settings and builds the configuration. Throws a ConfigurationError for the first violation. */
+function buildConfiguration(
   values: SettingValues,
   environment: Readonly<Record<string, string | undefined>>,
   hostname: string,
   memoryBytes: number,
 ): Configuration {
   const statefulSet = parseStatefulSet(values, environment, hostname);
+  const { self, ...bootstrap } = parseBootstrapSettings(values, statefulSet, hostname);
+  validateNames(values);
+  validatePorts(values);
+  const zooKeeper = zooKeeperSettings(values);
+  validateTimeouts(values);
+  validateFrameSize(values);
+  validateSuperuserDigest(values);
+  const clientTls = readClientTls(values);
+  const peerTls = readPeerTls(values);
+  return {
+    engine: engineOptions(values, bootstrap, memoryBytes),
+    dataDir: values['data-dir'],
+    logLevel: values['log-level'] as LogLevelName,
+    otlpEndpoint: endpointOf(values['otlp-endpoint']),
+    listenHost: values['listen-host'] === '' ? defaultListenHost(self.peerAddress) : values['listen-host'],
+    clientPort: values['client-port'],
+    peerPort: values['peer-port'],
+    httpPort: values['http-port'],
+    tokens: tokenSettings(values, environment),
+    audit: auditSettings(values),
+    zooKeeper,
+    peer: peerSettings(values, peerTls),
+    client: clientSettings(values, clientTls),
+    statefulSet,
+    shutdownPauseMs: values['shutdown-pause-ms'],
+    shutdownTimeoutMs: values['shutdown-timeout-ms'],
+  };
+}
+
+type BootstrapSettings = Pick<EngineOptions, 'replica' | 'initialMembers' | 'joinsOnly' | 'mayFormAlone'>;
+
+/** Determines this replica's ID, the initial members, and whether it may bootstrap a cluster. `self` is its own member entry. */
+function parseBootstrapSettings(
+  values: SettingValues,
+  statefulSet: StatefulSet | null,
+  hostname: string,
+): BootstrapSettings & { readonly self: EngineOptions['initialMembers'][number] } {
   const replica = statefulSet === null ? parseReplica(values.replica, hostname) : Math.min(statefulSet.ordinal + 1, PODS_MAX);
   const initialMembers = statefulSet === null ? parseMembers(values.members) : firstPods(statefulSet, replica);
   const self = initialMembers.find((member) => member.id === replica);
@@ -254,20 +291,27 @@ function check(
   }
   if (values.join && values.form)
     throw new ConfigurationMistake('--join and --form are mutually exclusive: --join joins an existing cluster, and --form bootstraps a new one.');
+  // In a StatefulSet, only the first pod bootstraps the cluster. Pods that read different replica counts could otherwise bootstrap two
+  // clusters.
+  const joinsOnly = values.join || statefulSet !== null;
+  return { self, replica, initialMembers, joinsOnly, mayFormAlone: values.form };
+}
+
+function validateNames(values: SettingValues): void {
   if (values['data-dir'] === '')
     throw new ConfigurationMistake("--data-dir (GROVE_DATA_DIR) is required: set it to this replica's data directory.");
   if (!/^[A-Za-z0-9._-]{1,64}$/.test(values.cluster))
     throw new ConfigurationMistake('--cluster must be 1 to 64 letters, digits, dots, dashes or underscores.');
+}
+
+function validatePorts(values: SettingValues): void {
   const ports = [values['client-port'], values['peer-port'], values['http-port']].filter((port) => port !== 0);
   if (new Set(ports).size !== ports.length) throw new ConfigurationMistake('--client-port, --peer-port and --http-port must differ.');
   if (values.zookeeper && ports.includes(values['zookeeper-port']))
     throw new ConfigurationMistake('--zookeeper-port must differ from the other ports.');
-  const bufferBytesMax = values['zookeeper-buffer-max-bytes'];
-  if (bufferBytesMax !== 0 && bufferBytesMax < BUFFER_BYTES_MIN)
-    throw new ConfigurationMistake(`--zookeeper-buffer-max-bytes must be 0 or at least ${BUFFER_BYTES_MIN}.`);
-  if (bufferBytesMax > JUTE_BUFFER_BYTES && bufferBytesMax + UNREAD_BESIDE_BYTES > values['client-backlog-max-bytes'])
-    throw new ConfigurationMistake('--zookeeper-buffer-max-bytes must be at least 2 MiB below --client-backlog-max-bytes.');
-  const words = parseWords(values['four-letter-words']);
+}
+
+function validateTimeouts(values: SettingValues): void {
   mustNotExceed(values, 'election-timeout-min-ms', 'election-timeout-max-ms');
   mustNotExceed(values, 'session-timeout-min-ms', 'session-timeout-default-ms');
   mustNotExceed(values, 'session-timeout-default-ms', 'session-timeout-max-ms');
@@ -280,13 +324,22 @@ function check(
       '--heartbeat-interval-ms must be at most a third of --election-timeout-min-ms, so that one lost heartbeat does not trigger an election.',
     );
   }
+}
+
+function validateFrameSize(values: SettingValues): void {
   if (values['data-max-bytes'] + 65_536 > values['frame-max-bytes']) {
     throw new ConfigurationMistake('--frame-max-bytes must exceed --data-max-bytes by at least 65536, so that the largest request fits in a frame.');
   }
+}
+
+function validateSuperuserDigest(values: SettingValues): void {
   // Do not echo the value, because it may be a plaintext password entered by mistake.
   if (values['superuser-digest'] !== '' && !/^[^:]+:[A-Za-z0-9+/]{27}=$/.test(values['superuser-digest'])) {
     throw new ConfigurationMistake('--superuser-digest must be USER:HASH, where HASH is the base64-encoded SHA-1 of USER:PASSWORD (28 characters).');
   }
+}
+
+function readClientTls(values: SettingValues): Tls | null {
   const clientTls = readTls('client-tls', {
     cert: values['client-tls-cert'],
     key: values['client-tls-key'],
@@ -295,98 +348,101 @@ function check(
   const clientCa = values['client-tls-ca'] !== '';
   if (values['client-tls-require'] && !clientCa) throw new ConfigurationMistake('--client-tls-require requires --client-tls-ca.');
   if (values['superuser-x509'] !== '' && !clientCa) throw new ConfigurationMistake('--superuser-x509 requires --client-tls-ca.');
+  return clientTls;
+}
+
+function readPeerTls(values: SettingValues): Tls | null {
   const peerTls = readTls('peer-tls', { cert: values['peer-tls-cert'], key: values['peer-tls-key'], ca: values['peer-tls-ca'] });
   if (peerTls !== null && peerTls.ca === null) {
     throw new ConfigurationMistake('--peer-tls-cert requires --peer-tls-ca, because replicas authenticate each other.');
   }
+  return peerTls;
+}
+
+function engineOptions(values: SettingValues, bootstrap: BootstrapSettings, memoryBytes: number): EngineOptions {
   return {
-    engine: {
-      replica,
-      initialMembers,
-      // In a StatefulSet, only the first pod bootstraps the cluster. Pods that read different replica counts could otherwise bootstrap two
-      // clusters.
-      joinsOnly: values.join || statefulSet !== null,
-      mayFormAlone: values.form,
-      featureLevel: defaultEngineOptions.featureLevel,
-      clusterName: values.cluster,
-      heartbeatIntervalMs: values['heartbeat-interval-ms'],
-      electionTimeoutMsMin: values['election-timeout-min-ms'],
-      electionTimeoutMsMax: values['election-timeout-max-ms'],
-      quickElectionDelayMsMax: values['quick-election-delay-max-ms'],
-      persistStallMs: values['persist-stall-ms'],
-      sessionTimeoutMsMin: values['session-timeout-min-ms'],
-      sessionTimeoutMsMax: values['session-timeout-max-ms'],
-      sessionTimeoutMsDefault: values['session-timeout-default-ms'],
-      maxDataBytes: values['data-max-bytes'],
-      maxFrameBytes: values['frame-max-bytes'],
-      maxPathBytes: values['path-max-bytes'],
-      maxMultiParts: values['multi-max-parts'],
-      maxOutstandingRequests: values['outstanding-max-requests'],
-      maxSessions: values['sessions-max'],
-      maxWatchesPerSession: values['session-watches-max'],
-      maxWatchBytes: values['watches-max-bytes'],
-      maxPendingBytes: boundOfBuffer('pending-max-bytes', values, memoryBytes),
-      diskReserveBytes: values['disk-reserve-bytes'],
-      memoryMaxBytes: values['memory-max-bytes'] === 0 ? dataBytesMax(memoryBytes) : values['memory-max-bytes'],
-      maxWaitingBytes: boundOfBuffer('waiting-max-bytes', values, memoryBytes),
-      reapIntervalMs: values['reap-interval-ms'],
-      superuserDigest: values['superuser-digest'],
-      superuserX509: values['superuser-x509'],
-      maxClientBacklogBytes: values['client-backlog-max-bytes'],
-      maxBacklogBytes: boundOfBuffer('clients-backlog-max-bytes', values, memoryBytes),
-      snapshotEveryEntries: values['snapshot-every-entries'],
-      slowRequestMs: values['slow-request-ms'],
-      snapshotEveryBytes: boundOfBuffer('snapshot-every-bytes', values, memoryBytes),
-      logKeepEntries: values['log-keep-entries'],
-      snapshotsKept: values['snapshots-kept'],
-      historyMaxBytes: values['history-max-bytes'],
-      valueHistoryMaxBytes: values['value-history-max-bytes'],
-      appendWindowBytes: values['append-window-bytes'],
-      appendMessageBytesMax: values['append-message-max-bytes'],
-      logCacheBytes: values['log-cache-bytes'],
-      blockBytesMax: values['block-max-bytes'],
-    },
-    dataDir: values['data-dir'],
-    logLevel: values['log-level'] as LogLevelName,
-    otlpEndpoint: endpointOf(values['otlp-endpoint']),
-    listenHost: values['listen-host'] === '' ? defaultListenHost(self.peerAddress) : values['listen-host'],
-    clientPort: values['client-port'],
-    peerPort: values['peer-port'],
-    httpPort: values['http-port'],
-    tokens: tokenSettings(values, environment),
-    audit: auditSettings(values),
-    zooKeeper: {
-      isOn: values.zookeeper,
-      port: values['zookeeper-port'],
-      addressConnectionsMax: values['zookeeper-address-connections-max'],
-      words,
-      isReconfigOn: values['zookeeper-reconfig'],
-      enforcesQuota: values['zookeeper-enforce-quota'],
-      bufferBytesMax:
-        bufferBytesMax > 0 ? bufferBytesMax : Math.max(JUTE_BUFFER_BYTES, values['client-backlog-max-bytes'] - UNREAD_BESIDE_BYTES),
-      knowsClientBuffer: bufferBytesMax > 0,
-    },
-    peer: {
-      redialMsMax: values['peer-redial-max-ms'],
-      keepaliveMs: values['peer-keepalive-ms'],
-      keepaliveTimeoutMs: values['peer-keepalive-timeout-ms'],
-      backlogBytesMax: values['peer-backlog-max-bytes'],
-      tls: peerTls,
-    },
-    client: {
-      connectionsMax: values['client-connections-max'],
-      streamsMax: values['client-streams-max'],
-      workers: values['client-workers'],
-      connectionStreamsMax: values['client-connection-streams-max'],
-      keepaliveMs: values['client-keepalive-ms'],
-      keepaliveTimeoutMs: values['client-keepalive-timeout-ms'],
-      tls: clientTls,
-      tlsRequire: values['client-tls-require'],
-      browserOrigins: parseOrigins(values['browser-origins']),
-    },
-    statefulSet,
-    shutdownPauseMs: values['shutdown-pause-ms'],
-    shutdownTimeoutMs: values['shutdown-timeout-ms'],
+    ...bootstrap,
+    featureLevel: defaultEngineOptions.featureLevel,
+    clusterName: values.cluster,
+    heartbeatIntervalMs: values['heartbeat-interval-ms'],
+    electionTimeoutMsMin: values['election-timeout-min-ms'],
+    electionTimeoutMsMax: values['election-timeout-max-ms'],
+    quickElectionDelayMsMax: values['quick-election-delay-max-ms'],
+    persistStallMs: values['persist-stall-ms'],
+    sessionTimeoutMsMin: values['session-timeout-min-ms'],
+    sessionTimeoutMsMax: values['session-timeout-max-ms'],
+    sessionTimeoutMsDefault: values['session-timeout-default-ms'],
+    maxDataBytes: values['data-max-bytes'],
+    maxFrameBytes: values['frame-max-bytes'],
+    maxPathBytes: values['path-max-bytes'],
+    maxMultiParts: values['multi-max-parts'],
+    maxOutstandingRequests: values['outstanding-max-requests'],
+    maxSessions: values['sessions-max'],
+    maxWatchesPerSession: values['session-watches-max'],
+    maxWatchBytes: values['watches-max-bytes'],
+    maxPendingBytes: boundOfBuffer('pending-max-bytes', values, memoryBytes),
+    diskReserveBytes: values['disk-reserve-bytes'],
+    memoryMaxBytes: values['memory-max-bytes'] === 0 ? dataBytesMax(memoryBytes) : values['memory-max-bytes'],
+    maxWaitingBytes: boundOfBuffer('waiting-max-bytes', values, memoryBytes),
+    reapIntervalMs: values['reap-interval-ms'],
+    superuserDigest: values['superuser-digest'],
+    superuserX509: values['superuser-x509'],
+    maxClientBacklogBytes: values['client-backlog-max-bytes'],
+    maxBacklogBytes: boundOfBuffer('clients-backlog-max-bytes', values, memoryBytes),
+    snapshotEveryEntries: values['snapshot-every-entries'],
+    slowRequestMs: values['slow-request-ms'],
+    snapshotEveryBytes: boundOfBuffer('snapshot-every-bytes', values, memoryBytes),
+    logKeepEntries: values['log-keep-entries'],
+    snapshotsKept: values['snapshots-kept'],
+    historyMaxBytes: values['history-max-bytes'],
+    valueHistoryMaxBytes: values['value-history-max-bytes'],
+    appendWindowBytes: values['append-window-bytes'],
+    appendMessageBytesMax: values['append-message-max-bytes'],
+    logCacheBytes: values['log-cache-bytes'],
+    blockBytesMax: values['block-max-bytes'],
+  };
+}
+
+function peerSettings(values: SettingValues, tls: Tls | null): PeerSettings {
+  return {
+    redialMsMax: values['peer-redial-max-ms'],
+    keepaliveMs: values['peer-keepalive-ms'],
+    keepaliveTimeoutMs: values['peer-keepalive-timeout-ms'],
+    backlogBytesMax: values['peer-backlog-max-bytes'],
+    tls,
+  };
+}
+
+function clientSettings(values: SettingValues, tls: Tls | null): ClientSettings {
+  return {
+    connectionsMax: values['client-connections-max'],
+    streamsMax: values['client-streams-max'],
+    workers: values['client-workers'],
+    connectionStreamsMax: values['client-connection-streams-max'],
+    keepaliveMs: values['client-keepalive-ms'],
+    keepaliveTimeoutMs: values['client-keepalive-timeout-ms'],
+    tls,
+    tlsRequire: values['client-tls-require'],
+    browserOrigins: parseOrigins(values['browser-origins']),
+  };
+}
+
+function zooKeeperSettings(values: SettingValues): ZooKeeperSettings {
+  const bufferBytesMax = values['zookeeper-buffer-max-bytes'];
+  if (bufferBytesMax !== 0 && bufferBytesMax < BUFFER_BYTES_MIN)
+    throw new ConfigurationMistake(`--zookeeper-buffer-max-bytes must be 0 or at least ${BUFFER_BYTES_MIN}.`);
+  if (bufferBytesMax > JUTE_BUFFER_BYTES && bufferBytesMax + UNREAD_BESIDE_BYTES > values['client-backlog-max-bytes'])
+    throw new ConfigurationMistake('--zookeeper-buffer-max-bytes must be at least 2 MiB below --client-backlog-max-bytes.');
+  return {
+    isOn: values.zookeeper,
+    port: values['zookeeper-port'],
+    addressConnectionsMax: values['zookeeper-address-connections-max'],
+    words: parseWords(values['four-letter-words']),
+    isReconfigOn: values['zookeeper-reconfig'],
+    enforcesQuota: values['zookeeper-enforce-quota'],
+    bufferBytesMax:
+      bufferBytesMax > 0 ? bufferBytesMax : Math.max(JUTE_BUFFER_BYTES, values['client-backlog-max-bytes'] - UNREAD_BESIDE_BYTES),
+    knowsClientBuffer: bufferBytesMax > 0,
   };
 }
 

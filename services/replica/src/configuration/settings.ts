@@ -82,7 +82,7 @@ export const settingGroups = {
     ),
     'otlp-endpoint': text('', 'URL', 'URL of an OpenTelemetry collector (OTLP over HTTP, such as http://HOST:4318) that receives traces of slow requests. If unset, no traces are exported.'),
   },
-  Addresses: {
+  'Listeners and the ZooKeeper protocol': {
     'listen-host': text(
       '',
       'HOST',
@@ -90,7 +90,7 @@ export const settingGroups = {
     ),
     'client-port': number(7410, 0, 65_535, 'Port for clients (gRPC, Connect and JSON over HTTP). 0 selects a free port.'),
     'peer-port': number(7420, 0, 65_535, 'Port for traffic between replicas. 0 selects a free port.'),
-    'http-port': number(7430, 0, 65_535, 'HTTP: /metrics /livez /readyz /status.'),
+    'http-port': number(7430, 0, 65_535, 'Port for the HTTP endpoints /metrics, /livez, /readyz and /status. 0 selects a free port.'),
     zookeeper: {
       kind: 'switch',
       initial: false,

@@ -1,6 +1,6 @@
 import type { EngineApi } from '@grove/engine';
 import type { TotalBacklog } from '../connections/write-backlog';
-import type { ZooKeeperConnection } from './connection';
+import type { ConnectionHandle } from './connection-handle';
 
 /** Dependencies shared by all ZooKeeper connections of a replica. */
 export interface ConnectionServices {
@@ -26,5 +26,5 @@ export interface ConnectionServices {
   readonly reconfigDistance: (() => number) | null;
   /** Returns the response to a four-letter-word command, or null if the command is unknown. */
   wordAnswer(word: string): string | Promise<string> | null;
-  closed(connection: ZooKeeperConnection): void;
+  closed(connection: ConnectionHandle): void;
 }

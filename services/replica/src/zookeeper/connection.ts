@@ -18,6 +18,7 @@ import {
 } from '@grove/zookeeper-wire';
 import { WriteBacklog } from '../connections/write-backlog';
 import { inActiveScope } from '../process/fault-scope';
+import type { ConnectionHandle } from './connection-handle';
 import type { ConnectionServices } from './connection-services';
 import { Answerer, PendingReplies } from './pending-replies';
 import { writeChange } from './reconfig';
@@ -58,7 +59,7 @@ const PING_MS = 1_000;
  * Writes carry no sequence numbers, because ZooKeeper clients never resend requests after a lost connection. While the connection lasts,
  * the replica itself ensures that each write is applied once, even across leader changes.
  */
-export class ZooKeeperConnection implements ClientSink, FrameListener {
+export class ZooKeeperConnection implements ClientSink, FrameListener, ConnectionHandle {
   readonly statistics: ConnectionStatistics;
   sessionId = 0;
   timeoutMs = 0;

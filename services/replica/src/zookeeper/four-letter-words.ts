@@ -7,7 +7,7 @@ import { fourLetterWords } from '../configuration/zookeeper-words';
 import { remoteEnd } from '../connections/caller-identity';
 import { version } from '../version';
 import { zooKeeperConfig } from './config-text';
-import type { ZooKeeperConnection } from './connection';
+import type { ConnectionHandle } from './connection-handle';
 import { fileDescriptors, folderBytes } from './host-figures';
 import type { ServerStatistics } from './statistics';
 
@@ -16,7 +16,7 @@ export interface WordSources {
   readonly port: number;
   /** Offset from the gRPC port to the ZooKeeper port, or null if members' client addresses are not published. */
   readonly distance: number | null;
-  readonly connections: ReadonlySet<ZooKeeperConnection>;
+  readonly connections: ReadonlySet<ConnectionHandle>;
   readonly nowMs: number;
 }
 
@@ -97,7 +97,7 @@ export class FourLetterWords {
     ]);
   }
 
-  private clients(line: (connection: ZooKeeperConnection) => string): string {
+  private clients(line: (connection: ConnectionHandle) => string): string {
     return [...this.sources().connections].map((connection) => ` ${line(connection)}\n`).join('');
   }
 
@@ -234,7 +234,7 @@ function whole(ms: number): number {
   return Math.round(ms);
 }
 
-function outstanding(connections: ReadonlySet<ZooKeeperConnection>): number {
+function outstanding(connections: ReadonlySet<ConnectionHandle>): number {
   let sum = 0;
   for (const connection of connections) sum += connection.outstanding;
   return sum;
@@ -251,12 +251,12 @@ function grouped(pairs: readonly (readonly [string, string])[]): string {
   return [...groups].map(([key, values]) => `${key}\n${values.map((value) => `\t${value}\n`).join('')}`).join('');
 }
 
-function brief({ socket, statistics, outstanding: queued, sessionId }: ZooKeeperConnection): string {
+function brief({ socket, statistics, outstanding: queued, sessionId }: ConnectionHandle): string {
   const { packetsReceived, packetsSent } = statistics;
   return `/${remoteEnd(socket)}[${sessionId === 0 ? 0 : 1}](queued=${queued},recved=${packetsReceived},sent=${packetsSent})`;
 }
 
-function full(connection: ZooKeeperConnection, nowMs: number): string {
+function full(connection: ConnectionHandle, nowMs: number): string {
   const { statistics, sessionId, timeoutMs } = connection;
   if (sessionId === 0) return brief(connection);
   const { latency, lastXid, lastZxid, lastOperation } = statistics;

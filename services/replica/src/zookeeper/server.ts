@@ -10,6 +10,7 @@ import type { TotalBacklog } from '../connections/write-backlog';
 import { AddressCounts } from './address-counts';
 import { membersIn, zooKeeperConfig } from './config-text';
 import { OUTSTANDING_MAX, ZooKeeperConnection } from './connection';
+import type { ConnectionHandle } from './connection-handle';
 import type { ConnectionServices } from './connection-services';
 import { FourLetterWords } from './four-letter-words';
 import { ConnectionStatistics, ServerStatistics } from './statistics';
@@ -20,7 +21,7 @@ const PACKET_BYTES_BESIDE_DATA = 64 * 1024;
 /** Serves the ZooKeeper wire protocol, as a second front end to the same engine. */
 export class ZooKeeperServer {
   private readonly acceptor: ConnectionAcceptor;
-  private readonly connections = new Set<ZooKeeperConnection>();
+  private readonly connections = new Set<ConnectionHandle>();
   private readonly addresses = new AddressCounts();
   private readonly statistics: ServerStatistics;
   private readonly words: FourLetterWords;

@@ -1,0 +1,15 @@
+import type { Socket } from 'node:net';
+import type { ConnectionStatistics } from './statistics';
+
+/** The view of a ZooKeeper connection that the server and the four-letter-word commands need. */
+export interface ConnectionHandle {
+  readonly socket: Socket;
+  readonly statistics: ConnectionStatistics;
+  /** 0 if the connection has no session. */
+  readonly sessionId: number;
+  readonly timeoutMs: number;
+  /** Number of unanswered requests. */
+  readonly outstanding: number;
+  /** Closes the connection after its pending output. */
+  close(): void;
+}
