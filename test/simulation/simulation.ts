@@ -51,20 +51,20 @@ import { Users, type UserListener } from './users';
 import type { Violation } from './violation';
 import { stepClock } from './wrong-clock';
 
-/** Nothing goes wrong while the first cluster forms. */
+/** No faults are injected during this initial period, while the cluster bootstraps. */
 const FORMATION_MS = 1_500;
-/** After the faults: how long until a leader is there and a write succeeds everywhere. */
+/** After the faults end, the deadline for electing a leader and serving on every replica. */
 const RECOVERY_MS_MAX = 15_000;
 const DRAIN_MS_MAX = 15_000;
 const WORKLOAD_MS_MAX = 90_000;
 const CONVERGENCE_MS_MAX = 10_000;
 const STEP_MS = 100;
-/** A copy is judged anew each second. */
+/** Deadline for cloned replicas to exit. Peers verify a clone again every second. */
 const COPIES_END_MS_MAX = 5_000;
-/** From the first difference: until the next two checkpoints, and the word of the others. */
+/** Deadline for detecting a divergence. Covers two digest checkpoints and the peers' reports. */
 const DIVERGENCE_MS_MAX = 15_000;
 
-/** Runs one seed from an empty cluster to its verdict. The same seed gives the same run, event by event. */
+/** Runs one seed, from an empty cluster to the final checks. The same seed always produces the same sequence of events. */
 export function runSeed(seed: number, options: SeedOptions = {}): SeedResult {
   return new Simulation(planOf(seed, options.planted ?? null), options.trace === true).run();
 }
@@ -75,7 +75,7 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
   private readonly history = new History();
   private readonly logs = new Map<number, DurableLog>();
   private readonly journals = new Map<number, JournalOverlay>();
-  /** Starts that found in the journal what the store had not. */
+  /** Number of startups that replayed journal records missing from the store. */
   private journalsReplayed = 0;
   private readonly replicas: SimulatedReplica[] = [];
   private readonly users: Users;
@@ -290,7 +290,7 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
     return this.result();
   }
 
-  /** A replica that differs, and nobody's fault shows it: the others must find it out. */
+  /** Silently corrupts one replica's in-memory state and checks that the cluster detects it and recovers. */
   private corruptMemory(random: SeededRandom): void {
     const { divergence } = this;
     this.await(
@@ -318,7 +318,7 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
     );
   }
 
-  // ─── what the replicas do ───
+  // ─── Replica events ───
 
   onStarted(replica: SimulatedReplica): void {
     const inJournal = this.journals.get(replica.id)?.liveRecords ?? 0;
@@ -346,7 +346,7 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
         `${status.role} of term ${status.term}, leader ${status.leader}, log ${log.lastIndex}, commit ${status.commitIndex}, applied ${status.appliedIndex}`,
       );
     }
-    // Not its commit index: that may run ahead of what its own disk holds.
+    // Use the applied index, because the commit index may be ahead of the replica's own durable log.
     this.committed.onApplied(replica.id, status.term, log, status.appliedIndex);
     checkLogGrowth(this.committed.entries, this.report);
     this.commitRule.onState(replica.id, status.role, status.term, status.commitIndex, log);
@@ -378,9 +378,9 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
 
   onLog(replica: SimulatedReplica, level: string, message: string, fields: string): void {
     if (this.trace.enabled) this.trace.add(`r${replica.id}`, `${level}: ${message} ${fields}`);
-    // It is told on purpose: by the one that differs, and of it.
+    // After a deliberate corruption, both the diverged replica and its peers are expected to log errors.
     if (level !== 'error' || this.divergence.process !== null) return;
-    // A snapshot that is not what was written, where no disk has lied.
+    // A snapshot error is a violation unless a disk fault has corrupted data.
     const isFlaw = message.includes('snapshot') && this.faults.damages === 0;
     if (isFlaw || message.includes('replicas differ')) this.report('errors', `replica ${replica.id}: ${message} ${fields}`);
   }
@@ -395,15 +395,15 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
     if (this.trace.enabled) this.trace.add(`r${replica}`, `truncates its log from ${fromIndex}`);
   }
 
-  // ─── what the clients do ───
+  // ─── Client events ───
 
   onTold(replica: SimulatedReplica, process: ReplicaProcess, zxid: number): void {
     this.divergence.onTold(process);
-    // The status is dear: what is known of this process already is enough for most.
+    // `status()` is expensive, and the cached values are usually enough.
     if (zxid <= process.appliedIndex && this.answers.isKnown(zxid)) return;
     const status = process.engine?.status();
     if (status === undefined) return;
-    // A stream that ends in the middle of a block is told at once: the state is then ahead of the last whole block.
+    // A response can be sent partway through applying a block, when the state is ahead of the last fully applied block.
     process.appliedIndex = Math.max(status.appliedIndex, status.digestZxid);
     this.answers.onAnswer({ id: replica.id, appliedIndex: process.appliedIndex, commitIndex: status.commitIndex }, zxid);
   }
@@ -416,9 +416,9 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
     this.bounds.onBacklog(replica.id, backlogBytes, frameBytes);
   }
 
-  // ─── the run ───
+  // ─── Run control ───
 
-  /** Runs on until this time, or the first violation. */
+  /** Runs until `untilMs` or the first violation. */
   private advance(untilMs: number): void {
     while (this.violation === null && this.queue.step(untilMs));
     if (this.violation === null) this.queue.nowMs = Math.max(this.queue.nowMs, untilMs);
@@ -469,7 +469,8 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
     const found = this.replicas[replica - 1];
     const status = found?.status ?? null;
     if (found === undefined || status === null || !status.ready || status.appliedIndex < this.committed.lastIndex - 50) return false;
-    // Ready, and without a vote until its log is repaired, and that on its disk: one more volume lost would be too much.
+    // A ready replica cannot vote until its log is durably repaired. Until then, losing another data directory would exceed the fault
+    // model.
     const inside = insideOf(found);
     return inside?.live?.consensus.raft.damaged === false && inside.recovered?.log.damaged === false && this.areAllVoters(status.config);
   }
@@ -481,7 +482,7 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
   }
 
   private quorum(): number {
-    // With more voters it is more.
+    // This is a lower bound, based on the smallest voter set seen in the run.
     return Math.floor(Math.min(this.plan.replicas, this.membership.votersMin) / 2) + 1 - (this.faults.recovering === null ? 0 : 1);
   }
 
@@ -496,7 +497,7 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
       .join('; ');
   }
 
-  /** Everything that waited has been told; looked at until it is so, because forwards are told a little later. */
+  /** Whether no replica has pending state. Polled, because forwarded writes are released slightly after their responses. */
   private nothingIsLeft(): boolean {
     let found = false;
     const bounds = new MemoryBounds(() => (found = true), engineOptionsOf(this.plan, 1, []));

@@ -10,10 +10,10 @@ import { SimulatedReplica, type ReplicaListener } from './simulated-replica';
 import type { Trace } from './trace';
 import type { Report } from './violation';
 
-/** More at once show nothing new, and each asks all the time. */
+/** More concurrent strays add no coverage, and each one polls the cluster continuously. */
 const AT_ONCE_MAX = 2;
 const FIRST_PORT = 9_000;
-/** What it holds is nobody's log. */
+/** A no-op observer, for disks whose logs the invariants must ignore. */
 export const UNOBSERVED: DurableObserver = {
   onDurablePut: () => {},
   onDurableDelete: () => {},
@@ -23,12 +23,13 @@ export const UNOBSERVED: DurableObserver = {
 };
 
 /**
- * Processes that somebody starts by mistake under the number of a replica that there is: on another machine, with an empty folder. Some are stopped after a
- * while, some run to the end. None may ever be a member, or serve anybody (`invariants/stray-volumes.ts`).
+ * Starts stray processes: replicas started by mistake on another machine, with an existing replica's ID and an empty data directory. Some
+ * are stopped after a while and others run to the end. A stray must never become a member or serve clients (see
+ * `invariants/stray-volumes.ts`).
  */
 export class Strays implements ReplicaListener {
   started = 0;
-  /** The volumes that they have made, and under which number. */
+  /** Maps the incarnation of each stray's data directory to the replica ID that it used. */
   readonly volumes = new Map<string, number>();
   private readonly running = new Set<SimulatedReplica>();
 
@@ -40,13 +41,14 @@ export class Strays implements ReplicaListener {
     private readonly replicas: readonly SimulatedReplica[],
     private readonly report: Report,
     private readonly trace: Trace,
-    /** This replica does not work as it should until then: the end of its namesake's connections is taken for that of its own. */
+    /** Reports that a replica is impaired until `untilMs`, because peers mistake a stray's disconnect for that of the real replica. */
     private readonly disturbed: (replica: number, untilMs: number) => void,
   ) {}
 
   start(namesake: SimulatedReplica): boolean {
     if (this.running.size >= AT_ONCE_MAX) return false;
-    // Of two numbers, and with the third founder's volume lost, all founders would be there with empty folders: those may form a cluster.
+    // Allow strays for only one ID at a time. With strays for two IDs and the third initial member wiped, all initial members would have
+    // empty data directories and could legitimately bootstrap a new cluster.
     if ([...this.running].some(({ id }) => id !== namesake.id)) return false;
     const { queue, random } = this;
     this.started++;
@@ -89,7 +91,10 @@ export class Strays implements ReplicaListener {
     if (this.trace.enabled) this.trace.add(nameOf(stray), `${level}: ${message} ${fields}`);
   }
 
-  /** Its settings name itself where it is, or where the right one is; the others where they are. */
+  /**
+   * Creates a stray. Its member list has either its own address or the real replica's for its ID, and correct addresses for all other
+   * replicas.
+   */
   private made({ id, peerAddress }: SimulatedReplica, address: string): SimulatedReplica {
     const { plan, queue, random, network, replicas } = this;
     const own = random.chance(0.5) ? address : peerAddress;

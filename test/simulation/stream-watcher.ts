@@ -7,7 +7,7 @@ import type { ReplicaProcess, SimulatedReplica } from './simulated-replica';
 import type { Trace } from './trace';
 import type { Report } from './violation';
 
-/** A stream that says nothing for so long, not even a bookmark, is left for another replica. */
+/** The watcher switches replicas if a stream delivers nothing, not even a bookmark, for this long. */
 const SILENCE_MS_MAX = 3_000;
 const CHECK_EVERY_MS = 500;
 
@@ -16,20 +16,20 @@ export interface WatcherPlan {
   readonly recursive: boolean;
   readonly withData: boolean;
   readonly withPreviousData: boolean;
-  /** Empty for all. */
+  /** Event types to watch. Empty means all types. */
   readonly types: readonly WatchEventType[];
   readonly delayMsMax: number;
-  /** Mean time until it leaves its stream for another replica by itself. */
+  /** Mean time before the watcher voluntarily switches to another replica. */
   readonly stayMs: number;
 }
 
-/** A reader of the Watch RPC that goes from replica to replica by its cursor. */
+/** A client of the Watch RPC that moves between replicas and resumes from its cursor. */
 export class StreamWatcher {
   readonly name: string;
   private readonly record: WatcherRecord;
   private cursor: Uint8Array = new Uint8Array(0);
   private seenZxid = 0;
-  /** Counts streams; what an old one still tells does not count. */
+  /** Number of the current stream. Responses from earlier streams are ignored. */
   private stream = 0;
   private isOpen = false;
   private cancel: (() => void) | null = null;
@@ -54,7 +54,7 @@ export class StreamWatcher {
     history.watchers.push(this.record);
   }
 
-  /** Everything up to here was told. */
+  /** The zxid up to which all events have been received. */
   get toldZxid(): number {
     return this.isOpen ? this.seenZxid : 0;
   }

@@ -1,6 +1,6 @@
 import type { SeedOutcome } from './worker';
 
-/** What must have happened at least once in a run worth the name. */
+/** Coverage requirement: events that must occur at least once across all seeds. */
 const REQUIRED = [
   'elections',
   'truncations',
@@ -137,7 +137,7 @@ export interface FoundViolation {
   readonly message: string;
 }
 
-/** The sum of many seeds. */
+/** Aggregates the results of many seeds. */
 export class Summary {
   seeds = 0;
   simulatedMs = 0;
@@ -161,12 +161,12 @@ export class Summary {
     }
   }
 
-  /** Kinds of events that no seed brought about. */
+  /** Returns the required kinds of event that no seed produced. */
   missing(): string[] {
     return REQUIRED.filter((name) => this.counts[name] === 0).map((name) => NAMES[name]);
   }
 
-  /** What was seen, one line each; the last line is `N seeds, M violations`. */
+  /** Formats one line per statistic. The last line is `N seeds, M violations`. */
   lines(): string[] {
     const lines = COUNTED.map((name) => `${String(this.counts[name]).padStart(12)} ${NAMES[name]}`);
     lines.push(`${(this.simulatedMs / 3_600_000).toFixed(2).padStart(12)} hours of simulated time`);

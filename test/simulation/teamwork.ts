@@ -1,8 +1,8 @@
 import type { Discovery, Recipes, TakenItem } from '@grove/recipes';
 
-/** Of a double barrier. */
+/** Number of participants in the double barrier. */
 const MEMBERS = 2;
-/** Items that wait for a worker, at most. */
+/** Maximum number of items waiting in the queue. */
 const BACKLOG = 5;
 
 interface Call {
@@ -11,27 +11,27 @@ interface Call {
   endMs: number;
 }
 
-/** What the run gives to those who work together. */
+/** The simulation services that the workload needs. */
 export interface Surroundings {
   nowMs(): number;
-  /** Lets time pass for a process, and none while it is stopped. */
+  /** Sleeps for a random time of up to `msMax`. Does not resolve while the process is paused. */
   pause(process: string, msMax: number): Promise<void>;
   fail(what: string): void;
 }
 
 /**
- * What processes do together with recipes that promise more than that one holds something: they count, work off a queue, gather, wait at a
- * barrier, do a thing once and find one another. Each promise is checked as soon as it can be broken.
+ * Workload for the coordination recipes other than locks: counter, queue, double barrier, barrier, run-once and service discovery. Each
+ * guarantee is checked as soon as it could be violated.
  */
 export class Teamwork {
   private readonly counts = new Set<number>();
-  /** Calls whose outcome nobody told. */
+  /** Number of increments with an unknown outcome. */
   private uncertainCounts = 0;
   private readonly items = new Set<string>();
   private readonly done = new Set<string>();
   private readonly underWork = new Map<string, Map<string, TakenItem>>();
   private nextItem = 0;
-  /** Somebody was told that the barrier stands, and nobody has begun to remove it. */
+  /** Whether the barrier is known to be set, with no removal in progress. */
   private isClosed = false;
   private openings = 0;
   private readonly gatherings: Call[] = [];
@@ -42,7 +42,7 @@ export class Teamwork {
 
   constructor(private readonly around: Surroundings) {}
 
-  /** Each is done again and again by the process. */
+  /** Returns the steps that a process runs repeatedly. */
   stepsOf(process: string, recipes: Recipes): readonly (() => Promise<unknown>)[] {
     let round = 0;
     return [
@@ -63,7 +63,7 @@ export class Teamwork {
     await recipes.register('/service', process);
   }
 
-  /** Of an item that two processes believe to work on. */
+  /** Checks that no two processes are working on the same queue item. */
   judge(isPaused: (process: string) => boolean): void {
     for (const [item, workers] of this.underWork) {
       const names = [...workers].filter(([name, taken]) => !isPaused(name) && !taken.signal.aborted).map(([name]) => name);
@@ -71,7 +71,7 @@ export class Teamwork {
     }
   }
 
-  /** After a while without faults, when the processes have stopped. */
+  /** Checks the final state, after a fault-free period and after the processes have stopped. */
   async judgeEnd(recipes: Recipes, processes: readonly string[]): Promise<void> {
     const value = await recipes.counter('/count').value();
     if (value < this.counts.size || value > this.counts.size + this.uncertainCounts) {
@@ -142,7 +142,7 @@ export class Teamwork {
     try {
       await recipes.doubleBarrier('/gather', MEMBERS, async () => {
         this.groups += 1;
-        // One that has died since may have been a member.
+        // A process that has since crashed may have been a participant.
         const others = this.gatherings.filter(({ by, endMs }) => by !== process && endMs >= call.fromMs);
         if (others.length < MEMBERS - 1) this.around.fail(`${process} began alone`);
         await this.around.pause(process, 200);

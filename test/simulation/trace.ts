@@ -1,4 +1,4 @@
-/** What happened, line by line; kept only where somebody wants to read it. */
+/** A line-by-line event log, recorded only if tracing is enabled. */
 export class Trace {
   readonly lines: string[] = [];
 
@@ -7,7 +7,7 @@ export class Trace {
     private readonly nowMs: () => number,
   ) {}
 
-  /** `who`: r1 for a replica, c2 for a client, or a part of the simulated world. Callers test `enabled` before they build long texts. */
+  /** Adds a line. `who` names the source, such as r1 for a replica or c2 for a client. Check `enabled` before building a long message. */
   add(who: string, what: string): void {
     if (this.enabled) this.lines.push(`${this.nowMs().toFixed(2).padStart(10)} ${who.padEnd(8)} ${what}`);
   }

@@ -12,7 +12,7 @@ import { USERS, digestOf, type Workload } from './workload';
 
 const ATTEMPT_MS_MAX = 3_000;
 const REQUEST_ID_BYTES = 16;
-/** Nobody knows what became of such an attempt, or nothing did: with a request id it may be made again. */
+/** Error codes for which an attempt had an unknown outcome or no effect. A call with a request ID can be retried after them. */
 const UNDECIDED: readonly number[] = [
   ErrorCode.OUTCOMEUNKNOWN,
   ErrorCode.CONNECTIONLOSS,
@@ -31,8 +31,8 @@ interface Session extends SessionCredentials {
 }
 
 /**
- * Somebody who makes unary calls, with a session of OpenSession and without one, with request ids and without: each attempt at
- * any replica, answers get lost, and a call with an id is made again, often while the first is still on its way.
+ * A client that makes unary calls, with and without a session (from OpenSession) and with and without request IDs. Each attempt goes to a
+ * random replica, and responses can be lost. A call with a request ID is retried, often while the first attempt is still in flight.
  */
 export class UnaryCaller {
   readonly name: string;
@@ -49,7 +49,7 @@ export class UnaryCaller {
     private readonly workload: Workload,
     private readonly history: History,
     private readonly replicas: readonly SimulatedReplica[],
-    /** Who sees what a replica lets go of. */
+    /** Called when a replica sends a response. */
     private readonly onAnswer: (replica: SimulatedReplica, process: ReplicaProcess, zxid: number) => void,
     private readonly onHeard: (replica: SimulatedReplica, sessionId: number) => void,
     private readonly trace: Trace,
@@ -91,7 +91,7 @@ export class UnaryCaller {
     if (random.chance(0.01) && this.session !== null) this.close(this.session);
   }
 
-  /** Ends its session, and uses it on: what it still asks for must come to nothing. */
+  /** Closes the session but keeps using it. Later requests must have no effect. */
   private close(session: Session): void {
     const { sessionId } = session;
     this.send(this.workload.ephemeral(), session);
@@ -145,7 +145,7 @@ export class UnaryCaller {
     this.history.requests.push(record);
     this.open++;
     this.attempt(record, call);
-    // As a client does that has lost patience: the first may still come to something.
+    // Retry early, like a client that has timed out. The first attempt may still succeed.
     if (record.requestId !== '' && random.chance(0.4)) {
       this.queue.after(random.between(0, 200), null, Phase.io, () => this.attempt(record, call, true));
     }
@@ -158,7 +158,7 @@ export class UnaryCaller {
     }
   }
 
-  /** `extra`: one beside another one, that gives up where it comes to nothing. */
+  /** Sends one attempt. An `extra` attempt runs concurrently with another and is not retried if it fails. */
   private attempt(record: RequestRecord, call: UnaryCall, extra = false): void {
     const { queue, random } = this;
     const replica = random.pick(this.replicas);
@@ -202,7 +202,7 @@ export class UnaryCaller {
       return;
     }
     this.history.unaryRepeated++;
-    // A session that has ended since is told before the id is looked for.
+    // The server checks for an ended session before it looks up the request ID.
     if (code === ErrorCode.SESSIONEXPIRED && record.sessionId !== 0) return;
     record.repeats.push({ zxid, code, result, atMs: this.queue.nowMs });
   }
@@ -242,7 +242,7 @@ export class UnaryCaller {
           process.effect();
           if (result.ok) this.onAnswer(replica, process, result.value.zxid);
           this.queue.after(this.delayMs(), null, Phase.io, () => {
-            // Nobody knows of it: it will expire.
+            // The response came too late. The orphaned session will expire.
             if (settled) return;
             if (!result.ok) {
               again();

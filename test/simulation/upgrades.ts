@@ -5,28 +5,28 @@ import type { SeededRandom } from './random';
 import type { SimulatedReplica } from './simulated-replica';
 import type { Trace } from './trace';
 
-/** What the version before supports: it applies and stores by this level, and refuses what is above. */
+/** The highest feature level that the previous version supports. */
 const BEFORE = 1;
 const ASK_AGAIN_MS = 700;
 
 /**
- * A cluster on its way from one version to the next: replicas are started in the new one and back again in the one before, until an operator has
- * the feature level raised. Afterwards somebody still starts the one before by mistake: it must refuse the folder, or stand still.
+ * Simulates a rolling upgrade. Replicas are upgraded and downgraded until an operator raises the feature level. After that, the previous
+ * version is still occasionally started by mistake. It must refuse to open the data directory, or stop applying entries.
  */
 export class Upgrades {
-  /** Starts in another version than before. */
+  /** Number of restarts in a different version. */
   changes = 0;
-  /** Starts in the version before that were refused, for the cluster was raised. */
+  /** Number of times that the previous version refused to start because the feature level had been raised. */
   refused = 0;
   isRaised = false;
   private isAsked = false;
   private stopped = false;
   private readonly supported = new Map<number, number>();
   private readonly mistaken = new Set<number>();
-  /** What the process that runs supports. */
+  /** The feature level that each replica's running process supports. */
   private readonly running = new Map<number, number>();
 
-  /** `everyMs`: null where the cluster is of one version from the beginning. */
+  /** @param everyMs Mean interval between version changes, or null if the cluster runs one version throughout. */
   constructor(
     private readonly everyMs: number | null,
     private readonly queue: EventQueue,
@@ -36,14 +36,14 @@ export class Upgrades {
     private readonly disturbed: (replica: number, untilMs: number) => void,
   ) {}
 
-  /** The feature level that the next process of this replica supports. */
+  /** Returns the feature level that this replica's next process supports. */
   levelAtStart(replica: number): number {
     const level = this.mistaken.delete(replica) ? BEFORE : (this.supported.get(replica) ?? FEATURE_LEVEL_NEWEST);
     this.running.set(replica, level);
     return level;
   }
 
-  /** Its replicas are of the version before. */
+  /** Starts the upgrade scenario, with all replicas on the previous version. */
   begin(firstAfterMs: number): void {
     if (this.everyMs === null) {
       this.isRaised = true;
@@ -53,7 +53,7 @@ export class Upgrades {
     this.later(firstAfterMs);
   }
 
-  /** All are brought to the new version, and the level is raised. */
+  /** Upgrades all replicas and raises the feature level. */
   finish(): void {
     this.stopped = true;
     if (this.everyMs === null) return;
@@ -65,7 +65,7 @@ export class Upgrades {
     this.raise();
   }
 
-  /** Whether this end of a process is that of a version which may not go on with the folder. */
+  /** Whether a fatal error is the previous version's expected refusal to open an upgraded data directory. */
   isRefusal(reason: string, error: Error | null): boolean {
     const isIt = this.isAsked && reason === 'start failed' && error?.message.includes('feature level') === true;
     if (isIt) this.refused++;
@@ -88,7 +88,7 @@ export class Upgrades {
       if (this.trace.enabled) this.trace.add('operator', `starts replica ${replica.id} in the version before by mistake`);
       this.mistaken.add(replica.id);
       this.restart(replica);
-      // Where its folder does not have the raise yet it runs, and stands still.
+      // If its data directory does not contain the raised level yet, the replica starts but cannot apply it. Restart it later.
       this.queue.after(random.between(500, 2_000), null, Phase.io, () => {
         if (!this.stopped) this.restart(replica);
       });

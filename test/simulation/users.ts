@@ -14,11 +14,11 @@ import { UnaryCaller } from './unary-caller';
 import type { Report } from './violation';
 import { Workload } from './workload';
 
-/** Learns what passes between users and replicas. */
+/** Observes the traffic between clients and replicas. */
 export interface UserListener {
-  /** The replica lets go of something that shows the state at this zxid. */
+  /** Called when a replica sends a message that exposes the state at this zxid. */
   onTold(replica: SimulatedReplica, process: ReplicaProcess, zxid: number): void;
-  /** A sign of life of the session has reached the replica. */
+  /** Called when a replica receives a request or ping from the session. */
   onHeard(replica: SimulatedReplica, sessionId: number): void;
   onBacklog(replica: SimulatedReplica, backlogBytes: number, frameBytes: number): void;
 }
@@ -35,7 +35,7 @@ const IGNORED: SessionResponseVisitor = {
   onEnded: nothing,
 };
 
-/** Everybody who uses the cluster: sessions of the client package, unary callers, readers of Watch streams. */
+/** All clients of the cluster: client package sessions, unary callers and Watch stream readers. */
 export class Users {
   readonly clients: SimulatedClient[] = [];
   readonly callers: UnaryCaller[] = [];
@@ -88,7 +88,7 @@ export class Users {
     for (const user of [...this.clients, ...this.callers, ...this.watchers]) user.start();
   }
 
-  /** A replica's process is gone: its kernel tells whoever was connected. */
+  /** Closes the connections to a replica process that has exited, as its kernel would. */
   onReplicaEnded(): void {
     for (const link of [...this.links]) {
       if (link.dead || link.isClosed) this.links.delete(link);
@@ -126,8 +126,8 @@ export class Users {
           const told = highestZxid(frame);
           if (told > 0) listener.onTold(server, process, told);
         },
-        // Nobody is told of what a replica without a leader hears, and what comes late, by a connection that the client has given up, is no sign of
-        // life: the session has moved on.
+        // Two cases do not count as session activity: frames received by a replica without a leader, which cannot report them, and late
+        // frames on a connection that the client has already closed.
         onServerReceives: (server) => listener.onHeard(server, isStarted && !isReadOnly && !link.isClosed ? client.sessionId : 0),
         onBacklog: (server, backlogBytes, frameBytes) => listener.onBacklog(server, backlogBytes, frameBytes),
       },
@@ -137,7 +137,7 @@ export class Users {
   }
 }
 
-/** Of the answers and events of a frame; 0 where it has none. */
+/** Returns the highest zxid among a frame's responses and events, or 0 if it has none. */
 function highestZxid(frame: Uint8Array): number {
   let highest = 0;
   visitSessionResponse(frame, {

@@ -1,9 +1,9 @@
-/** A promise that was broken: which, and what shows it. */
+/** A violated invariant, with a description of the evidence. */
 export interface Violation {
   readonly invariant: string;
   readonly message: string;
   readonly atMs: number;
 }
 
-/** Where invariants report to; the run ends at the first. */
+/** Reports a violation. The run stops at the first one. */
 export type Report = (invariant: string, message: string) => void;

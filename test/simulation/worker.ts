@@ -4,7 +4,7 @@ import { plant } from './planted-faults';
 import type { SeedResult } from './seed-result';
 import { runSeed } from './simulation';
 
-/** What the parent of a worker process sends: one seed at a time. */
+/** A message from the parent process that assigns one seed to a worker. */
 export interface SeedTask {
   readonly seed: number;
   readonly planted: PlantedFault | null;
@@ -17,7 +17,7 @@ const LOCK_RUN_EVERY = 4;
 
 let planted = false;
 
-/** Runs one seed; an exception of the simulation itself is an outcome too. */
+/** Runs one seed. An exception in the simulator itself is returned as a failed outcome. */
 export function runTask(task: SeedTask): SeedOutcome {
   if (task.planted !== null && !planted) {
     plant(task.planted);
@@ -39,7 +39,7 @@ async function withLockRun(task: SeedTask, outcome: SeedOutcome): Promise<SeedOu
 
 if (process.send !== undefined && require.main === module) {
   process.on('message', (task: SeedTask) => {
-    // A parent that is gone wants no result.
+    // Ignore send errors, because the parent may have exited.
     void withLockRun(task, runTask(task)).then((outcome) => process.send?.(outcome, () => undefined));
   });
 }

@@ -2,21 +2,21 @@ import type { Acl, CreateOperation, MultiPart, Operation, Quota, ReadPart, Watch
 import { bytesOf } from './history';
 import type { SeededRandom } from './random';
 
-/** Where each kind of watch looks: apart, so that no change is told by two kinds of watch of one session. */
+/** Each kind of watch has its own subtree, so that no change triggers two kinds of watch in one session. */
 export const RECURSIVE_WATCH_ROOT = '/w';
 export const PERSISTENT_WATCH_ROOT = '/k';
-/** Watched recursively; one-shot watches on children; on ephemerals and on children; under a quota; private znodes. */
+/** In order: recursive watches; one-shot child watches; ephemerals and child watches; quotas; private znodes. */
 const ROOTS = ['/w', '/q', '/e', '/k', '/a'] as const;
 
 export const USERS = ['anna', 'bert', 'cleo'] as const;
-/** SHA-1 of `user:secret`, base64: see `digestIdentity` of the client. */
+/** Base64 SHA-1 of `user:secret`. See `digestIdentity` in the client package. */
 const HASHES: Readonly<Record<string, string>> = {
   anna: 'Wap/fLaD11BLJBT+7fkDcVxaT7c=',
   bert: 'oWoY+EUDOb6rSReNivnPv5e4kLw=',
   cleo: 'F6h5pHmJPzUpTVHYazs/WRI3L38=',
 };
 
-/** What `user:secret` proves. */
+/** Returns the identity that the credential `user:secret` authenticates. */
 export function digestOf(user: string): string {
   return `digest:${user}:${HASHES[user] ?? ''}`;
 }
@@ -26,10 +26,10 @@ const user = (rights: number, name: string): Acl => ({ rights, identity: { schem
 const address = (rights: number, block: string): Acl => ({ rights, identity: { scheme: 'ip', id: block } });
 const whoever: Acl = { rights: 31, identity: { scheme: 'auth', id: '' } };
 
-/** Chooses what one client asks next. Data is unique, so that a write that happened twice, or never, shows. */
+/** Chooses a client's next operation. All data is unique, so that a duplicated or lost write is detectable. */
 export class Workload {
   private written = 0;
-  /** Versions as last seen, so that conditional writes often hit. */
+  /** The last seen versions, so that conditional writes often succeed. */
   private readonly versions = new Map<string, number>();
 
   constructor(
@@ -37,7 +37,7 @@ export class Workload {
     private readonly client: string,
   ) {}
 
-  /** What every client asks first; all but one of them find the roots there. */
+  /** Returns the setup operations that every client sends first. Only one client actually creates the root znodes. */
   preparation(): Operation[] {
     const create = (path: string): Operation => ({ type: 'create', path, data: bytesOf(''), kind: 'persistent', sequential: false });
     return [...ROOTS.map(create), ...[0, 1, 2].map((n) => create(`/w/n${n}`))];
@@ -64,7 +64,7 @@ export class Workload {
     return this.read();
   }
 
-  /** Reads without a watch: for callers without a stream. */
+  /** Returns a read without a watch, for unary callers. */
   plainRead(): Operation {
     if (this.random.chance(0.1)) return { type: 'listQuotas', path: this.random.pick(['/', '/k', '']) };
     if (this.random.chance(0.1)) return { type: 'getAcl', path: this.random.chance(0.5) ? this.wPath() : `/a/y${this.random.below(4)}` };
@@ -75,12 +75,12 @@ export class Workload {
     }
   }
 
-  /** What must be gone with its session. */
+  /** Returns a create operation for an ephemeral znode. */
   ephemeral(): Operation {
     return { ...this.numbered(this.ePath()), kind: 'ephemeral', sequential: true };
   }
 
-  /** A write of those that a caller without a session may ask for. */
+  /** Returns a write that does not require a session. */
   plainWrite(): Operation {
     for (;;) {
       const operation = this.next();
@@ -109,7 +109,7 @@ export class Workload {
     return { type: 'sync', path: '/' };
   }
 
-  /** By pages, or with more than the names. */
+  /** Returns a getChildren with pagination, data or Stat. */
   private list(): Operation {
     const { random } = this;
     const path = random.pick(['/q', '/e', '/w', '/a', this.wPath()]);
@@ -123,7 +123,7 @@ export class Workload {
     };
   }
 
-  /** A watch that the session may have. */
+  /** Picks a watch that the session might have. */
   private watcher(): { readonly path: string; readonly watcherType?: WatcherType } {
     const { random } = this;
     const path = random.pick([RECURSIVE_WATCH_ROOT, PERSISTENT_WATCH_ROOT, '/q', '/e', this.ePath(), this.ePath(), this.ePath()]);
@@ -144,19 +144,19 @@ export class Workload {
     return { type: 'listQuotas', path: random.pick(['/', '/k', '']) };
   }
 
-  /** Limits, mostly, or what tells the use of them. */
+  /** Picks a quota's limits znode or, less often, its usage znode. */
   private quotaPath(): string {
     const { random } = this;
     const top = random.pick(['/k', '/k', '/k/z0', '/q']);
     return `/zookeeper/quota${top}/zookeeper_${random.chance(0.7) ? 'limits' : 'stats'}`;
   }
 
-  /** A write to a quota's znode itself, as ZooKeeper's shell does it: whoever writes it sets the quota. */
+  /** Sets a quota by writing its znode directly, as ZooKeeper's shell does. */
   private quotaZnode(): CreateOperation | Extract<Operation, { readonly type: 'setData' | 'delete' }> {
     const { random } = this;
     const path = this.quotaPath();
     const { countHard, countSoft, bytesHard, bytesSoft } = this.quota();
-    // The last word is none of a quota's, and makes the data unique.
+    // The last field is not part of the quota format. It makes the data unique.
     const data = bytesOf(
       `count=${countSoft},bytes=${bytesSoft}=;byteHardLimit=${bytesHard};countHardLimit=${countHard};by=${String.fromCharCode(...this.data())}`,
     );
@@ -180,14 +180,14 @@ export class Workload {
     return { type: 'getData', path, watch: false };
   }
 
-  /** `least`: over the protocol 0 is none, and logged as such. */
+  /** Returns random limits of at least `least`. In the protocol and the log, 0 means unlimited. */
   private quota(least = 0): Quota {
     const { random } = this;
     const limit = (max: number): number => (random.chance(0.4) ? -1 : Math.max(least, random.below(max)));
     return { countHard: limit(8), countSoft: limit(8), bytesHard: limit(200), bytesSoft: limit(200) };
   }
 
-  /** Everybody may give the rights back. */
+  /** Returns an ACL that lets any client restore the permissions. */
   private sharedAcl(): Acl[] {
     const { random } = this;
     const list = [world(random.pick([31, 31, 31, 31 - 2, 31 - 4, 31 - 8, 31 - 1]))];
@@ -195,7 +195,10 @@ export class Workload {
     return list;
   }
 
-  /** Seldom one that nobody may change any more; a znode's parent lets everybody delete it. */
+  /**
+   * Returns a private ACL, which occasionally can no longer be changed by anyone. Any client can still delete the znode, through its
+   * parent's ACL.
+   */
   private privateAcl(): Acl[] {
     const { random } = this;
     const at = random.next();
@@ -267,7 +270,7 @@ export class Workload {
     return known ?? this.random.below(4);
   }
 
-  /** Now and then no data at all. */
+  /** Returns unique data, or occasionally no data. */
   private value(): { readonly data: Uint8Array; readonly noData?: true } {
     const data = this.data();
     return this.written % 16 === 0 ? { data: bytesOf(''), noData: true } : { data };
