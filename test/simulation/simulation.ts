@@ -237,18 +237,18 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
     this.advance(this.plan.faultsEndMs);
     this.faults.stop();
     this.upgrades.finish();
-    this.trace.add('world', 'the faults end');
+    this.trace.add('world', 'fault injection ends');
     this.await(
       'liveness',
       RECOVERY_MS_MAX,
       () => this.recovered(),
-      () => `after ${RECOVERY_MS_MAX} ms without faults the cluster does not serve: ${this.describeReplicas()}`,
+      () => `the cluster is still unavailable ${RECOVERY_MS_MAX} ms after the faults ended: ${this.describeReplicas()}`,
     );
     this.await(
       'copies',
       COPIES_END_MS_MAX,
       () => this.copies.lingering === null,
-      () => `${this.copies.lingering ?? ''} runs on beside the replica whose folder it has a copy of`,
+      () => `the cloned replica ${this.copies.lingering ?? ''} is still running alongside its original`,
     );
     if (this.plan.corruptsMemory) this.corruptMemory(random);
     this.await(
@@ -263,26 +263,26 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
       'liveness',
       DRAIN_MS_MAX,
       () => users.every((user) => user.finished),
-      () => `requests without an answer: ${users.map((user) => `${user.name} ${user.unanswered}`).join(', ')}; ${this.describeReplicas()}`,
+      () => `requests without a response: ${users.map((user) => `${user.name} ${user.unanswered}`).join(', ')}; ${this.describeReplicas()}`,
     );
     this.await(
       'convergence',
       CONVERGENCE_MS_MAX,
       () => this.converged(),
-      () => `the replicas do not come together: ${this.describeReplicas()}`,
+      () => `the replicas did not converge: ${this.describeReplicas()}`,
     );
     const lastZxid = this.committed.lastIndex;
     this.await(
       'liveness',
       DRAIN_MS_MAX,
       () => this.users.watchers.every((watcher) => watcher.toldZxid >= lastZxid),
-      () => `Watch streams are behind ${lastZxid}: ${this.users.watchers.map(({ name, toldZxid }) => `${name} ${toldZxid}`).join(', ')}`,
+      () => `Watch streams have not reached zxid ${lastZxid}: ${this.users.watchers.map(({ name, toldZxid }) => `${name} ${toldZxid}`).join(', ')}`,
     );
     this.await(
       'bounded memory',
       DRAIN_MS_MAX,
       () => this.nothingIsLeft(),
-      () => 'a replica still holds what was answered long ago',
+      () => 'a replica still holds state for completed requests',
     );
     this.advance(SIMULATED_MS_MIN);
     const finalState = this.violation === null ? this.readFinalState() : null;
@@ -301,20 +301,20 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
     );
     const replica = random.pick(this.replicas);
     if (this.violation !== null || replica.process === null) return;
-    if (this.trace.enabled) this.trace.add(`r${replica.id}`, 'a word of its memory changes');
+    if (this.trace.enabled) this.trace.add(`r${replica.id}`, 'in-memory state corrupted');
     divergence.corrupt(replica.process);
     this.sessionLife.onDisturbed(replica.id, this.queue.nowMs + DIVERGENCE_MS_MAX);
     this.await(
       'P11',
       DIVERGENCE_MS_MAX,
       () => divergence.isOver,
-      () => `replica ${replica.id} differs from the others and serves on: ${this.describeReplicas()}`,
+      () => `replica ${replica.id} has diverged but is still serving: ${this.describeReplicas()}`,
     );
     this.await(
       'liveness',
       RECOVERY_MS_MAX,
       () => this.recovered(),
-      () => `a replica that differed is not back after ${RECOVERY_MS_MAX} ms: ${this.describeReplicas()}`,
+      () => `the diverged replica has not recovered after ${RECOVERY_MS_MAX} ms: ${this.describeReplicas()}`,
     );
   }
 
@@ -323,7 +323,7 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
   onStarted(replica: SimulatedReplica): void {
     const inJournal = this.journals.get(replica.id)?.liveRecords ?? 0;
     if (inJournal > 0) this.journalsReplayed++;
-    if (this.trace.enabled) this.trace.add(`r${replica.id}`, `starts (${replica.starts}), ${inJournal} records in the journal alone`);
+    if (this.trace.enabled) this.trace.add(`r${replica.id}`, `starts (start ${replica.starts}) with ${inJournal} records only in the journal`);
     this.committed.forget(replica.id);
     this.commitRule.forget(replica.id);
     this.sessionLife.onDisturbed(replica.id, this.queue.nowMs);
@@ -331,7 +331,7 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
 
   onEnded(replica: SimulatedReplica, reason: string): void {
     this.crashes++;
-    if (this.trace.enabled) this.trace.add(`r${replica.id}`, `ends: ${reason}`);
+    if (this.trace.enabled) this.trace.add(`r${replica.id}`, `exited: ${reason}`);
     this.sessionLife.onDisturbed(replica.id, this.queue.nowMs);
     this.users.onReplicaEnded();
     this.faults.onEnded(replica);
@@ -369,7 +369,7 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
     const differs = replica.process !== null && replica.process === this.divergence.process;
     if (this.upgrades.isRefusal(reason, error)) return;
     if (!replica.disk.writeFailed && !replica.disk.damaged && !differs)
-      this.report('fatal', `replica ${replica.id} ended itself though its disk had not failed: ${text}`);
+      this.report('fatal', `replica ${replica.id} exited with a fatal error although its disk had not failed: ${text}`);
   }
 
   onThrown(replica: SimulatedReplica, error: unknown): void {

@@ -54,13 +54,13 @@ export class Strays implements ReplicaListener {
     this.started++;
     const stray = this.made(namesake, `x${namesake.id}:${FIRST_PORT + this.started}`);
     this.running.add(stray);
-    if (this.trace.enabled) this.trace.add('operator', `starts another replica ${namesake.id} by mistake, at ${stray.peerAddress}`);
+    if (this.trace.enabled) this.trace.add('operator', `starts a second replica ${namesake.id} by mistake at ${stray.peerAddress}`);
     this.disturbed(namesake.id, queue.nowMs);
     stray.start();
     if (random.chance(0.7)) {
       queue.after(random.between(300, 8_000), null, Phase.io, () => {
         this.disturbed(namesake.id, queue.nowMs);
-        stray.crash('stopped: it was a mistake', false);
+        stray.crash('stray process stopped by the operator', false);
       });
     }
     return true;
@@ -69,18 +69,18 @@ export class Strays implements ReplicaListener {
   onStarted(): void {}
 
   onEnded(stray: SimulatedReplica, reason: string): void {
-    if (this.trace.enabled) this.trace.add(nameOf(stray), `ends: ${reason}`);
+    if (this.trace.enabled) this.trace.add(nameOf(stray), `exited: ${reason}`);
     this.running.delete(stray);
   }
 
   onStatus(stray: SimulatedReplica, status: EngineStatus): void {
     const incarnation = stray.process?.incarnation ?? '';
     if (incarnation !== '') this.volumes.set(incarnation, stray.id);
-    if (status.ready) this.report('stray volumes', `a process that was started under the number ${stray.id} by mistake serves`);
+    if (status.ready) this.report('stray volumes', `a stray process with replica ID ${stray.id} is serving`);
   }
 
   onFatal(stray: SimulatedReplica, reason: string, error: Error | null): void {
-    this.report('fatal', `${nameOf(stray)} ended itself: ${reason} ${error?.stack ?? ''}`);
+    this.report('fatal', `${nameOf(stray)} exited with a fatal error: ${reason} ${error?.stack ?? ''}`);
   }
 
   onThrown(stray: SimulatedReplica, error: unknown): void {

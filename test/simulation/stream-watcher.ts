@@ -141,7 +141,7 @@ export class StreamWatcher {
     this.lastHeardMs = this.queue.nowMs;
     const response = decodeWatchResponse(bytes);
     if (response === null) {
-      this.report('watch streams', `${this.name} got a response that cannot be read`);
+      this.report('watch streams', `${this.name} received a response that cannot be decoded`);
       return;
     }
     if (!this.isOpen && isStart) this.record.runs.push({ startZxid: response.zxid, events: [], endZxid: response.zxid });
@@ -153,7 +153,7 @@ export class StreamWatcher {
       run?.events.push({ eventType: type, path, zxid, ...valuesOf(event) });
     }
     if (response.zxid < this.seenZxid - 1) {
-      this.report('watch streams', `${this.name} was told zxid ${response.zxid} after ${this.seenZxid}`);
+      this.report('watch streams', `${this.name} received zxid ${response.zxid} after ${this.seenZxid}`);
     }
     this.seenZxid = Math.max(this.seenZxid, response.zxid);
     if (run !== undefined) run.endZxid = this.seenZxid;
@@ -161,9 +161,9 @@ export class StreamWatcher {
   }
 
   private onEnd(code: number, message: string): void {
-    if (this.trace.enabled) this.trace.add(this.name, `the stream ends: ${code} ${message}`);
+    if (this.trace.enabled) this.trace.add(this.name, `stream ended: ${code} ${message}`);
     if (code === ErrorCode.BADARGUMENTS || code === ErrorCode.MARSHALLINGERROR || code === ErrorCode.SESSIONEXPIRED) {
-      this.report('watch streams', `${this.name}: its stream ended with ${code}: ${message}`);
+      this.report('watch streams', `${this.name}: stream ended with code ${code}: ${message}`);
     }
     if (code === ErrorCode.COMPACTED) {
       this.history.watchesLost++;

@@ -67,7 +67,7 @@ export class Teamwork {
   judge(isPaused: (process: string) => boolean): void {
     for (const [item, workers] of this.underWork) {
       const names = [...workers].filter(([name, taken]) => !isPaused(name) && !taken.signal.aborted).map(([name]) => name);
-      if (names.length > 1) this.around.fail(`${names.join(' and ')} work on item ${item} at the same time`);
+      if (names.length > 1) this.around.fail(`${names.join(' and ')} are working on item ${item} at the same time`);
     }
   }
 
@@ -75,22 +75,22 @@ export class Teamwork {
   async judgeEnd(recipes: Recipes, processes: readonly string[]): Promise<void> {
     const value = await recipes.counter('/count').value();
     if (value < this.counts.size || value > this.counts.size + this.uncertainCounts) {
-      this.around.fail(`${this.counts.size} were counted, ${this.uncertainCounts} perhaps, and the counter says ${value}`);
+      this.around.fail(`the counter is ${value} after ${this.counts.size} confirmed increments and ${this.uncertainCounts} with unknown outcome`);
     }
     while ((await recipes.queue('/queue').size()) > 0) await this.take('p1', recipes);
     const left = [...this.items].filter((item) => !this.done.has(item));
-    if (left.length > 0) this.around.fail(`nobody has done the items ${left.join(', ')}`);
+    if (left.length > 0) this.around.fail(`queue items ${left.join(', ')} were never processed`);
     for (const [name, { instances }] of this.known) {
       const found = instances.map(({ text }) => text).sort();
-      if (found.join() !== [...processes].sort().join()) this.around.fail(`${name} finds ${found.join() || 'nobody'}`);
+      if (found.join() !== [...processes].sort().join()) this.around.fail(`${name} discovered the wrong instances: ${found.join() || 'none'}`);
     }
-    if (this.groups < 20 || this.waits < 20) this.around.fail(`only ${this.groups} gathered and ${this.waits} waited at the barrier`);
+    if (this.groups < 20 || this.waits < 20) this.around.fail(`insufficient coverage: only ${this.groups} double barrier entries and ${this.waits} barrier waits`);
   }
 
   private async count(recipes: Recipes): Promise<void> {
     try {
       const value = await recipes.counter('/count').add();
-      if (this.counts.has(value)) this.around.fail(`two counted ${value}`);
+      if (this.counts.has(value)) this.around.fail(`two increments returned ${value}`);
       this.counts.add(value);
     } catch (error) {
       if (error instanceof Error && error.name === 'OUTCOMEUNKNOWN') this.uncertainCounts += 1;
@@ -115,7 +115,7 @@ export class Teamwork {
       if (workers.size === 0) this.underWork.delete(item.text);
       return item.text;
     });
-    if (this.done.has(text)) this.around.fail(`item ${text} was done, and given out again`);
+    if (this.done.has(text)) this.around.fail(`item ${text} was delivered again after it was completed`);
     this.done.add(text);
   }
 
@@ -133,7 +133,7 @@ export class Teamwork {
     const { isClosed, openings } = this;
     await recipes.barrier('/barrier').wait();
     this.waits += 1;
-    if (isClosed && openings === this.openings) this.around.fail('somebody passed a barrier that stood');
+    if (isClosed && openings === this.openings) this.around.fail('a process passed the barrier while it was set');
   }
 
   private async gather(process: string, recipes: Recipes): Promise<void> {
@@ -144,7 +144,7 @@ export class Teamwork {
         this.groups += 1;
         // A process that has since crashed may have been a participant.
         const others = this.gatherings.filter(({ by, endMs }) => by !== process && endMs >= call.fromMs);
-        if (others.length < MEMBERS - 1) this.around.fail(`${process} began alone`);
+        if (others.length < MEMBERS - 1) this.around.fail(`${process} entered the double barrier alone`);
         await this.around.pause(process, 200);
       });
     } finally {
@@ -158,7 +158,7 @@ export class Teamwork {
       return `${process} at ${this.around.nowMs()}`;
     });
     const known = this.results.get(round);
-    if (known !== undefined && known !== result) this.around.fail(`work ${round} was done by ${known}, and by ${result}`);
+    if (known !== undefined && known !== result) this.around.fail(`run-once task ${round} returned both ${known} and ${result}`);
     this.results.set(round, result);
   }
 }

@@ -85,7 +85,7 @@ export class Upgrades {
     const replica = random.pick(this.replicas);
     if (this.isAsked) {
       if (!random.chance(0.3) || replica.process === null) return;
-      if (this.trace.enabled) this.trace.add('operator', `starts replica ${replica.id} in the version before by mistake`);
+      if (this.trace.enabled) this.trace.add('operator', `starts replica ${replica.id} in the previous version by mistake`);
       this.mistaken.add(replica.id);
       this.restart(replica);
       // If its data directory does not contain the raised level yet, the replica starts but cannot apply it. Restart it later.
@@ -110,7 +110,7 @@ export class Upgrades {
   private restart(replica: SimulatedReplica): void {
     if (replica.process === null) return;
     this.disturbed(replica.id, this.queue.nowMs);
-    replica.crash('ends to be started in another version', false);
+    replica.crash('stopped to change its version', false);
   }
 
   private raise(): void {
@@ -122,7 +122,7 @@ export class Upgrades {
         AS_SUPERUSER,
         { version: null, joining: [], leaving: [], members: null, featureLevel: FEATURE_LEVEL_NEWEST },
         (result) => {
-          if (this.trace.enabled) this.trace.add('operator', `the feature level: ${result.ok ? 'raised' : result.message}`);
+          if (this.trace.enabled) this.trace.add('operator', `raise the feature level: ${result.ok ? 'raised' : result.message}`);
           if (result.ok) this.isRaised = true;
         },
       );

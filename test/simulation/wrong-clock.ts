@@ -11,7 +11,7 @@ export function stepClock(replica: SimulatedReplica, queue: EventQueue, random: 
   queue.after(random.exponential(STEP_EVERY_MS), null, Phase.io, () => {
     const isOver = queue.nowMs >= untilMs;
     replica.clockErrorMs = isOver || random.chance(0.25) ? 0 : random.between(-ERROR_MS_MAX, ERROR_MS_MAX);
-    trace.add(`r${replica.id}`, `its clock is wrong by ${replica.clockErrorMs.toFixed(0)} ms`);
+    trace.add(`r${replica.id}`, `wall clock is off by ${replica.clockErrorMs.toFixed(0)} ms`);
     if (!isOver) stepClock(replica, queue, random, untilMs, trace);
   });
 }
