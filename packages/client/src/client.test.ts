@@ -77,7 +77,7 @@ describe('the client over gRPC', () => {
     const failure: unknown = await connect({ endpoints: [endpoint], connectTimeoutMs: 300 }).catch((error: unknown) => error);
     expect(failure).toMatchObject({ code: ErrorCode.CONNECTIONLOSS });
     expect((failure as Error).message).toBe(
-      `CONNECTIONLOSS: no session within 300 ms (last: ${endpoint}: connect ECONNREFUSED ${endpoint})`,
+      `CONNECTIONLOSS: could not open a session within 300 ms (last error: ${endpoint}: connect ECONNREFUSED ${endpoint})`,
     );
   });
 

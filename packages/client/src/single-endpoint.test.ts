@@ -25,7 +25,7 @@ describe.each(Object.entries(calls))('%s', (_name, call) => {
     ['', 'expected one endpoint'],
     ['http://a:1', 'not a valid endpoint'],
     ['7411', 'not a valid endpoint'],
-    [undefined, 'neither a string nor a list'],
+    [undefined, 'must be a string or an array'],
   ])('with the endpoint %j: %s', async (endpoint, expected) => {
     await expect(call(endpoint as string)).rejects.toThrow(expected);
   });

@@ -69,10 +69,10 @@ test('verifies the certificate against the IP address if there is no serverName'
 });
 
 test.each<[string, () => TlsOptions | null]>([
-  ['plain text', () => null],
-  ['a replica of a foreign authority', () => ({ ...trusted(), ca: made('stranger.pem') })],
-  ['a replica of another name', () => ({ ...trusted(), serverName: 'other.test' })],
-  ['no certificate of its own, where the replica asks for one', () => ({ ca: made('authority.pem'), serverName: 'replica.test' })],
+  ['a plaintext client', () => null],
+  ['a client that trusts another CA', () => ({ ...trusted(), ca: made('stranger.pem') })],
+  ['a client that expects another server name', () => ({ ...trusted(), serverName: 'other.test' })],
+  ['a client without the required certificate', () => ({ ca: made('authority.pem'), serverName: 'replica.test' })],
 ])('%s fails to connect', async (_, options) => {
   const tls = options();
   const attempt = connect({ endpoints: [endpoint], connectTimeoutMs: 700, ...(tls !== null && { tls }) });

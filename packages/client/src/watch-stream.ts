@@ -208,7 +208,7 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
       if (this.call === call) this.onLost(toGroveError(error, this.path));
     });
     call.on('end', () => {
-      if (this.call === call) this.onLost(new GroveError(ErrorCode.CONNECTIONLOSS, this.path, `${endpoint} ended the stream`));
+      if (this.call === call) this.onLost(new GroveError(ErrorCode.CONNECTIONLOSS, this.path, `${endpoint} closed the stream`));
     });
     this.watchSilence(endpoint);
   }
