@@ -2,7 +2,7 @@ import type { Acl } from '@grove/wire';
 import { OPEN, QUOTA, check, create, line, multi, read, remove, setData, type Case } from './cases';
 
 const DAY_MS = 24 * 60 * 60_000;
-/** 2^40 − 1 ms: what ZooKeeper has room for in an ephemeralOwner. */
+/** 2^40 − 1 ms: the largest TTL that fits in ZooKeeper's ephemeralOwner field. */
 const TTL_MS_MAX = 1_099_511_627_775;
 const LIST_OF_NOBODY = 'digest:nobody:Wb0H/Gk1p3gVtVRGD+EhYQ9PZ2c=';
 
@@ -94,7 +94,7 @@ export const beyondCases: readonly Case[] = [
   line({ type: 'getAcl', path: 'leaf' }, 'BADARGUMENTS', 'path: no slash'),
   line({ type: 'whoAmI' }, 'OK', 'anybody'),
 
-  // Lists and counts.
+  // Child listings and counts.
   line({ ...read('getChildren', '/p'), pageSize: 1 }, 'OK', 'a page'),
   line({ ...read('getChildren', '/p'), withData: true, withStat: true }, 'OK', 'with data and Stat'),
   line({ ...read('getChildren', '/p'), pageSize: 1, pageToken: Uint8Array.of(1, 2, 3) }, 'BADARGUMENTS', 'a page token that is none'),

@@ -2,18 +2,17 @@ import { encodeOperation, type Acl, type MultiPart, type Operation, type Operati
 import type { Code } from './codes';
 
 /**
- * What each operation answers, as data: one line for each error that it can give, and one for each two that compete. All
- * are made against the same furnished tree (furnished.ts) by a caller who is nobody in particular; what fails changes
- * nothing, so the lines do not meet.
+ * The expected result of an operation. There is one case per error and one per pair of competing errors. All cases run as an anonymous
+ * caller against the same fixture tree (furnished.ts). A failed operation changes nothing, so cases are independent.
  */
 export interface Case {
   readonly operation: OperationType;
-  /** What is wrong with it, or right. */
+  /** Description of the case. */
   readonly what: string;
   readonly call: Operation;
   readonly stream: Code;
   readonly unary: Code;
-  /** Errors that the call earns too, and that come later in the order of checks. */
+  /** Other errors that apply to the request but are checked later. */
   readonly before: readonly Code[];
   /** The unary call is made in a session of its own. */
   readonly inSession: boolean;
@@ -24,7 +23,7 @@ const NO_DATA = new Uint8Array(0);
 export const TOO_LARGE = new Uint8Array(1024 * 1024);
 export const DATA_LIMIT = TOO_LARGE.length - 1;
 
-/** What is open to all. */
+/** The open ACL: `world:anyone`, all permissions. */
 export const OPEN: readonly Acl[] = [{ rights: 31, identity: { scheme: 'world', id: 'anyone' } }];
 
 /** Two znodes and four bytes, the root of the subtree included. */
@@ -53,7 +52,7 @@ interface More {
   readonly inSession?: boolean;
 }
 
-/** A line of the table. */
+/** Builds one test case. */
 export function line(call: Operation, stream: Code, what: string, more: More = {}): Case {
   return {
     operation: call.type,
@@ -66,7 +65,7 @@ export function line(call: Operation, stream: Code, what: string, more: More = {
   };
 }
 
-/** The encoded call; `way` takes the place of `$` in its paths, so that what succeeds both ways can. */
+/** Encodes the request. `way` replaces `$` in its paths, so that the stream and unary variants do not collide. */
 export function encoded(call: Operation, way: string): Uint8Array {
   const named = <T extends object>(value: T): T =>
     Object.fromEntries(

@@ -1,9 +1,8 @@
 /**
- * The error codes and the gRPC status of each, written down a second time: as the protocol promises them to programs that
- * know the numbers only. Nothing here is taken from the code that sends them.
+ * The protocol's error codes and their gRPC statuses. Deliberately duplicated, so that the tests do not depend on the server's definitions.
  */
 
-/** gRPC's own numbers. */
+/** Standard gRPC status codes. */
 export const Grpc = {
   OK: 0,
   UNKNOWN: 2,
@@ -22,7 +21,7 @@ export const Grpc = {
   UNAUTHENTICATED: 16,
 } as const;
 
-/** Name: number, status of a unary call that ends with it. */
+/** Maps an error name to its number and the gRPC status of a unary call that fails with it. */
 export const codes = {
   OK: [0, Grpc.OK],
   RUNTIMEINCONSISTENCY: [-2, Grpc.ABORTED],
@@ -63,7 +62,7 @@ export type Code = keyof typeof codes;
 
 const names = new Map<number, Code>((Object.keys(codes) as Code[]).map((name) => [codes[name][0], name]));
 
-/** The name of a number; the number itself where the protocol has none. */
+/** Returns the name of an error code, or the number if the code is unknown. */
 export function nameOf(code: number): Code | number {
   return names.get(code) ?? code;
 }

@@ -4,22 +4,22 @@ import type { Session, World } from './world';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-/** Makes what the lines of the table find in their way; answers the session that owns the ephemerals. */
+/** Creates the fixture tree for the test cases. Returns the session that owns the ephemeral znodes. */
 export function furnish(world: World): Session {
   const owner = world.session();
   const operations: Operation[] = [
-    // Version 1, with a child: neither the version 0 nor an empty znode.
+    // Has version 1 and a child, so version-0 checks and deletes fail.
     create('/p', { data: bytes('zero') }),
     create('/p/c'),
     setData('/p', null, bytes('one')),
     create('/leaf'),
     create('/e', { kind: 'ephemeral' }),
-    // Its count of creations is 2, its children one.
+    // Two children were created; one remains.
     create('/q'),
     create('/q/n-', { sequential: true }),
     create('/q/n-', { sequential: true }),
     remove('/q/n-0000000000'),
-    // Nothing more fits below it.
+    // This subtree is at its quota.
     create('/full'),
     create('/full/c'),
     { type: 'setQuota', path: '/full', quota: QUOTA },

@@ -2,23 +2,21 @@ import type { Operation } from '@grove/wire';
 import { OPEN, check, create, multi, read, remove, setData } from './cases';
 import type { Code } from './codes';
 
-/**
- * Who may do what, as `SEMANTICS` promises it, written as a table: nothing here is taken from the code that decides.
- */
+/** The permissions that each operation requires, written independently of the authorization code. */
 
-/** A right, and its number in an access control list. */
+/** ACL permission bits. */
 export const rights = { READ: 1, WRITE: 2, CREATE: 4, DELETE: 8, ADMIN: 16 } as const;
 export type Right = keyof typeof rights;
 
 export interface Rule {
   readonly name: string;
-  /** One of these on the znode `N` of the call is enough. */
+  /** Any one of these permissions on the znode is sufficient. */
   readonly needs: readonly Right[];
-  /** `znode` has the list and the child `c`, which is open to all. */
+  /** `znode` carries the ACL under test and has a child `c` with the open ACL. */
   call(znode: string): Operation;
-  /** What the one who may is told: nothing changes, so that one tree serves all. */
+  /** The result for an authorized caller. No request changes the tree, so all rules can share it. */
   readonly allowed: Code;
-  /** Where the answer as a whole is `OK` and each part has its code. */
+  /** Set if the response is `OK` and each sub-operation has its own code. */
   readonly byPart?: true;
 }
 
@@ -82,11 +80,11 @@ export const rules: readonly Rule[] = [
   { name: 'getAcl', needs: ['READ', 'ADMIN'], call: (znode) => ({ type: 'getAcl', path: znode }), allowed: 'OK' },
 ];
 
-/** The schemes, each with the id that a list grants to. `auth` stands for what its maker, who is `ann`, has proved. */
+/** One ACL identity per scheme. `auth` expands to the authenticated identities of the creator, `ann`. */
 export const grants = [
   { name: 'world', scheme: 'world', id: 'anyone' },
   { name: 'auth', scheme: 'auth', id: '' },
-  // base64(SHA-1("ann:secret")), reckoned outside of Grove.
+  // base64(SHA-1("ann:secret")), computed outside Grove.
   { name: 'digest', scheme: 'digest', id: 'ann:7RJfAeIvrl4zdj6sS2fXrQHDvHM=' },
   { name: 'ip: an address', scheme: 'ip', id: '10.1.2.3' },
   { name: 'ip: a block', scheme: 'ip', id: '10.1.0.0/16' },
@@ -97,11 +95,11 @@ export type GrantName = (typeof grants)[number]['name'];
 
 export interface CallerKind {
   readonly name: string;
-  /** What the connection proves. */
+  /** Identities authenticated by the connection. */
   readonly connection: readonly string[];
   /** `user:password`; empty for none. */
   readonly password: string;
-  /** The grants that mean this caller. */
+  /** The grants that match this caller. */
   readonly is: readonly GrantName[];
   readonly isSuper: boolean;
 }

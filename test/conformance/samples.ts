@@ -1,7 +1,7 @@
 import type { Operation, OperationType } from '@grove/wire';
 import { OPEN, QUOTA, check, create, multi, read, remove, setData } from './cases';
 
-/** One call of each operation that succeeds against the furnished tree but for what its situation does to it. */
+/** One request per operation that succeeds against the fixture tree under normal conditions. */
 export const samples: Partial<Readonly<Record<OperationType, Operation>>> = {
   create: create('/sample', { sequential: true }),
   delete: remove('/sample'),
@@ -34,7 +34,7 @@ export const samples: Partial<Readonly<Record<OperationType, Operation>>> = {
   },
 };
 
-/** Calls that belong to the session stream alone: what they change lives as long as the connection. */
+/** Operations available only on the session stream, because their effects last only as long as the connection. */
 export const streamOnly: readonly OperationType[] = ['addWatch', 'removeWatches', 'setWatches', 'checkWatches', 'addAuth'];
 
 export const writes: readonly OperationType[] = ['create', 'delete', 'setData', 'multi', 'setAcl', 'setQuota', 'removeQuota'];

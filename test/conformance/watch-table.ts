@@ -1,7 +1,4 @@
-/**
- * Which change of the znode /p/n tells which watch what, copied from the table of `SEMANTICS` row by row. `n` and `p` stand
- * for the znode and its parent, `above` for the root.
- */
+/** The event that each kind of watch receives for each change to the znode /p/n. `n` is the znode, `p` its parent and `above` the root. */
 export type Change = 'create' | 'setData' | 'delete' | 'setAcl' | 'the session ends' | 'its time is over' | 'its last child goes';
 export type WatchKind = 'data' | 'exists' | 'child' | 'persistent' | 'recursive';
 export type Place = 'n' | 'p' | 'above';
@@ -10,7 +7,7 @@ export interface Cell {
   readonly change: Change;
   readonly kind: WatchKind;
   readonly on: Place;
-  /** What is told, as `type place`; empty for nothing. */
+  /** The expected event as `type place`, or empty if the watch does not fire. */
   readonly told: string;
 }
 
@@ -62,7 +59,7 @@ export const cells: readonly Cell[] = [
   }),
   ...row('delete', deletion),
   ...row('the session ends', deletion),
-  // What a TTL znode and a container come to by themselves. (A child watch on the container has heard of the last child.)
+  // Automatic deletion of TTL znodes and containers. A child watch on the container has already fired for its last child.
   ...row('its time is over', deletion),
   ...row('its last child goes', Object.fromEntries(Object.entries(deletion).filter(([watch]) => watch !== 'child n'))),
   ...row('setAcl', {

@@ -4,7 +4,7 @@ import type { AnswerView, EventDetails, OperationResult } from '@grove/wire';
 import { TestCluster } from '../../packages/engine/src/testing/test-cluster';
 import { codes, nameOf, type Code } from './codes';
 
-/** What a call was answered; `ended` where the stream ended instead. */
+/** The result of a request. `ended` is set if the stream closed before a response arrived. */
 export interface Outcome {
   readonly code: Code | number;
   readonly zxid: number;
@@ -24,7 +24,7 @@ export interface UnaryOptions {
 }
 
 export interface SentOptions {
-  /** Of writes; left out: the session's next. */
+  /** The write's sequence number. Defaults to the session's next. */
   readonly sequence?: number;
   readonly linearizable?: boolean;
   readonly minZxid?: number;
@@ -33,7 +33,7 @@ export interface SentOptions {
 /** Fields of the oneof `operation` below this one take a sequence number. */
 const FIRST_READ_FIELD = 32;
 
-/** Replicas in one process and in virtual time: a case costs about a millisecond. */
+/** An in-process cluster on virtual time. A test case takes about a millisecond. */
 export class World {
   readonly cluster: TestCluster;
 
@@ -43,14 +43,14 @@ export class World {
     this.cluster.untilReady();
   }
 
-  /** Opens a session and waits until it is there. */
+  /** Opens a session and waits until it is established. */
   session(caller?: Caller, replica = 1, timeoutMs = 10_000): Session {
     const session = new Session(this, caller);
     session.open(replica, timeoutMs);
     return session;
   }
 
-  /** One unary call: the encoded operation, the oneof field's tag included. */
+  /** Makes a unary call. `operation` is encoded and includes the oneof field's tag. */
   unary(operation: Uint8Array, options: UnaryOptions = {}, replica = 1): Outcome {
     let outcome: Outcome | null = null;
     this.startUnary(
@@ -66,7 +66,7 @@ export class World {
     return outcome;
   }
 
-  /** Ends a session by the call of its own for that. */
+  /** Closes a session with the dedicated unary call. */
   closeSession(session: Session): void {
     let done = false;
     const credentials = { sessionId: session.id, sessionSecret: session.secret };
@@ -104,14 +104,14 @@ export interface SeenEvent extends EventDetails {
   readonly zxid: number;
 }
 
-/** A client of the session stream that does what its test says and nothing by itself. */
+/** A session stream client that is driven entirely by the test. */
 export class Session {
   id = 0;
   secret = new Uint8Array(0);
   lastZxid = 0;
   readOnly = false;
   readonly events: SeenEvent[] = [];
-  /** How the stream ended; null while it lives. */
+  /** The code that closed the stream, or null while it is open. */
   ended: Code | number | null = null;
   private stream: SessionStream | null = null;
   private started = false;
@@ -143,12 +143,12 @@ export class Session {
     this.stream = null;
   }
 
-  /** Sends one request and waits for its answer, or the end of the stream. */
+  /** Sends a request and waits for its response or for the stream to close. */
   do(operation: Uint8Array, options: SentOptions = {}): Outcome {
     return this.answerTo(this.send(operation, options));
   }
 
-  /** Sends one request; answers its id. */
+  /** Sends a request and returns its ID. */
   send(operation: Uint8Array, options: SentOptions = {}): number {
     const id = this.nextId++;
     const reader = new ByteReader(operation);
@@ -171,7 +171,7 @@ export class Session {
     return this.answers.has(id);
   }
 
-  /** Says that the answers to all writes up to this number have arrived. */
+  /** Acknowledges the responses to all writes up to this sequence number. */
   acknowledge(sequence: number): void {
     this.builder.acknowledged(sequence);
     this.flush();
@@ -194,7 +194,7 @@ export class Session {
     this.started = false;
     const connection = ++this.connections;
     const send = (frame: Uint8Array): void => {
-      // What the connection before is told, its client does not hear any more.
+      // Ignore frames from a previous connection.
       if (connection === this.connections) this.take(frame);
     };
     this.stream = engine.openStream({ send, backlogBytes: () => 0, end: () => undefined }, this.caller);
