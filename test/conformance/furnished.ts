@@ -26,7 +26,7 @@ export function furnish(world: World): Session {
   ];
   for (const operation of operations) {
     const { code } = owner.do(encodeOperation(operation));
-    if (code !== 'OK') throw new Error(`${JSON.stringify(operation)} was answered ${code}`);
+    if (code !== 'OK') throw new Error(`${JSON.stringify(operation)} returned ${code}`);
   }
   return owner;
 }

@@ -62,7 +62,7 @@ export class World {
       replica,
     );
     this.cluster.clock.until(() => outcome !== null, 30_000);
-    if (outcome === null) throw new Error('a unary call was not answered');
+    if (outcome === null) throw new Error('a unary call received no response');
     return outcome;
   }
 
@@ -233,7 +233,7 @@ export class Session {
         this.ended = nameOf(code);
       },
     });
-    if (!isWhole) throw new Error('a frame of the server could not be read');
+    if (!isWhole) throw new Error('cannot decode a server frame');
   }
 }
 
@@ -260,6 +260,6 @@ function outcomeOf(bytes: Uint8Array): Outcome {
       reader.position += length;
     } else reader.skip();
   }
-  if (reader.failed) throw new Error('an answer could not be read');
+  if (reader.failed) throw new Error('cannot decode a response');
   return { code: nameOf(code), zxid, retryAfterMs, result, ended: false };
 }
