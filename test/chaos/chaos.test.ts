@@ -6,10 +6,10 @@ import { repositoryRoot } from '../cluster/repository';
 import { goodHistory } from './checker/good-history.testkit';
 
 const MAIN = join(repositoryRoot, 'test', 'dist', 'chaos', 'main.js');
-/** How long faults are made; start, settling and the check come on top. */
+/** Duration of fault injection. Excludes startup, settling and checking. */
 const MINUTES = 0.25;
 
-/** Runs the script as a person would, who sees what it says. */
+/** Runs the chaos command in a child process and captures its output. */
 function chaos(args: readonly string[]): Promise<{ readonly code: number | null; readonly output: string }> {
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, [MAIN, ...args], { stdio: ['ignore', 'pipe', 'inherit'] });

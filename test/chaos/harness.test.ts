@@ -10,7 +10,7 @@ import { flip } from './nemeses/corrupted';
 import { hasGivenWay } from './nemeses/full-disk';
 import { Recorder } from './recorder';
 
-/** The parts of the harness that would make a run mean less than it says. */
+/** Tests the parts of the harness whose failure would silently weaken a chaos run. */
 
 let folder: string;
 
@@ -63,7 +63,7 @@ test('after a volume was emptied a power loss knows nothing of the files that we
   writeFileSync(file, 'new and not synced');
   const { dev, ino } = statSync(file);
   const files = shimFiles(data);
-  // Of an earlier file with this inode: its length, and bytes that a write replaced.
+  // Records of an earlier file with the same inode: its length, and the bytes that a write replaced.
   writeFileSync(files.record, `${dev} ${ino} 10\n${dev} ${ino} 0 ${Buffer.from('old').toString('hex')}\n`);
   forgetSynced(files);
   losePower(data, files);

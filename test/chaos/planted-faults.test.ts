@@ -10,7 +10,7 @@ function planted(name: string): string {
   return join(repositoryRoot, 'test', 'chaos', 'planted', `${name}.cjs`);
 }
 
-/** Real replicas with a fault on purpose, without a nemesis: what the recorder wrote and the checker says of it. */
+/** Tests the recorder and checker end to end, using real replicas with planted faults and no nemesis. */
 test('faults that are planted into real replicas are found in what their clients saw', async () => {
   const said: string[] = [];
   const result = await runRound({

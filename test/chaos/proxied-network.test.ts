@@ -4,7 +4,7 @@ import { ProxiedNetwork } from './proxied-network';
 
 const WAIT_MS = 10_000;
 
-/** Replica 1 dials replica 2, which answers each byte with itself, through the proxy. */
+/** Replica 1 connects through the proxy to replica 2, which is an echo server. */
 class Pair {
   received = '';
   isClosed = false;
@@ -107,6 +107,6 @@ test('a slow replica takes its time', async () => {
   const startMs = performance.now();
   pair.say(text);
   await pair.hears(`a${text}`);
-  // 80 kbit.
+  // The payload is 80 kbit.
   expect(performance.now() - startMs).toBeGreaterThan(190);
 });

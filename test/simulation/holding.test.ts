@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import type { HoldingSeen } from './holding-run';
 
 const SEEDS = 10;
-/** In one of these somebody is stopped for longer than his timeout while he holds. */
+/** First seed. The range includes a seed in which a lock holder is paused for longer than its timeout. */
 const FROM = 1;
 
-/** In a process of its own: inside jest's sandbox it takes several times as long. */
+/** Runs in a separate process, which is several times faster than Jest's sandbox. */
 function run(from: number, count: number, credulity: number) {
   const program = join(__dirname, '..', 'dist', 'simulation', 'holdings.js');
   return spawnSync(process.execPath, [program, String(from), String(count), String(credulity)], { encoding: 'utf8' });

@@ -4,7 +4,7 @@ import type { RecipesSeen } from './recipes-run';
 
 const program = join(__dirname, '..', 'dist', 'simulation', 'recipes-main.js');
 
-/** In a process of its own: inside jest's sandbox it takes several times as long. */
+/** Runs in a separate process, which is several times faster than Jest's sandbox. */
 const run = (...args: readonly string[]): { stdout: string; stderr: string } =>
   spawnSync(process.execPath, [program, ...args], { encoding: 'utf8' });
 
@@ -16,7 +16,7 @@ test('of what one may hold, no two processes ever believe that they hold it; cac
     .split('\n')
     .map((line) => JSON.parse(line) as RecipesSeen);
   expect(seen).toHaveLength(2);
-  // Sessions ended, and holders lost what they held.
+  // Check coverage: sessions expired and holders lost their locks.
   expect(seen.every(({ holds, lost, renewed }) => holds > 100 && lost > 0 && renewed > 0)).toBe(true);
 }, 600_000);
 

@@ -4,7 +4,7 @@ import type { RecoverySeen } from './recovery-run';
 
 const SEEDS = 6;
 
-/** In a process of its own: inside jest's sandbox it takes several times as long. */
+/** Runs in a separate process, which is several times faster than Jest's sandbox. */
 test('a new cluster begins with one folder of three, and lost ones that come back disturb nobody', () => {
   const program = join(__dirname, '..', 'dist', 'simulation', 'recoveries.js');
   const lines = execFileSync(process.execPath, [program, '1', String(SEEDS)], { encoding: 'utf8' })
@@ -12,7 +12,7 @@ test('a new cluster begins with one folder of three, and lost ones that come bac
     .split('\n');
   const seen = lines.map((line) => JSON.parse(line) as RecoverySeen);
   expect(seen).toHaveLength(SEEDS);
-  // Every kind of thing has happened.
+  // Check coverage: every scenario occurred.
   expect(seen.filter(({ missing }) => missing === 0).length).toBeGreaterThan(0);
   expect(seen.filter(({ missing }) => missing > 0).length).toBeGreaterThan(0);
   expect(seen.every(({ acknowledged, acknowledgedAfter }) => acknowledged > 50 && acknowledgedAfter > 50)).toBe(true);

@@ -26,7 +26,7 @@ const pagesOf = (...fills: readonly number[]): Uint8Array => {
 
 function setUp(seed: number, overrides: Partial<DiskPlan> = {}) {
   const queue = new EventQueue();
-  /** Rows of the log as the observer was told of them, and each change. */
+  /** The durable log rows, and each change, as reported to the observer. */
   const durable = new Map<string, string>();
   const told: string[] = [];
   const overlay = new JournalOverlay({
@@ -51,7 +51,7 @@ function setUp(seed: number, overrides: Partial<DiskPlan> = {}) {
   const drain = (): void => {
     while (queue.step(Infinity));
   };
-  /** The first byte of each page. */
+  /** Returns the first byte of each page. */
   const content = (): number[] => {
     let read: Uint8Array = new Uint8Array(0);
     port.read((_error, found) => (read = found));
@@ -88,7 +88,7 @@ function setUp(seed: number, overrides: Partial<DiskPlan> = {}) {
   return { queue, disk, journal, port, overlay, durable, told, drain, content, open, put, rows };
 }
 
-/** A store whose journal is in use, with two batches in the journal that the store has not. */
+/** Sets up a journaled store with two batches that exist only in the journal. */
 function inUse(seed: number, overrides: Partial<DiskPlan> = {}) {
   const made = setUp(seed, overrides);
   const { store } = made.open();
@@ -168,7 +168,7 @@ describe('what the journal makes durable', () => {
   it('does not go back where a loss of power takes from the store what the journal has', () => {
     for (let seed = 0; seed < 30; seed++) {
       const { told, disk, queue, durable, open, rows } = inUse(seed);
-      // Until the store has been given the batches, unsynced.
+      // Run until the batches have been written to the store but not synced.
       while (queue.step(queue.nowMs + 1) || queue.nowMs < 25) queue.nowMs += 1;
       const before = told.length;
       disk.crash(true);

@@ -92,7 +92,7 @@ describe('the simulated network', () => {
       expect(a.messages).toEqual(upTo(5));
       network.unblock(1, 2);
       run(500);
-      // Late, or lost with the connection.
+      // The messages either arrive late or are lost in a reset.
       expect(b.messages.length === 5 || a.news.includes('reset 2')).toBe(true);
       expect(b.messages).toEqual(upTo(b.messages.length));
     }

@@ -6,15 +6,14 @@ import { runSeeds } from './runner';
 import { describeViolation } from './summary';
 
 /**
- * The simulation as `npm test` runs it: few seeds, from a range that follows from the commit, so that every commit tries others and the same commit
- * the same; `npm run simulate` runs as many as one likes. They run in processes of their own on compiled code: inside jest's own sandbox
- * each of them takes several times as long.
+ * Number of seeds that `npm test` runs. The range is derived from the commit hash, so each commit tries different seeds reproducibly. Use
+ * `npm run simulate` to run more. Seeds run as compiled code in separate processes, which is several times faster than Jest's sandbox.
  */
 const SEEDS = 60;
 const from = 1_000 + Number.parseInt(commit().slice(0, 7), 16) * SEEDS;
-/** A planted fault must be found within so many. */
+/** A planted fault must be detected within this many seeds. */
 const SEEDS_FOR_A_FAULT = 360;
-/** Where a planted fault is looked for, if not from seed 1 on: close before the first seed that shows it. */
+/** First seed to try for each planted fault (default 1), chosen just before the first seed that detects it. */
 const FROM: Readonly<Partial<Record<PlantedFault, number>>> = {
   'vote-forgotten': 258,
   'removed-origin-forgotten': 92,
@@ -25,14 +24,14 @@ const FROM: Readonly<Partial<Record<PlantedFault, number>>> = {
   'journal-not-replayed': 20,
   'write-applied-twice': 5,
   'close-leaves-ephemerals': 3,
-  // In the second one the replica itself finds, and throws, that its disk has lied.
+  // Skips seed 2, in which the replica itself detects the lost writes and throws.
   'fsync-skipped': 4,
   'own-clock-trusted': 4,
 };
 const built = join(__dirname, '..', 'dist', 'simulation');
 const workerFile = join(built, 'worker.js');
 
-/** Sources without a repository around them all try the same seeds. */
+/** Returns the commit hash. Outside a git repository, returns a constant. */
 function commit(): string {
   return spawnSync('git', ['rev-parse', 'HEAD'], { cwd: __dirname, encoding: 'utf8' }).stdout || '0';
 }
@@ -63,7 +62,7 @@ describe('the simulation', () => {
         stopAtFirstViolation: true,
       });
       expect(summary.violations).not.toEqual([]);
-      // Found by an invariant, not because the simulation itself fell over.
+      // The fault must be detected by an invariant, not by an exception.
       expect(summary.violations.map(({ invariant }) => invariant)).not.toContain('exception');
     },
     600_000,

@@ -5,7 +5,7 @@ import { History, type EventType, type Line, type Operation, type Outcome } from
 import { Model } from './model';
 import type { Rule } from './report';
 
-/** A history written by hand: what the rules must allow, and the nearest that they must not. */
+/** Builds a history by hand, to test edge cases that the rules must allow and similar cases that they must reject. */
 class Script {
   readonly lines: Line[] = [];
   private nextId = 1;
@@ -46,7 +46,7 @@ class Script {
     return this;
   }
 
-  /** Made by client 1 at zxid 10. */
+  /** Adds the root znode `/r`, created by client 1 at zxid 10. */
   withRoot(): this {
     return this.open(1, 1).done(1, create('/r'), 10).change(10, 'created', '/r');
   }
@@ -169,7 +169,7 @@ describe('pages', () => {
     const unary = { unary: true } as const;
     const script = withChildren();
     script.answer(3, script.call(3, page(), unary), 13, { children: ['c', 'b'], nextPageToken: 'after b' });
-    // At zxid 10 there was no child yet.
+    // The znode had no children at zxid 10.
     script.answer(3, script.call(3, page('after b'), unary), 10, { children: [] });
     expect(script.broken).toEqual([]);
     script.done(1, page(), 13, { children: ['c', 'b'], nextPageToken: 'after b' }).done(1, page('after b'), 13, { children: [] });

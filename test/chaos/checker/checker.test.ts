@@ -7,7 +7,7 @@ import { operationMistakes } from './operation-mistakes.testkit';
 import { RULES, type Rule } from './report';
 
 const SEEDS = [1, 2];
-/** As they would lie in a file: each test has its own copy. */
+/** Serialized histories, so that each test can parse its own copy. */
 const texts = new Map(SEEDS.map((seed) => [seed, goodHistory(seed).map((line) => JSON.stringify(line))] as const));
 
 function good(seed: number): Line[] {
@@ -39,7 +39,7 @@ describe('the checker of histories', () => {
 });
 
 describe('what has no answer', () => {
-  /** A session ends without a word, and its last write, which set data, has no answer. */
+  /** Builds a history in which a session is abandoned before its last setData gets a response. */
   function withUnknownWrite(): { readonly lines: Line[]; readonly zxid: number } {
     for (let seed = 1; seed < 100; seed++) {
       const lines = goodHistory(seed, 150);
@@ -57,7 +57,7 @@ describe('what has no answer', () => {
     throw new Error('no history ends so');
   }
 
-  /** By the version that another session's write answers. */
+  /** Whether the version returned by another session's write reveals this write. */
   function isShown(lines: readonly Line[], position: number): boolean {
     const { client } = lines[position] as AnswerLine;
     return answers(lines, (operation, answer) => operation.type === 'setData' && answer.client !== client && isGood(answer)).some(

@@ -2,7 +2,7 @@ import { isLinearizable, type Interval, type Sequential } from './wing-gong-lowe
 
 type Input = number | 'read';
 
-/** A register of a number; a write answers what it wrote. */
+/** A numeric register. A write returns the value written. */
 const register: Sequential<number, Input, number> = {
   initial: 0,
   step: (state, input, output) => (input === 'read' ? (output === null || output === state ? state : null) : input),
@@ -52,7 +52,7 @@ describe('the check of Wing, Gong and Lowe', () => {
       if (expected) good++;
       expect(isLinearizable(register, history)).toBe(expected);
     }
-    // Both kinds came up.
+    // Both linearizable and non-linearizable histories were generated.
     expect(good).toBeGreaterThan(20);
     expect(good).toBeLessThan(380);
   });
