@@ -20,14 +20,14 @@ function chaos(args: readonly string[]): Promise<{ readonly code: number | null;
   });
 }
 
-test('a short chaos run violates nothing', async () => {
+test('a short chaos run finds no violations', async () => {
   const { code, output } = await chaos(['--minutes', String(MINUTES), '--replicas', '3', '--seed', '1']);
   process.stderr.write(output);
   expect(output.trimEnd().split('\n').pop()).toMatch(/^\d+\.\d minutes, [1-9]\d* operations, 0 violations$/);
   expect(code).toBe(0);
 }, 180_000);
 
-test('a recorded history is judged again, and a broken one is exit code 1', async () => {
+test('--check verifies a recorded history and exits with code 1 on a violation', async () => {
   const file = join(mkdtempSync(join(tmpdir(), 'grove-chaos-')), 'history.jsonl');
   const lines = goodHistory(3, 100);
   const judge = (): ReturnType<typeof chaos> => {
@@ -42,6 +42,6 @@ test('a recorded history is judged again, and a broken one is exit code 1', asyn
   rmSync(dirname(file), { recursive: true });
 }, 30_000);
 
-test('a wrong option is one line and exit code 2', async () => {
+test('an invalid option exits with code 2', async () => {
   expect((await chaos(['--nemesis', 'gremlins'])).code).toBe(2);
 }, 30_000);

@@ -25,11 +25,11 @@ test.each([
   ['it refuses and follows', true, true, 'follower', true],
   ['it refuses and still leads', true, true, 'leader', false],
   ['it does as if nothing were', true, false, 'follower', false],
-] as const)('a replica whose disk is full has given way or not: %s', async (_, isRunning, diskLow, role, expected) => {
+] as const)('detects whether a replica has reacted to a full disk: %s', async (_, isRunning, diskLow, role, expected) => {
   expect(await hasGivenWay({ isRunning: () => isRunning, status: () => Promise.resolve({ diskLow, role }) }, 1)).toBe(expected);
 });
 
-test('a flipped byte is one byte of a file that is read again, and another one', () => {
+test('corruption changes exactly one byte of a data file', () => {
   mkdirSync(join(folder, 'log'));
   const before = Buffer.alloc(100, 7);
   const files = ['000004.log', '000007.sst', 'MANIFEST-000005', 'LOG', 'OPTIONS-000009', 'IDENTITY'].map((name) =>
@@ -45,7 +45,7 @@ test('a flipped byte is one byte of a file that is read again, and another one',
   }
 });
 
-test('of the journal a byte is flipped that was written, not one of the zeros behind', () => {
+test('journal corruption hits the written part, not the trailing zeros', () => {
   const journal = join(folder, 'journal');
   const before = Buffer.alloc(64 * 4096).fill(7, 0, 2 * 4096);
   for (let seed = 1; seed < 30; seed++) {
@@ -56,7 +56,7 @@ test('of the journal a byte is flipped that was written, not one of the zeros be
   }
 });
 
-test('after a volume was emptied a power loss knows nothing of the files that were there', () => {
+test('a power loss after a wipe ignores the sync records of the deleted files', () => {
   const data = join(folder, 'replica-1');
   mkdirSync(data);
   const file = join(data, 'file');
@@ -70,7 +70,7 @@ test('after a volume was emptied a power loss knows nothing of the files that we
   expect(readFileSync(file, 'utf8')).toBe('');
 });
 
-test('what comes after the end of a record is not written anywhere', () => {
+test('the recorder ignores lines added after it is closed', () => {
   const recorder = new Recorder(join(folder, 'history.jsonl'));
   recorder.note('before');
   recorder.close();
@@ -79,7 +79,7 @@ test('what comes after the end of a record is not written anywhere', () => {
   expect(readFileSync(recorder.file, 'utf8').trimEnd().split('\n')).toHaveLength(1);
 });
 
-test('clients of two histories are numbered each from 1', () => {
+test('each recorder numbers its clients from 1', () => {
   const recorders = ['a', 'b'].map((name) => new Recorder(join(folder, name)));
   expect(recorders.map((recorder) => [recorder.newClient(), recorder.newClient()])).toEqual([
     [1, 2],

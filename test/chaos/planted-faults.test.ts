@@ -11,7 +11,7 @@ function planted(name: string): string {
 }
 
 /** Tests the recorder and checker end to end, using real replicas with planted faults and no nemesis. */
-test('faults that are planted into real replicas are found in what their clients saw', async () => {
+test('the checker detects faults planted in real replicas', async () => {
   const said: string[] = [];
   const result = await runRound({
     seed: 1,
@@ -32,7 +32,7 @@ test('faults that are planted into real replicas are found in what their clients
   expect(said.join()).toContain('a proxy between replicas');
 }, 60_000);
 
-test('a renewal that ignores a deleted lock node is found by a lock round', async () => {
+test('a lock round detects a renewal that ignores a deleted lock node', async () => {
   const result = await runRound({
     seed: 1,
     replicas: 3,

@@ -68,7 +68,7 @@ afterEach(async () => {
 test.each([
   ['what it sends', [1, 2]],
   ['what it would hear', [2, 1]],
-] as const)('what is cut, %s, is held back without an end of the connection, and comes when it is healed', async (_, [from, to]) => {
+] as const)('cutting a link (%s) holds data back without closing the connection, and healing delivers it', async (_, [from, to]) => {
   const pair = await newPair();
   pair.dial();
   pair.say('a');
@@ -82,7 +82,7 @@ test.each([
   await pair.hears('ab');
 });
 
-test('no connection comes about while one way is cut', async () => {
+test('no connection is established while one direction is cut', async () => {
   const pair = await newPair();
   expect(() => pair.network.cut(2, 1)).toThrow('no replica dials the proxies');
   pair.dial();
@@ -97,7 +97,7 @@ test('no connection comes about while one way is cut', async () => {
   await pair.hears('ab');
 });
 
-test('a slow replica takes its time', async () => {
+test('throttling delays the data that a replica sends', async () => {
   const pair = await newPair();
   pair.dial();
   pair.say('a');

@@ -26,7 +26,7 @@ describe('the event queue', () => {
     expect(ran).toEqual(expected.map((e) => `${e.at}/${e.phase}/${e.n}`));
   });
 
-  it('runs overdue timers before what arrived during a pause, and both after it', () => {
+  it('runs overdue timers before I/O events after a pause', () => {
     const queue = new EventQueue();
     const paused = owner();
     paused.pausedUntilMs = 100;
@@ -37,7 +37,7 @@ describe('the event queue', () => {
     expect(ran).toEqual(['timer at 100', 'io at 100']);
   });
 
-  it('drops events of an owner that is gone and events that were cancelled', () => {
+  it('drops cancelled events and events of an exited process', () => {
     const queue = new EventQueue();
     const gone = owner();
     const ran: string[] = [];
@@ -50,7 +50,7 @@ describe('the event queue', () => {
     expect(ran).toEqual(['kept']);
   });
 
-  it('says so where time stands still', () => {
+  it('throws if simulated time stops advancing', () => {
     const queue = new EventQueue();
     const again = (): void => void queue.after(0, null, Phase.check, again);
     again();
@@ -59,7 +59,7 @@ describe('the event queue', () => {
 });
 
 describe('seeded random', () => {
-  it('gives the same numbers for the same seed, and others for another', () => {
+  it('produces the same sequence for the same seed and a different one for another seed', () => {
     const draw = (seed: number): number[] => {
       const random = new SeededRandom(seed);
       return Array.from({ length: 8 }, () => random.uint32());

@@ -12,7 +12,7 @@ function run(from: number, count: number, credulity: number) {
   return spawnSync(process.execPath, [program, String(from), String(count), String(credulity)], { encoding: 'utf8' });
 }
 
-test('no two hold what excludes each other, in order, and nothing is left behind', () => {
+test('Hold provides mutual exclusion and increasing fencing tokens, and leaves no state behind', () => {
   const { status, stdout, stderr } = run(FROM, SEEDS, 1);
   expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
   const seen = stdout
@@ -25,7 +25,7 @@ test('no two hold what excludes each other, in order, and nothing is left behind
   expect(seen.reduce((sum, { lost }) => sum + lost, 0)).toBeGreaterThan(0);
 }, 300_000);
 
-test('callers that believe for too long are found out', () => {
+test('detects callers that use a lock beyond its validity', () => {
   const { status, stderr } = run(1, SEEDS, 4);
   expect(status).toBe(1);
   expect(stderr).toMatch(/hold at once|after somebody did/);

@@ -21,7 +21,7 @@ test('P12 Hold and the recipes exclude each other under evictions, revocations a
   }
 }, 120_000);
 
-test('a renewal that ignores a deleted lock node is found', () => {
+test('detects a renewal that ignores a deleted lock node', () => {
   const violations = run('1', '4', 'planted').flatMap((result) => result.violations);
   expect(violations).toContainEqual(expect.stringContaining('got HELD after its lock node was deleted'));
 }, 120_000);

@@ -8,7 +8,7 @@ const program = join(__dirname, '..', 'dist', 'simulation', 'recipes-main.js');
 const run = (...args: readonly string[]): { stdout: string; stderr: string } =>
   spawnSync(process.execPath, [program, ...args], { encoding: 'utf8' });
 
-test('of what one may hold, no two processes ever believe that they hold it; caches never go back', () => {
+test('recipes provide mutual exclusion, and caches never return to an older value', () => {
   const { stdout, stderr } = run('1', '2');
   expect(stderr).toBe('');
   const seen = stdout
@@ -20,6 +20,6 @@ test('of what one may hold, no two processes ever believe that they hold it; cac
   expect(seen.every(({ holds, lost, renewed }) => holds > 100 && lost > 0 && renewed > 0)).toBe(true);
 }, 600_000);
 
-test('this finds clients that believe in their sessions for too long', () => {
+test('detects clients that rely on their sessions for too long', () => {
   expect(run('1', '3', 'planted').stderr).toContain('hold at the same time');
 }, 600_000);

@@ -5,7 +5,7 @@ import type { RecoverySeen } from './recovery-run';
 const SEEDS = 6;
 
 /** Runs in a separate process, which is several times faster than Jest's sandbox. */
-test('a new cluster begins with one folder of three, and lost ones that come back disturb nobody', () => {
+test('a cluster recovers from one of three data directories and rejects replicas that return with old data', () => {
   const program = join(__dirname, '..', 'dist', 'simulation', 'recoveries.js');
   const lines = execFileSync(process.execPath, [program, '1', String(SEEDS)], { encoding: 'utf8' })
     .trimEnd()

@@ -58,7 +58,7 @@ describe('the simulated disk', () => {
     expect(keys()).toEqual(['a', 'd']);
   });
 
-  it('keeps what was synced, and a prefix of the rest, over a loss of power', () => {
+  it('keeps synced writes and a prefix of unsynced writes after a power loss', () => {
     const lengths = new Set<number>();
     for (let seed = 0; seed < 40; seed++) {
       const { disk, drain, keys, put } = setUp(seed);
@@ -76,7 +76,7 @@ describe('the simulated disk', () => {
     expect(lengths).toEqual(new Set([2, 3, 4]));
   });
 
-  it('takes a deletion that was not synced back', () => {
+  it('can roll back an unsynced deletion', () => {
     let seen = 0;
     for (let seed = 0; seed < 20; seed++) {
       const { store, disk, drain, keys, put } = setUp(seed);
@@ -90,7 +90,7 @@ describe('the simulated disk', () => {
     expect(seen).toBeGreaterThan(0);
   });
 
-  it('loses synced writes where the fault is planted', () => {
+  it('loses synced writes if the fault is planted', () => {
     let lost = 0;
     for (let seed = 0; seed < 20; seed++) {
       const { disk, drain, keys, put } = setUp(seed, { syncsAreSkipped: true });
@@ -102,7 +102,7 @@ describe('the simulated disk', () => {
     expect(lost).toBeGreaterThan(0);
   });
 
-  it('fails one write and leaves a hole where the process goes on', () => {
+  it('fails a single write and accepts later ones, leaving a gap', () => {
     const { disk, drain, keys, put } = setUp(1);
     const errors: (string | null)[] = [];
     put('a', true, (error) => errors.push(error === null ? null : error.message));
@@ -128,7 +128,7 @@ describe('the simulated disk', () => {
     expect(keys()).toEqual(['c']);
   });
 
-  it('takes longer while it is slow', () => {
+  it('delays writes while it is slow', () => {
     const finished = [0, 10_000].map((slowUntilMs) => {
       const { queue, disk, drain, put } = setUp(1);
       disk.slowUntilMs = slowUntilMs;
@@ -139,7 +139,7 @@ describe('the simulated disk', () => {
     expect(finished[1]).toBeGreaterThan(10 * (finished[0] ?? 0));
   });
 
-  it('finishes nothing while it hangs, then all in order', () => {
+  it('completes no writes while it hangs, then completes all of them in order', () => {
     const { queue, disk, drain, put } = setUp(1);
     const finished: string[] = [];
     disk.hangsUntilMs = 500;
@@ -149,7 +149,7 @@ describe('the simulated disk', () => {
     expect(finished).toEqual(['a 500', 'b 500']);
   });
 
-  it('replaces the witness whole', () => {
+  it('replaces the tail marker file atomically', () => {
     const { queue, disk } = setUp(1);
     const witness = new WitnessPort(disk.witness, process, () => {});
     witness.write(bytes('one'), false, () => {});

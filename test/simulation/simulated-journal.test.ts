@@ -106,7 +106,7 @@ function inUse(seed: number, overrides: Partial<DiskPlan> = {}) {
 }
 
 describe('the simulated journal', () => {
-  it('has on the disk what was carried out, and of the write that a crash cuts off some first pages', () => {
+  it('persists completed writes, and a prefix of the pages of a write interrupted by a crash', () => {
     const seen = new Set<string>();
     for (let seed = 0; seed < 60; seed++) {
       const { disk, port, drain, content } = setUp(seed);
@@ -119,7 +119,7 @@ describe('the simulated journal', () => {
     expect(seen).toEqual(new Set(['0 1 1 1 0', '0 1 2 1 0', '0 1 2 2 0']));
   });
 
-  it('refuses what a file could not do or nobody may ask: half pages, its end, two writes at once', () => {
+  it('rejects partial pages, writes past the end and concurrent writes', () => {
     const { port } = setUp(1);
     expect(() => port.write(new Uint8Array(10), 0, () => {})).toThrow('whole pages');
     expect(() => port.write(pagesOf(1, 1), (PAGES - 1) * JOURNAL_PAGE_BYTES, () => {})).toThrow('behind the end');
@@ -127,7 +127,7 @@ describe('the simulated journal', () => {
     expect(() => port.write(pagesOf(1), 0, () => {})).toThrow('at once');
   });
 
-  it('fails one write, waits where the disk hangs, and is empty on a new disk', () => {
+  it('can fail a write, waits while the disk hangs, and is empty after a wipe', () => {
     const { queue, disk, port, drain, content } = setUp(1);
     const said: string[] = [];
     disk.failNextWrite = true;
@@ -142,7 +142,7 @@ describe('the simulated journal', () => {
     expect(content()).toEqual(new Array(PAGES).fill(0));
   });
 
-  it('takes writes back at a loss of power where the fault is planted', () => {
+  it('loses writes on a power loss if the fault is planted', () => {
     let lost = 0;
     for (let seed = 0; seed < 20; seed++) {
       const { disk, port, drain, content } = setUp(seed, { journalIsSkipped: true });
@@ -155,8 +155,8 @@ describe('the simulated journal', () => {
   });
 });
 
-describe('what the journal makes durable', () => {
-  it('is told when the record is on disk, and not again when the store has it too', () => {
+describe('durable state from the journal', () => {
+  it('is reported once when the record is durable, and not again when it reaches the store', () => {
     const { told, durable, drain, overlay } = inUse(1);
     expect([...durable].sort().join()).toBe('a,1,b,1,c,0,d,1');
     expect(overlay.liveRecords).toBeGreaterThan(0);
@@ -165,7 +165,7 @@ describe('what the journal makes durable', () => {
     expect(told).toEqual(before);
   });
 
-  it('does not go back where a loss of power takes from the store what the journal has', () => {
+  it('is unaffected by a power loss that rolls back store writes still in the journal', () => {
     for (let seed = 0; seed < 30; seed++) {
       const { told, disk, queue, durable, open, rows } = inUse(seed);
       // Run until the batches have been written to the store but not synced.
@@ -180,7 +180,7 @@ describe('what the journal makes durable', () => {
     }
   });
 
-  it('is gone with the journal, or behind a record of it that is damaged, and the next start knows', () => {
+  it('is lost with the journal or after a corrupted record, and the next startup detects the loss', () => {
     for (let seed = 0; seed < 30; seed++) {
       const { journal, disk, durable, overlay, open } = inUse(seed);
       disk.crash(true);

@@ -65,7 +65,7 @@ describe('the simulated network', () => {
     expect(a.messages).toEqual([]);
   });
 
-  it('loses only a tail when a connection is reset, and both ends hear of it', () => {
+  it('loses only a suffix of the messages on a reset, and notifies both ends', () => {
     const lengths = new Set<number>();
     for (let seed = 0; seed < 30; seed++) {
       const { network, a, b, run, send } = setUp(seed);
@@ -81,7 +81,7 @@ describe('the simulated network', () => {
     expect(lengths.size).toBeGreaterThan(2);
   });
 
-  it('holds messages back while one direction is blocked, the other one goes on', () => {
+  it('holds messages back in a blocked direction and delivers them in the other', () => {
     for (let seed = 0; seed < 10; seed++) {
       const { network, a, b, run, send } = setUp(seed);
       network.block(1, 2);
@@ -98,7 +98,7 @@ describe('the simulated network', () => {
     }
   });
 
-  it('resets a connection on which nothing gets through for long', () => {
+  it('resets a connection that is blocked for a long time', () => {
     const { network, a, run, send } = setUp(1);
     network.block(1, 2);
     send(a, 2, 1);
@@ -106,7 +106,7 @@ describe('the simulated network', () => {
     expect(a.news).toContain('reset 2');
   });
 
-  it('tells nobody of a black hole while it lasts, and loses what was sent into it', () => {
+  it('drops messages in a black hole without notifying either end while it lasts', () => {
     const { network, a, b, run, send } = setUp(1);
     network.swallow(1, 2);
     send(a, 2, 3);
@@ -122,7 +122,7 @@ describe('the simulated network', () => {
     expect(b.messages).toHaveLength(1);
   });
 
-  it('tells the others when a process ends, refuses dials to it, and connects to its next life', () => {
+  it('notifies peers when a process exits, refuses connections to it, and reconnects after its restart', () => {
     const { network, a, b, join, run } = setUp(1);
     b.process.alive = false;
     network.leave(b.process);

@@ -43,7 +43,7 @@ beforeAll(() => {
 });
 
 describe('the simulation', () => {
-  it(`runs ${SEEDS} seeds from ${from} on: no promise is broken, and every kind of event is seen`, async () => {
+  it(`runs ${SEEDS} seeds starting at ${from} with no violations and full coverage`, async () => {
     const summary = await runSeeds(run);
     expect(summary.violations.map((violation) => describeViolation(violation, null))).toEqual([]);
     expect(summary.missing()).toEqual([]);
@@ -68,7 +68,7 @@ describe('the simulation', () => {
     600_000,
   );
 
-  it('does the same again for the same seed, event by event', () => {
+  it('produces an identical trace for the same seed', () => {
     const trace = (): string => {
       const { status, stdout } = spawnSync(process.execPath, [join(built, 'main.js'), '--trace', '--from', '7'], {
         encoding: 'utf8',
@@ -82,7 +82,7 @@ describe('the simulation', () => {
     expect(trace()).toBe(first);
   }, 60_000);
 
-  it('names a wrong option and ends with 2', () => {
+  it('reports an invalid option and exits with code 2', () => {
     const { status, stderr } = spawnSync(process.execPath, [join(built, 'main.js'), '--seeds', 'many'], { encoding: 'utf8' });
     expect(status).toBe(2);
     expect(stderr).toContain('--seeds must be an integer');

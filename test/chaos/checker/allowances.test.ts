@@ -66,7 +66,7 @@ function set(path: string, data: string): Operation {
 
 const read = (path: string, watch = false): Operation => ({ type: 'getData', path, watch });
 
-describe('a move to another replica', () => {
+describe('reconnecting to another replica', () => {
   test.each([
     ['a write that was sent again may be answered behind reads that show it', true, []],
     ['without a move it may not', false, ['session order']],
@@ -95,7 +95,7 @@ describe('a move to another replica', () => {
   });
 });
 
-describe('ends of sessions', () => {
+describe('session expiry and close', () => {
   function twoWithEphemerals(): Script {
     return new Script()
       .open(1, 1)
@@ -106,7 +106,7 @@ describe('ends of sessions', () => {
       .change(11, 'created', '/b');
   }
 
-  test('several may expire at one zxid', () => {
+  test('several sessions may expire at the same zxid', () => {
     const script = twoWithEphemerals();
     script.lines.push({ type: 'note', text: 'a long time', atMs: 60_000 });
     for (const path of ['/a', '/b']) script.lines.push({ type: 'change', zxid: 12, event: 'deleted', path, data: null, atMs: 60_000 });
@@ -125,12 +125,12 @@ describe('ends of sessions', () => {
   });
 });
 
-describe('what the observer is told', () => {
-  test('data that was not held any more is no lost write', () => {
+describe('changes received by the observer', () => {
+  test('a change whose data is no longer retained is not a lost write', () => {
     expect(new Script().withRoot().done(1, set('/r', 'a'), 20).change(20, 'dataChanged', '/r', null).broken).toEqual([]);
   });
 
-  test('a write without an answer that was passed over does not come later; a unary call may', () => {
+  test('a skipped session write cannot be applied later, but a unary write can', () => {
     const late = (isUnary: boolean): Script => {
       const script = new Script().withRoot();
       const more = isUnary ? ({ unary: true } as const) : {};
@@ -143,7 +143,7 @@ describe('what the observer is told', () => {
   });
 });
 
-describe('pages', () => {
+describe('pagination', () => {
   function withChildren(): Script {
     const script = new Script().withRoot();
     for (const [at, name] of ['a', 'b', 'c'].entries())
@@ -158,14 +158,14 @@ describe('pages', () => {
     ...(pageToken !== undefined && { pageToken }),
   });
 
-  test('two lists that are read beside each other have one token, and are two lists', () => {
+  test('two concurrent listings that share a page token are checked separately', () => {
     const script = withChildren();
     for (let n = 0; n < 2; n++) script.done(1, page(), 13, { children: ['c', 'b'], nextPageToken: 'after b' });
     for (let n = 0; n < 2; n++) script.done(1, page('after b'), 13, { children: ['a'] });
     expect(script.broken).toEqual([]);
   });
 
-  test('a unary page of a replica that is behind shows what is there, and a session may not miss it', () => {
+  test('a unary page from a lagging replica may omit children that did not exist at its zxid', () => {
     const unary = { unary: true } as const;
     const script = withChildren();
     script.answer(3, script.call(3, page(), unary), 13, { children: ['c', 'b'], nextPageToken: 'after b' });
@@ -177,8 +177,8 @@ describe('pages', () => {
   });
 });
 
-describe('request ids', () => {
-  test('a call that is made again has no place of its own: neither in the order nor among sequentials', () => {
+describe('request IDs', () => {
+  test('a retry does not count as a separate write or sequential znode', () => {
     const script = new Script().withRoot();
     const more = { unary: true, requestId: 'x' } as const;
     const operation: Operation = { type: 'create', path: '/r/n-', data: 'u', ...sequential };
@@ -200,7 +200,7 @@ test.each([
   expect(script.broken).toEqual(broken);
 });
 
-describe('a quota whose answer never came', () => {
+describe('a quota change without a response', () => {
   const limits = '/zookeeper/quota/r/zookeeper_limits';
   const quota = { countHard: 3, countSoft: -1, bytesHard: -1, bytesSoft: -1 };
   const text = 'count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=3';
@@ -219,14 +219,14 @@ describe('a quota whose answer never came', () => {
       .change(12, 'created', limits, data)
       .change(12, 'created', '/zookeeper/quota/r/zookeeper_stats', 'count=1,bytes=0');
 
-  test('may have been set: as it was asked for, by who asked for it', () => {
+  test('may have set the quota, but only as requested', () => {
     const set = { type: 'setQuota', path: '/r', quota } as const;
     expect(made(asked(set), text).broken).toEqual([]);
     expect(made(asked(set), text.replace('3', '4')).broken).toEqual(['changes']);
     expect(made(new Script().withRoot(), text).broken).toEqual(['changes']);
   });
 
-  test('may have been removed, where that was asked for', () => {
+  test('may have removed the quota, but only if removal was requested', () => {
     const gone = (script: Script): Script =>
       script
         .change(12, 'deleted', limits)
@@ -236,7 +236,7 @@ describe('a quota whose answer never came', () => {
   });
 });
 
-test('znodes with a time to live can go again after others have gone', () => {
+test('the model can reap TTL znodes repeatedly', () => {
   const model = new Model();
   for (let zxid = 1; zxid < 6; zxid += 2) {
     model.apply({ type: 'create', path: '/t', data: '', kind: 'ttl', sequential: false, ttlMs: 300 }, zxid, { session: 0 });
@@ -245,7 +245,7 @@ test('znodes with a time to live can go again after others have gone', () => {
   }
 });
 
-test('a znode without a time to live does not go by itself', () => {
+test('the spontaneous deletion of a znode without a TTL is a violation', () => {
   const script = new Script().open(1, 1).done(1, { type: 'create', path: '/r', data: '', ...plain }, 10);
   expect(script.change(10, 'created', '/r').change(11, 'deleted', '/r').broken).toEqual(['changes']);
 });

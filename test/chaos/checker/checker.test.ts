@@ -20,12 +20,12 @@ function rulesBroken(lines: readonly Line[]): Rule[] {
 
 const allMistakes = [...mistakes, ...operationMistakes];
 
-describe('the checker of histories', () => {
-  test('a good history breaks no rule', () => {
+describe('the history checker', () => {
+  test('accepts a valid history', () => {
     for (const seed of SEEDS) expect(check(History.parse(texts.get(seed)?.join('\n') ?? ''))).toEqual([]);
   });
 
-  test.each(allMistakes)('%s: found by the rule "%s"', (_, rule, change) => {
+  test.each(allMistakes)('%s: detected by rule "%s"', (_, rule, change) => {
     for (const seed of SEEDS) {
       const lines = good(seed);
       change(lines);
@@ -33,12 +33,12 @@ describe('the checker of histories', () => {
     }
   });
 
-  test('every rule finds a mistake of its own', () => {
+  test('has at least one test defect for every rule', () => {
     expect(RULES.filter((rule) => !allMistakes.some(([, found]) => found === rule))).toEqual([]);
   });
 });
 
-describe('what has no answer', () => {
+describe('a write without a response', () => {
   /** Builds a history in which a session is abandoned before its last setData gets a response. */
   function withUnknownWrite(): { readonly lines: Line[]; readonly zxid: number } {
     for (let seed = 1; seed < 100; seed++) {
@@ -71,12 +71,12 @@ describe('what has no answer', () => {
     );
   }
 
-  test('it is put where its effect was seen', () => {
+  test('is ordered at the zxid at which its effect was observed', () => {
     const { lines } = withUnknownWrite();
     expect(rulesBroken(lines)).toEqual([]);
   });
 
-  test('where its effect was not seen, nothing may show it', () => {
+  test('must not be visible in responses if its effect was not observed', () => {
     const { lines, zxid } = withUnknownWrite();
     withoutZxid(lines, zxid);
     expect(rulesBroken(lines)).not.toEqual([]);

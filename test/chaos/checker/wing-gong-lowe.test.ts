@@ -13,7 +13,7 @@ const write = (value: number, call: number, answer: number): Interval<Input, num
 const lostWrite = (value: number, call: number): Interval<Input, number> => ({ input: value, output: null, call, answer: Infinity });
 const read = (value: number, call: number, answer: number): Interval<Input, number> => ({ input: 'read', output: value, call, answer });
 
-describe('the check of Wing, Gong and Lowe', () => {
+describe('the Wing-Gong-Lowe linearizability check', () => {
   const cases: readonly (readonly [string, boolean, readonly Interval<Input, number>[]])[] = [
     ['nothing happened', true, []],
     ['a read after a write shows it', true, [write(1, 0, 1), read(1, 2, 3)]],
@@ -36,7 +36,7 @@ describe('the check of Wing, Gong and Lowe', () => {
     expect(isLinearizable(register, history)).toBe(isGood);
   });
 
-  test('it agrees with trying every order', () => {
+  test('agrees with a brute-force search', () => {
     let seed = 1;
     const random = (below: number): number => (seed = (seed * 48271) % 2147483647) % below;
     let good = 0;
@@ -57,7 +57,7 @@ describe('the check of Wing, Gong and Lowe', () => {
     expect(good).toBeLessThan(380);
   });
 
-  test('a long history with few calls beside each other takes no time', () => {
+  test('checks a long history with little concurrency quickly', () => {
     const history = Array.from({ length: 2_000 }, (_, n) => (n % 2 === 0 ? write(n, n, n + 3) : read(n - 1, n + 0.5, n + 1)));
     expect(isLinearizable(register, history)).toBe(true);
   });
