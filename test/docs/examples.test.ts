@@ -31,8 +31,7 @@ let directory: string;
 jest.setTimeout(60_000);
 
 beforeAll(async () => {
-  // Without a disk reserve, the result of `grove check` does not depend on this machine's free space.
-  replica = await startReplica({ settings: { 'disk-reserve-bytes': 0 } });
+  replica = await startReplica();
 });
 afterAll(() => replica.stop());
 

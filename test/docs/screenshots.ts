@@ -50,21 +50,23 @@ async function capture(page: Page, workers: readonly Recipes[]): Promise<void> {
     await sleep(1_500); // Let the highlighting of recent changes fade.
     await page.screenshot({ path: join(repositoryRoot, 'docs', 'images', `console-${name}.png`) });
   };
+  const select = (name: string) => page.getByRole('treeitem').getByText(name, { exact: true }).click();
 
-  for (const name of ['services', 'billing', 'locks', 'config', 'database']) {
-    await page.getByRole('treeitem').getByText(name, { exact: true }).click();
+  for (const name of ['services', 'billing', 'locks', 'config']) {
+    await select(name);
     await page.keyboard.press('ArrowRight');
   }
+  await select('database');
   await page.getByText('db2.internal').first().waitFor();
-  await save('tree', 520);
+  await save('tree', 524);
 
   await open('Locks');
   await page.getByRole('link', { name: LOCK }).first().click();
   await page.getByRole('row').filter({ hasText: 'worker-3' }).waitFor();
-  await save('locks', 360);
+  await save('locks', 400);
 
   await open('Cluster');
-  await Promise.all([...workers.map((worker) => generateLoad(worker, 32_000)), sleep(30_000).then(() => save('cluster', 640))]);
+  await Promise.all([...workers.map((worker) => generateLoad(worker, 32_000)), sleep(30_000).then(() => save('cluster', 624))]);
 }
 
 async function main(): Promise<void> {
