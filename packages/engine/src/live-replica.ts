@@ -72,7 +72,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     /** The highest feature level that all initial members support, or 0 unless this process took part in the bootstrap. */
     foundersLevel = 0,
   ) {
-    const { clock, host } = ports;
+    const { clock } = ports;
     this.replica = options.replica;
     this.committedConfig = recovered.snapshot?.meta.config ?? config;
     this.addresses = new PeerAddresses(options.replica, options.initialMembers);
@@ -80,39 +80,72 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     this.turn = new TurnEnd(clock, () => {
       this.flush();
     });
-    const { wantFlush } = this.turn;
-    const step: Consensus['step'] = (input) => {
-      this.consensus.step(input);
-    };
-    const tree = (): TreeApi => this.tree();
-    const nowMs = (): number => clock.nowMs();
+    this.barrier = this.createReadBarrier();
     const times = new BlockTimes();
-    const slow = new SlowRequests(options.slowRequestMs === 0 ? Infinity : options.slowRequestMs, nowMs, times, (request) => {
-      host.observe.slowRequest(request);
-    });
-    const forwarder = new Forwarder(options.replica, (group) => this.writes.send(group), wantFlush, nowMs, slow);
-    this.barrier = new ReadBarrier(
-      (token) => {
-        step({ type: 'readIndex', token });
-      },
-      () => this.tree().appliedZxid,
-      wantFlush,
-    );
-    this.clients = new ClientServices(options, ports, recovered.tree, forwarder, slow, this.barrier, this.leader, this.turn, {
-      raft: () => this.consensus.raft,
-      step,
-      apply: () => this.writes.apply,
-      isDiverged: () => this.isDiverged,
-    });
+    this.clients = this.createClientServices(options, times);
     this.writes = new WritePath(options, ports, recovered, config, foundersLevel > 0, this.clients, this.leader, this.turn, times, this);
     this.consensus = this.writes.consensus;
     this.inForce = this.consensus.raft.config;
-    this.divergence = new Divergence(
+    this.divergence = this.createDivergence(snapshots);
+    this.digests = this.createDigestGuard();
+    this.levels = this.createFeatureLevels(options, foundersLevel);
+    this.membership = this.createMembership(options, foundersLevel, versionTold);
+    this.snapshots = this.createSnapshotSchedule(options, snapshots);
+    this.savedSnapshots = this.createSavedSnapshots(options, snapshots);
+    this.eviction = this.createEviction();
+    this.inbox = this.createPeerInbox(options);
+    this.duties = this.createPeriodicTasks(options);
+    this.start();
+  }
+
+  private start(): void {
+    this.connectPeers();
+    this.writes.findEpoch();
+    this.duties.start();
+    // Apply the entries known to be committed right away, so that they are readable even without a quorum.
+    this.ports.clock.defer(() => {
+      if (!this.stopped) this.step({ type: 'tick' });
+    });
+  }
+
+  /** Resolves `consensus` on each call, so components that are constructed before it can hold this function. */
+  private readonly step: Consensus['step'] = (input) => {
+    this.consensus.step(input);
+  };
+
+  private createReadBarrier(): ReadBarrier {
+    return new ReadBarrier(
+      (token) => {
+        this.step({ type: 'readIndex', token });
+      },
+      () => this.tree().appliedZxid,
+      this.turn.wantFlush,
+    );
+  }
+
+  private createClientServices(options: EngineOptions, times: BlockTimes): ClientServices {
+    const { clock, host } = this.ports;
+    const nowMs = (): number => clock.nowMs();
+    const slow = new SlowRequests(options.slowRequestMs === 0 ? Infinity : options.slowRequestMs, nowMs, times, (request) => {
+      host.observe.slowRequest(request);
+    });
+    const forwarder = new Forwarder(options.replica, (group) => this.writes.send(group), this.turn.wantFlush, nowMs, slow);
+    return new ClientServices(options, this.ports, this.recovered.tree, forwarder, slow, this.barrier, this.leader, this.turn, {
+      raft: () => this.consensus.raft,
+      step: this.step,
+      apply: () => this.writes.apply,
+      isDiverged: () => this.isDiverged,
+    });
+  }
+
+  private createDivergence(snapshots: Snapshots): Divergence {
+    const { clock, host } = this.ports;
+    return new Divergence(
       {
-        replica: options.replica,
+        replica: this.replica,
         leader: () => this.leader.id,
         hasOtherVoters: () => this.voters().some((voter) => voter !== this.replica),
-        step,
+        step: this.step,
         endClients: (message) => {
           this.clients.sessions.withholdAll();
           this.clients.endAll(message);
@@ -125,8 +158,12 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       clock,
       host,
     );
-    this.digests = new DigestGuard(options.replica, {
-      tree,
+  }
+
+  private createDigestGuard(): DigestGuard {
+    const { host } = this.ports;
+    return new DigestGuard(this.replica, {
+      tree: () => this.tree(),
       voters: () => this.voters(),
       differs: (peer, zxid, mine, theirs) => {
         host.log('error', 'state digest mismatch: replicas applied the same log but have different states', { peer, zxid, mine, theirs });
@@ -136,16 +173,20 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
         this.divergence.begin(zxid, mine, theirs, soundZxid);
       },
     });
-    this.levels = new FeatureLevels(
+  }
+
+  private createFeatureLevels(options: EngineOptions, foundersLevel: number): FeatureLevels {
+    const { clock, host } = this.ports;
+    return new FeatureLevels(
       {
         replica: options.replica,
         supported: options.featureLevel,
-        tree,
+        tree: () => this.tree(),
         config: () => this.consensus.raft.config,
         hasUnapplied: () => this.writes.apply.hasUnapplied,
         nowMs: () => clock.nowMs(),
         propose: (level) => {
-          step({ type: 'propose', count: 1, body: encodeLevel(level), blockType: 'level' });
+          this.step({ type: 'propose', count: 1, body: encodeLevel(level), blockType: 'level' });
         },
         warn: (message, fields) => {
           host.log('warn', message, fields);
@@ -153,14 +194,17 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       },
       foundersLevel,
     );
-    this.membership = this.membershipChanges(options, foundersLevel, versionTold);
-    this.snapshots = new SnapshotSchedule(options, snapshots, recovered, clock, host, {
-      tree,
+  }
+
+  private createSnapshotSchedule(options: EngineOptions, snapshots: Snapshots): SnapshotSchedule {
+    const { clock, host } = this.ports;
+    return new SnapshotSchedule(options, snapshots, this.recovered, clock, host, {
+      tree: () => this.tree(),
       position: () => this.writes.apply.position,
       isAtBlockEnd: () => this.writes.apply.isAtBlockEnd,
       appliedBytes: () => this.writes.apply.appliedBytes,
       config: () => this.committedConfig,
-      step,
+      step: this.step,
       shortage: () => (this.clients.disk.isReached ? { freeBytes: this.clients.disk.freeBytes ?? 0 } : null),
       isDisputed: () => this.digests.isDisputed,
       setApplyPaused: (paused) => {
@@ -170,47 +214,49 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
         this.replaceState(replaced, meta);
       },
     });
-    this.savedSnapshots = new SavedSnapshots({
+  }
+
+  private createSavedSnapshots(options: EngineOptions, snapshots: Snapshots): SavedSnapshots {
+    const { clock, host } = this.ports;
+    return new SavedSnapshots({
       clusterName: options.clusterName,
-      lineage: recovered.log.lineage,
+      lineage: this.recovered.log.lineage,
       unary: this.clients.unary,
       schedule: this.snapshots,
       snapshots,
       clock,
       host,
-      tree,
+      tree: () => this.tree(),
       leaderlessMs: () => this.leader.leaderlessMs(clock.nowMs()),
     });
-    this.eviction = new ClientEviction({
+  }
+
+  private createEviction(): ClientEviction {
+    return new ClientEviction({
       clients: this.clients,
       raft: () => this.consensus.raft,
       appliedIndex: () => this.appliedIndex,
       isInstallingSnapshot: () => this.snapshots.isInstalling,
       leaderlessMs: (nowMs) => this.leader.leaderlessMs(nowMs),
     });
-    this.inbox = this.peerInbox(options, forwarder);
-    this.duties = new PeriodicDuties(options, ports, recovered, {
+  }
+
+  private createPeriodicTasks(options: EngineOptions): PeriodicDuties {
+    return new PeriodicDuties(options, this.ports, this.recovered, {
       clients: this.clients,
       writes: this.writes,
       membership: this.membership,
       leader: this.leader,
       eviction: this.eviction,
-      promises,
+      promises: this.promises,
       lookAtPeers: (nowMs) => {
         if (this.addresses.hasLeft(nowMs)) this.connectPeers();
       },
-      wantFlush,
-    });
-    this.connectPeers();
-    this.writes.findEpoch();
-    this.duties.start();
-    // Apply the entries known to be committed right away, so that they are readable even without a quorum.
-    clock.defer(() => {
-      if (!this.stopped) this.consensus.step({ type: 'tick' });
+      wantFlush: this.turn.wantFlush,
     });
   }
 
-  private membershipChanges(options: EngineOptions, foundersLevel: number, versionTold: number): MembershipService {
+  private createMembership(options: EngineOptions, foundersLevel: number, versionTold: number): MembershipService {
     const { clock, host, random, transport } = this.ports;
     return new MembershipService(
       {
@@ -227,9 +273,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
           host.log(level, message, fields);
         },
         raft: () => this.consensus.raft,
-        step: (input) => {
-          this.consensus.step(input);
-        },
+        step: this.step,
         leaderId: () => this.leader.id,
         leadsReadily: () => this.leader.leadsReadily,
         tree: () => this.tree(),
@@ -260,11 +304,11 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     );
   }
 
-  private peerInbox(options: EngineOptions, forwarder: Forwarder): PeerInbox {
+  private createPeerInbox(options: EngineOptions): PeerInbox {
     const { clock, host, transport } = this.ports;
     return new PeerInbox({
       consensus: this.consensus,
-      forwarder,
+      forwarder: this.clients.forwarder,
       proposer: this.writes.proposer,
       clocks: this.writes.voterClocks,
       sessions: this.clients.sessions,

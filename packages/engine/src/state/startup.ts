@@ -5,7 +5,7 @@ import { Tree } from '@grove/tree';
 import type { TreeApi, TreeOptions } from '@grove/tree';
 import type { EngineOptions, EnginePorts } from '../ports';
 import { soleVoterError } from './sole-voter-error';
-import type { Snapshots } from './snapshots';
+import type { LoadedSnapshot, Snapshots } from './snapshots';
 
 /** The contents of a data directory, ready for starting Raft. */
 export interface Recovered {
@@ -87,7 +87,7 @@ export function treeOptions(options: EngineOptions): TreeOptions {
 
 /** Opens a data directory for serving: verifies the log, loads the newest intact snapshot, and determines whether the replica may vote. */
 export function recover(options: EngineOptions, ports: EnginePorts, snapshots: Snapshots, done: Done): void {
-  openVolume(options, ports, snapshots, 'serve', done);
+  new DataDirOpener(options, ports, snapshots, 'serve', done).open();
 }
 
 /**
@@ -95,270 +95,234 @@ export function recover(options: EngineOptions, ports: EnginePorts, snapshots: S
  * reformatted.
  */
 export function recoverAlone(options: EngineOptions, ports: EnginePorts, snapshots: Snapshots, done: Done): void {
-  openVolume(options, ports, snapshots, 'alone', done);
+  new DataDirOpener(options, ports, snapshots, 'offline', done).open();
 }
 
-function openVolume(options: EngineOptions, ports: EnginePorts, snapshots: Snapshots, use: 'serve' | 'alone', done: Done): void {
-  const onFailure = (error: Error): void => {
-    ports.host.fatal('failed to write the Raft log', error);
-  };
-  const later = (run: () => void): void => {
-    ports.clock.setTimer(WITNESS_LAG_MS, run);
-  };
-  const { journal } = ports;
-  if (journal === undefined) {
-    openLog(ports.log, null);
-  } else {
-    const moveLater = (run: () => void): void => {
-      ports.clock.setTimer(JOURNAL_LAG_MS, run);
+const EMPTY_DATA_DIR = 'the data directory is empty: it never belonged to a cluster';
+
+type FormattedLog = Extract<OpenedLog, { kind: 'formed' }>;
+
+/** One attempt to open a data directory. Every path ends by calling `done` exactly once. */
+class DataDirOpener {
+  constructor(
+    private readonly options: EngineOptions,
+    private readonly ports: EnginePorts,
+    private readonly snapshots: Snapshots,
+    private readonly mode: 'serve' | 'offline',
+    private readonly done: Done,
+  ) {}
+
+  open(): void {
+    const { clock, journal, log, random } = this.ports;
+    if (journal === undefined) {
+      this.openLog(log, null);
+      return;
+    }
+    const later = (run: () => void): void => {
+      clock.setTimer(JOURNAL_LAG_MS, run);
     };
-    const newGeneration = (): Uint8Array => ports.random.bytes(8);
-    JournaledStore.open(ports.log, journal, { later: moveLater, newGeneration, onFailure }, (error, opened) => {
-      if (error !== null || opened === null) done(error ?? new Error('failed to open the journal'), null);
-      else openLog(opened.store, opened.lost);
+    const newGeneration = (): Uint8Array => random.bytes(8);
+    JournaledStore.open(log, journal, { later, newGeneration, onFailure: this.onFailure }, (error, opened) => {
+      if (error !== null || opened === null) this.fail(error ?? new Error('failed to open the journal'));
+      else this.openLog(opened.store, opened.lost);
     });
   }
 
-  function openLog(store: KeyValueStore, lost: string | null): void {
-    LogStore.open(
-      store,
-      ports.witness,
-      { clusterName: options.clusterName, onFailure, later, lost, levelMax: options.featureLevel },
-      onOpened,
-    );
+  private readonly onFailure = (error: Error): void => {
+    this.ports.host.fatal('failed to write the Raft log', error);
+  };
+
+  private openLog(store: KeyValueStore, lost: string | null): void {
+    const { options, ports, onFailure } = this;
+    const later = (run: () => void): void => {
+      ports.clock.setTimer(WITNESS_LAG_MS, run);
+    };
+    const settings = { clusterName: options.clusterName, onFailure, later, lost, levelMax: options.featureLevel };
+    LogStore.open(store, ports.witness, settings, this.onLogOpened);
   }
 
-  function onOpened(error: Error | null, opened: OpenedLog | null): void {
+  private readonly onLogOpened = (error: Error | null, opened: OpenedLog | null): void => {
     if (error !== null || opened === null) {
-      done(error ?? new Error('failed to open the log'), null);
+      this.fail(error ?? new Error('failed to open the log'));
       return;
     }
     switch (opened.kind) {
       case 'refused':
-        done(new Error(`cannot use this data directory: ${opened.reason}`), null);
+        this.fail(new Error(`cannot use this data directory: ${opened.reason}`));
         return;
       case 'termLost':
-        if (use === 'alone') {
-          done(new Error(`cannot read the data directory: ${opened.reason}`), null);
-          return;
-        }
-        if (isSoleVoter(opened.store)) {
-          done(soleVoterError(`the log is lost (${opened.reason})`, 'backup'), null);
-          return;
-        }
-        if (opened.resume !== undefined) {
-          opened.resume(onOpened);
-          return;
-        }
-        ports.host.log('warn', `the Raft term or vote was lost (${opened.reason}); rejoining as a new member`);
-        format(opened.store, false);
+        this.onTermLost(opened);
         return;
       case 'empty':
-        if (use === 'alone') {
-          done(new Error('the data directory is empty: it never belonged to a cluster'), null);
-          return;
-        }
-        format(opened.store, true);
+        if (this.mode === 'offline') this.fail(new Error(EMPTY_DATA_DIR));
+        else this.format(opened.store, true);
         return;
       case 'formed':
-        snapshots.open((snapshotError) => {
-          if (snapshotError === null) recoverFormed(opened);
-          else done(snapshotError, null);
+        this.snapshots.open((snapshotError) => {
+          if (snapshotError === null) this.onFormatted(opened);
+          else this.fail(snapshotError);
         });
+    }
+  };
+
+  private onTermLost(opened: Extract<OpenedLog, { kind: 'termLost' }>): void {
+    if (this.mode === 'offline') {
+      this.fail(new Error(`cannot read the data directory: ${opened.reason}`));
+    } else if (this.isSoleVoter(opened.store)) {
+      this.fail(soleVoterError(`the log is lost (${opened.reason})`, 'backup'));
+    } else if (opened.resume !== undefined) {
+      opened.resume(this.onLogOpened);
+    } else {
+      this.ports.host.log('warn', `the Raft term or vote was lost (${opened.reason}); rejoining as a new member`);
+      this.format(opened.store, false);
     }
   }
 
-  /** Data directories of older releases do not record this, so fall back to the member count. */
-  function isSoleVoter(log: LogStore, members = options.joinsOnly ? Infinity : options.initialMembers.length): boolean {
-    return log.soleVoter ?? members <= 1;
+  private onFormatted(opened: FormattedLog): void {
+    const log = opened.store;
+    const config = opened.startConfig ?? opened.initialConfig;
+    if (config !== null) this.loadState(opened, config);
+    else if (log.logEnd.index > 0 || opened.damage !== null) this.onConfigLost(opened);
+    else if (this.mode === 'offline') this.fail(new Error(EMPTY_DATA_DIR));
+    else this.done(null, this.emptyState(log, opened.incarnation, opened.boots, !opened.replaced));
   }
 
-  /** Keeps the identity, term and vote. Configuration and state come from the cluster, as for a new member. */
-  function rejoin({ store, incarnation, boots, hardState }: Extract<OpenedLog, { kind: 'formed' }>): void {
-    ports.host.log('warn', 'the log is damaged (its store was lost or set aside); this replica will not vote until it is repaired from its peers', {
-      term: hardState.term,
-      votedFor: hardState.votedFor ?? 0,
-    });
-    snapshots.discardAll((error) => {
-      if (error !== null) done(error, null);
-      else done(null, { ...fresh(store, incarnation, boots, false), damaged: true });
-    });
+  /**
+   * The replica was a member but has lost its configuration. It must not start as if it were new: it would vote with an empty log after
+   * having acknowledged entries.
+   */
+  private onConfigLost(opened: FormattedLog): void {
+    const log = opened.store;
+    if (this.mode === 'offline' || this.isSoleVoter(log)) {
+      this.failWithoutPeers('the cluster configuration in this data directory is lost');
+    } else if (log.logEnd.index === 0 && opened.hardState.term > 0) {
+      this.rejoin(opened);
+    } else {
+      this.ports.host.log('warn', 'the cluster configuration was lost; rejoining as a new member');
+      this.format(log, false);
+    }
   }
 
-  function format(log: LogStore, mayForm: boolean): void {
-    const incarnation = newIncarnation(ports);
-    log.format(incarnation, options.clusterName, (error) => {
-      if (error !== null) {
-        done(error, null);
+  private loadState(opened: FormattedLog, config: ClusterConfig): void {
+    if (opened.damage !== null && this.mode === 'serve') {
+      if (opened.store.soleVoter === true) {
+        this.fail(soleVoterError(`the log is damaged (${opened.damage})`, 'directory'));
         return;
       }
-      // Existing snapshots belong to the previous incarnation.
-      snapshots.discardAll((discardError) => {
-        if (discardError !== null) done(discardError, null);
-        else done(null, fresh(log, incarnation, 1, mayForm));
+      this.ports.host.log('warn', `the log is damaged (${opened.damage}); this replica will not vote until it is repaired from its peers`);
+    }
+    this.snapshots.loadNewest(treeOptions(this.options), (error, loaded) => {
+      if (error !== null) this.fail(error);
+      else if (loaded !== null && loaded.meta.index >= opened.logStart.index) this.startFromSnapshot(opened, config, loaded);
+      else if (opened.logStart.index === 0) this.done(null, { ...logState(opened), ...this.noSnapshot(), config });
+      else this.rebuildFromPeers(opened, config);
+    });
+  }
+
+  private startFromSnapshot(opened: FormattedLog, config: ClusterConfig, { meta, chunks, tree }: LoadedSnapshot): void {
+    const log = opened.store;
+    const position: LogPosition = { index: meta.index, term: meta.term, chain: meta.chain };
+    const state = { ...logState(opened), snapshot: { meta, chunks }, tree, position };
+    const end = position.index <= log.logEnd.index ? log.blockEndAtOrBefore(position.index) : null;
+    if (end?.index === position.index && end.chain === position.chain) {
+      const startConfig = opened.logStart.index === 0 ? (opened.initialConfig ?? config) : meta.config;
+      this.done(null, { ...state, logStart: opened.logStart, config: startConfig });
+      return;
+    }
+    // The snapshot is ahead of the log (a crash interrupted its installation) or conflicts with the log's tail. The snapshot is committed,
+    // so restart the log at its index.
+    log.resetTo(position, meta.config, (error) => {
+      if (error !== null) this.fail(error);
+      else this.done(null, { ...state, logStart: position, blocks: [], committed: 0, config: meta.config });
+    });
+  }
+
+  /** No snapshot reaches the start of the log, so the state must come from the peers. */
+  private rebuildFromPeers(opened: FormattedLog, config: ClusterConfig): void {
+    const log = opened.store;
+    const reason = `the log begins after index ${opened.logStart.index}, but no intact snapshot reaches that index`;
+    if (this.mode === 'offline' || this.isSoleVoter(log, config.members.length)) {
+      this.failWithoutPeers(reason);
+      return;
+    }
+    this.ports.host.log('error', `${reason}; rebuilding from peers, and not voting until that is complete`);
+    const state = logState(opened);
+    log.markDamaged(reason, (markError) => {
+      if (markError !== null) {
+        this.fail(markError);
+        return;
+      }
+      log.resetTo(LOG_ORIGIN, config, (error) => {
+        if (error !== null) this.fail(error);
+        else this.done(null, { ...state, ...this.noSnapshot(), blocks: [], damaged: true, committed: 0, config });
       });
     });
   }
 
-  function fresh(log: LogStore, incarnation: string, boots: number, mayForm: boolean): Recovered {
+  /** Keeps the identity, term and vote. Configuration and state come from the cluster, as for a new member. */
+  private rejoin({ store, incarnation, boots, hardState }: FormattedLog): void {
+    const message = 'the log is damaged (its store was lost or set aside); this replica will not vote until it is repaired from its peers';
+    this.ports.host.log('warn', message, { term: hardState.term, votedFor: hardState.votedFor ?? 0 });
+    this.snapshots.discardAll((error) => {
+      if (error !== null) this.fail(error);
+      else this.done(null, { ...this.emptyState(store, incarnation, boots, false), damaged: true });
+    });
+  }
+
+  private format(log: LogStore, mayForm: boolean): void {
+    const incarnation = newIncarnation(this.ports);
+    log.format(incarnation, this.options.clusterName, (error) => {
+      if (error !== null) {
+        this.fail(error);
+        return;
+      }
+      // Existing snapshots belong to the previous incarnation.
+      this.snapshots.discardAll((discardError) => {
+        if (discardError !== null) this.fail(discardError);
+        else this.done(null, this.emptyState(log, incarnation, 1, mayForm));
+      });
+    });
+  }
+
+  private emptyState(log: LogStore, incarnation: string, boots: number, mayForm: boolean): Recovered {
     return {
       log,
       incarnation,
       epoch: epochOf(incarnation, boots),
       boots,
       hardState: log.hardState,
-      logStart: LOG_ORIGIN,
       blocks: [],
       damaged: false,
       committed: 0,
       config: null,
       mayForm,
-      snapshot: null,
-      tree: new Tree(treeOptions(options)),
-      position: LOG_ORIGIN,
+      ...this.noSnapshot(),
     };
   }
 
-  function recoverFormed(opened: Extract<OpenedLog, { kind: 'formed' }>): void {
-    const log = opened.store;
-    const config = opened.startConfig ?? opened.initialConfig;
-    if (config === null && (log.logEnd.index > 0 || opened.damage !== null)) {
-      // The replica was a member but has lost its configuration. It must not start as if it were new: it would vote with an empty log after
-      // having acknowledged entries.
-      if (use === 'alone' || isSoleVoter(log)) {
-        const cause = 'the cluster configuration in this data directory is lost';
-        done(
-          use === 'alone' ? new Error(`${cause}, and there is no other replica to restore it from`) : soleVoterError(cause, 'backup'),
-          null,
-        );
-        return;
-      }
-      if (log.logEnd.index === 0 && opened.hardState.term > 0) {
-        rejoin(opened);
-        return;
-      }
-      ports.host.log('warn', 'the cluster configuration was lost; rejoining as a new member');
-      format(log, false);
-      return;
-    }
-    if (config === null) {
-      if (use === 'alone') {
-        done(new Error('the data directory is empty: it never belonged to a cluster'), null);
-        return;
-      }
-      done(null, fresh(log, opened.incarnation, opened.boots, !opened.replaced));
-      return;
-    }
-    if (opened.damage !== null && use === 'serve' && log.soleVoter === true) {
-      done(soleVoterError(`the log is damaged (${opened.damage})`, 'directory'), null);
-      return;
-    }
-    if (opened.damage !== null && use === 'serve')
-      ports.host.log('warn', `the log is damaged (${opened.damage}); this replica will not vote until it is repaired from its peers`);
-    snapshots.loadNewest(treeOptions(options), (error, loaded) => {
-      if (error !== null) {
-        done(error, null);
-        return;
-      }
-      const base = {
-        log,
-        incarnation: opened.incarnation,
-        epoch: epochOf(opened.incarnation, opened.boots),
-        boots: opened.boots,
-        hardState: opened.hardState,
-        mayForm: false,
-      };
-      if (loaded === null || loaded.meta.index < opened.logStart.index) {
-        if (opened.logStart.index === 0) {
-          const tree = new Tree(treeOptions(options));
-          done(null, {
-            ...base,
-            logStart: LOG_ORIGIN,
-            blocks: opened.blocks,
-            damaged: opened.damaged,
-            committed: opened.committed,
-            config,
-            snapshot: null,
-            tree,
-            position: LOG_ORIGIN,
-          });
-          return;
-        }
-        rebuildFromNothing();
-        return;
-      }
-      const position: LogPosition = { index: loaded.meta.index, term: loaded.meta.term, chain: loaded.meta.chain };
-      const snapshot = { meta: loaded.meta, chunks: loaded.chunks };
-      if (position.index <= log.logEnd.index) {
-        const end = log.blockEndAtOrBefore(position.index);
-        if (end.index === position.index && end.chain === position.chain) {
-          const startConfig = opened.logStart.index === 0 ? (opened.initialConfig ?? config) : loaded.meta.config;
-          done(null, {
-            ...base,
-            logStart: opened.logStart,
-            blocks: opened.blocks,
-            damaged: opened.damaged,
-            committed: opened.committed,
-            config: startConfig,
-            snapshot,
-            tree: loaded.tree,
-            position,
-          });
-          return;
-        }
-      }
-      // The snapshot is ahead of the log (a crash interrupted its installation) or conflicts with the log's tail. The snapshot is
-      // committed, so restart the log at its index.
-      log.resetTo(position, loaded.meta.config, (resetError) => {
-        if (resetError !== null) done(resetError, null);
-        else
-          done(null, {
-            ...base,
-            logStart: position,
-            blocks: [],
-            damaged: opened.damaged,
-            committed: 0,
-            config: loaded.meta.config,
-            snapshot,
-            tree: loaded.tree,
-            position,
-          });
-      });
-
-      /** No snapshot reaches the start of the log, so the state must come from the peers. */
-      function rebuildFromNothing(): void {
-        const reason = `the log begins after index ${opened.kind === 'formed' ? opened.logStart.index : 0}, but no intact snapshot reaches that index`;
-        if (use === 'alone' || isSoleVoter(log, config?.members.length ?? 0)) {
-          done(
-            use === 'alone' ? new Error(`${reason}, and there is no other replica to restore it from`) : soleVoterError(reason, 'backup'),
-            null,
-          );
-          return;
-        }
-        ports.host.log('error', `${reason}; rebuilding from peers, and not voting until that is complete`);
-        log.markDamaged(reason, (markError) => {
-          if (markError !== null) {
-            done(markError, null);
-            return;
-          }
-          log.resetTo(LOG_ORIGIN, config ?? { members: [] }, (resetError) => {
-            const tree = new Tree(treeOptions(options));
-            if (resetError !== null) done(resetError, null);
-            else
-              done(null, {
-                ...base,
-                logStart: LOG_ORIGIN,
-                blocks: [],
-                damaged: true,
-                committed: 0,
-                config,
-                snapshot: null,
-                tree,
-                position: LOG_ORIGIN,
-              });
-          });
-        });
-      }
-    });
+  /** Returns an empty tree at the origin of the log. */
+  private noSnapshot(): Pick<Recovered, 'logStart' | 'snapshot' | 'tree' | 'position'> {
+    return { logStart: LOG_ORIGIN, snapshot: null, tree: new Tree(treeOptions(this.options)), position: LOG_ORIGIN };
   }
+
+  /** Data directories of older releases do not record this, so fall back to the member count. */
+  private isSoleVoter(log: LogStore, members = this.options.joinsOnly ? Infinity : this.options.initialMembers.length): boolean {
+    return log.soleVoter ?? members <= 1;
+  }
+
+  /** Fails because of damage that only a peer could repair. */
+  private failWithoutPeers(cause: string): void {
+    if (this.mode === 'offline') this.fail(new Error(`${cause}, and there is no other replica to restore it from`));
+    else this.fail(soleVoterError(cause, 'backup'));
+  }
+
+  private fail(error: Error): void {
+    this.done(error, null);
+  }
+}
+
+/** Returns the fields of `Recovered` that come from a member's log store. */
+function logState(opened: FormattedLog): Omit<Recovered, 'logStart' | 'config' | 'snapshot' | 'tree' | 'position'> {
+  const { store, incarnation, boots, hardState, blocks, damaged, committed } = opened;
+  return { log: store, incarnation, epoch: epochOf(incarnation, boots), boots, hardState, blocks, damaged, committed, mayForm: false };
 }
