@@ -13,7 +13,7 @@ function running(replicas: number, options = {}): { cluster: TestCluster; diagno
   cluster.untilReady();
   const diagnosisOf = (id: number): DiagnosisApi => {
     const engine = cluster.replica(id).engine;
-    if (engine === null) throw new Error(`replica ${id} does not run`);
+    if (engine === null) throw new Error(`replica ${id} is not running`);
     return engine.diagnosis;
   };
   return { cluster, diagnosisOf };

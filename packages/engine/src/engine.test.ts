@@ -108,8 +108,8 @@ describe('a cluster of engines', () => {
   });
 
   test.each([
-    ['of a frame at hand', false],
-    ['of frames that came before the session', true],
+    ['of the current frame', false],
+    ['of the frames received before the session started', true],
   ])('P2: a frame received during a send is processed after the rest %s', (_name, isEarly) => {
     const made = cluster(1);
     const writer = new TestClient(made).open(1);
@@ -386,7 +386,7 @@ describe('a cluster of engines', () => {
     made.replica(down).start();
     made.clock.until(() => made.replica(down).engine?.status().ready === true);
     made.untilConverged();
-    expect(made.replica(down).said.some((line) => line.includes('state taken from a snapshot'))).toBe(true);
+    expect(made.replica(down).said.some((line) => line.includes('installed a snapshot from the leader'))).toBe(true);
     expect(new TestClient(made).open(down).do({ type: 'exists', path: '/n1499', watch: false }).code).toBe(0);
     made.replica(down).crash();
     made.replica(down).start();

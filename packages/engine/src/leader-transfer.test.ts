@@ -31,16 +31,16 @@ test('transfers leadership to the requested voter, or to the most up-to-date vot
 
 test('a follower names the leader, and an invalid target is rejected', () => {
   const { cluster, leader, others } = running();
-  expect(transfer(cluster, others[0] ?? leader, null)).toBe(`replica ${leader.id} leads: ask it`);
-  expect(transfer(cluster, leader, 9)).toBe('replica 9 is no voter that could lead');
+  expect(transfer(cluster, others[0] ?? leader, null)).toBe(`this replica is not the leader; send the request to replica ${leader.id}`);
+  expect(transfer(cluster, leader, 9)).toBe('cannot transfer leadership: replica 9 is not a voter');
   expect(transfer(cluster, leader, leader.id)).toBe(`replica ${leader.id} leads`);
   const alone = running(1);
-  expect(transfer(alone.cluster, alone.leader, null)).toBe('there is no other voter that could lead');
+  expect(transfer(alone.cluster, alone.leader, null)).toBe('cannot transfer leadership: there is no other voter');
 });
 
 test('reports an error if the target is down', () => {
   const { cluster, leader, others } = running();
   others[0]?.kill();
-  expect(transfer(cluster, leader, others[0]?.id ?? 0)).toMatch(/^nobody took over in time/);
+  expect(transfer(cluster, leader, others[0]?.id ?? 0)).toMatch(/^leadership transfer timed out/);
   expect(cluster.leader?.id).toBe(leader.id);
 });

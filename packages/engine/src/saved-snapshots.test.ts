@@ -26,7 +26,7 @@ class Saver {
     readonly takes = true,
   ) {
     const { engine } = replica;
-    if (engine === null) throw new Error('it is down');
+    if (engine === null) throw new Error('the replica is down');
     this.stream = engine.saveSnapshot(who, {
       send: (bytes) => {
         expect(this.outcome).toBeNull();

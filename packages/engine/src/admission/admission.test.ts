@@ -42,9 +42,9 @@ beforeEach(() => {
 
 test.each([
   ['data at the limit', setData(1000), 0],
-  ['data above it', setData(1001), ErrorCode.DATATOOLARGE],
+  ['data above the limit', setData(1001), ErrorCode.DATATOOLARGE],
   ['a create at the limit under a long path', creating(1000), 0],
-  ['a create above it', creating(1001), ErrorCode.DATATOOLARGE],
+  ['a create above the limit', creating(1001), ErrorCode.DATATOOLARGE],
 ])('%s', (_name, operation, code) => {
   expect(refusal(operation)).toBe(code);
   expect(refusal({ type: 'multi', parts: [operation] })).toBe(code);
@@ -142,7 +142,7 @@ test('rejects writes that add data under resource pressure, with a non-retryable
 test('rejects a new session but not an attach when the pending queue is full', () => {
   expect(admission.startRefusal(0)).toBeNull();
   state.pendingBytes = 1_000_000_000;
-  expect(admission.startRefusal(0)).toContain('wait for the leader');
+  expect(admission.startRefusal(0)).toContain('waiting for the leader');
   expect(admission.startRefusal(null)).toBeNull();
 });
 
@@ -167,6 +167,6 @@ test('applies the same part limit to a multiRead', () => {
 
 test('allows attaching but not opening a session at exactly the pending-bytes limit', () => {
   state.pendingBytes = limits.maxPendingBytes;
-  expect(admission.startRefusal(0)).toMatch('wait for the leader');
+  expect(admission.startRefusal(0)).toMatch('waiting for the leader');
   expect(admission.startRefusal(null)).toBeNull();
 });

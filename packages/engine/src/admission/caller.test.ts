@@ -17,8 +17,8 @@ describe('caller identities', () => {
   });
 
   test.each([
-    ['another scheme', { scheme: 'ip', credential: bytes('127.0.0.1') }],
-    ['a scheme that only configuration gives', { scheme: 'super', credential: bytes('') }],
+    ['an unsupported scheme', { scheme: 'ip', credential: bytes('127.0.0.1') }],
+    ['the super scheme', { scheme: 'super', credential: bytes('') }],
     ['no colon', digest('alice')],
     ['no user', digest(':secret')],
     ['nothing', digest('')],

@@ -33,9 +33,9 @@ test.each<[string, ClusterConfig, number[], number[]]>([
   ['one of three voters', three, [2], []],
   ['two of three voters', three, [2, 3], [2, 3]],
   ['one voter and a learner', three, [2, 4], []],
-  ['in a joint change two of the voters before', joint, [2, 3], [2, 3]],
-  ['in a joint change two of the voters afterwards', joint, [4, 5], [4, 5]],
-  ['in a joint change one of each', joint, [2, 4], []],
+  ['two old voters in a joint change', joint, [2, 3], [2, 3]],
+  ['two new voters in a joint change', joint, [4, 5], [4, 5]],
+  ['one old and one new voter in a joint change', joint, [2, 4], []],
 ])('disk pressure: %s', (_, config, short, shortReplicas) => {
   expect(leader(config, short).decide()).toEqual({ shortage: shortReplicas.length > 0 ? Shortage.disk : 0, shortReplicas });
 });

@@ -32,7 +32,7 @@ test('S08 rejects writes that add data while a majority is below the disk reserv
   const refused = client.do(create('/b'));
   expect(refused).toMatchObject({ code: ErrorCode.THROTTLEDOP, retryAfterMs: 5000 });
   expect(refused.message).toContain('(replicas 2, 3)');
-  expect(refused.message).toContain('make space');
+  expect(refused.message).toContain('free up disk space');
   expect(client.do({ type: 'setData', path: '/a', data: new Uint8Array(1), version: null }).code).toBe(ErrorCode.THROTTLEDOP);
   expect(client.do({ type: 'exists', path: '/a', watch: false }).code).toBe(0);
   expect(client.do({ type: 'delete', path: '/a', version: null }).code).toBe(0);

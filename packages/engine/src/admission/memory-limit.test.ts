@@ -41,7 +41,7 @@ test.each([
     expect([1, 2, 3].map((id) => refuses(made, id))).toEqual([true, true, true]);
     const refused = new TestClient(made).open(2).do(create('/m', DATA));
     expect(refused.code).toBe(ErrorCode.THROTTLEDOP);
-    expect(refused.message).toContain('limit of memory');
+    expect(refused.message).toContain('memory limit');
     expect(refused.message).toContain('delete data');
     expect(made.replica(1).engine?.status()).toMatchObject({ ready: true, memoryMaxBytes: LIMIT });
     expect(made.replica(3).engine?.status().limitation).toContain('replica');

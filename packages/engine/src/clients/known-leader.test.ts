@@ -7,7 +7,7 @@ test('a replica counts a leader change only if it knew an earlier leader', () =>
   const changes = (): number[] => cluster.replicas.map(({ leaderChanges }) => leaderChanges);
   expect(changes()).toEqual([0, 0, 0]);
   const old = cluster.leader;
-  if (old === undefined) throw new Error('nobody leads');
+  if (old === undefined) throw new Error('no leader');
   old.crash();
   cluster.clock.until(() => cluster.leader !== undefined);
   cluster.untilReady();

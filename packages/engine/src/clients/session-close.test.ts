@@ -14,13 +14,13 @@ const faults: readonly (readonly [string, Fault])[] = [
   ['the leader crashes', (made, leader) => made.replica(leader).crash()],
   ['the replica of the session crashes', (made, _leader, host) => made.replica(host).crash()],
   [
-    'the leader is cut off',
+    'the leader is partitioned',
     (made, leader) => {
       for (const { id } of made.replicas) if (id !== leader) made.partition(leader, id);
     },
   ],
   [
-    'all crash at once',
+    'all replicas crash at once',
     (made) => {
       for (const replica of made.replicas) replica.crash();
     },

@@ -125,7 +125,7 @@ test('ends a stream that does not authenticate if anonymous access is disabled',
   const client = new TestClient(cluster).open(1, 40_000);
   expect(client.do(get).code).toBe(ErrorCode.NOAUTH);
   cluster.clock.until(() => client.ended !== null, 13_000);
-  expect(client.ended?.message).toContain('no anonymous callers');
+  expect(client.ended?.message).toContain('anonymous access is disabled');
 });
 
 test('S47 a hidden child neither fires nor consumes a watch on its parent, live or in setWatches', () => {

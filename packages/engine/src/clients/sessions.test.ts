@@ -155,7 +155,7 @@ describe('overload', () => {
 
 describe('session lifecycle', () => {
   test.each([
-    ['that was refused', 2],
+    ['that was rejected', 2],
     ['that comes second', 1],
   ])('after a close %s, the stream still ends when a unary call closes the session', (_, sequence) => {
     const made = cluster(1);

@@ -12,7 +12,7 @@ import type { UnaryCall } from '../ports';
 import type { Clock } from '../ports';
 import type { ReadBarrier } from '../reads/read-barrier';
 import { READ_WORK_PER_TURN, ReadTurn } from '../reads/read-turn';
-import type { SessionReports } from './session-reports';
+import { SessionReports } from './session-reports';
 import { UnaryCalls } from './unary-calls';
 
 interface Submitted {
@@ -48,7 +48,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
     forwarder,
     barrier: { linearizable: () => undefined } as unknown as ReadBarrier,
     readTurn,
-    reports: { hear: () => undefined } as unknown as SessionReports,
+    reports: new SessionReports(() => true),
     admission: new Admission(
       defaultEngineOptions,
       forwarder,

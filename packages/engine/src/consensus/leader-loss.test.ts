@@ -15,8 +15,8 @@ function exists(made: TestCluster, replica: number, path: string): number {
 
 describe("a deposed leader's unreplicated entries", () => {
   test.each([
-    ['it lives on', false],
-    ['it starts anew from its disk', true],
+    ['it keeps running', false],
+    ['it restarts', true],
   ])('S06 leave nothing in memory after truncation, if %s (ZK-2845)', (_name, restarts) => {
     const { made, leader, others } = cluster();
     const term = made.leader?.engine?.status().term ?? 0;
@@ -85,7 +85,7 @@ describe("a deposed leader's unreplicated entries", () => {
 
 describe('a paused leader that receives a request before learning that it was deposed', () => {
   test.each([
-    ['S44 sync and the read behind it', true],
+    ['S44 a read after sync', true],
     ['S43 a linearizable read', false],
   ])("%s returns the new leader's state, not stale data", (_name, syncs) => {
     const { made, leader, others } = cluster();

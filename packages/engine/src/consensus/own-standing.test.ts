@@ -21,7 +21,7 @@ function standing(address: string | null = 'r1:7420') {
 test("S61 a copy of a running replica exits and names the original's address, unless a peer has accepted the copy", () => {
   const copy = standing();
   copy.own.hear(2, 'copy');
-  expect(copy.fatal).toEqual([expect.stringContaining('copy of the folder of a replica that runs: replica 1 answers at r1:7420')]);
+  expect(copy.fatal).toEqual([expect.stringContaining('data directory is a copy: replica 1 is already running at r1:7420')]);
   const displaced = standing();
   displaced.own.hear(3, 'counts');
   displaced.own.hear(2, 'copy');
@@ -34,21 +34,21 @@ test('a replica with data from before a recovery exits, unless the reporting pee
   const returned = standing();
   returned.own.hear(3, 'counts');
   returned.own.hear(2, 'superseded');
-  expect(returned.fatal).toEqual([expect.stringContaining('the cluster as it was before it was recovered')]);
+  expect(returned.fatal).toEqual([expect.stringContaining('predates a recovery of the cluster')]);
   const serving = standing();
   serving.own.hear(2, 'counts');
   serving.own.hear(2, 'superseded');
   serving.clock.nowMs = 4_000;
   serving.own.hear(2, 'superseded');
   expect(serving.fatal).toEqual([]);
-  expect(serving.said).toEqual([expect.stringContaining('stop that replica, and start it with an empty folder')]);
+  expect(serving.said).toEqual([expect.stringContaining('stop that peer and restart it with an empty data directory')]);
 });
 
 test('a replica with a rolled-back data directory exits on the first report and explains how to rejoin', () => {
   const old = standing();
   old.own.hear(3, 'counts');
   old.own.hear(2, 'forgotten');
-  expect(old.fatal).toEqual([expect.stringContaining('start with an empty folder')]);
+  expect(old.fatal).toEqual([expect.stringContaining('restart with an empty data directory')]);
 });
 
 test('a replica that stays unreachable logs one warning', () => {

@@ -27,10 +27,10 @@ test('losing the newest journal records, or entries truncated by a later leader,
 });
 
 test.each([
-  ['that lacks a start', identity('b', 4, 9, 99)],
-  ['that was copied in the same start as the one that was seen', identity('b', 5, 9, 99)],
-  ['that does not know the term that it led', identity('b', 6, 6, 99)],
-  ['that lacks what it acknowledged', identity('b', 6, 9, 79)],
+  ['with a lower start count', identity('b', 4, 9, 99)],
+  ['with the same start count as the last known process', identity('b', 5, 9, 99)],
+  ['with a term below the one it led', identity('b', 6, 6, 99)],
+  ['that lacks acknowledged entries', identity('b', 6, 9, 79)],
 ])('S61 detects a rolled-back data directory, across any number of restarts: one %s', (_, older) => {
   const memory = new PromiseMemory();
   memory.hasForgotten(2, identity('a', 5, 6, 50), 0);

@@ -81,7 +81,7 @@ test('after the level is raised, the previous version rejects the data directory
   last.overrides = { featureLevel: BEFORE };
   last.start();
   made.clock.run(1_000);
-  expect(last.fatal.join()).toContain(`feature level ${FEATURE_LEVEL_NEWEST}, which this version does not support: start a newer one`);
+  expect(last.fatal.join()).toContain(`feature level ${FEATURE_LEVEL_NEWEST}, which this version does not support; start a newer version`);
   last.fatal.length = 0;
   restart(made, last, FEATURE_LEVEL_NEWEST);
   made.untilConverged();
@@ -101,7 +101,7 @@ test('an older replica that was down during the raise stops replicating at that 
   away.start();
   made.clock.run(2_000);
   expect(away.engine?.status()).toMatchObject({ featureLevel: 0, ready: false });
-  expect(made.leader?.said.join('\n')).toContain('a replica cannot follow');
+  expect(made.leader?.said.join('\n')).toContain('a replica cannot replicate');
   restart(made, away, FEATURE_LEVEL_NEWEST);
   made.untilConverged();
   made.assertHealthy();
@@ -114,5 +114,5 @@ test('the level is not raised while a member is unreachable', () => {
   away.kill();
   made.clock.run(3_000);
   const asker = made.replicas.find((replica) => replica !== away) as TestReplica;
-  expect(outcome(made, ask(asker, raise()))).toMatchObject({ ok: false, message: expect.stringContaining('is not heard') as string });
+  expect(outcome(made, ask(asker, raise()))).toMatchObject({ ok: false, message: expect.stringContaining('is unreachable') as string });
 });

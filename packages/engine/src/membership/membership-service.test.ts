@@ -80,19 +80,19 @@ test('a change with an expected version applies only to that version, and repeat
 });
 
 test.each<[string, Partial<MembershipChange>]>([
-  ['nobody is left', { leaving: [1, 2, 3] }],
-  ['nobody comes in place of who is replaced', { replacing: [1] }],
-  ['who is no member is promoted', { promoting: [4] }],
-  ['all members are named, and who observes', { members: [address(1), address(2), address(3)], observing: [address(4)] }],
-  ['who is no member leaves', { leaving: [8] }],
-  ['a number is none', { joining: [address(10)] }],
-  ['one number is named twice', { joining: [address(4), address(4, 'elsewhere')] }],
-  ['one leaves and joins', { leaving: [3], joining: [address(3, 'elsewhere')] }],
-  ['an address is none', { joining: [{ replica: 4, peerAddress: 'r4:7420;x', clientAddress: 'r4:7410' }] }],
+  ['no voter would remain', { leaving: [1, 2, 3] }],
+  ['a replaced voter has no replacement', { replacing: [1] }],
+  ['a non-member is promoted', { promoting: [4] }],
+  ['a full member list is combined with observers', { members: [address(1), address(2), address(3)], observing: [address(4)] }],
+  ['a non-member is removed', { leaving: [8] }],
+  ['a replica ID is out of range', { joining: [address(10)] }],
+  ['a replica ID is listed twice', { joining: [address(4), address(4, 'elsewhere')] }],
+  ['a replica both leaves and joins', { leaving: [3], joining: [address(3, 'elsewhere')] }],
+  ['an address is malformed', { joining: [{ replica: 4, peerAddress: 'r4:7420;x', clientAddress: 'r4:7410' }] }],
   ['an address has no port', { joining: [{ replica: 4, peerAddress: 'r4', clientAddress: 'r4:7410' }] }],
-  ['an address is another’s', { joining: [{ replica: 4, peerAddress: 'r3:7420', clientAddress: 'r4:7410' }] }],
-  ['all members are named, and who leaves', { members: [address(1), address(2), address(3)], leaving: [3] }],
-  ['all members are named, one of them twice', { members: [address(1), address(2), address(3), address(3, 'elsewhere')] }],
+  ['an address belongs to another member', { joining: [{ replica: 4, peerAddress: 'r3:7420', clientAddress: 'r4:7410' }] }],
+  ['a full member list is combined with removals', { members: [address(1), address(2), address(3)], leaving: [3] }],
+  ['a full member list has a duplicate', { members: [address(1), address(2), address(3), address(3, 'elsewhere')] }],
 ])('rejects a change without any effect if %s', (_what, of) => {
   const { made, follower } = cluster();
   expect(codeOf(made, ask(follower, of))).toBe(ErrorCode.BADARGUMENTS);
@@ -118,7 +118,7 @@ test('a complete member list removes and adds members in one change', () => {
   made.clock.run(2_000);
   // The removed replica is notified and stops serving.
   expect(other.engine?.status().ready).toBe(false);
-  expect(other.said.some((line) => line.includes('no member of the cluster any more'))).toBe(true);
+  expect(other.said.some((line) => line.includes('was removed from the cluster'))).toBe(true);
   expect(new TestClient(made).open(follower.id).do(create('/on')).code).toBe(0);
   made.assertHealthy();
 });
@@ -265,7 +265,7 @@ test('a wiped initial member that bootstrapped its own cluster does not count to
   expect(leader?.engine?.status()).toMatchObject({ commitIndex: before });
   // Its vote does not elect a leader either.
   expect(made.replicas.filter((replica) => replica !== fresh && replica.engine?.status().role === 'leader')).toEqual([]);
-  expect(leader?.said.some((line) => line.includes('a replica does not count'))).toBe(true);
+  expect(leader?.said.some((line) => line.includes('ignoring a replica whose data directory'))).toBe(true);
 });
 
 test('a wiped sole initial member is contacted by its cluster before bootstrapping, and rejoins', () => {
@@ -293,12 +293,12 @@ function sentBy(made: TestCluster, sender: TestReplica, types: readonly string[]
   return sent;
 }
 
-test.each(['was taken out', 'has another volume than the member of its number'])(
+test.each(['was removed', 'has the wrong incarnation'])(
   'a leader ignores membership changes and session reports from a replica that %s',
   (what) => {
     const { made, leader, follower } = cluster();
-    const incarnation = what === 'was taken out' ? (follower.engine?.incarnation ?? '') : 'another';
-    if (what === 'was taken out') doneBy(made, ask(leader, { leaving: [follower.id] }));
+    const incarnation = what === 'was removed' ? (follower.engine?.incarnation ?? '') : 'another';
+    if (what === 'was removed') doneBy(made, ask(leader, { leaving: [follower.id] }));
     made.clock.run(100);
     const before = list(made, leader);
     const { term } = leader.engine?.status() ?? { term: 0 };
@@ -534,7 +534,7 @@ test('a follower learns of its removal from the next leader if the leader crashe
   leader.crash();
   made.clock.run(3_000);
   expect(membersOf(doneBy(made, asked))).not.toContain(follower.id);
-  expect(follower.said.some((line) => line.includes('no member of the cluster any more'))).toBe(true);
+  expect(follower.said.some((line) => line.includes('was removed from the cluster'))).toBe(true);
 });
 
 test('a change lost with its leader is applied two leaders later, even if the membership changed in between', () => {
@@ -565,7 +565,7 @@ test('a change lost with its leader is applied two leaders later, even if the me
 
 test('a replica added again with its old data directory gets a removal notice only when it is removed again', () => {
   const { made, leader, follower } = cluster();
-  const warnings = () => follower.said.filter((line) => line.includes('no member of the cluster any more')).length;
+  const warnings = () => follower.said.filter((line) => line.includes('was removed from the cluster')).length;
   for (const times of [1, 2]) {
     expect(membersOf(doneBy(made, ask(follower, { leaving: [follower.id] })))).not.toContain(follower.id);
     made.clock.run(2_000);
@@ -642,7 +642,7 @@ test('a change fires a watch on /zookeeper/config', () => {
   expect(client.events).toMatchObject([{ type: 'dataChanged', path: '/zookeeper/config' }]);
 });
 
-test.each(['its volume of before', 'an empty one'])(
+test.each(['its old data directory', 'an empty data directory'])(
   'a replica that was down while the leader and the addresses changed finds the cluster, with %s',
   (what) => {
     const { made, leader, follower } = cluster(5);
@@ -658,7 +658,7 @@ test.each(['its volume of before', 'an empty one'])(
       moves.peerAddress = `new${moves.id}:7420`;
       made.clock.run(3_000);
     }
-    const back = what === 'an empty one' ? made.replaced(follower) : follower;
+    const back = what === 'an empty data directory' ? made.replaced(follower) : follower;
     back.overrides = { initialMembers };
     back.start();
     made.clock.until(() => seenBy(back).join() === '1,2,3,4,5,6');

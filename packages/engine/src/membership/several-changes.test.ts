@@ -31,7 +31,7 @@ test('S21 replaces all three voters at once, and none leaves before the new ones
   made.clock.run(2_000);
   for (const replica of made.replicas.slice(0, 3)) {
     expect(replica.engine?.status().ready).toBe(false);
-    expect(replica.said.some((line) => line.includes('no member of the cluster any more'))).toBe(true);
+    expect(replica.said.some((line) => line.includes('was removed from the cluster'))).toBe(true);
     replica.crash();
   }
   const later = new TestClient(made).open(4);
@@ -99,8 +99,8 @@ test("a dry run returns the resulting membership and each member's lag, and chan
 test.each<[string, Partial<MembershipChange>]>([
   ['two voters leave', { leaving: [1, 2] }],
   ['one voter leaves while another moves', { leaving: [1], joining: [address(2, 'elsewhere')] }],
-  ['one observes', { observing: [address(4)] }],
-  ['one is replaced', { joining: [address(4)], replacing: [1] }],
+  ['an observer is added', { observing: [address(4)] }],
+  ['a voter is replaced', { joining: [address(4)], replacing: [1] }],
 ])('below the required feature level, a change is rejected with a remedy if %s', (_what, of) => {
   const { made, follower } = cluster(3, 1);
   const refused = outcome(made, ask(follower, of));
@@ -129,9 +129,9 @@ function readsAsReleased({ engine }: TestReplica): void {
 }
 
 test.each<[string, Partial<MembershipChange>]>([
-  ['one observes', { observing: [address(4)] }],
+  ['an observer is added', { observing: [address(4)] }],
   ['an observer is promoted', { promoting: [3] }],
-  ['one is replaced', { joining: [address(4)], replacing: [1] }],
+  ['a voter is replaced', { joining: [address(4)], replacing: [1] }],
 ])('during a rolling upgrade, an older leader never applies half of a change in which %s', (_what, of) => {
   const { made, leader, follower } = cluster(3, 1);
   readsAsReleased(leader);

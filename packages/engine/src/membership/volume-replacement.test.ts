@@ -18,10 +18,10 @@ function volumeOf(made: TestCluster, { id }: TestReplica): string | undefined {
 
 describe("a second process with a voter's ID", () => {
   test.each([
-    ['that is there', 'r', 'is to be stopped'],
-    ['that is there, with an address of its own', 'double', 'is to be stopped'],
-    ['that is down', 'r', 'does not reach it'],
-    ['that is down, with an address of its own', 'double', 'grove member move'],
+    ['while the voter is up', 'r', 'stop that process'],
+    ['with its own address while the voter is up', 'double', 'stop that process'],
+    ['while the voter is down', 'r', 'unreachable at the registered address'],
+    ['with its own address while the voter is down', 'double', 'grove member move'],
   ])('%s does not take its vote', (where, host, words) => {
     const { made, leader, follower, other } = cluster();
     const volume = volumeOf(made, follower);
@@ -112,5 +112,5 @@ test('a newly admitted replica without a leader ignores removal notices that pre
     lineage: { clusterId: '', earlierClusterIds: [] },
   } as const;
   added.engine?.onPeerMessage(other.id, 'control', encodeControl({ ...reply, initialConfig: encodeConfig(before) }));
-  expect(added.said.filter((line) => line.includes('no member of the cluster any more'))).toEqual([]);
+  expect(added.said.filter((line) => line.includes('was removed from the cluster'))).toEqual([]);
 });

@@ -29,7 +29,7 @@ function read(made: TestCluster, replica: number, options: Partial<UnaryCall> = 
   const told: Told[] = [];
   made.replica(replica).engine?.call({ operation: encodeOperation(get), ...nobody, ...options }, (bytes) => {
     const answer = answerToUnaryResponse('getData', bytes);
-    if (answer === null) throw new Error('an answer that cannot be read');
+    if (answer === null) throw new Error('the response could not be decoded');
     const result = answer.code === 0 ? decodeResult('getData', answer.response, 0, answer.response.length) : null;
     const version = result !== null && 'stat' in result ? result.stat.version : -1;
     told.push({ code: answer.code, retryAfterMs: answer.retryAfterMs, version });

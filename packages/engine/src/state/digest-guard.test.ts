@@ -79,9 +79,9 @@ test('P11: compares early peer checkpoints once this replica reaches their zxid'
 });
 
 test.each([
-  ['one against one', [1, 2], [[2, 'xx']]],
+  ['a one-to-one split', [1, 2], [[2, 'xx']]],
   [
-    'two against two',
+    'a two-to-two split',
     [1, 2, 3, 4],
     [
       [2, 'xx'],
@@ -90,7 +90,7 @@ test.each([
     ],
   ],
   [
-    'three of their own',
+    'a three-way split',
     [1, 2, 3],
     [
       [2, 'xx'],
@@ -98,7 +98,7 @@ test.each([
     ],
   ],
   [
-    'replicas that do not vote',
+    'a mismatch with non-voters',
     [1, 2],
     [
       [3, 'xx'],

@@ -39,7 +39,7 @@ function corrupt(replica: TestReplica): void {
 
 function leaderOf(made: TestCluster): TestReplica {
   const { leader } = made;
-  if (leader === undefined) throw new Error('nobody leads');
+  if (leader === undefined) throw new Error('no leader');
   return leader;
 }
 
@@ -52,7 +52,7 @@ function startAnew(replica: TestReplica): void {
 
 test.each([
   ['from its own snapshot and log', { snapshotEveryEntries: 500, logKeepEntries: 100_000 }, true],
-  ['from the leader, where its log does not reach back', { snapshotEveryEntries: 300, logKeepEntries: 10 }, false],
+  ['from the leader, if its log does not reach back far enough', { snapshotEveryEntries: 300, logKeepEntries: 10 }, false],
   ['from its whole log', {}, true],
 ])('P11: a diverged follower stops serving, exits and is rebuilt %s', (_, overrides, keepsVote) => {
   const made = cluster(3, overrides);
@@ -66,11 +66,11 @@ test.each([
   corrupt(wrong);
   write(writer, '/after-');
   made.clock.until(() => wrong.fatal.length > 0);
-  expect(wrong.fatal[0]).toContain('differed from a majority');
+  expect(wrong.fatal[0]).toContain('diverged from the majority');
   expect(reader.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
   expect(wrong.engine?.status()).toMatchObject({ ready: false, diverged: true });
   const refused = new TestClient(made).open(wrong.id);
-  expect(refused.ended).toMatchObject({ code: ErrorCode.CONNECTIONLOSS, message: 'this replica rebuilds its state' });
+  expect(refused.ended).toMatchObject({ code: ErrorCode.CONNECTIONLOSS, message: 'this replica is rebuilding its state' });
   startAnew(wrong);
   // It votes right after the restart, forming a quorum with one other replica.
   if (keepsVote) {
@@ -167,7 +167,7 @@ test('P11: a mismatch between two replicas is reported, but both keep running', 
   made.clock.run(1_000);
   made.assertHealthy();
   const said = made.replicas.flatMap((replica) => replica.said).join('\n');
-  expect(said).toContain('replicas differ');
+  expect(said).toContain('state digest mismatch');
   expect(made.replicas.some(({ digestsDiffered }) => digestsDiffered > 0)).toBe(true);
   expect(made.replicas.every(({ engine }) => engine?.status().ready)).toBe(true);
 });
@@ -189,5 +189,5 @@ test('P11: a leader that differs from the only other live replica does not send 
   lagging.start();
   made.clock.until(() => wrong.fatal.length + correct.fatal.length > 0);
   expect(correct.fatal).toEqual([]);
-  expect(wrong.fatal[0]).toContain('differed from a majority');
+  expect(wrong.fatal[0]).toContain('diverged from the majority');
 });

@@ -45,8 +45,8 @@ function written(options = {}): { made: TestCluster; client: TestClient } {
 }
 
 describe.each([
-  ['all of it lies in the log', {}],
-  ['a snapshot holds most of it', { snapshotEveryEntries: 20, logKeepEntries: 5 }],
+  ['all data is in the log', {}],
+  ['most data is in a snapshot', { snapshotEveryEntries: 20, logKeepEntries: 5 }],
 ])('two of three data directories are lost; %s', (_, options) => {
   test("the recovered cluster has all of the survivor's acknowledged writes and grows back to three voters", () => {
     const { made, client } = written(options);
@@ -143,7 +143,7 @@ test('reading an empty data directory fails without writing to it', () => {
     },
   );
   made.clock.until(() => said !== '');
-  expect(said).toContain('the volume is empty');
+  expect(said).toContain('the data directory is empty');
   expect([...made.replica(1).log.dump()]).toEqual([]);
 });
 

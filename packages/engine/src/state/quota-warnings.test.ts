@@ -19,7 +19,7 @@ test('logs once when a soft limit is exceeded and once when it no longer is', ()
   overruns = [];
   warnings.look(30_000);
   warnings.look(40_000);
-  expect(told).toEqual(['a soft quota is exceeded: count /a', 'a soft quota is kept again: count /a']);
+  expect(told).toEqual(['a soft quota is exceeded: count /a', 'a soft quota is no longer exceeded: count /a']);
 });
 
 test('the status of every replica counts the soft limits that are exceeded', () => {

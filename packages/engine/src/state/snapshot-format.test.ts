@@ -60,7 +60,7 @@ test.each([
     made.clock.run(2_000);
     expect(replica.fatal).toHaveLength(start);
     expect(replica.fatal[start - 1]).toMatch(
-      new RegExp(`is of format ${format}, and this version of Grove reads formats 3 to 6.*start the version of Grove that wrote it`),
+      new RegExp(`has format ${format}, but this version of Grove reads only formats 3 to 6.*Start the version of Grove that wrote it`),
     );
     expect(replica.snapshots.dump()).toEqual(before);
     replica.crash();
@@ -92,7 +92,7 @@ test("a leader's snapshot in another format is rejected at its first chunk, logg
   };
   replica.start();
   made.clock.run(10_000);
-  expect(replica.said.filter((line) => line.includes('is refused: it is of format 9'))).toHaveLength(1);
+  expect(replica.said.filter((line) => /rejected the leader's snapshot .*has format 9/.test(line))).toHaveLength(1);
   expect(replica.engine?.status().appliedIndex).toBeLessThan((leader.engine?.status().appliedIndex ?? 0) - 50);
   expect(replica.snapshots.dump()).toHaveLength(before);
   // The snapshot is resent only a few times per second, and the replica can still start after a crash.

@@ -37,7 +37,7 @@ describe.each(losses)('all snapshots %s after log compaction', (_, lose) => {
       replica.start();
       made.clock.run(2_000);
       expect(replica.fatal).toHaveLength(start);
-      expect(replica.fatal[start - 1]).toContain('no whole snapshot reaches it, and there is no other replica to have it from');
+      expect(replica.fatal[start - 1]).toContain('no intact snapshot reaches that index, and there is no other replica to restore it from');
       expect(replica.engine?.status()).toMatchObject({ ready: false, role: 'learner' });
       replica.crash();
     }
