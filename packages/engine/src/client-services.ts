@@ -10,11 +10,11 @@ import { Logins } from './admission/logins';
 import { MemoryLimit } from './admission/memory-limit';
 import { RequestMemory } from './admission/request-memory';
 import { TrafficShares } from './admission/traffic-shares';
+import type { BufferedConnection, SessionWatcher } from './clients/connection-roles';
 import { SILENT_ELECTION_TIMEOUTS, type KnownLeader } from './clients/known-leader';
-import type { SessionConnection } from './clients/session-connection';
+import type { ConnectionHost, SessionConnection } from './clients/session-connection';
 import { SessionLife } from './clients/session-life';
 import type { SessionReports } from './clients/session-reports';
-import type { SessionServices } from './clients/session-services';
 import { UnaryCalls } from './clients/unary-calls';
 import type { UnaryServices } from './clients/unary-calls';
 import { CommitInterest } from './delivery/commit-interest';
@@ -45,7 +45,7 @@ export interface ServingReplica {
 }
 
 /** Wires together the client-facing components of a replica: authentication, admission, sessions, reads, watches and outgoing frames. */
-export class ClientServices implements SessionServices, UnaryServices {
+export class ClientServices implements ConnectionHost, UnaryServices {
   readonly replica: ReplicaId;
   readonly limits: EngineOptions;
   private readonly callers: CallerIdentities;
@@ -261,7 +261,7 @@ export class ClientServices implements SessionServices, UnaryServices {
     return this.freshness.wasFresh && this.leader.leaderlessMs(this.nowMs()) >= this.limits.electionTimeoutMsMax;
   }
 
-  get watches(): WatchTableApi<SessionConnection> {
+  get watches(): WatchTableApi<SessionWatcher> {
     return this.events.watches;
   }
 
@@ -313,7 +313,7 @@ export class ClientServices implements SessionServices, UnaryServices {
     this.sessions.dropped(connection);
   }
 
-  markDirty(connection: SessionConnection): void {
+  markDirty(connection: BufferedConnection): void {
     // Hot path: called for every response. A dirty connection already has a flush scheduled.
     if (connection.dirty) return;
     this.frames.mark(connection);

@@ -5,8 +5,8 @@ import { readWork } from '../reads/read-turn';
 import { WHOLE_ZXID, encodeCursor } from '../watches/cursor';
 import { Replay } from '../watches/watch-rearm';
 import type { Emit } from '../watches/watch-rearm';
+import type { ReadingConnection, SessionWatcher } from './connection-roles';
 import { emptyAnswer } from './empty-answer';
-import type { SessionConnection } from './session-connection';
 import type { SessionServices } from './session-services';
 import { OVER_BUDGET, changeWatches, hasRoomFor, isWatchOperation, setWatches } from './watch-operations';
 import type { Watching } from './watch-operations';
@@ -27,7 +27,7 @@ export class ReadAnswers {
 
   constructor(
     private readonly host: SessionServices,
-    private readonly watcher: SessionConnection,
+    private readonly watcher: ReadingConnection,
     private readonly builder: SessionResponseBuilder,
   ) {}
 
@@ -122,7 +122,7 @@ export class ReadAnswers {
     this.host.releaseApply(setting);
   }
 
-  private watching(): Watching<SessionConnection> {
+  private watching(): Watching<SessionWatcher> {
     const { watches, limits, logins, watchBudget: budget } = this.host;
     const { watcher } = this;
     return { tree: this.host.tree(), watches, watcher, reader: watcher.reader, logins, budget, maxWatches: limits.maxWatchesPerSession };

@@ -11,6 +11,7 @@ import type { Caller, ClientSink, SessionStream, StreamManner } from '../ports';
 import { encodeCursor } from '../watches/cursor';
 import { detailsBytes } from '../watches/event-details';
 import { ClientBacklog } from './client-backlog';
+import type { AuthenticatingConnection, ReadingConnection } from './connection-roles';
 import { decodeCredential } from './credential';
 import { zxidOf } from './empty-answer';
 import { HeldFrames } from './held-frames';
@@ -33,6 +34,18 @@ const NOT_READ = 'the client is not reading its responses';
 const NOBODY: readonly string[] = [];
 const OWN_MANNER: StreamManner = {};
 
+/** Adds connection tracking to the services that a connection shares with its components. */
+export interface ConnectionHost extends SessionServices {
+  /** Registers a starting connection that allows read-only service if there is no leader. */
+  startsOrReadsOnly(connection: SessionConnection): void;
+  /** Registers a connection that is served read-only until there is a leader. */
+  hostsReadOnly(connection: SessionConnection): void;
+  /** Registers the connection for its session, and ends any older connection of that session. */
+  hosts(connection: SessionConnection): void;
+  /** Unregisters a connection that has ended. */
+  dropped(connection: SessionConnection): void;
+}
+
 /**
  * One client's session stream. Requests take effect and are answered in the order sent (P2), and a watch event precedes any response that
  * shows the change (P6). Both guarantees hold because all output is appended to a single builder, in the order it is produced on this
@@ -41,7 +54,7 @@ const OWN_MANNER: StreamManner = {};
  * Writes are forwarded to the leader immediately. A read waits until the session's earlier writes are applied here, and runs before its
  * next write is applied.
  */
-export class SessionConnection implements SessionStream, EntryOwner, SessionRequestVisitor {
+export class SessionConnection implements SessionStream, EntryOwner, SessionRequestVisitor, ReadingConnection, AuthenticatingConnection {
   sessionId = 0;
   generation = 0;
   timeoutMs = 0;
@@ -82,7 +95,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   reader: ReadCaller;
 
   constructor(
-    private readonly host: SessionServices,
+    private readonly host: ConnectionHost,
     private readonly sink: ClientSink,
     readonly caller?: Caller,
     private readonly manner: StreamManner = OWN_MANNER,

@@ -3,7 +3,7 @@ import { ErrorCode, type RequestView } from '@grove/wire';
 import type { CallerResult } from '../admission/caller';
 import { ANONYMOUS } from '../admission/logins';
 import type { Credential, StreamManner } from '../ports';
-import type { SessionConnection } from './session-connection';
+import type { AuthenticatingConnection } from './connection-roles';
 import type { SessionServices } from './session-services';
 
 /** Grace period for anonymous sessions, because clients authenticate after the session starts. The session has no permissions meanwhile. */
@@ -20,7 +20,7 @@ export class SessionLogin {
 
   constructor(
     private readonly host: SessionServices,
-    private readonly connection: SessionConnection,
+    private readonly connection: AuthenticatingConnection,
     private readonly manner: StreamManner,
   ) {}
 

@@ -3,11 +3,11 @@ import type { RequestView, SessionResponseBuilder } from '@grove/wire';
 import { HOLDING_WORK_PER_TURN, HoldAllowance } from '../reads/read-turn';
 import type { WaitingReader } from '../reads/read-turn';
 import type { ClientBacklog } from './client-backlog';
+import type { ReadingConnection } from './connection-roles';
 import { emptyAnswer } from './empty-answer';
 import { FRAME_BYTES_MAX, ReadAnswers } from './read-answers';
 import { QueuedKind } from './request-queue';
 import type { QueuedKindNumber, RequestQueue } from './request-queue';
-import type { SessionConnection } from './session-connection';
 import type { SessionServices } from './session-services';
 
 const HOLDS_UP = 'too many reads are queued before a write in this session: wait for their responses before writing';
@@ -31,7 +31,7 @@ export class SessionReads implements WaitingReader {
 
   constructor(
     private readonly host: SessionServices,
-    private readonly connection: SessionConnection,
+    private readonly connection: ReadingConnection,
     private readonly queue: RequestQueue,
     private readonly builder: SessionResponseBuilder,
     private readonly backlog: ClientBacklog,

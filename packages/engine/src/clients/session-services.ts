@@ -8,7 +8,7 @@ import type { SlowRequests } from '../log/slow-requests';
 import type { ReadBarrier } from '../reads/read-barrier';
 import type { ReadTurn } from '../reads/read-turn';
 import type { WatchBudget } from '../watches/watch-budget';
-import type { SessionConnection } from './session-connection';
+import type { BufferedConnection, SessionWatcher } from './connection-roles';
 import type { SessionReports } from './session-reports';
 
 /** The services that a replica provides to its session connections. */
@@ -27,7 +27,7 @@ export interface SessionServices {
   readonly barrier: ReadBarrier;
   readonly readTurn: ReadTurn;
   readonly reports: SessionReports;
-  readonly watches: WatchTableApi<SessionConnection>;
+  readonly watches: WatchTableApi<SessionWatcher>;
   readonly watchBudget: WatchBudget;
   readonly requestMemory: RequestMemory;
   /** Progress of event delivery for applied entries. */
@@ -42,16 +42,8 @@ export interface SessionServices {
   readonly logins: Logins;
   /** The superuser's digest identity, or an empty string if none is configured. */
   readonly superuser: string;
-  /** Registers a starting connection that allows read-only service if there is no leader. */
-  startsOrReadsOnly(connection: SessionConnection): void;
-  /** Registers a connection that is served read-only until there is a leader. */
-  hostsReadOnly(connection: SessionConnection): void;
   /** Schedules a flush of the connection at the end of this tick. */
-  markDirty(connection: SessionConnection): void;
-  /** Registers the connection for its session, and ends any older connection of that session. */
-  hosts(connection: SessionConnection): void;
-  /** Unregisters a connection that has ended. */
-  dropped(connection: SessionConnection): void;
+  markDirty(connection: BufferedConnection): void;
   /** Pauses the apply loop until `releaseApply`, so that work spanning several ticks sees a single state. */
   holdApply(holder: object): void;
   releaseApply(holder: object): void;

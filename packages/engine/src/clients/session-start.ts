@@ -2,7 +2,7 @@ import type { Outcome } from '@grove/tree';
 import { EntryKind, ErrorCode, encodeSessionAttached, encodeSessionOpened } from '@grove/wire';
 import type { EntryOwner } from '../log/forwarder';
 import type { BarrierWaiter } from '../reads/read-barrier';
-import type { SessionConnection } from './session-connection';
+import type { ClientConnection } from './connection-roles';
 import type { SessionServices } from './session-services';
 
 /** Request IDs of the entries that start a session. Client request IDs are never negative. */
@@ -38,7 +38,7 @@ export class SessionStart {
 
   constructor(
     private readonly host: SessionServices,
-    private readonly connection: SessionConnection & EntryOwner,
+    private readonly connection: ClientConnection & EntryOwner,
   ) {}
 
   open(timeoutMs: number, identities: readonly string[]): void {

@@ -1,10 +1,10 @@
 import { EntryKind } from '@grove/wire';
 import type { RequestView } from '@grove/wire';
 import type { EntryOwner } from '../log/forwarder';
+import type { ClientConnection } from './connection-roles';
 import { keepsTooManyAnswers } from './kept-answers';
 import { QueuedKind } from './request-queue';
 import type { RequestQueue } from './request-queue';
-import type { SessionConnection } from './session-connection';
 import type { SessionServices } from './session-services';
 
 /**
@@ -21,7 +21,7 @@ export class SessionWrites {
 
   constructor(
     private readonly host: SessionServices,
-    private readonly owner: SessionConnection & EntryOwner,
+    private readonly owner: ClientConnection & EntryOwner,
     private readonly queue: RequestQueue,
     private readonly quotaWarnsOnly: boolean,
   ) {}

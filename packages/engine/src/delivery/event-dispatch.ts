@@ -1,7 +1,7 @@
 import { EventType, WatchTable } from '@grove/tree';
 import type { ChangeRecord, EventTypeNumber, TreeApi } from '@grove/tree';
 import { POLICY_PATH } from '@grove/wire';
-import type { SessionConnection } from '../clients/session-connection';
+import type { SessionWatcher } from '../clients/connection-roles';
 import { WHOLE_ZXID, encodeCursor } from '../watches/cursor';
 import { detailsBytes } from '../watches/event-details';
 import { mayHear, sees, visibleDetails } from '../watches/event-sight';
@@ -40,7 +40,7 @@ const EVENTS_UNCUT_MAX = 100;
  * (P7), and a bookmark ends the zxid. Events are never queued: only a history position and the current change's watchers are stored.
  */
 export class EventDispatch {
-  readonly watches = new WatchTable<SessionConnection>(
+  readonly watches = new WatchTable<SessionWatcher>(
     () => {
       this.host.valuesWanted();
     },
@@ -58,9 +58,9 @@ export class EventDispatch {
   private inParts = false;
   /** True if the current entry must be delivered in one tick, because it has several changes and no cursors. */
   private isWhole = false;
-  private readonly toldInParts = new Set<SessionConnection>();
+  private readonly toldInParts = new Set<SessionWatcher>();
   /** The connections whose closing bookmark reports an access change. */
-  private readonly accessChanged = new Set<SessionConnection>();
+  private readonly accessChanged = new Set<SessionWatcher>();
   private eventsLeft = 0;
   private bytesLeft = 0;
   private turnStartMs = 0;
@@ -140,7 +140,7 @@ export class EventDispatch {
     }
   }
 
-  private readonly tell = (connection: SessionConnection, type: EventTypeNumber, path: string, wanted: number): void => {
+  private readonly tell = (connection: SessionWatcher, type: EventTypeNumber, path: string, wanted: number): void => {
     const { change } = this;
     if (change === null) return;
     const tree = this.host.tree();

@@ -1,4 +1,4 @@
-import type { SessionConnection } from '../clients/session-connection';
+import type { BufferedConnection } from '../clients/connection-roles';
 
 /**
  * Maximum clients flushed per tick. Each frame costs tens of microseconds in HTTP/2, so 10,000 would block the event loop for about 300 ms.
@@ -15,10 +15,10 @@ const FRAMES_AT_ONCE = 4;
  * limit wait and keep buffering, which does not change the order of their output.
  */
 export class OutgoingFrames {
-  private waiting: SessionConnection[] = [];
+  private waiting: BufferedConnection[] = [];
 
   /** Queues a connection that has output to send. */
-  mark(connection: SessionConnection): void {
+  mark(connection: BufferedConnection): void {
     connection.dirty = true;
     this.waiting.push(connection);
   }

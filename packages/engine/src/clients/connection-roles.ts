@@ -1,0 +1,42 @@
+import type { ReadCaller } from '@grove/tree';
+import type { EncodedEventDetails, RequestView } from '@grove/wire';
+import type { Caller } from '../ports';
+
+// The views of a `SessionConnection` that its components and the replica's services depend on.
+
+/** A connection's identity and lifecycle. */
+export interface ClientConnection {
+  readonly sessionId: number;
+  readonly generation: number;
+  readonly caller?: Caller | undefined;
+  readonly reader: ReadCaller;
+  readonly isStarting: boolean;
+  readonly isServed: boolean;
+  readonly isEnded: boolean;
+  end(code: number, message: string): void;
+}
+
+/** A connection whose output is buffered until the end of the tick. */
+export interface BufferedConnection {
+  /** True while the connection is queued for a flush. */
+  dirty: boolean;
+  endOfTurn(): void;
+}
+
+/** A connection that owns watches and receives their events. */
+export interface SessionWatcher extends ClientConnection {
+  event(type: number, path: string, zxid: number, ordinal: number, details: EncodedEventDetails | undefined, inParts: boolean): void;
+  bookmark(zxid: number, cursor: Uint8Array, accessChanged: boolean): void;
+}
+
+/** A connection on which reads are executed and answered. */
+export interface ReadingConnection extends SessionWatcher, BufferedConnection {
+  flush(): void;
+  sendGathered(): void;
+  endAfter(id: number): void;
+}
+
+/** A connection whose requests are held while a credential is verified, and then passed back to it. */
+export interface AuthenticatingConnection extends ClientConnection {
+  onRequest(frame: Uint8Array, request: RequestView): void;
+}
