@@ -24,7 +24,7 @@ export interface ConnectRequest {
   readonly path: string;
   readonly isJson: boolean;
   /** True if the body is a single message, false if it contains length-prefixed messages. */
-  readonly isWhole: boolean;
+  readonly isSingleMessage: boolean;
   /** True if errors and their details are sent as JSON. */
   readonly hasJsonErrors: boolean;
   readonly compression: string;
@@ -62,8 +62,8 @@ export class ConnectCall implements Call, CallEvents, Expiring {
 
   /** Dispatches the call to `method`, which is undefined for an unknown path. */
   begin(method: Method | undefined): void {
-    const { path, isJson, isWhole, compression, timeoutMs } = this.request;
-    if (isWhole) this.call.takeBody();
+    const { path, isJson, isSingleMessage, compression, timeoutMs } = this.request;
+    if (isSingleMessage) this.call.takeBody();
     if (method === undefined) {
       this.fail({ code: GrpcStatus.UNIMPLEMENTED, details: `the server does not implement the method ${path}` });
     } else if (isJson && !clientServices.some((service) => path.startsWith(`/${service}/`))) {
@@ -122,7 +122,7 @@ export class ConnectCall implements Call, CallEvents, Expiring {
   }
 
   onMessage(message: Buffer): void {
-    this.receive(message, this.request.isWhole && this.request.compression !== 'identity' && message.length > 0);
+    this.receive(message, this.request.isSingleMessage && this.request.compression !== 'identity' && message.length > 0);
   }
 
   onCompressed(message: Buffer): void {

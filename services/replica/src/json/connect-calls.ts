@@ -14,7 +14,7 @@ import { pageFields, preflightFields } from './pages';
 interface Form {
   readonly isJson: boolean;
   /** True if the body is a single message without a length prefix. */
-  readonly isWhole: boolean;
+  readonly isSingleMessage: boolean;
   readonly hasJsonErrors: boolean;
   readonly answer: AnswerForm;
   /** Names of the headers that carry the compression and the timeout. */
@@ -23,11 +23,11 @@ interface Form {
 }
 
 const connect = { hasJsonErrors: true, timeout: 'connect-timeout-ms' };
-const single = { ...connect, isWhole: true, compression: 'content-encoding' };
-const stream = { ...connect, isWhole: false, compression: 'connect-content-encoding' };
+const single = { ...connect, isSingleMessage: true, compression: 'content-encoding' };
+const stream = { ...connect, isSingleMessage: false, compression: 'connect-content-encoding' };
 const web: Form = {
   isJson: false,
-  isWhole: false,
+  isSingleMessage: false,
   hasJsonErrors: false,
   answer: grpcWeb,
   compression: 'grpc-encoding',
@@ -107,7 +107,7 @@ export class ConnectCalls {
       const details = `${given} is not supported; use "Content-Type: application/json" (${others} also supported)`;
       return refusal(call, GrpcStatus.INVALID_ARGUMENT, details, 415, fields);
     }
-    if (isHttp1 && !form.isWhole && twoWayMethods.has(path)) {
+    if (isHttp1 && !form.isSingleMessage && twoWayMethods.has(path)) {
       return refusal(call, GrpcStatus.UNIMPLEMENTED, `${path} is a bidirectional stream, which requires HTTP/2`, 505, fields);
     }
     const timeout = headers.get(form.timeout);
@@ -116,8 +116,8 @@ export class ConnectCalls {
       return refusal(call, GrpcStatus.INVALID_ARGUMENT, `${form.timeout}: '${timeout.slice(0, LETTERS_MAX)}' is not a valid timeout`, 400, fields);
     }
     const compression = (headers.get(form.compression) ?? 'identity').slice(0, LETTERS_MAX);
-    const { isJson, isWhole, hasJsonErrors, answer } = form;
-    const request = { path: path.slice(0, LETTERS_MAX), isJson, isWhole, hasJsonErrors, compression, timeoutMs, messageBytesMax };
+    const { isJson, isSingleMessage, hasJsonErrors, answer } = form;
+    const request = { path: path.slice(0, LETTERS_MAX), isJson, isSingleMessage, hasJsonErrors, compression, timeoutMs, messageBytesMax };
     const connectCall = new ConnectCall(call, caller, request, answer(call, fields), this.surroundings);
     connectCall.begin(methodOf(path));
     return connectCall;

@@ -42,8 +42,8 @@ export class WorkerProcess {
     });
   }
 
-  order(order: Order): void {
-    this.child.send(order, () => undefined);
+  order(command: Order): void {
+    this.child.send(command, () => undefined);
   }
 
   /** Resolves to true when the worker sends an event of this type, or to false if it exits first. */
