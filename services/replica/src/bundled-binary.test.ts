@@ -65,8 +65,8 @@ test.each(['linux-x64', 'darwin-arm64', 'win32-x64', '../linux-arm64'])('nothing
 });
 
 test.each([
-  ['cut short', (bytes: Buffer) => bytes.subarray(0, bytes.length / 2)],
-  ['of another build', () => Buffer.from([0x0b, 0x02, 0x80, 0x68, 0x65, 0x6c, 0x6c, 0x6f, 0x03])],
+  ['truncated', (bytes: Buffer) => bytes.subarray(0, bytes.length / 2)],
+  ['from another build', () => Buffer.from([0x0b, 0x02, 0x80, 0x68, 0x65, 0x6c, 0x6c, 0x6f, 0x03])],
 ])('reports a bundled file that is %s and leaves no partial output', (name, damage) => {
   const copy = emptyPackage(name);
   cpSync(native, copy, { recursive: true });
@@ -74,6 +74,6 @@ test.each([
   writeFileSync(file, damage(readFileSync(file)));
   const target = emptyPackage(`${name} package`);
   const damaged = load(join(copy, 'bundled-binary.cjs')) as BundledBinary;
-  expect(() => damaged.unpackBinary(target, 'linux-arm64')).toThrow(`${file} is damaged`);
+  expect(() => damaged.unpackBinary(target, 'linux-arm64')).toThrow(`${file} is corrupted`);
   expect(readdirSync(join(target, 'prebuilds', 'linux-arm64'))).toEqual([]);
 });

@@ -111,7 +111,7 @@ describe('lifecycle', () => {
     engine.current.state = { ...engine.current.state, ready: true, diskWaitingMs: 9_000 };
     expect(await get('/readyz')).toMatchObject({ code: 200 });
     engine.current.state = { ...engine.current.state, diskWaitingMs: 11_000 };
-    expect(await get('/readyz')).toMatchObject({ code: 503, text: 'the disk does not answer\n' });
+    expect(await get('/readyz')).toMatchObject({ code: 503, text: 'the disk is not responding\n' });
     expect(await get('/livez')).toMatchObject({ code: 200 });
   });
 
@@ -126,7 +126,7 @@ describe('lifecycle', () => {
     expect(await get('/readyz?other')).toMatchObject({ code: 200, text: 'ok, but writes are refused\n' });
     engine.current.state = { ...engine.current.state, limitation: null, ready: false, leader: 0, diskWaitingMs: 11_000 };
     const ill = [
-      '[-]disk failed: the disk does not answer',
+      '[-]disk failed: the disk is not responding',
       '[+]state ok',
       '[-]leader failed: no leader',
       '[+]log ok',

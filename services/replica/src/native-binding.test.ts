@@ -31,8 +31,8 @@ test('the binding works, and the result is cached in a file', () => {
 });
 
 test.each([
-  ['aborts', 'process.abort()', 'died of SIGABRT'],
-  ['crashes', 'process.kill(process.pid, "SIGSEGV")', 'died of SIGSEGV'],
+  ['aborts', 'process.abort()', 'was terminated by SIGABRT'],
+  ['crashes', 'process.kill(process.pid, "SIGSEGV")', 'was terminated by SIGSEGV'],
   ['throws', 'throw new Error("wrong ELF class")', 'wrong ELF class'],
   ['cannot write', 'module.exports = () => ({ open: (o, done) => done(new Error("IO error: disk"))})', 'IO error: disk'],
 ])('S55 a binding that %s is detected safely and reported in one line', (name, does, expected) => {
@@ -53,11 +53,11 @@ test('S55 without a compiler, the check lists what to install and exits with 1',
   symlinkSync(process.execPath, join(bin, 'node'));
   const aborting = moduleThat('aborting', 'process.abort()');
   const env = { PATH: bin, GROVE_NATIVE_CACHE: join(folder, 'cache'), GROVE_ROCKSDB_MODULE: aborting };
-  expect(spawnSync(process.execPath, [script], { env, encoding: 'utf8' }).stdout).toContain('its sources are not here');
+  expect(spawnSync(process.execPath, [script], { env, encoding: 'utf8' }).stdout).toContain('does not include the sources');
   writeFileSync(join(aborting, 'binding.gyp'), '');
   const result = spawnSync(process.execPath, [script], { env, encoding: 'utf8' });
   expect(result.status).toBe(1);
-  expect(result.stdout).toContain('lacks a C++ compiler, make, Python 3');
+  expect(result.stdout).toContain('these tools are missing: a C++ compiler, make, Python 3');
   expect(result.stdout).toContain('apt-get install g++ make python3');
   expect(existsSync('core')).toBe(false);
 });

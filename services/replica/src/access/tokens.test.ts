@@ -19,17 +19,17 @@ afterAll(() => {
 });
 
 test.each([
-  ['another audience', signer.token({ email, aud: 'other' })],
-  ['another issuer', signer.token({ email, iss: 'https://other.example' })],
-  ['claim exp', signer.token({ email, exp: undefined })],
-  ['claim nbf', signer.token({ email, nbf: Date.now() / 1000 + 600 })],
+  ['audience (aud) does not match', signer.token({ email, aud: 'other' })],
+  ['issuer (iss) is not trusted', signer.token({ email, iss: 'https://other.example' })],
+  ['exp claim', signer.token({ email, exp: undefined })],
+  ['nbf claim', signer.token({ email, nbf: Date.now() / 1000 + 600 })],
   ['has expired', signer.token({ email, exp: 1 })],
-  ['no name', signer.token({ email: 'ann\nsuper:' })],
-  ['no list of names', signer.token({ email, groups: ['a\nrole:admin'] })],
+  ['not a valid name', signer.token({ email: 'ann\nsuper:' })],
+  ['not a list of names', signer.token({ email, groups: ['a\nrole:admin'] })],
   ['not verified', signer.token({ email, email_verified: false })],
   ['public-key algorithm', signer.token({ email }, { alg: 'none' }).replace(/[^.]*$/, '')],
   ['public-key algorithm', signer.token({ email }, { alg: 'HS256' })],
-  ['at most', 'x'.repeat(40_000)],
+  ['maximum size', 'x'.repeat(40_000)],
 ])('rejects a token with the reason: %s', async (words, token) => {
   expect(await check(token)).toEqual({ type: 'refused', reason: expect.stringContaining(words) as string });
 });

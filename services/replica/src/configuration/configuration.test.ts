@@ -41,11 +41,11 @@ describe('configuration', () => {
   });
 
   test.each([
-    ['--join where nobody else is named', ['--replica', '1', '--members', '1=h1:7420', '--data-dir', '/d', '--join'], 'nobody to ask'],
+    ['--join without other members', ['--replica', '1', '--members', '1=h1:7420', '--data-dir', '/d', '--join'], 'at least one member of the existing cluster'],
     [
       '--form and --join',
       ['--replica', '1', '--members', '1=h1:7420,2=h2:7420', '--data-dir', '/d', '--join', '--form'],
-      'exclude each other',
+      'mutually exclusive',
     ],
   ])('reports an error with a remedy for %s', (_what, args, words) => {
     const result = read(args);
@@ -90,7 +90,7 @@ describe('configuration', () => {
     if (result.type !== 'text') throw new Error('no help');
     for (const flag of Object.values(settingGroups).flatMap((group) => Object.keys(group))) expect(result.text).toContain(`--${flag} `);
     expect(result.text).toContain('GROVE_CLIENT_PORT');
-    expect(result.text).toContain('Sessions and limits for clients');
+    expect(result.text).toContain('Sessions and client limits');
     expect(result.text.split('\n').every((line) => line.length <= 110)).toBe(true);
   });
 
@@ -132,31 +132,31 @@ describe('configuration', () => {
   });
 
   test.each<[string, string[], RegExp]>([
-    ['no replica', ['--members', members, '--data-dir', 'd'], /--replica \(GROVE_REPLICA\) is missing/],
+    ['no replica', ['--members', members, '--data-dir', 'd'], /--replica \(GROVE_REPLICA\) is required/],
     ['a replica out of range', ['--replica', '10', '--members', members, '--data-dir', 'd'], /--replica '10' is invalid/],
-    ['no members', ['--replica', '1', '--data-dir', 'd'], /--members \(GROVE_MEMBERS\) is missing/],
-    ['no data folder', ['--replica', '1', '--members', members], /--data-dir \(GROVE_DATA_DIR\) is missing/],
-    ['itself not among the members', ['--replica', '4', '--members', members, '--data-dir', 'd'], /does not name replica 4/],
-    ['a member twice', ['--replica', '1', '--members', '1=a:1000,1=b:1000', '--data-dir', 'd'], /names replica 1 twice/],
+    ['no members', ['--replica', '1', '--data-dir', 'd'], /--members \(GROVE_MEMBERS\) is required/],
+    ['no data directory', ['--replica', '1', '--members', members], /--data-dir \(GROVE_DATA_DIR\) is required/],
+    ['a member list without this replica', ['--replica', '4', '--members', members, '--data-dir', 'd'], /must include this replica \(4\)/],
+    ['a member twice', ['--replica', '1', '--members', '1=a:1000,1=b:1000', '--data-dir', 'd'], /lists replica 1 twice/],
     ['an address twice', ['--replica', '1', '--members', '1=a:1000,2=a:1000', '--data-dir', 'd'], /a:1000 to two replicas/],
-    ['a member without a port', ['--replica', '1', '--members', '1=a', '--data-dir', 'd'], /'1=a' is not N=HOST/],
-    ['answers longer than a client may leave unread', [...enough, '--zookeeper-buffer-max-bytes', '16777216'], /2 MiB below/],
+    ['a member without a port', ['--replica', '1', '--members', '1=a', '--data-dir', 'd'], /'1=a' is invalid; expected N=HOST/],
+    ['a ZooKeeper buffer larger than the client backlog', [...enough, '--zookeeper-buffer-max-bytes', '16777216'], /2 MiB below/],
     ['a port out of range', [...enough, '--client-port', '70000'], /from 0 to 65535/],
-    ['a number that is none', [...enough, '--heartbeat-interval-ms', '5s'], /whole number from 5/],
+    ['an invalid number', [...enough, '--heartbeat-interval-ms', '5s'], /integer from 5/],
     ['equal ports', [...enough, '--client-port', '7420'], /must differ/],
     ["ZooKeeper's port equal to another", [...enough, '--zookeeper', '--zookeeper-port', '7430'], /--zookeeper-port must differ/],
-    ['a word that is no command', [...enough, '--four-letter-words', 'srvr,kill'], /--four-letter-words must name some of conf, cons/],
+    ['an unknown four-letter word', [...enough, '--four-letter-words', 'srvr,kill'], /--four-letter-words must be \* or a comma-separated subset of: conf, cons/],
     [
-      'an election timeout upside down',
+      'inverted election timeouts',
       [...enough, '--election-timeout-min-ms', '500'],
       /must not exceed --election-timeout-max-ms \(450\)/,
     ],
-    ['heartbeats too seldom', [...enough, '--heartbeat-interval-ms', '200'], /at most a third/],
+    ['too long a heartbeat interval', [...enough, '--heartbeat-interval-ms', '200'], /at most a third/],
     ['a session timeout outside its bounds', [...enough, '--session-timeout-default-ms', '1000'], /must not exceed/],
-    ['data larger than a frame', [...enough, '--data-max-bytes', '5000000'], /--frame-max-bytes must be at least/],
+    ['data larger than a frame', [...enough, '--data-max-bytes', '5000000'], /--frame-max-bytes must exceed --data-max-bytes/],
     ['an unknown flag', [...enough, '--colour', 'red'], /unknown option '--colour'/],
-    ['a stray word', [...enough, 'red'], /too many arguments/],
-    ['an unknown level', [...enough, '--log-level', 'loud'], /One of debug, info, warn, error is wanted/],
+    ['an unexpected argument', [...enough, 'red'], /too many arguments/],
+    ['an unknown level', [...enough, '--log-level', 'loud'], /Expected one of: debug, info, warn, error/],
     ['a cluster name with a space', [...enough, '--cluster', 'a b'], /--cluster must be/],
     [
       'a host name without a number',

@@ -10,15 +10,15 @@ describe('PEM normalization', () => {
     ['as OpenSSL writes it', pem],
     ['with a byte-order mark', `\ufeff${text}`],
     ['in UTF-16', wide],
-    ['in UTF-16, the high byte first', Buffer.from(wide).swap16()],
+    ['in big-endian UTF-16', Buffer.from(wide).swap16()],
     ['in UTF-16 without a byte-order mark', wide.subarray(2)],
-    ['with the line ends of Windows', text.replaceAll('\n', '\r\n')],
-    ['with the line ends of old Macs', text.replaceAll('\n', '\r')],
-    ['with a blank line behind each', text.replaceAll('\n', '\n\n')],
+    ['with CRLF line endings', text.replaceAll('\n', '\r\n')],
+    ['with CR line endings', text.replaceAll('\n', '\r')],
+    ['with blank lines', text.replaceAll('\n', '\n\n')],
     ['indented, as copied from YAML', text.replace(/^/gm, '    ')],
-    ['with spaces behind each line', text.replaceAll('\n', ' \t\n')],
-    ['in lines of 76 letters', text.replace(/([^-])\n(?!-)/g, '$1').replace(/[^-\n]{76}/g, '$&\n')],
-    ['without a last line end', text.trimEnd()],
+    ['with trailing whitespace', text.replaceAll('\n', ' \t\n')],
+    ['in lines of 76 characters', text.replace(/([^-])\n(?!-)/g, '$1').replace(/[^-\n]{76}/g, '$&\n')],
+    ['without a final newline', text.trimEnd()],
   ])('preserves every block: %s', (_how, file) => {
     expect(pemOf(Buffer.from(file)).toString()).toBe(text);
   });

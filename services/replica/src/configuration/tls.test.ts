@@ -59,22 +59,22 @@ describe('TLS settings', () => {
   });
 
   test.each<[string, readonly string[], RegExp]>([
-    ['a certificate without its key', clientTls.slice(0, 2), /--client-tls-cert and --client-tls-key belong together/],
-    ['a key without its certificate', clientTls.slice(2), /--client-tls-cert and --client-tls-key belong together/],
-    ['roots without a certificate', clientCa, /--client-tls-ca needs --client-tls-cert/],
-    ['a demand without roots', [...clientTls, '--client-tls-require'], /--client-tls-require needs --client-tls-ca/],
-    ['a superuser by certificate without roots', [...clientTls, '--superuser-x509', 'CN=a'], /--superuser-x509 needs --client-tls-ca/],
-    ['peers without roots', peerTls.slice(0, 4), /--peer-tls-cert needs --peer-tls-ca/],
+    ['a certificate without its key', clientTls.slice(0, 2), /--client-tls-cert and --client-tls-key must be set together/],
+    ['a key without its certificate', clientTls.slice(2), /--client-tls-cert and --client-tls-key must be set together/],
+    ['a CA without a certificate', clientCa, /--client-tls-ca requires --client-tls-cert/],
+    ['--client-tls-require without a CA', [...clientTls, '--client-tls-require'], /--client-tls-require requires --client-tls-ca/],
+    ['a superuser by certificate without a CA', [...clientTls, '--superuser-x509', 'CN=a'], /--superuser-x509 requires --client-tls-ca/],
+    ['peers without a CA', peerTls.slice(0, 4), /--peer-tls-cert requires --peer-tls-ca/],
     [
-      'a file that is not there',
+      'a missing file',
       [...clientTls.slice(0, 3), '/nowhere/key'],
       /--client-tls-key: '\/nowhere\/key' cannot be read \(ENOENT\)/,
     ],
-    ['the key of another certificate', [...clientTls.slice(0, 3), file('replica.key')], /is not the key of the certificate in/],
-    ['a key that is none', [...clientTls.slice(0, 3), file('server.pem')], /--client-tls-key: .* holds no private key/],
-    ['a certificate that is none', ['--client-tls-cert', file('empty.pem'), ...clientTls.slice(2)], /holds no certificate in PEM/],
-    ['a broken certificate', ['--client-tls-cert', file('broken.pem'), ...clientTls.slice(2)], /holds a broken certificate/],
-    ['roots that are none', [...clientTls, '--client-tls-ca', file('server.key')], /--client-tls-ca: .* holds no certificate in PEM/],
+    ['the key of another certificate', [...clientTls.slice(0, 3), file('replica.key')], /does not match the certificate in/],
+    ['a key file without a key', [...clientTls.slice(0, 3), file('server.pem')], /--client-tls-key: .* does not contain an unencrypted private key/],
+    ['an empty certificate file', ['--client-tls-cert', file('empty.pem'), ...clientTls.slice(2)], /contains no PEM certificate/],
+    ['a broken certificate', ['--client-tls-cert', file('broken.pem'), ...clientTls.slice(2)], /contains an invalid certificate/],
+    ['a CA file without certificates', [...clientTls, '--client-tls-ca', file('server.key')], /--client-tls-ca: .* contains no PEM certificate/],
     ['a password as superuser', ['--superuser-digest', 'super:hunter2'], /^--superuser-digest must be USER:HASH/],
   ])('report a one-line error without secrets for %s', (_case, args, expected) => {
     const result = readConfiguration([...enough, ...args], {}, '', '0');
@@ -86,7 +86,7 @@ describe('TLS settings', () => {
   test('require a boolean environment variable to be true or false', () => {
     expect(readConfiguration(enough, { GROVE_CLIENT_TLS_REQUIRE: 'yes' }, '', '0')).toMatchObject({
       type: 'mistake',
-      message: expect.stringMatching(/^GROVE_CLIENT_TLS_REQUIRE='yes' is invalid\. true or false/) as unknown,
+      message: expect.stringMatching(/^GROVE_CLIENT_TLS_REQUIRE='yes' is invalid\. Expected true or false/) as unknown,
     });
   });
 });
@@ -199,9 +199,9 @@ describe('peer TLS', () => {
   });
 
   test.each<[string, Tls | null, Tls | null]>([
-    ['a dialler of a foreign CA', foreign.issue('CN=replica-1', peers.cert), peers.issue('CN=replica-2')],
-    ['a listener of a foreign CA', peers.issue('CN=replica-1'), foreign.issue('CN=replica-2', peers.cert)],
-    ['a dialler without a certificate', null, peers.issue('CN=replica-2')],
+    ['a dialer from an untrusted CA', foreign.issue('CN=replica-1', peers.cert), peers.issue('CN=replica-2')],
+    ['a listener from an untrusted CA', peers.issue('CN=replica-1'), foreign.issue('CN=replica-2', peers.cert)],
+    ['a dialer without a certificate', null, peers.issue('CN=replica-2')],
     ['a listener without a certificate', peers.issue('CN=replica-1'), null],
   ])('rejects %s on every attempt', async (_case, dialler, listener) => {
     const { a, b } = await dialled(dialler, listener);

@@ -89,8 +89,8 @@ test('lists the ten fullest quotas and counts the rest', () => {
   const use = { path: '/a', quota, count: 81, bytes: 1_000 };
   const problems = (quotas: Facts['quotas']): string[] => findingsOf({ ...healthy, quotas }).map(({ problem }) => problem);
   expect(problems([use])).toEqual([
-    '/a has 1000 bytes, of at most 1000 by its quota: writes that grow it are refused',
-    '/a has 81 znodes, of at most 100 by its quota',
+    '/a has 1000 bytes; its hard quota is 1000; writes that exceed it are rejected',
+    '/a has 81 znodes; its hard quota is 100',
   ]);
   expect(problems([{ ...use, count: 1, bytes: 11 }])).toEqual(['/a has 11 bytes, above its soft quota of 10']);
   expect(problems(Array.from({ length: 6 }, () => use))).toHaveLength(11);

@@ -61,7 +61,7 @@ test('reports a background error once, even if the info log has no cause', async
   while (told.length === 0) await new Promise((resolve) => setTimeout(resolve, 50));
   await new Promise((resolve) => setTimeout(resolve, 600));
   watch.stop();
-  expect(told.map(({ message }) => message)).toEqual([expect.stringContaining('does not tell why')]);
+  expect(told.map(({ message }) => message)).toEqual([expect.stringContaining('does not show the cause')]);
 });
 
 test('reopening a database keeps only one info log', async () => {

@@ -169,7 +169,7 @@ test('short writes are continued until complete', async () => {
 test('a write that makes no progress is an error', async () => {
   const file = await open(newPath());
   const calls = writeBy((_fd, _bytes, _at, _length, _offset, done) => process.nextTick(done, null, 0));
-  await expect(write(file, filled(JOURNAL_PAGE_BYTES), 0)).rejects.toThrow('nothing of the journal was written');
+  await expect(write(file, filled(JOURNAL_PAGE_BYTES), 0)).rejects.toThrow('a journal write made no progress');
   expect(calls.mock.calls.length).toBeLessThanOrEqual(2);
 });
 
@@ -273,7 +273,7 @@ test('S54 a failure during creation is reported and closes the descriptor', asyn
 test('the content can be read only once', async () => {
   const file = await open(newPath());
   await read(file);
-  await expect(read(file)).rejects.toThrow('read already');
+  await expect(read(file)).rejects.toThrow('already been read');
   await close(file);
 });
 

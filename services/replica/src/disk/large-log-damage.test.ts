@@ -231,7 +231,7 @@ test.each([
   ['the name of the manifest', 'log', /^CURRENT$/],
   ['the tables of the snapshots', 'snapshots', /\.sst$/],
   ['the write-ahead log of the snapshots', 'snapshots', /\.log$/],
-  ['the witness', '.', /^witness$/],
+  ['the tail marker', '.', /^witness$/],
 ] as const)(
   'S23 a flipped byte in %s never silently shortens the log',
   async (_, use, pattern) => {

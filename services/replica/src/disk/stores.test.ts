@@ -135,7 +135,7 @@ test('a corrupted RocksDB is set aside, and the data directory is not treated as
     'snapshots',
     'witness',
   ]);
-  expect(await openLog(stores)).toMatchObject({ kind: 'termLost', reason: expect.stringContaining('volume one') as string });
+  expect(await openLog(stores)).toMatchObject({ kind: 'termLost', reason: expect.stringContaining('incarnation one') as string });
   await close(stores);
 });
 
@@ -246,12 +246,12 @@ onJournal('the journal beside them', () => {
   test('S23 a missing, emptied, truncated or foreign journal is reported as log damage', async () => {
     const other = await abandoned('of-another');
     const spoilt: readonly (readonly [string, (journal: string) => void, RegExp])[] = [
-      ['gone', (journal) => rmSync(journal), /gone or damaged/],
-      ['zeroed', (journal) => writeFileSync(journal, Buffer.alloc(4 * 1024 * 1024)), /gone or damaged/],
-      ['empty', (journal) => writeFileSync(journal, ''), /gone or damaged/],
+      ['gone', (journal) => rmSync(journal), /missing or corrupted/],
+      ['zeroed', (journal) => writeFileSync(journal, Buffer.alloc(4 * 1024 * 1024)), /missing or corrupted/],
+      ['empty', (journal) => writeFileSync(journal, ''), /missing or corrupted/],
       // Truncate in the middle of the records, where the remaining ones look intact.
-      ['cut-short', (journal) => truncateSync(journal, 20 * 4096), /gone or damaged/],
-      ['of-other', (journal) => cpSync(join(other.dataDir, 'journal'), journal), /not the one/],
+      ['cut-short', (journal) => truncateSync(journal, 20 * 4096), /missing or corrupted/],
+      ['of-other', (journal) => cpSync(join(other.dataDir, 'journal'), journal), /does not belong to this log/],
     ];
     for (const [name, spoil, reason] of spoilt) {
       const { dataDir, blocks } = await abandoned(name);
@@ -293,11 +293,11 @@ describe('a segmented log', () => {
   };
 
   test.each([
-    ['is whole', false, () => undefined],
-    ['is gone', true, remove(/./)],
+    ['is intact', false, () => undefined],
+    ['is missing', true, remove(/./)],
     ['lacks CURRENT', true, remove(/^CURRENT$/)],
     ['lacks its manifest', true, remove(/^MANIFEST/)],
-    ['has nonsense in CURRENT', true, (stretch: string) => writeFileSync(join(stretch, 'CURRENT'), 'nonsense')],
+    ['has an invalid CURRENT', true, (stretch: string) => writeFileSync(join(stretch, 'CURRENT'), 'nonsense')],
   ])('opens if a closed segment %s; damaged: %s', async (name, damaged, harm) => {
     const dataDir = join(folder, name);
     cpSync(intact, dataDir, { recursive: true });

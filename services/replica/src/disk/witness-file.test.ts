@@ -111,7 +111,7 @@ test('accepts content up to the maximum size and rejects anything larger', async
   const path = newPath();
   const file = await open(path);
   await write(file, 'x'.repeat(WITNESS_CONTENT_BYTES_MAX), true);
-  expect(() => file.write(new Uint8Array(WITNESS_CONTENT_BYTES_MAX + 1), true, () => undefined)).toThrow('witness of');
+  expect(() => file.write(new Uint8Array(WITNESS_CONTENT_BYTES_MAX + 1), true, () => undefined)).toThrow('tail marker is too large');
   await close(file);
   const again = await open(path);
   expect((await read(again))?.length).toBe(WITNESS_CONTENT_BYTES_MAX);

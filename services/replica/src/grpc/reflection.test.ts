@@ -173,11 +173,11 @@ describe('reflection', () => {
   });
 
   test.each([
-    ['is not there', 'no-such-file.js', 'Cannot find module'],
+    ['is missing', 'no-such-file.js', 'Cannot find module'],
     ['throws', workerThat('throws', "throw new Error('no protocol files')"), 'no protocol files'],
-    ['throws at a question', workerThat('dies', "parentPort.on('message', () => { throw new Error('broken') })"), 'broken'],
-    ['ends at a question', workerThat('ends', "parentPort.on('message', () => process.exit(3))"), 'ended with 3'],
-    ['is no worker', '', 'must be'],
+    ['throws on a request', workerThat('dies', "parentPort.on('message', () => { throw new Error('broken') })"), 'broken'],
+    ['exits on a request', workerThat('ends', "parentPort.on('message', () => process.exit(3))"), 'exited with code 3'],
+    ['has an invalid path', '', 'must be'],
   ])('a worker whose script %s causes UNAVAILABLE, and the next call retries', async (_name, file, words) => {
     const thread = new ReflectionThread(file === 'no-such-file.js' ? join(folder, file) : file);
     await serve(thread);

@@ -209,7 +209,7 @@ describe('JSON over HTTP', () => {
     });
 
     test.each([
-      ['an unknown field', '{"pathh": "/a"}', json, 400, 'invalid_argument', '"pathh" is unknown; there are path, watch, call'],
+      ['an unknown field', '{"pathh": "/a"}', json, 400, 'invalid_argument', '"pathh" is unknown; valid fields: path, watch, call'],
       [
         'an unknown name',
         '{"call": {"consistency": "LOCAL"}}',
@@ -219,33 +219,33 @@ describe('JSON over HTTP', () => {
         'CONSISTENCY_LOCAL, CONSISTENCY_LINEARIZABLE',
       ],
       ['a field of another type', '{"path": 5}', json, 400, 'invalid_argument', 'path'],
-      ['half of a text', '{"path": ', json, 400, 'invalid_argument', 'no JSON'],
-      ['bytes that are no text', Buffer.of(0xff, 0xfe), json, 400, 'invalid_argument', 'UTF-8'],
-      ['too much', JSON.stringify({ path: 'x'.repeat(MESSAGE_BYTES_MAX) }), json, 429, 'resource_exhausted', 'at most 100000'],
+      ['truncated JSON', '{"path": ', json, 400, 'invalid_argument', 'not valid JSON'],
+      ['invalid UTF-8', Buffer.of(0xff, 0xfe), json, 400, 'invalid_argument', 'UTF-8'],
+      ['an oversized request', JSON.stringify({ path: 'x'.repeat(MESSAGE_BYTES_MAX) }), json, 429, 'resource_exhausted', 'the limit is 100000'],
       [
-        'a bomb',
+        'a decompression bomb',
         gzipSync(Buffer.alloc(MESSAGE_BYTES_MAX + 1)),
         { ...json, 'content-encoding': 'gzip' },
         429,
         'resource_exhausted',
         '100001',
       ],
-      ['plain text that is told to be compressed', '{}', { ...json, 'content-encoding': 'gzip' }, 400, 'invalid_argument', 'gzip'],
+      ['uncompressed data declared as gzip', '{}', { ...json, 'content-encoding': 'gzip' }, 400, 'invalid_argument', 'gzip'],
       ['an unknown compression', '{}', { ...json, 'content-encoding': 'br' }, 501, 'unimplemented', 'gzip, deflate'],
-      ['a timeout in words', '{}', { ...json, 'connect-timeout-ms': 'soon' }, 400, 'invalid_argument', 'soon'],
-      ['a timeout that is over', '{"path": "/held"}', { ...json, 'connect-timeout-ms': '20' }, 504, 'deadline_exceeded', 'deadline'],
+      ['a non-numeric timeout', '{}', { ...json, 'connect-timeout-ms': 'soon' }, 400, 'invalid_argument', 'soon'],
+      ['an expired timeout', '{"path": "/held"}', { ...json, 'connect-timeout-ms': '20' }, 504, 'deadline_exceeded', 'deadline'],
       ['a form', 'path=/a', { 'content-type': 'application/x-www-form-urlencoded' }, 415, 'invalid_argument', 'application/json'],
       ['plain text', '{"path": "/a"}', { 'content-type': 'text/plain' }, 415, 'invalid_argument', 'application/json'],
       ['no type', '', {}, 415, 'invalid_argument', 'application/json'],
       [
-        'the name of a foreign page',
+        'a disallowed origin',
         '{"path": "/a"}',
         { ...json, origin: 'https://evil.example' },
         403,
         'permission_denied',
         '--browser-origins',
       ],
-      ['the name of a page from nowhere', '{"path": "/a"}', { ...json, origin: 'null' }, 403, 'permission_denied', 'null'],
+      ['the null origin', '{"path": "/a"}', { ...json, origin: 'null' }, 403, 'permission_denied', 'null'],
     ])('rejects %s with a message', async (_what, body, headers, status, code, words) => {
       const answer = await ask('GetData', body, headers);
       expect(answer.status).toBe(status);
@@ -257,7 +257,7 @@ describe('JSON over HTTP', () => {
       expect((await ask('Nothing', '{}')).status).toBe(501);
       const { body } = await ask('Watch', '', { 'content-type': 'application/proto' });
       // The message shows a header that can be copied, followed by the alternatives.
-      expect(body.toString()).toMatch(/send it with \\"Content-Type: application\/json\\" \(.*application\/connect\+proto are/);
+      expect(body.toString()).toMatch(/use \\"Content-Type: application\/json\\" \(.*application\/connect\+proto are/);
     });
 
     test('non-Grove methods are not available as JSON', async () => {
@@ -269,7 +269,7 @@ describe('JSON over HTTP', () => {
       const { status, headers, body } = await send(`${service}/GetData`, null, {}, 'GET');
       expect([status, headers['allow'], headers['x-content-type-options']]).toEqual([405, 'POST', 'nosniff']);
       expect(body.toString()).toMatch(
-        /^Call it with POST: curl .*http:\/\/127\.0\.0\.1:\d+\/grove\.v1\.CoordinationService\/GetChildren\n$/,
+        /^Use POST, for example: curl .*http:\/\/127\.0\.0\.1:\d+\/grove\.v1\.CoordinationService\/GetChildren\n$/,
       );
     });
 
@@ -306,7 +306,7 @@ describe('JSON over HTTP', () => {
         [0, { events: [], zxid: '2', cursor: '' }],
         [2, { error: { code: 'unavailable', message: 'going down' } }],
       ]);
-      expect(unframed((await ask('Watch', 'no prefix', type)).body)[0]?.[1].toString()).toContain('five bytes');
+      expect(unframed((await ask('Watch', 'no prefix', type)).body)[0]?.[1].toString()).toContain('five-byte length prefix');
     });
 
     test('gRPC-Web sends its trailers in the last message', async () => {
@@ -330,9 +330,9 @@ describe('JSON over HTTP', () => {
     const cut = unframed((await byHttp2(`${service}/Session`, three, inJson, 'POST')).body);
     expect(cut.map(([flags]) => flags)).toEqual([0, 2]);
     expect(heard).toEqual([1, 2, 0]);
-    expect(cut[1]?.[1].toString()).toContain('no JSON');
+    expect(cut[1]?.[1].toString()).toContain('not valid JSON');
     const { status, body } = await byHttp1(`${service}/Session`, both, type, 'POST');
-    expect([status, body.toString()]).toEqual([505, expect.stringContaining('needs HTTP/2')]);
+    expect([status, body.toString()]).toEqual([505, expect.stringContaining('requires HTTP/2')]);
   });
 
   test('a disallowed Origin is detected after any number of headers', async () => {

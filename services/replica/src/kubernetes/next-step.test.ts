@@ -8,20 +8,20 @@ const step = (observed: Partial<Observed>): string => {
 };
 
 it.each<[string, Partial<Observed>, string]>([
-  ['all are there', {}, 'nothing'],
+  ['all pods are members', {}, 'nothing'],
   ['scaled up', { wanted: 5 }, 'add 4'],
   ['scaled up, the first new pod is not there yet', { wanted: 5, answering: new Set([1, 2, 3, 5]) }, 'add 5'],
-  ['scaled up to more than a cluster has', { wanted: 12, members: pods(9), answering: new Set([10, 11, 12]) }, 'nothing'],
-  ['scaled down, and the pods are on their way out by themselves', { members: pods(5) }, 'nothing'],
-  ['scaled down, and a pod has ended without leaving', { members: pods(5), answering: new Set([1, 2, 3, 4]) }, 'remove 5'],
-  ['a pod that is wanted has crashed', { answering: new Set([1, 2]) }, 'nothing'],
-  ['a pod goes down for good', { members: pods(5), leaving: 4 }, 'remove 4'],
+  ['scaled up beyond the maximum cluster size', { wanted: 12, members: pods(9), answering: new Set([10, 11, 12]) }, 'nothing'],
+  ['scaled down, and the pods are still terminating', { members: pods(5) }, 'nothing'],
+  ['scaled down, and a pod exited without leaving', { members: pods(5), answering: new Set([1, 2, 3, 4]) }, 'remove 5'],
+  ['a desired pod has crashed', { answering: new Set([1, 2]) }, 'nothing'],
+  ['a pod is scaled away', { members: pods(5), leaving: 4 }, 'remove 4'],
   ['a pod restarts', { members: pods(5), leaving: 3 }, 'nothing'],
-  ['a pod goes down for good, and is needed for the majority', { members: pods(4), leaving: 4, answering: new Set([1, 4]) }, 'nothing'],
-  ['the API is away', { wanted: null, members: pods(5), answering: new Set([1]) }, 'nothing'],
+  ['a pod is scaled away, and is needed for the majority', { members: pods(4), leaving: 4, answering: new Set([1, 4]) }, 'nothing'],
+  ['the API is unavailable', { wanted: null, members: pods(5), answering: new Set([1]) }, 'nothing'],
   ['stopped', { wanted: 0, answering: new Set([1]), leaving: 3 }, 'nothing'],
-  ['one was added by hand', { members: [...pods(3), { replica: 7, votes: true, isPod: false }], answering: new Set([1, 2, 3]) }, 'nothing'],
-  ['its number is that of a pod', { wanted: 4, members: [...pods(3), { replica: 4, votes: true, isPod: false }] }, 'nothing'],
+  ['a member was added manually', { members: [...pods(3), { replica: 7, votes: true, isPod: false }], answering: new Set([1, 2, 3]) }, 'nothing'],
+  ['a manually added member has the ID of a pod', { wanted: 4, members: [...pods(3), { replica: 4, votes: true, isPod: false }] }, 'nothing'],
 ])('%s', (_what, observed, expected) => {
   expect(step(observed)).toBe(expected);
 });

@@ -310,7 +310,7 @@ describe('peers', () => {
     }
     expect(b.engine.peerMessages).toEqual([]);
     expect(b.logger.lines.map(({ fields }) => fields['reason'])).toEqual(
-      expect.arrayContaining(["cluster 'other' is not 'grove'", 'it calls itself replica 2, as this one']),
+      expect.arrayContaining(["cluster name mismatch: the dialer has 'other', but this replica has 'grove'", 'the dialer has the same replica ID (2) as this replica']),
     );
   });
 
@@ -399,10 +399,10 @@ describe('peers', () => {
     good.stream.write(Buffer.alloc(3_000_000, 5));
     await b.engine.until(() => b.engine.peerMessages.length === 1);
     expect(b.engine.peerMessages[0]?.bytes.length).toBe(3_000_000);
-    expect(await dial('other').failure).toMatchObject({ code: status.FAILED_PRECONDITION, details: "cluster 'other' is not 'grove'" });
+    expect(await dial('other').failure).toMatchObject({ code: status.FAILED_PRECONDITION, details: "cluster name mismatch: the dialer has 'other', but this replica has 'grove'" });
     // The name is truncated inside a surrogate pair.
     const strange = await dial(`${'a'.repeat(63)}\u{1f600}`).failure;
-    expect(strange).toMatchObject({ code: status.FAILED_PRECONDITION, details: `cluster '${'a'.repeat(63)}\ufffd' is not 'grove'` });
+    expect(strange).toMatchObject({ code: status.FAILED_PRECONDITION, details: `cluster name mismatch: the dialer has '${'a'.repeat(63)}\ufffd', but this replica has 'grove'` });
     good.stream.cancel();
     await b.engine.until(() => b.engine.resets.length === 1);
   });
@@ -456,7 +456,7 @@ describe('peers', () => {
 async function until(what: () => boolean): Promise<void> {
   const deadline = performance.now() + 10_000;
   while (!what()) {
-    if (performance.now() > deadline) throw new Error('waited in vain');
+    if (performance.now() > deadline) throw new Error('timed out waiting for the condition');
     await new Promise((resolve) => setTimeout(resolve, 2));
   }
 }

@@ -52,7 +52,7 @@ describe('certificate reloading', () => {
     expect(logger.lines).toEqual([
       {
         level: 'info',
-        message: 'renewed peer certificates are in use',
+        message: 'reloaded the peer certificates',
         fields: { changed: '--peer-tls-cert, --peer-tls-key', validUntil: inDays(90).toISOString().replace('.000', '') },
       },
     ]);
@@ -79,22 +79,22 @@ describe('certificate reloading', () => {
     [
       'a certificate without its key yet',
       { cert: young.cert },
-      /^--peer-tls-key: '.*\/key' is not the key of the certificate in '.*\/cert'/,
+      /^--peer-tls-key: '.*\/key' does not match the certificate in '.*\/cert'/,
     ],
-    ['a key without its certificate yet', { key: young.key }, /^--peer-tls-key: '.*\/key' is not the key/],
-    ['half a certificate', { ...young, cert: young.cert.subarray(0, 300) }, /^--peer-tls-cert: '.*\/cert' ends within a block/],
-    ['a whole certificate and half of the next', { ...young, cert: chain.subarray(0, -30) }, /^--peer-tls-cert: .* ends within a block/],
-    ['one authority and half of the next', { ca: chain.subarray(0, -30) }, /^--peer-tls-ca: '.*\/ca' ends within a block/],
-    ['half a key', { ...young, key: young.key.subarray(0, 80) }, /^--peer-tls-key: .* ends within a block/],
-    ['an empty file', { ca: '' }, /^--peer-tls-ca: .* holds no certificate in PEM/],
-    ['one that has expired', authority.issue('CN=x', authority.cert, { until: inDays(-1) }), /^--peer-tls-cert: .* has expired at 20/],
-    ['one of tomorrow', authority.issue('CN=x', authority.cert, { from: inDays(1) }), /^--peer-tls-cert: .* is valid only from 20/],
+    ['a key without its certificate yet', { key: young.key }, /^--peer-tls-key: '.*\/key' does not match the certificate/],
+    ['half a certificate', { ...young, cert: young.cert.subarray(0, 300) }, /^--peer-tls-cert: '.*\/cert' is truncated/],
+    ['a whole certificate and half of the next', { ...young, cert: chain.subarray(0, -30) }, /^--peer-tls-cert: .* is truncated/],
+    ['one CA certificate and half of the next', { ca: chain.subarray(0, -30) }, /^--peer-tls-ca: '.*\/ca' is truncated/],
+    ['half a key', { ...young, key: young.key.subarray(0, 80) }, /^--peer-tls-key: .* is truncated/],
+    ['an empty file', { ca: '' }, /^--peer-tls-ca: .* contains no PEM certificate/],
+    ['an expired certificate', authority.issue('CN=x', authority.cert, { until: inDays(-1) }), /^--peer-tls-cert: .* expired at 20/],
+    ['a certificate that is not yet valid', authority.issue('CN=x', authority.cert, { from: inDays(1) }), /^--peer-tls-cert: .* is not valid until 20/],
   ])('%s: keeps the old certificates, logs the reason once and accepts valid files later', async (_what, files, reason) => {
     const { tls, write, settle, logger } = begin();
     write(files);
     for (let looks = 0; looks < 5; looks += 1) await settle();
     expect([tls.cert, tls.key, tls.ca]).toEqual([old.cert, old.key, old.ca]);
-    expect(logger.lines).toMatchObject([{ level: 'warn', message: 'changed peer certificates are not used, the old ones stay' }]);
+    expect(logger.lines).toMatchObject([{ level: 'warn', message: 'failed to reload the peer certificates; keeping the previous ones' }]);
     const said = String(logger.lines[0]?.fields['reason']);
     expect(said).toMatch(reason);
     expect(said).not.toMatch(/\n|BEGIN|MII/);

@@ -64,5 +64,5 @@ test('a failing collector is reported once', async () => {
     traces.add(request, 0);
     while (asked < round) await new Promise((resolve) => setTimeout(resolve, 20));
   }
-  expect(failures).toEqual(['it answers 503']);
+  expect(failures).toEqual(['the collector returned HTTP status 503']);
 }, 15_000);

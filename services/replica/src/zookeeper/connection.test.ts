@@ -211,9 +211,9 @@ describe('requests', () => {
   });
 
   test.each([
-    ['with a header that is cut off', [0, 0, 0, 7, 0, 0, 0, 1, 0, 0, 0]],
-    ['with a proof of identity that is cut off', [0, 0, 0, 8, 0, 0, 0, 1, 0, 0, 0, OpCode.auth]],
-    ['of a length that is absurd', [0x7f, 0xff, 0xff, 0xff]],
+    ['with a truncated header', [0, 0, 0, 7, 0, 0, 0, 1, 0, 0, 0]],
+    ['with a truncated auth packet', [0, 0, 0, 8, 0, 0, 0, 1, 0, 0, 0, OpCode.auth]],
+    ['with an excessive length', [0x7f, 0xff, 0xff, 0xff]],
   ])('%s close the connection after earlier requests are executed', async (_name, bytes) => {
     const { client, stream } = await joined();
     const before: Uint8Array[] = [];
@@ -267,7 +267,7 @@ describe('requests', () => {
     const { client, stream } = await joined();
     void client.request({ type: 'whoAmI' });
     await engine.until(() => stream.frames.length > 0);
-    expect(() => answer(stream, 2, 60)).toThrow('not the next one');
+    expect(() => answer(stream, 2, 60)).toThrow('out of order');
   });
 });
 

@@ -52,8 +52,8 @@ test('an out-of-range version is not treated as "any version"', () => {
 });
 
 test.each([
-  ['an observer among all that has a vote', { members: 'server.3=h3:7420:7999:observer;2181' }],
-  ['an observer among all that is new', { members: 'server.5=h5:7420:7999:observer;2181' }],
+  ['a full list that makes a voter an observer', { members: 'server.3=h3:7420:7999:observer;2181' }],
+  ['a full list that adds an observer', { members: 'server.5=h5:7420:7999:observer;2181' }],
   ['several addresses', { joining: 'server.4=h4:7420:7999|h5:7420:7999;2181' }],
 ] satisfies [string, Partial<Reconfig>][])('%s: is valid in ZooKeeper, so it is rejected only after the permission check', (_what, of) => {
   expect(asked(of)).toBe(NOT_HERE);
@@ -62,9 +62,9 @@ test.each([
 test.each([
   ['no port for clients', { joining: 'server.4=h4:7420:7999' }],
   ['one port for peers', { joining: 'server.4=h4:7420;2181' }],
-  ['no role', { joining: 'server.4=h4:7420:7999:leader;2181' }],
-  ['no server', { joining: 'h4:7420:7999;2181' }],
-  ['a name that leaves', { leaving: 'server.3' }],
+  ['an invalid role', { joining: 'server.4=h4:7420:7999:leader;2181' }],
+  ['no server ID', { joining: 'h4:7420:7999;2181' }],
+  ['a non-numeric leaving ID', { leaving: 'server.3' }],
   ['no members', { members: '' }],
 ] satisfies [string, Partial<Reconfig>][])('%s: returns an error message', (_what, of) => {
   expect(asked(of)).toEqual(expect.any(String));

@@ -42,15 +42,15 @@ describe('requests', () => {
   const made = { type: 'create', data: DATA, sequential: false } as const;
   const cases: readonly [string, ZooKeeperRequest, Operation][] = [
     ['a create', { ...create, path: '/a', flags: 0 }, { ...made, path: '/a', kind: 'persistent' }],
-    ['one with much data', { ...create, path: '/a', data: data300, flags: 0 }, { ...made, path: '/a', data: data300, kind: 'persistent' }],
+    ['a create with 300 bytes of data', { ...create, path: '/a', data: data300, flags: 0 }, { ...made, path: '/a', data: data300, kind: 'persistent' }],
     [
-      'one without data',
+      'a create without data',
       { ...create, path: '/a', data: null, flags: 0 },
       { ...made, path: '/a', data: new Uint8Array(0), kind: 'persistent', noData: true },
     ],
     ['an ephemeral', { ...create, path: '/a', flags: CreateFlag.ephemeral }, { ...made, path: '/a', kind: 'ephemeral' }],
     [
-      'a sequential one',
+      'a sequential znode',
       { ...create, type: 'create2', path: '/a-', flags: CreateFlag.persistentSequential },
       { ...made, path: '/a-', kind: 'persistent', sequential: true },
     ],
@@ -70,7 +70,7 @@ describe('requests', () => {
       { ...made, path: '/t', kind: 'ttl', ttlMs: 2 ** 40 - 1 },
     ],
     [
-      'a list of two entries',
+      'an ACL with two entries',
       { ...create, path: '/a', flags: 0, acl: [...OPEN, { rights: 1, scheme: 'digest', id: 'bob:x' }] },
       {
         ...made,
@@ -92,7 +92,7 @@ describe('requests', () => {
       { type: 'setData', path: '/a', data: new Uint8Array(0), version: null, noData: true },
     ],
     [
-      'rights that are none',
+      'undefined permission bits',
       {
         type: 'setAcl',
         path: '/a',
@@ -113,7 +113,7 @@ describe('requests', () => {
     ['an exists', { type: 'exists', path: '/a', watch: true }, { type: 'exists', path: '/a', watch: true }],
     ['a getData', { type: 'getData', path: '/grün', watch: false }, { type: 'getData', path: '/grün', watch: false }],
     ['a getChildren', { type: 'getChildren', path: '/', watch: true }, { type: 'getChildren', path: '/', watch: true }],
-    ['one with Stat', { type: 'getChildren2', path: '/', watch: false }, { type: 'getChildren', path: '/', watch: false }],
+    ['a getChildren2', { type: 'getChildren2', path: '/', watch: false }, { type: 'getChildren', path: '/', watch: false }],
     [
       'a setACL',
       { type: 'setAcl', path: '/a', acl: OPEN, version: 4 },
@@ -127,10 +127,10 @@ describe('requests', () => {
     ['whoAmI', { type: 'whoAmI' }, { type: 'whoAmI' }],
     ['closeSession', { type: 'closeSession' }, { type: 'close' }],
     ['addWatch', { type: 'addWatch', path: '/a', mode: 0 }, { type: 'addWatch', path: '/a', mode: 'persistent' }],
-    ['a recursive one', { type: 'addWatch', path: '/a', mode: 1 }, { type: 'addWatch', path: '/a', mode: 'persistentRecursive' }],
+    ['a recursive addWatch', { type: 'addWatch', path: '/a', mode: 1 }, { type: 'addWatch', path: '/a', mode: 'persistentRecursive' }],
     ['removeWatches', { type: 'removeWatches', path: '/a', watcherType: 3 }, { type: 'removeWatches', path: '/a', watcherType: 'any' }],
     ['checkWatches', { type: 'checkWatches', path: '/a', watcherType: 1 }, { type: 'checkWatches', path: '/a', watcherType: 'children' }],
-    ['a check alone', { type: 'check', path: '/a', version: 2 }, { type: 'multi', parts: [{ type: 'check', path: '/a', version: 2 }] }],
+    ['a standalone check', { type: 'check', path: '/a', version: 2 }, { type: 'multi', parts: [{ type: 'check', path: '/a', version: 2 }] }],
     [
       'setWatches',
       { type: 'setWatches', relativeZxid: 5, data: ['/d'], exists: ['/e', '/f'], child: [] },
@@ -209,7 +209,7 @@ describe('requests', () => {
     ['a watch of an unknown mode', { type: 'addWatch', path: '/a', mode: 2 }, ErrorCode.MARSHALLINGERROR],
     ['a write in a multiRead', { type: 'multiRead', parts: [{ type: 'delete', path: '/a', version: 1 }] }, ErrorCode.MARSHALLINGERROR],
     ['a read in a multi', { type: 'multi', parts: [{ type: 'getData', path: '/a', watch: false }] }, ErrorCode.MARSHALLINGERROR],
-    ['deleteContainer, which is the leader’s', { type: 'deleteContainer', path: '/a' }, ErrorCode.UNIMPLEMENTED],
+    ['the internal deleteContainer', { type: 'deleteContainer', path: '/a' }, ErrorCode.UNIMPLEMENTED],
     [
       'reconfig',
       { type: 'reconfig', joining: 'server.9=a:1:2;3', leaving: null, members: null, configId: -1n },
@@ -222,13 +222,13 @@ describe('requests', () => {
   test.each<[string, ZooKeeperRequest]>([
     ['an unknown kind', { ...create, path: '/a', flags: 7 }],
     ['a negative kind', { ...create, path: '/a', flags: -1 }],
-    ['a time to live that is none', { ...create, type: 'createTtl', path: '/a', flags: CreateFlag.ttl, ttlMs: 0 }],
+    ['a TTL of 0', { ...create, type: 'createTtl', path: '/a', flags: CreateFlag.ttl, ttlMs: 0 }],
     ['a negative time to live', { ...create, type: 'createTtl', path: '/a', flags: CreateFlag.ttl, ttlMs: -5 }],
-    ['the kind TTL, but without one', { ...create, path: '/a', flags: CreateFlag.ttl }],
-    ['a time to live for a kind that has none', { ...create, type: 'createTtl', path: '/a', flags: CreateFlag.ephemeral, ttlMs: 1 }],
-    ['a time to live of 0 for a kind that has none', { ...create, type: 'createTtl', path: '/a', flags: CreateFlag.persistent, ttlMs: 0 }],
+    ['TTL mode but no TTL', { ...create, path: '/a', flags: CreateFlag.ttl }],
+    ['a time to live for a non-TTL mode', { ...create, type: 'createTtl', path: '/a', flags: CreateFlag.ephemeral, ttlMs: 1 }],
+    ['a time to live of 0 for a non-TTL mode', { ...create, type: 'createTtl', path: '/a', flags: CreateFlag.persistent, ttlMs: 0 }],
     // This request crashes ZooKeeper 3.9.5.
-    ['a negative one for a kind that has none', { ...create, type: 'createTtl', path: '/a', flags: CreateFlag.container, ttlMs: -1 }],
+    ['a negative TTL for a non-TTL mode', { ...create, type: 'createTtl', path: '/a', flags: CreateFlag.container, ttlMs: -1 }],
   ])('a create with %s is passed on for the tree to reject', (_name, request) => {
     expect(translated(request)).toEqual({ ...made, path: '/a', kind: 'ttl' });
   });

@@ -53,7 +53,7 @@ describe('a connect request', () => {
   });
 
   test.each([
-    ['an id of 64 bits, as ZooKeeper gives them', { sessionId: 0x1000_0000_0000_0001n, password: SECRET }],
+    ['a 64-bit ZooKeeper session ID', { sessionId: 0x1000_0000_0000_0001n, password: SECRET }],
     ['a negative id', { sessionId: -1n, password: SECRET }],
     ['a password of another length', { sessionId: 5n, password: SECRET.subarray(1) }],
   ])('with %s is reported as expired without calling the engine', async (_name, request) => {
@@ -83,9 +83,9 @@ describe('a connect request', () => {
 
   test.each([
     ['a negative length', [0xff, 0xff, 0xff, 0xff]],
-    ['a length that is absurd', [0x7f, 0xff, 0xff, 0xff]],
-    ['a packet of nothing', [0, 0, 0, 0]],
-    ['a request in the place of a first packet', [0, 0, 0, 8, 0, 0, 0, 1, 0, 0, 0, 11]],
+    ['an excessive length', [0x7f, 0xff, 0xff, 0xff]],
+    ['an empty packet', [0, 0, 0, 0]],
+    ['an ordinary request', [0, 0, 0, 8, 0, 0, 0, 1, 0, 0, 0, 11]],
     ['HTTP', [...Buffer.from('GET / HTTP/1.1\r\n\r\n')]],
   ])('that is %s closes only its own connection', async (_name, bytes) => {
     const { client: other, stream } = await joined();

@@ -49,9 +49,9 @@ afterEach(async () => {
 afterAll(() => files.remove());
 
 test.each([
-  ['a certificate that verifies proves its subject', authority, 'O=Example,CN=alice', ['ip:127.0.0.1', 'x509:CN=alice,O=Example']],
-  ['one of somebody else proves nothing, and neither keeps its client out', strangers, 'CN=mallory', ['ip:127.0.0.1']],
-  ['nobody needs one', authority, null, ['ip:127.0.0.1']],
+  ['a trusted certificate authenticates its subject', authority, 'O=Example,CN=alice', ['ip:127.0.0.1', 'x509:CN=alice,O=Example']],
+  ['an untrusted certificate is accepted without an identity', strangers, 'CN=mallory', ['ip:127.0.0.1']],
+  ['a certificate is optional', authority, null, ['ip:127.0.0.1']],
 ])('over TLS %s', async (_name, issuer, subject, identities) => {
   await serve();
   const client = dial(issuer, subject);
