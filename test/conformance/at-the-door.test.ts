@@ -5,13 +5,13 @@ import { furnish } from './furnished';
 import { samples, streamOnly, writes } from './samples';
 import { World, type Session } from './world';
 
-/** What a replica refuses before it is logged or read, and what it says of the stream, the same for each operation. */
+/** Admission checks and stream-level errors, which apply to every operation. */
 const operations = Object.entries(samples) as [OperationType, Operation][];
 const unaryOperations = operations.filter(([type]) => !streamOnly.includes(type));
 const isWrite = (type: OperationType): boolean => writes.includes(type);
 const writing = operations.filter(([type]) => isWrite(type));
 const asking = operations.filter(([type]) => !isWrite(type));
-/** Operations of the stream about the session itself. */
+/** Stream operations that act on the session itself. */
 const addAuth = (credential = 'ann:secret', scheme = 'digest'): Operation => ({
   type: 'addAuth',
   credential: { scheme, credential: new TextEncoder().encode(credential) },
@@ -21,7 +21,7 @@ const ofSession: readonly (readonly [string, Operation])[] = [
   ['close', { type: 'close' }],
 ];
 const SYNC = encodeOperation({ type: 'sync', path: '/' });
-/** A zxid that no cluster of a test reaches. */
+/** A zxid that no test cluster reaches. */
 const NEVER = 1_000_000_000;
 
 const worlds: World[] = [];
@@ -155,7 +155,7 @@ describe('OUTCOMEUNKNOWN', () => {
     const session = world.session();
     const first = session.do(encoded(operation, 's'), { sequence: 1 });
     session.acknowledge(1);
-    // What is acknowledged is forgotten with the next write.
+    // The next write discards acknowledged responses.
     expect(session.do(encodeOperation(create('/next-', { sequential: true })), { sequence: 2 }).code).toBe('OK');
     const again = session.do(encoded(operation, 's'), { sequence: 1 });
     expect(again).toMatchObject({ code: 'OUTCOMEUNKNOWN', ended: false });

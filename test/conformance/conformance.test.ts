@@ -8,10 +8,10 @@ import { znodeCases } from './znode-cases';
 
 const table: readonly Case[] = [...znodeCases, ...beyondCases];
 
-/** One world for all lines: what one of them breaks, the last test sees. */
+/** All cases share one cluster, so the last test detects any damage that they cause. */
 const world = new World();
 furnish(world);
-// What the lines that succeed find.
+// Fixtures for the cases that succeed.
 for (const way of ['s', 'u']) {
   for (const path of [`/${way}delete`, `/${way}set`, `/${way}tree`, `/${way}tree/child`]) world.unary(encodeOperation(create(path)));
 }

@@ -5,11 +5,11 @@ import { samples, streamOnly, writes } from './samples';
 import { znodeCases } from './znode-cases';
 
 /**
- * That no pair of operation and error was forgotten: each has a line, or belongs to a situation (situations.test.ts), or
- * stands here with the reason why nobody can meet it.
+ * Checks that every pair of operation and error is covered: by a table case, by a situation test (situations.test.ts), or by a reason here
+ * why it cannot occur.
  */
 const table = [...znodeCases, ...beyondCases];
-/** Writes of the stream about the session itself: at-the-door.test.ts. */
+/** Stream writes that act on the session itself. Tested in at-the-door.test.ts. */
 const ofSession: readonly OperationType[] = ['addAuth', 'close'];
 const operations = [...(Object.keys(samples) as OperationType[]), ...ofSession];
 
@@ -26,7 +26,9 @@ const inStream =
   (operation, way) =>
     way === 'stream' && named.includes(operation);
 
-/** Errors of a situation: whom they can meet. The file beside each has a case of its own for every one of these. */
+/**
+ * Errors caused by the state of the cluster or session, and the operations that they apply to. The comments name the files that test them.
+ */
 const situations: Partial<Record<Code, readonly Applies[]>> = {
   // situations.test.ts, and for addAuth and close at-the-door.test.ts
   SESSIONEXPIRED: [() => true],
@@ -34,10 +36,10 @@ const situations: Partial<Record<Code, readonly Applies[]>> = {
   GAP: [(operation, way) => way === 'stream' && isWrite(operation)],
   MARSHALLINGERROR: [(operation) => operation !== 'sync' && operation !== 'close'],
   THROTTLEDOP: [(operation, way) => way === 'stream' || isWrite(operation)],
-  // Of a stream, where the answer was acknowledged: at-the-door.test.ts.
+  // On a stream, after the response was acknowledged: at-the-door.test.ts.
   OUTCOMEUNKNOWN: [(operation) => isWrite(operation) && operation !== 'close'],
   OPERATIONTIMEOUT: [(operation, way) => way === 'unary' && !isWrite(operation)],
-  // Of unary calls: at-the-door.test.ts.
+  // Unary calls: at-the-door.test.ts.
   CONNECTIONLOSS: [() => true],
   AUTHFAILED: [(_, way) => way === 'unary', inStream('addAuth')],
   NOTREADONLY: [(_, way) => way === 'stream'],
@@ -50,14 +52,13 @@ const situations: Partial<Record<Code, readonly Applies[]>> = {
   LISTTOOLONG: [oneOf('getChildren', 'getEphemerals', 'listQuotas')],
   // resumption.test.ts
   COMPACTED: [inStream('setWatches')],
-  // request-ids.test.ts; resumption.test.ts; of a state that never comes, of options out of their place, and of too many identities:
-  // at-the-door.test.ts
+  // request-ids.test.ts and resumption.test.ts. For an unreachable minZxid, misplaced options and too many identities: at-the-door.test.ts.
   BADARGUMENTS: [(operation) => operation !== 'close'],
   // at-the-door.test.ts
   DATATOOLARGE: [(operation, way) => way === 'unary' && isWrite(operation)],
 };
 
-/** What an operation can give by what it asks and finds. Every name has a line in the tables, both ways where it has both. */
+/** Errors caused by the request or the tree. Each needs a table case for every call type that supports the operation. */
 const given: Partial<Record<OperationType, readonly Code[]>> = {
   create: ['BADARGUMENTS', 'DATATOOLARGE', 'INVALIDACL', 'NONODE', 'NOAUTH', 'NODEEXISTS', 'NOCHILDRENFOREPHEMERALS', 'QUOTAEXCEEDED'],
   delete: ['BADARGUMENTS', 'NONODE', 'NOAUTH', 'BADVERSION', 'NOTEMPTY'],
@@ -95,7 +96,7 @@ const given: Partial<Record<OperationType, readonly Code[]>> = {
   close: [],
 };
 
-/** Why a pair cannot be reached: the reason, and the pairs that it is true of. */
+/** Pairs that cannot occur, with the reason. */
 const unreachable: Partial<Record<Code, readonly (readonly [why: string, of: Applies])[]>> = {
   RUNTIMEINCONSISTENCY: [['stands at the parts of a failed multi behind the one that failed, never for a whole operation', () => true]],
   DATAINCONSISTENCY: [['kept for ZooKeeper’s numbering: damage ends the process or is repaired from peers', () => true]],

@@ -2,7 +2,7 @@ import { encodeOperation, type Operation, type OperationResult } from '@grove/wi
 import { create, multi, read } from './cases';
 import { World } from './world';
 
-/** Answers that no message holds: a list of more than 3 MiB names paging, a part of a multi or a multiRead has its own bound. */
+/** Responses that exceed the message size. A listing over 3 MiB requires paging; multi and multiRead have their own limits. */
 const world = new World();
 const owner = world.session();
 /** Few names, each just below the path limit. */
@@ -10,7 +10,7 @@ const LONG_NAME_BYTES = 16_000;
 const NAMES = 200;
 const QUOTA_NAME_BYTES = 3_900;
 const QUOTAS = 820;
-/** What a list fits into: 3 MiB less room for its frame. */
+/** Together these names exceed the listing limit of 3 MiB minus frame overhead. */
 const longNames = Array.from({ length: NAMES }, (_, n) => `${n}-${'n'.repeat(LONG_NAME_BYTES)}`);
 
 function must(operation: Operation): void {
@@ -21,7 +21,7 @@ function must(operation: Operation): void {
 must(create('/many'));
 must(create('/big'));
 for (const name of longNames) must(create(`/many/${name}`, { kind: 'ephemeral' }));
-// The path of a quota has a bound of its own, so it takes more of them.
+// Quota paths have a lower length limit, so more of them are needed.
 must(create('/quotas'));
 for (let n = 0; n < QUOTAS; n += 1) {
   const path = `/quotas/${n}-${'q'.repeat(QUOTA_NAME_BYTES)}`;
@@ -45,7 +45,7 @@ const tooLong: readonly (readonly [string, Operation])[] = [
 
 describe.each(ways)('%s', (way) => {
   test.each(tooLong)('LISTTOOLONG: %s', (_, operation) => {
-    // A watch belongs to a stream; a unary call that asks for one is told so first.
+    // Watches require a stream. A unary call that requests one fails with that error first.
     const asked = way === 'unary' && operation.type === 'getChildren' ? { ...operation, watch: false } : operation;
     expect(ask(way, asked)).toMatchObject({ code: 'LISTTOOLONG', ended: false, result: null });
   });
@@ -77,7 +77,7 @@ describe.each(ways)('%s', (way) => {
     const bigs = ['a', 'b', 'c', 'd'].map((name) => ({ type: 'getData', path: `/big/${name}` }) as const);
     const { code, result } = ask(way, { type: 'multiRead', parts: [...bigs, read('getChildren', '/many'), read('exists', '/big')] });
     expect(code).toBe('OK');
-    // Two of them, and the third with its 3 MiB less than its bound's reserve.
+    // Two reads fit. The third exceeds 3 MiB minus the reserved overhead.
     expect(codesOf(result)).toEqual([0, 0, -1005, -1005, -1004, 0]);
   });
 

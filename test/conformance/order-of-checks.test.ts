@@ -5,8 +5,8 @@ import { furnish } from './furnished';
 import { World } from './world';
 
 /**
- * Calls that earn two errors or more, and the one that is told: the first in the order of checks that `SEMANTICS` states. The caller
- * is nobody; what is locked is `ann`'s. Each part of a multi is judged in the same order as an operation of its own.
+ * Requests to which several errors apply must return the first in the specified order of checks. The caller is anonymous, and locked znodes
+ * belong to `ann`. Sub-operations of a multi follow the same order as standalone operations.
  */
 const ANN = 'CN=ann';
 const locked: readonly Acl[] = [{ rights: 31, identity: { scheme: 'x509', id: ANN } }];
@@ -23,11 +23,11 @@ for (const operation of [
   create('/locked/c'),
   create('/locked/c/d'),
   create('/locked-e', { kind: 'ephemeral', acl: locked }),
-  // Two znodes: nothing more fits, and the child can have none anyway.
+  // The quota of two znodes is used up, and the child is ephemeral.
   create('/tight'),
   create('/tight/e', { kind: 'ephemeral' }),
   { type: 'setQuota', path: '/tight', quota: QUOTA },
-  // Locked and full.
+  // Restricted by an ACL and at its quota.
   create('/strict', { acl: locked }),
   create('/strict/c'),
   { type: 'setQuota', path: '/strict', quota: QUOTA },
@@ -46,10 +46,10 @@ const setAcl = (path: string, acl: readonly Acl[]): Operation => ({ type: 'setAc
 const notExists = (path: string): MultiPart => ({ type: 'checkNotExists', path });
 const pages = (path: string, pageSize: number, pageToken = new Uint8Array(0)) => ({ ...read('getChildren', path), pageSize, pageToken });
 
-/** These stand for themselves and as the part of a multi. */
+/** Tested both standalone and inside a multi. */
 const asPartToo: readonly (readonly [told: Code, before: readonly Code[], call: MultiPart & Operation])[] = [
-  // create: TTL → path → list → parent → NOAUTH → NODEEXISTS → NOCHILDRENFOREPHEMERALS → QUOTAEXCEEDED. (A parent that is not there has no
-  // list, a child of an ephemeral cannot exist: these two pairs never meet.)
+  // create: TTL → path → ACL → parent → NOAUTH → NODEEXISTS → NOCHILDRENFOREPHEMERALS → QUOTAEXCEEDED. Two pairs never compete: a missing
+  // parent has no ACL, and a child of an ephemeral znode cannot exist.
   ['BADARGUMENTS', ['NOAUTH', 'NODEEXISTS'], ttl('/locked/c')],
   ['BADARGUMENTS', ['NODEEXISTS', 'QUOTAEXCEEDED'], ttl('/full/c')],
   ['BADARGUMENTS', ['NOCHILDRENFOREPHEMERALS', 'QUOTAEXCEEDED'], ttl('/tight/e/x')],
@@ -73,7 +73,7 @@ const asPartToo: readonly (readonly [told: Code, before: readonly Code[], call: 
   ['NOCHILDRENFOREPHEMERALS', ['QUOTAEXCEEDED'], create('/tight/e/x')],
   ['NOCHILDRENFOREPHEMERALS', ['QUOTAEXCEEDED'], create('/tight/e/x-', sequential)],
   ['NOCHILDRENFOREPHEMERALS', ['QUOTAEXCEEDED'], create('/tight/e/x/y', parents)],
-  // What is larger than a replica lets in is refused at its door.
+  // Oversized requests are rejected at admission.
   ['DATATOOLARGE', ['BADARGUMENTS'], create('/none/./x', { data: TOO_LARGE })],
   ['DATATOOLARGE', ['INVALIDACL', 'NODEEXISTS'], create('/leaf', { data: TOO_LARGE, acl: invalid })],
   ['DATATOOLARGE', ['NOAUTH', 'QUOTAEXCEEDED'], create('/strict/x', { data: TOO_LARGE })],
@@ -92,7 +92,7 @@ const asPartToo: readonly (readonly [told: Code, before: readonly Code[], call: 
   ['NOAUTH', ['BADVERSION'], subtree('/locked/c', WRONG_VERSION)],
   ['BADVERSION', ['NOAUTH'], subtree('/locked', WRONG_VERSION)],
 
-  // setData: size at the door → path → NONODE → NOAUTH → QUOTAEXCEEDED → BADVERSION.
+  // setData: size (at admission) → path → NONODE → NOAUTH → QUOTAEXCEEDED → BADVERSION.
   ['DATATOOLARGE', ['NOAUTH', 'BADVERSION'], setData('/locked', WRONG_VERSION, TOO_LARGE)],
   ['DATATOOLARGE', ['QUOTAEXCEEDED', 'BADVERSION'], setData('/full', WRONG_VERSION, TOO_LARGE)],
   ['BADARGUMENTS', ['NONODE', 'BADVERSION'], setData('/none/', WRONG_VERSION)],
@@ -108,14 +108,14 @@ const asPartToo: readonly (readonly [told: Code, before: readonly Code[], call: 
 ];
 
 const alone: readonly Row[] = [
-  // setACL: path → list → NONODE → NOAUTH → BADVERSION.
+  // setACL: path → ACL → NONODE → NOAUTH → BADVERSION.
   ['BADARGUMENTS', ['INVALIDACL', 'NOAUTH', 'BADVERSION'], setAcl('/locked/', invalid)],
   ['INVALIDACL', ['NONODE', 'BADVERSION'], setAcl('/none', [])],
   ['INVALIDACL', ['NOAUTH', 'BADVERSION'], setAcl('/locked', [])],
   ['INVALIDACL', ['BADVERSION'], setAcl('/leaf', invalid)],
   ['NONODE', ['BADVERSION'], setAcl('/none', OPEN)],
   ['NOAUTH', ['BADVERSION'], setAcl('/locked', OPEN)],
-  // getChildren: path → NONODE → NOAUTH → what is wrong with a page.
+  // getChildren: path → NONODE → NOAUTH → paging arguments.
   ['NONODE', ['BADARGUMENTS'], pages('/none', -1)],
   ['NONODE', ['BADARGUMENTS'], pages('/none', 1, Uint8Array.of(1, 2, 3))],
   ['NOAUTH', ['BADARGUMENTS'], pages('/locked', -1)],
@@ -126,7 +126,7 @@ const alone: readonly Row[] = [
   ['NOAUTH', ['BADVERSION'], multi(check('/locked', WRONG_VERSION))],
   ['BADARGUMENTS', ['NOAUTH', 'NODEEXISTS'], multi(notExists('/locked/c/'))],
   ['NOAUTH', ['NODEEXISTS'], multi(notExists('/locked/c'))],
-  // The door looks at all parts before the first is judged; behind it the first that fails decides.
+  // Admission checks all sub-operations first. After that, the first failing sub-operation sets the error.
   ['DATATOOLARGE', ['NONODE'], multi(create('/none/x'), setData('/leaf', null, TOO_LARGE))],
   ['NONODE', ['BADARGUMENTS'], multi(create('/none/x'), check('x'))],
   // Quotas: path and limits → NONODE → NOAUTH → nested.
@@ -142,7 +142,7 @@ const alone: readonly Row[] = [
 const rows: readonly Row[] = [
   ...asPartToo.flatMap(([told, before, call]): Row[] => [
     [told, before, call],
-    // Behind a part that succeeds.
+    // After a successful sub-operation.
     [told, before, multi(check('/p'), call)],
   ]),
   ...alone,
@@ -164,7 +164,7 @@ test.each(named)('unary: %s', (_, [told, , call]) => {
 });
 
 const writing = named.filter(([, [, , { type }]]) => !['getChildren', 'getData', 'listQuotas'].includes(type));
-/** What the door refuses comes before the session. (A TTL that is out of its range has no line here: it is on both sides of it.) */
+/** Admission errors precede the session check. An out-of-range TTL is excluded because it is checked both before and after. */
 const isBehindSession = ([told, , call]: Row): boolean => told !== 'DATATOOLARGE' && !(call.type === 'create' && call.ttlMs !== undefined);
 
 test.each(writing.filter(([, row]) => row[2].type !== 'multi' && isBehindSession(row)))(
@@ -172,7 +172,7 @@ test.each(writing.filter(([, row]) => row[2].type !== 'multi' && isBehindSession
   (_, [, , call]) => {
     const ending = world.session();
     const { engine } = world.cluster.replica(1);
-    // Both are on their way at once, in this order.
+    // Both requests are in flight together, in this order.
     engine?.closeSession({ sessionId: ending.id, sessionSecret: ending.secret }, () => undefined);
     expect(world.unary(encodeOperation(call), { session: ending }).code).toBe('SESSIONEXPIRED');
   },

@@ -2,7 +2,7 @@ import { decodeWatchResponse, encodeOperation, type Acl, type Operation } from '
 import { OPEN, create, read, remove, setData } from './cases';
 import { World, type Session } from './world';
 
-/** Events of a znode are for those who may READ it at the change; those of its parent's children for those who may READ the parent. */
+/** A znode event requires READ permission on the znode at the time of the change. A child event requires READ on the parent. */
 const ANN = 'CN=ann';
 const anns: readonly Acl[] = [{ rights: 31, identity: { scheme: 'x509', id: ANN } }];
 const world = new World(3);
@@ -15,7 +15,7 @@ function must(operation: Operation): number {
   return zxid;
 }
 
-/** The changes of one znode: two that all may see, two behind a list, one after it was opened again. */
+/** Makes five changes to a znode: two with an open ACL, two with a restrictive ACL, and one after the ACL is opened again. */
 function perform(root: string): void {
   must(create(`${root}/n`));
   must(setData(`${root}/n`));

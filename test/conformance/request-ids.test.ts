@@ -4,7 +4,7 @@ import { furnish } from './furnished';
 import { samples, writes } from './samples';
 import { World } from './world';
 
-/** A unary write that is sent again with its request id is answered as the first time, and done once. */
+/** A unary write that is retried with the same request ID is applied once and returns the original response. */
 const world = new World(3);
 furnish(world);
 const written = Object.entries(samples).filter(([type]) => writes.includes(type as OperationType)) as [OperationType, Operation][];

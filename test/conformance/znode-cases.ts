@@ -14,7 +14,7 @@ const BAD_PATHS: readonly (readonly [string, string])[] = [
   ['a noncharacter', '/p/\uffff'],
 ];
 
-/** Every operation that names a znode refuses every path that ZooKeeper refuses. */
+/** Every operation rejects the same invalid paths as ZooKeeper. */
 const badPaths: Case[] = BAD_PATHS.flatMap(([what, path]) => [
   line(create(path), 'BADARGUMENTS', `path: ${what}`),
   line(remove(path), 'BADARGUMENTS', `path: ${what}`),
@@ -34,7 +34,7 @@ export const znodeCases: readonly Case[] = [
   line(create('/$e', { kind: 'ephemeral' }), 'OK', 'an ephemeral in a session', { inSession: true }),
   line(create('/$e-', { kind: 'ephemeral', sequential: true }), 'OK', 'an ephemeral sequential one in a session', { inSession: true }),
   line(create('/$without', { kind: 'ephemeral' }), 'OK', 'an ephemeral without a session', { unary: 'BADARGUMENTS' }),
-  // The size is looked at before anything is logged.
+  // The size is checked at admission, before the write is logged.
   line(create('/none/./x', { data: TOO_LARGE }), 'DATATOOLARGE', 'size before path', { before: ['BADARGUMENTS', 'NONODE'] }),
   line(create('/none/x', { data: TOO_LARGE }), 'DATATOOLARGE', 'size before parent', { before: ['NONODE'] }),
   line(create('/none/x'), 'NONODE', 'the parent must exist'),

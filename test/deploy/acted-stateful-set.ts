@@ -14,14 +14,14 @@ const [container] = statefulSet.spec?.template.spec?.containers ?? [];
 export const readinessPath = container?.readinessProbe?.httpGet?.path ?? '';
 export const livenessPath = container?.livenessProbe?.httpGet?.path ?? '';
 
-/** One more than a cluster may have. */
+/** One more than the maximum cluster size. */
 const PODS_MAX = 10;
 const READY_WITHIN_MS = 30_000;
 
 /**
- * The pods of the manifests' StatefulSet as processes on this machine, each with an address of its own on which it has the pods' ports (Linux has all of 127.0.0.0/8).
- * `pod-network.cjs` stands for the pod's network. Its environment is the manifests' to the letter, but for where the volume is mounted, which is a folder of
- * this run, and for `env`.
+ * Runs the StatefulSet's pods as local processes. Each pod listens on the usual ports at its own address in 127.0.0.0/8, and
+ * `pod-network.cjs` emulates its network. The environment matches the manifests, except for `env` and the volume mount, which is a
+ * temporary directory.
  */
 export class ActedStatefulSet {
   readonly running = new Map<number, ServerProcess>();
@@ -30,7 +30,7 @@ export class ActedStatefulSet {
   private readonly pods = podsOf(statefulSet, PODS_MAX);
   private readonly ending = new Set<ServerProcess>();
 
-  /** `subnet`: of the test file's own, for its addresses 127.0.SUBNET.N. */
+  /** `subnet` must be unique per test file. Pods use the addresses 127.0.SUBNET.N. */
   constructor(
     private readonly api: KubernetesApi,
     private readonly folder: string,
@@ -63,7 +63,7 @@ export class ActedStatefulSet {
   start(ordinal: number): void {
     const pod = this.pod(ordinal);
     const dataDir = this.volume(ordinal);
-    // Kubernetes makes the mount point; the folder below it is the replica's own affair.
+    // Kubernetes creates the mount point. The replica creates the data directory inside it.
     mkdirSync(join(dataDir, '..'), { recursive: true });
     const names = Object.fromEntries(this.pods.map(({ dnsName }, each) => [dnsName, this.address(each)]));
     const network = JSON.stringify({ hostname: pod.hostname, address: this.address(ordinal), names });
@@ -79,12 +79,12 @@ export class ActedStatefulSet {
     void replica.ended.then((end) => {
       if (this.ending.has(replica)) return;
       if (end.code !== 0) this.crashes.push({ ordinal, end });
-      // As the kubelet does.
+      // Restart the container, as the kubelet does.
       if (this.running.get(ordinal) === replica) this.start(ordinal);
     });
   }
 
-  /** SIGTERM, and SIGKILL after the grace period, which is an error; or another signal, as where a node is lost. */
+  /** Stops a pod with SIGTERM and fails if SIGKILL is needed after the grace period. Pass another signal to emulate node loss. */
   async end(ordinal: number, signal: NodeJS.Signals = 'SIGTERM'): Promise<ProcessEnd | null> {
     const replica = this.running.get(ordinal);
     if (replica === undefined) return null;
@@ -94,7 +94,7 @@ export class ActedStatefulSet {
     return end;
   }
 
-  /** `kubectl scale`, until the pods that are to go have ended and the others are ready. All at once, as podManagementPolicy says. */
+  /** Emulates `kubectl scale` with parallel pod management. Resolves after removed pods have exited and the rest are ready. */
   async scale(replicas: number): Promise<void> {
     if (replicas !== this.api.replicas) this.api.scale(replicas);
     const ends = await Promise.all([...this.running.keys()].filter((ordinal) => ordinal >= replicas).map((ordinal) => this.end(ordinal)));

@@ -8,15 +8,15 @@ import { until } from '../cluster/until';
 import { withCluster } from '../cluster/with-cluster';
 import { RecordedSeries } from './recorded-series';
 
-/** Debian's package `prometheus` has it. */
+/** promtool is in Debian's `prometheus` package. */
 const withPromtool = spawnSync('promtool', ['--version']).status === 0 ? test : test.skip;
 const RULES = join(repositoryRoot, 'deploy', 'prometheus', 'rules.yaml');
-/** They tell of this machine, and of who else uses it. */
+/** These alerts depend on the load of the test machine. */
 const OF_THE_MACHINE = 'GroveSlowDisk|GroveEventLoopLate|GroveDiskFilling|GroveDiskLow|GroveMemoryFilling';
 const WAIT_MS = 30_000;
 const MINUTE = 60;
 
-/** `firing` says which alerts fire at which second of what was recorded. */
+/** `firing` maps a second of the recording to the alerts expected then. */
 function expectAlerts(cluster: GroveCluster, recorded: RecordedSeries, firing: ReadonlyMap<number, readonly string[]>): void {
   const file = recorded.writeTest(join(cluster.folder, 'alerts'), firing, OF_THE_MACHINE);
   const { status, stdout, stderr } = spawnSync('promtool', ['test', 'rules', file], { encoding: 'utf8' });
@@ -74,7 +74,7 @@ withPromtool(
       const load = await loaded(cluster);
       const recorded = new RecordedSeries(cluster, RULES);
       await recorded.scrape(4);
-      // As a StatefulSet does it: the last one first, and the next one as soon as it is ready.
+      // Restart in StatefulSet order: highest ordinal first, each after the previous pod is ready.
       for (const id of [...cluster.ids].reverse()) {
         await cluster.stopReplica(id);
         await recorded.scrape(2);
@@ -84,7 +84,7 @@ withPromtool(
         await cluster.waitReady();
         await recorded.scrape(1);
       }
-      // What counts a quarter of an hour back is over then.
+      // Advance past the rules' 15-minute windows.
       await recorded.scrape(60);
       await load.stop();
       const minutes = Array.from({ length: Math.floor(recorded.seconds / 15) }, (_, scrape) => scrape * 15);

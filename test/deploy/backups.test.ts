@@ -51,7 +51,7 @@ describe('the nightly backup', () => {
       interrupted: new Promise<void>(() => undefined),
     };
     const folder = newDataFolder('nightly-backup');
-    // Up to where no replica is: so the words are right.
+    // The command fails only when it connects, which shows that its arguments are valid.
     const code = await run(
       args.map((arg) => (arg === '/backup' ? folder : arg)),
       { GROVE_ENDPOINTS: '127.0.0.1:1' },

@@ -27,7 +27,7 @@ const text = readFileSync(join(repositoryRoot, 'deploy', 'grafana', 'grove.json'
 const { templating, panels } = JSON.parse(text) as Dashboard;
 const drawn = panels.filter(({ type }) => type !== 'row');
 const queries = drawn.flatMap(({ title, targets = [] }) => targets.map(({ expr }) => ({ title, expr })));
-/** Debian's package has it. */
+/** Requires Debian's `prometheus` package. */
 const withPrometheus = spawnSync('prometheus', ['--version']).status === 0 ? test : test.skip;
 const ANSWERED_MS = 40_000;
 const WATCHED_MS = 10_000;

@@ -20,8 +20,8 @@ const { TestAuthority } = require('../../services/replica/src/testing/certificat
 };
 
 /**
- * How the server treats who asks: as it should; never answering; breaking connections; lacking the Role; failing; with a body that is no JSON; with JSON that is
- * no StatefulSet; with a StatefulSet without its number of replicas.
+ * How the fake API server responds: normally, never, by resetting the connection, with 403, with 500, with a non-JSON body, with another
+ * kind of object, or with a StatefulSet that has no replica count.
  */
 export type ApiManner = 'answers' | 'hangs' | 'breaks' | 'forbids' | 'fails' | 'garbage' | 'another kind' | 'no replicas';
 
@@ -29,20 +29,20 @@ export interface KubernetesApiOptions {
   readonly replicas: number;
   readonly statefulSet?: string;
   readonly namespace?: string;
-  /** Where it listens and is reached; loopback by default. */
+  /** The listen address. Defaults to loopback. */
   readonly host?: string;
   readonly port?: number;
 }
 
 /**
- * What a pod sees of Kubernetes' API: TLS, a bearer token, and the one StatefulSet that its Role lets it read. Everything else is answered as the
- * real server answers a service account without rights.
+ * A fake Kubernetes API server with TLS, a bearer token and one readable StatefulSet. Other requests are rejected as they would be for a
+ * service account without permissions.
  */
 export class KubernetesApi {
   manner: ApiManner = 'answers';
-  /** Requests for the StatefulSet that came, however they were treated. */
+  /** Number of requests received for the StatefulSet, including failed ones. */
   requests = 0;
-  /** The folder that is mounted into a pod: `token`, `ca.crt`, `namespace`. */
+  /** The service account directory mounted into a pod: `token`, `ca.crt` and `namespace`. */
   readonly accountDir = mkdtempSync(join(tmpdir(), 'grove-account-'));
   private readonly sockets = new Set<Duplex>();
   private generation = 1;
@@ -79,7 +79,7 @@ export class KubernetesApi {
     return api;
   }
 
-  /** What the kubelet puts into the environment of each pod, and where this pod's account is mounted. */
+  /** The environment variables that the kubelet sets, plus the service account's mount path. */
   get environment(): Readonly<Record<string, string>> {
     return {
       KUBERNETES_SERVICE_HOST: this.host,
@@ -92,7 +92,7 @@ export class KubernetesApi {
     return this.wanted;
   }
 
-  /** `kubectl scale --replicas=N`; on a StatefulSet that was deleted, `kubectl apply` of one with so many. */
+  /** Emulates `kubectl scale --replicas=N`. Recreates the StatefulSet if it was deleted. */
   scale(replicas: number): void {
     this.generation = this.deleted ? 1 : this.generation + 1;
     this.uid += this.deleted ? 1 : 0;

@@ -57,11 +57,11 @@ function kindOf({ object }: Manifest): (typeof kinds)[keyof typeof kinds] {
   return kind;
 }
 
-/** What Kubernetes' schema says against the object: missing fields, wrong types, values outside a list. Null where nothing. */
+/** Validates an object against the Kubernetes schema. Returns the violation, or null if the object is valid. */
 export function faultBySchema(manifest: Manifest): string | null {
   const { model: Model } = kindOf(manifest);
   try {
-    // What it takes to be is what is found out here.
+    // The cast is safe because this call validates the shape.
     new Model(manifest.object as never).validate();
     return null;
   } catch (error) {
@@ -70,8 +70,8 @@ export function faultBySchema(manifest: Manifest): string | null {
 }
 
 /**
- * Fields that Kubernetes does not know. The schema allows them (the API server drops them with a warning), so a misspelt
- * probe would pass it; the types made from the same schema are exact, and TypeScript refuses unknown fields of a literal.
+ * Returns the fields that Kubernetes does not define. The schema allows unknown fields, so a misspelled probe would pass it. TypeScript's
+ * excess property check against the generated types catches them.
  */
 export function unknownFields(manifests: readonly Manifest[]): readonly string[] {
   const source = manifests

@@ -45,7 +45,7 @@ describe('the manifests', () => {
       const mount = container?.volumeMounts?.find(({ mountPath }) => value?.startsWith(`${mountPath}/`) === true);
       if (value !== undefined) expect(set.spec?.template.spec?.volumes?.map((volume) => volume.name)).toContain(mount?.name);
     }
-    // Off as they are.
+    // Disabled by default.
     expect(Object.keys(podsOf(manifest('StatefulSet', 'grove'))[0]?.env ?? {})).not.toContain(tls[0]?.name);
   });
 
@@ -65,7 +65,7 @@ describe('the manifests', () => {
     expect(read(env)).toMatchObject({ isOn: true, port });
     const services = ofKind('Service') as IService[];
     expect(services.map(({ spec }) => spec?.ports?.find(({ targetPort }) => targetPort === 'zookeeper')?.port)).toEqual([port, port]);
-    // Off as they are.
+    // Disabled by default.
     expect(read(podsOf(manifest('StatefulSet', 'grove'))[0]?.env ?? {})).toMatchObject({ isOn: false });
     expect(JSON.stringify(readManifests())).not.toMatch(/zookeeper/i);
   });

@@ -11,24 +11,24 @@ import { repositoryRoot } from '../cluster/repository';
 
 const folder = join(repositoryRoot, 'deploy', 'kubernetes');
 
-/** One Kubernetes object and the file it stands in. */
+/** A Kubernetes object and its source file. */
 export interface Manifest {
   readonly file: string;
   readonly object: { readonly apiVersion: string; readonly kind: string; readonly metadata: { readonly name: string } };
 }
 
-/** What stands in a manifest as a comment to be switched on: YAML after `# - ` or deeper, where prose starts with a letter. */
+/** Uncomments the optional YAML in a manifest: comment lines that continue with `- ` or with further indentation. */
 export function withOptions(text: string): string {
   return text.replace(/^( *)# (?=- | {2})/gm, '$1');
 }
 
-/** Every object that `kubectl apply -k deploy/kubernetes` makes; `change` is applied to the files' text before. */
+/** Returns the objects that `kubectl apply -k deploy/kubernetes` creates. `change` transforms each file before parsing. */
 export function readManifests(change: (text: string) => string = (text) => text): readonly Manifest[] {
   const { resources } = parse(readFileSync(join(folder, 'kustomization.yaml'), 'utf8')) as { resources: string[] };
   return resources.flatMap((file) => readManifestsOf(file, change));
 }
 
-/** The objects of one file, which may be for those who want it alone. */
+/** Returns the objects in one manifest file. */
 export function readManifestsOf(file: string, change: (text: string) => string = (text) => text): readonly Manifest[] {
   return parseAllDocuments(change(readFileSync(join(folder, file), 'utf8'))).map((document) => ({
     file,
@@ -45,22 +45,22 @@ interface ObjectsByKind {
   readonly RoleBinding: IRoleBinding;
 }
 
-/** The object of this kind and name; the schema test has shown that it has its kind's shape. */
+/** Returns the object with this kind and name. The schema test justifies the cast. */
 export function manifest<Kind extends keyof ObjectsByKind>(kind: Kind, name: string): ObjectsByKind[Kind] {
   const found = readManifests().find(({ object }) => object.kind === kind && object.metadata.name === name);
   if (found === undefined) throw new Error(`no ${kind} ${name} in ${folder}`);
   return found.object as unknown as ObjectsByKind[Kind];
 }
 
-/** What Kubernetes makes of the StatefulSet for one ordinal. */
+/** The pod that the StatefulSet creates for one ordinal. */
 export interface Pod {
   readonly hostname: string;
-  /** Under the headless Service; resolved within the namespace. */
+  /** The pod's name under the headless Service, relative to the namespace. */
   readonly dnsName: string;
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** The pods of the StatefulSet, as many as it has replicas, or `count`. */
+/** Returns `count` pods of the StatefulSet; by default, one per replica. */
 export function podsOf(set: IStatefulSet, count = set.spec?.replicas ?? 0): readonly Pod[] {
   const [container, ...others] = set.spec?.template.spec?.containers ?? [];
   if (container === undefined || others.length > 0) throw new Error('a pod has exactly one container');

@@ -59,7 +59,7 @@ describe('a leader', () => {
     await api.stop();
   });
 
-  /** What it asks for first, or null within a few looks. */
+  /** Returns the first membership change requested, or null if there is none after a few polls. */
   const firstChange = async (members: readonly Membership['members'][number][]): Promise<MembershipChange | null> => {
     engine.membership = { ok: true, value: { members, version: 7, featureLevel: 2 } };
     keeper.start(engine);

@@ -12,10 +12,10 @@ import { manifest, readManifests, withOptions, type Manifest } from './manifests
 
 const folder = join(repositoryRoot, 'deploy', 'kubernetes');
 const overlays = readdirSync(join(folder, 'overlays'));
-/** Those that Kubernetes knows without an operator. */
+/** Kinds that are built into Kubernetes. */
 const ownKinds = new Set([...readManifests().map(({ object }) => object.kind), 'NetworkPolicy']);
 
-/** What `kubectl apply -k` makes with these parts switched on. */
+/** Returns the objects that `kubectl apply -k` creates with these overlays enabled. */
 function rendered(parts: readonly string[]): Manifest['object'][] {
   const copy = mkdtempSync(join(tmpdir(), 'grove-manifests-'));
   try {
@@ -54,7 +54,7 @@ const hasKubectl = spawnSync('kubectl', ['kustomize', '--help']).status === 0;
       return {
         env: container?.env?.filter(({ name }) => name.includes('_TLS_')),
         mounts: container?.volumeMounts?.filter(({ name }) => name.endsWith('-tls')),
-        // Without the mode: kubectl reads 0440 as octal, as YAML 1.1 has it.
+        // Ignore the mode: kubectl parses 0440 as octal, following YAML 1.1.
         volumes: pod?.volumes?.flatMap(({ name, secret }) => (secret === undefined ? [] : [[name, secret.secretName]])),
       };
     };
@@ -73,7 +73,7 @@ describe('the overlay', () => {
     const ports = manifest('StatefulSet', 'grove').spec?.template.spec?.containers[0]?.ports?.map(({ name }) => name);
     expect(spec?.podSelector?.matchLabels).toEqual(labels);
     expect(spec?.ingress?.flatMap((rule) => rule.ports?.map(({ port }) => port))).toEqual(ports);
-    // A rule without senders would let everybody in.
+    // A rule with an empty `from` would allow all traffic.
     for (const { from } of spec?.ingress ?? []) expect(from).not.toHaveLength(0);
   });
 
@@ -101,7 +101,7 @@ describe('the overlay', () => {
         service?.ports?.some(({ name }) => name === spec.endpoints[0]?.port) === true,
     );
     expect(found.map((service) => [service.metadata?.name, service.spec?.publishNotReadyAddresses])).toEqual([['grove-peers', true]]);
-    // The alerts ask for the job of this name.
+    // The alerts select this job name.
     expect(found[0]?.metadata?.labels?.[spec.jobLabel]).toBe('grove');
   });
 });

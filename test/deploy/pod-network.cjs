@@ -1,10 +1,8 @@
 /**
- * Preloaded into a replica (`node --require`), it makes the process see what a pod of the StatefulSet sees: its own host
- * name, the names of the headless Service, and an address of its own on which the same ports are free as on every
- * other pod's. Each pod gets a loopback address (127.0.N.N), so neither root nor a container engine is needed, and the
- * replica's environment can be the manifests' to the letter.
+ * Emulates a pod's network when preloaded into a replica with `node --require`: a host name, the headless Service's DNS names, and a
+ * private loopback address (127.0.N.N). Tests can then use the manifests' exact environment without root or a container engine.
  *
- * `POD_NETWORK`: JSON, `{ hostname, address, names: { NAME: ADDRESS } }`.
+ * `POD_NETWORK` is JSON: `{ hostname, address, names: { NAME: ADDRESS } }`.
  */
 const dns = require('node:dns');
 const net = require('node:net');
@@ -14,7 +12,7 @@ const { hostname, address, names } = JSON.parse(process.env.POD_NETWORK ?? '{}')
 
 os.hostname = () => hostname;
 
-// As net.connect asks.
+// net.connect resolves names through dns.lookup.
 const resolve = dns.lookup;
 dns.lookup = (name, options, answered) => {
   const known = names[name];
@@ -22,7 +20,7 @@ dns.lookup = (name, options, answered) => {
   setImmediate(() => (options.all === true ? answered(null, [{ address: known, family: 4 }]) : answered(null, known, 4)));
 };
 
-// "Every address" of a pod is its own one.
+// Bind wildcard listeners to the pod's own address.
 const listen = net.Server.prototype.listen;
 net.Server.prototype.listen = function (...args) {
   const own = (host) => (host === '0.0.0.0' || host === '::' ? address : host);

@@ -50,7 +50,7 @@ export class PrometheusServer {
     await this.process.stop('SIGTERM', STOP_MS);
   }
 
-  /** @throws Error with Prometheus' own words where it does not understand the query. */
+  /** @throws Error with Prometheus's message if the query is invalid. */
   async query(expression: string): Promise<readonly Series[]> {
     return (await this.ask<{ readonly result: readonly Series[] }>('query', { query: expression })).result;
   }

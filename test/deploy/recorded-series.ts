@@ -4,12 +4,12 @@ import type { GroveCluster } from '../cluster/grove-cluster';
 
 const SCRAPE_MS = 3_000;
 const INTERVAL_S = 15;
-/** What promtool calls a series that has ended. */
+/** promtool's marker for a series that has ended. */
 const ENDED = 'stale';
 
 /**
- * What Prometheus would have seen of real replicas, on a timeline of its own: each scrape counts for as many as are asked for, 15 s apart.
- * So an event takes as long as in production, however long it takes here.
+ * Records metrics from real replicas on a virtual timeline. Each scrape can be repeated as several samples, 15 s apart, so that short test
+ * events get production-like durations.
  */
 export class RecordedSeries {
   private readonly series = new Map<string, string[]>();
@@ -23,7 +23,7 @@ export class RecordedSeries {
     this.names = new Set(readFileSync(rulesFile, 'utf8').match(/grove_[a-z0-9_]+/g));
   }
 
-  /** Where the next scrape stands on the timeline. */
+  /** The virtual time of the next scrape. */
   get seconds(): number {
     return this.scrapes * INTERVAL_S;
   }
@@ -35,7 +35,7 @@ export class RecordedSeries {
     this.scrapes += times;
   }
 
-  /** Writes a test for `promtool test rules`: which alerts fire at each of these seconds, and no other. `leftOut` is a pattern of names. */
+  /** Writes a `promtool test rules` file that expects exactly the given alerts at each second. Alerts that match `leftOut` are ignored. */
   writeTest(folder: string, firing: ReadonlyMap<number, readonly string[]>, leftOut: string): string {
     mkdirSync(folder, { recursive: true });
     const file = join(folder, 'rules-test.json');

@@ -7,7 +7,7 @@ import { ActedStatefulSet } from './acted-stateful-set';
 import { KubernetesApi } from './kubernetes-api';
 import { ServiceLoad } from './service-load';
 
-/** Quick looks and a short pause; everything else is as in the manifests. */
+/** A short poll interval and shutdown pause. All other settings come from the manifests. */
 const quick = { GROVE_KUBERNETES_INTERVAL_MS: '300', GROVE_SHUTDOWN_PAUSE_MS: '1000' };
 const WITHIN_MS = 20_000;
 
@@ -34,7 +34,7 @@ describe('kubectl scale', () => {
     if (passed === 5) rmSync(folder, { recursive: true, force: true });
   });
 
-  /** Everybody has these as voters, and nobody else as a member. */
+  /** Waits until every replica reports exactly these members, all voting. */
   const voters = (count: number): Promise<boolean> =>
     until(`${count} voters`, WITHIN_MS, async () => {
       const wanted = Array.from({ length: count }, (_, ordinal) => ordinal + 1);
@@ -62,7 +62,7 @@ describe('kubectl scale', () => {
     api.manner = 'answers';
     await until('it waits for three', WITHIN_MS, () => readFileSync(join(set.volume(0), 'founders'), 'utf8') === '3');
     await until('it has begun', WITHIN_MS, () => set.log(0).includes('listening'));
-    // No node has room for the others.
+    // The other pods cannot be scheduled.
     await set.scale(1);
     await voters(1);
     await set.scale(3);
@@ -100,7 +100,7 @@ describe('kubectl scale', () => {
     await set.end(0);
     set.start(0);
     await set.waitReady(0);
-    // Whoever leads.
+    // Any pod may be the leader.
     const saying = (words: string): number | undefined => [0, 1, 2].find((ordinal) => set.log(ordinal).includes(words));
     const leader = await until('it is said', WITHIN_MS, () => {
       const found = saying('does not follow kubectl scale');
@@ -113,7 +113,7 @@ describe('kubectl scale', () => {
   }, 60_000);
 
   it('a node that is lost while its pod is scaled away leaves no dead voter, and both kinds of volumes come back', async () => {
-    // Has left in order, above.
+    // This pod left gracefully in an earlier test.
     expect(existsSync(set.volume(3))).toBe(true);
     await set.scale(5);
     await voters(5);

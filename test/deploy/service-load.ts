@@ -2,12 +2,13 @@ import { CallError, UnaryClient } from '../cluster/unary-client';
 import { pause } from '../cluster/until';
 import type { ActedStatefulSet } from './acted-stateful-set';
 
-/** How long it takes until a pod's readiness has come to those who dial the Service. */
+/** Delay before a change in pod readiness affects Service routing. */
 const PROPAGATION_MS = 200;
 const CALLS_EVERY_MS = 5;
 
 /**
- * Clients of the Service without a retry of their own: each call goes to a pod that was ready a moment ago, as the nodes route it. Each writes a znode and reads it elsewhere.
+ * Generates load through an emulated Service, without retries. Each request goes to a recently ready pod. Each znode is written on one pod
+ * and read on another.
  */
 export class ServiceLoad {
   readonly acknowledged = new Map<string, string>();
@@ -37,11 +38,11 @@ export class ServiceLoad {
       const asked = [...this.set.running.keys()];
       const answers = await Promise.all(asked.map((ordinal) => this.set.isReady(ordinal).catch(() => false)));
       this.ready = asked.filter((_, at) => answers[at]);
-      // A pod that comes back is another one to its clients.
+      // A restarted pod needs a new connection.
       for (const [ordinal, client] of this.clients) {
         if (this.ready.includes(ordinal)) continue;
         this.clients.delete(ordinal);
-        // What is under way is still answered.
+        // Let in-flight requests finish.
         void pause(10_000).then(() => client.close());
       }
       await pause(PROPAGATION_MS);

@@ -23,7 +23,7 @@ const budget = manifest('PodDisruptionBudget', name);
 const ACCOUNT_DIR = '/var/run/secrets/kubernetes.io/serviceaccount';
 const DOMAIN = 'svc.cluster.local';
 const RECONCILE_MS = 100;
-/** So often `kubectl drain` tries again where the disruption budget forbids it. */
+/** Retry interval of `kubectl drain` while the disruption budget blocks an eviction. */
 const EVICT_AGAIN_MS = 5_000;
 const SETTLED_WITHIN_MS = 120_000;
 const STATUS_MS = 2_000;
@@ -32,11 +32,11 @@ export interface ClusterOptions {
   readonly family: Family;
   readonly namespace: string;
   readonly folder: string;
-  /** CoreDNS answers with what it knew for up to 30 s, as many clusters have it set. */
+  /** DNS cache lifetime. Many clusters configure CoreDNS to cache for 30 s. */
   readonly namesKeptMs: number;
 }
 
-/** The part of Kubernetes that a StatefulSet meets: its controller, the kubelets, names, the API, and what people type. */
+/** Emulates the parts of Kubernetes that affect a StatefulSet: its controller, kubelets, DNS, the API server and kubectl commands. */
 export class ActedKubernetes {
   private readonly pods = new Map<number, Pod>();
   private readonly cordoned = new Set<string>();
@@ -68,13 +68,13 @@ export class ActedKubernetes {
     this.api.scale(replicas);
   }
 
-  /** `kubectl rollout restart`: it changes a note in the template. */
+  /** Emulates `kubectl rollout restart`, which changes an annotation in the pod template. */
   restart(): void {
     this.api.scale(this.api.replicas);
     this.revision += 1;
   }
 
-  /** `kubectl drain`: nothing new comes to the node, and its pod goes as soon as the disruption budget lets it. */
+  /** Emulates `kubectl drain`: cordons the node and evicts its pod once the disruption budget allows it. */
   async drain(node: string): Promise<void> {
     this.cordoned.add(node);
     for (const pod of [...this.pods.values()].filter(({ options }) => options.node === node)) {
@@ -90,7 +90,7 @@ export class ActedKubernetes {
     }
   }
 
-  /** A node is gone for ever with the volume on it; then `kubectl delete pvc` and `kubectl delete pod --force`. */
+  /** Permanently loses a node and its volume, then emulates `kubectl delete pvc` and `kubectl delete pod --force`. */
   async loseNode(node: string): Promise<void> {
     this.cordoned.add(node);
     for (const pod of [...this.pods.values()].filter(({ options }) => options.node === node)) {
@@ -99,7 +99,7 @@ export class ActedKubernetes {
     }
   }
 
-  /** Until as many pods as wanted run the newest template and are ready, and are the voters, and nobody else is a member. */
+  /** Waits until the desired number of pods are ready on the latest template and are exactly the cluster's members, all voting. */
   async settled(): Promise<void> {
     const { replicas } = this.api;
     await until(`${replicas} pods are ready, and the voters`, SETTLED_WITHIN_MS, async () => {
@@ -115,12 +115,12 @@ export class ActedKubernetes {
     });
   }
 
-  /** Those that pods are on. */
+  /** The nodes that host a pod. */
   get nodes(): readonly string[] {
     return [...this.pods.values()].map(({ options }) => options.node);
   }
 
-  /** The node that the leader's pod is on. */
+  /** Returns the node that hosts the leader. */
   async nodeOfLeader(): Promise<string> {
     return until('one leads', SETTLED_WITHIN_MS, async () => {
       for (const pod of this.pods.values()) if ((await this.status(pod)).role === 'leader') return pod.options.node;
@@ -128,12 +128,12 @@ export class ActedKubernetes {
     });
   }
 
-  /** What pods had to complain of until now, each once. */
+  /** Returns and clears the problems that pods have recorded. */
   takeProblems(): readonly string[] {
     return [...this.before, ...this.pods.values()].flatMap(({ problems }) => problems.splice(0));
   }
 
-  /** Where a pod of clients stands: names are resolved as for all others of the namespace. */
+  /** Returns sandbox options for a client pod in the same namespace. */
   sandboxOf(hostname: string): SandboxOptions {
     const { namespace, folder } = this.options;
     return {
@@ -158,7 +158,7 @@ export class ActedKubernetes {
     return (await answer.json()) as ReplicaStatus;
   }
 
-  /** As the controller of StatefulSets goes about it. */
+  /** Emulates one pass of the StatefulSet controller. */
   private reconcile(): void {
     const { replicas } = this.api;
     const isOneByOne = spec?.podManagementPolicy !== 'Parallel';
@@ -185,7 +185,7 @@ export class ActedKubernetes {
 
   private create(ordinal: number): void {
     const taken = new Set([...this.pods.values()].map(({ options }) => options.node));
-    // The manifest wants each on a node of its own, and there is always another one.
+    // The manifest requires one node per pod. The supply of nodes is unlimited.
     let number = 0;
     while (taken.has(`node-${number}`) || this.cordoned.has(`node-${number}`)) number++;
     if (container === undefined) return;
@@ -206,7 +206,7 @@ export class ActedKubernetes {
         emptied: ['/run', ...volumes.map(({ to }) => dirname(to))],
       },
       container,
-      // The last two are as in the image.
+      // The last two variables match the container image.
       env: { ...env, KUBERNETES_SERVICE_HOST, KUBERNETES_SERVICE_PORT, HOSTNAME: hostname, MALLOC_ARENA_MAX: '2', TMPDIR: '/tmp' },
       graceMs: (template?.terminationGracePeriodSeconds ?? 30) * 1_000,
       revision: this.revision,
@@ -237,7 +237,7 @@ export class ActedKubernetes {
     return [...this.pods.values()].filter(({ isReady }) => isReady).flatMap(({ address }) => address ?? []);
   }
 
-  /** The name of the Service for clients, and those that the headless one gives to the pods. */
+  /** Resolves the client Service's name and the pod names under the headless Service. */
   private addressesOf(asked: string): readonly string[] | null {
     const domain = `${this.options.namespace}.${DOMAIN}`;
     if (asked === `${name}.${domain}`) return [this.bridge.serviceAddress];

@@ -9,13 +9,13 @@ import { newDataFolder, repositoryRoot } from '../../cluster/repository';
 import type { Plan, ScenarioResult } from './main';
 import type { ScenarioName } from './scenarios';
 
-/** Set where a test that cannot run is a failure. */
+/** If this variable is set, a test that cannot run fails instead of being skipped. */
 const REQUIRED = 'GROVE_NAMESPACES_REQUIRED';
-/** To build the program and start it, or to end it. */
+/** Timeout for building and starting the program, or for stopping it. */
 const PROGRAM_MS = 60_000;
 const SCENARIO_MS = 240_000;
 
-/** The programs that stand in namespaces, from their sources as all that tests run. */
+/** Builds the programs that run inside the namespaces from source. */
 async function programsIn(folder: string): Promise<void> {
   const packages = join(repositoryRoot, 'packages');
   await build({
@@ -30,7 +30,7 @@ async function programsIn(folder: string): Promise<void> {
   });
 }
 
-/** One test for each scenario, in one cluster that goes from one to the next. */
+/** Defines one test per scenario. The scenarios run in order on one cluster. */
 export function actOut(
   title: string,
   circumstances: Partial<Pick<Plan, 'family' | 'namespace' | 'namesKeptMs'>>,
@@ -57,7 +57,7 @@ export function actOut(
       program = fork(join(folder, 'main.js'), [JSON.stringify(plan)], {
         execPath: 'unshare',
         execArgv: ['--net', process.execPath],
-        // What it leaves when it is ended goes with the folder.
+        // Temporary files are removed with this directory, even if the program is killed.
         env: { ...process.env, TMPDIR: folder },
       });
       if (program.pid !== undefined) remembered(program.pid);
@@ -67,7 +67,7 @@ export function actOut(
     afterAll(async () => {
       if (program.exitCode === null && program.signalCode === null) {
         const ended = once(program, 'exit');
-        // It ends with its channel, and all that it started ends with it.
+        // The program and its children exit when the IPC channel closes.
         if (program.connected) program.disconnect();
         await ended;
       }

@@ -7,17 +7,19 @@ export type Family = 'IPv4' | 'IPv6';
 
 const NETWORKS: Readonly<Record<Family, { readonly prefix: string; readonly length: number; readonly flags: readonly string[] }>> = {
   IPv4: { prefix: '10.213.8.', length: 24, flags: [] },
-  // Nobody else is there whom an address could belong to.
+  // Skip duplicate address detection: the network is private.
   IPv6: { prefix: 'fd00:213:8::', length: 64, flags: ['nodad'] },
 };
 const NAME = 'pods';
-/** Without one of its own a bridge takes that of a port, and another one when pods come and go: the pods would not find it for seconds. */
+/**
+ * Without a fixed MAC address, a bridge borrows one from a port and changes it as pods come and go, which makes it unreachable for seconds.
+ */
 const HARDWARE_ADDRESS = '02:00:00:00:08:01';
 const OWN_HOST = 1;
 const HOST_MAX = 250;
 const SERVICE_HOST = 251;
 
-/** The network of all pods, in the network namespace that this process stands in. Nothing leads out of it. */
+/** The isolated pod network, inside this process's network namespace. */
 export class Bridge {
   private lastHost = OWN_HOST;
   private ports = 0;
@@ -35,23 +37,23 @@ export class Bridge {
     return bridge;
   }
 
-  /** Of this process. */
+  /** This process's address. */
   get address(): string {
     return this.addressOf(OWN_HOST);
   }
 
-  /** Of the Service that clients dial. */
+  /** The address of the client Service. */
   get serviceAddress(): string {
     return this.addressOf(SERVICE_HOST);
   }
 
-  /** One that no pod has had for long. */
+  /** Allocates the least recently used pod address. */
   newAddress(): string {
     this.lastHost = this.lastHost === HOST_MAX ? OWN_HOST + 1 : this.lastHost + 1;
     return this.addressOf(this.lastHost);
   }
 
-  /** Gives the network namespace of a process its interface; answers the bridge's port to it. */
+  /** Connects a process's network namespace to the bridge. Returns the name of the bridge port. */
   async attach(pid: number, address: string): Promise<string> {
     const port = `pod${this.ports++}`;
     const inside = ['-t', String(pid), '-n', 'ip'];
@@ -62,7 +64,7 @@ export class Bridge {
     return port;
   }
 
-  /** Packets are lost from now on, without a reset and without a carrier that goes away. */
+  /** Silently drops all packets on the port, without a TCP reset or loss of carrier. */
   async cutOff(port: string): Promise<void> {
     await run('ip', ['link', 'set', port, 'nomaster']);
   }

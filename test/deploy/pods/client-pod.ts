@@ -3,14 +3,14 @@ import type { LoadOrder, LoadReport } from './load-report';
 import type { ActedKubernetes } from './acted-kubernetes';
 import { Sandbox } from './sandbox';
 
-/** Clients at work, in a pod of their own. */
+/** A pod that runs the load-generating clients. */
 export class ClientPod {
   private constructor(
     private readonly sandbox: Sandbox,
     private readonly program: ChildProcess,
   ) {}
 
-  /** When all of them have had answers. */
+  /** Resolves after every client has received a response. */
   static async start(kubernetes: ActedKubernetes, program: string, endpoints: readonly string[]): Promise<ClientPod> {
     const sandbox = await Sandbox.make(kubernetes.bridge, kubernetes.sandboxOf('clients'));
     const [execPath = '', ...launcher] = sandbox.launcher;

@@ -4,7 +4,7 @@ import { CallError, UnaryClient } from '../../cluster/unary-client';
 import { pause, until } from '../../cluster/until';
 import type { LoadOrder, LoadReport } from './load-report';
 
-/** The program of a pod of clients: `node clients.js SERVICE POD…`, each with its port. They speak with who started it. */
+/** Entry point of the client pod: `node clients.js SERVICE POD…`, each as host:port. The parent process controls it over IPC. */
 
 const EVERY_MS = 10;
 const ATTEMPT_MS = 2_000;
@@ -14,12 +14,12 @@ const LAST_ANSWERS_MS = 20_000;
 const UNAVAILABLE = 14;
 const DEADLINE_EXCEEDED = 4;
 
-/** Writes to a znode and reads from it; both answer its version. */
+/** Writes and reads a znode. Both methods return its version. */
 interface User {
   write(path: string, data: string, version: number): Promise<number>;
   read(path: string): Promise<{ readonly data: string; readonly version: number }>;
   create(path: string): Promise<unknown>;
-  /** Back to where it began: clients that all have met the same would stand at one replica. */
+  /** Returns to the initial endpoint. Otherwise all clients would end up on the same replica after a failover. */
   spread(): void;
 }
 
@@ -37,8 +37,8 @@ function sessionUser(client: GroveClient): User {
 }
 
 /**
- * A generated client, a list of endpoints, and the loop that everybody writes around them: what gets no answer is asked at the next one. A channel that said
- * nothing is replaced: it may hold on to a machine, or to an address, that is gone.
+ * A generated gRPC client with a typical retry loop that fails over to the next endpoint. An unresponsive channel is replaced, because it
+ * may be connected to a host or address that no longer exists.
  */
 function unaryUser(endpoints: readonly string[], first: number): User {
   const clients = endpoints.map((endpoint) => new UnaryClient(endpoint));
@@ -89,7 +89,7 @@ function unaryUser(endpoints: readonly string[], first: number): User {
   };
 }
 
-/** Writes without end, each time on top of what it wrote before, and reads it: a write that is lost or done twice is a failure like a call that is refused. */
+/** Repeatedly makes a conditional write and reads it back. Lost writes, duplicate writes and rejected requests count as failures. */
 class Worker {
   requests = 0;
   longestMs = 0;
@@ -119,7 +119,7 @@ class Worker {
     this.sinceMs = performance.now();
   }
 
-  /** Answers the version of the last write; null: that is not known. */
+  /** Returns the version of the last write, or null if it is unknown. */
   private async turn(before: number | null): Promise<number | null> {
     try {
       const version = before ?? (await this.timed('look', () => this.user.read(this.path))).version;
@@ -188,6 +188,6 @@ async function main([service = '', ...endpoints]: readonly string[]): Promise<vo
   process.send?.('ready');
 }
 
-// Who started it has gone.
+// Exit with the parent process.
 process.on('disconnect', () => process.exit());
 void main(process.argv.slice(2));

@@ -6,20 +6,20 @@ const HEADER_BYTES = 12;
 const TYPES = { 4: 1, 6: 28 } as const;
 const CLASS_IN = 1;
 const TTL_S = 5;
-/** An answer, from who is responsible for the name, who would ask others too. */
+/** Header flags: response, authoritative, recursion desired and available. */
 const ANSWER = 0x85_80;
 const NO_SUCH_NAME = 3;
-/** The name that was asked for, by where it stands. */
+/** Compression pointer to the name in the question section. */
 const SAME_NAME = 0xc0_00 | HEADER_BYTES;
 
-/** The addresses of a name; null: there is no such name. */
+/** Returns the addresses of a name, or null if the name does not exist. */
 export type Lookup = (name: string) => readonly string[] | null;
 
-/** Answers the pods' questions for names (RFC 1035). */
+/** A minimal DNS server for the pods (RFC 1035). */
 export class ClusterDns {
   private constructor(private readonly socket: Socket) {}
 
-  /** `keptMs`: for how long an answer is given again without another look. */
+  /** `keptMs` is how long lookups are cached. */
   static async start(address: string, keptMs: number, lookup: Lookup): Promise<ClusterDns> {
     const kept = cached(keptMs, lookup);
     const socket = createSocket(isIP(address) === 6 ? 'udp6' : 'udp4');

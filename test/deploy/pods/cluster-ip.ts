@@ -1,11 +1,11 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { pause } from '../../cluster/until';
 
-/** How long it takes until every node has heard which pods are ready. */
+/** Delay before a change in pod readiness reaches every node. */
 const PROPAGATION_MS = 1_000;
 const LOOK_EVERY_MS = 100;
 
-/** The address of a Service, as the nodes keep it: each connection goes to one of the pods that were ready a moment ago, and stays there. */
+/** Emulates a Service's cluster IP: forwards each connection to a pod that was recently ready. */
 export class ClusterIp {
   private known: readonly string[] = [];
 

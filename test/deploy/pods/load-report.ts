@@ -1,14 +1,14 @@
-/** What clients of one kind met while something happened. */
+/** The results for one kind of client during a scenario. */
 export interface LoadReport {
   readonly clients: string;
   readonly requests: number;
   readonly failures: readonly string[];
-  /** The longest that somebody waited for an answer. */
+  /** The longest wait for a response. */
   readonly longestPauseMs: number;
 }
 
 /**
- * To the program of the clients: count from now on; say what was met since, when everybody has had one more answer; ask nothing more; go on.
- * Each is answered.
+ * Commands for the client process, each of which gets a reply. `begin` resets the counters, `report` returns them after every client has
+ * received another response, and `pause` and `resume` control the load.
  */
 export type LoadOrder = 'begin' | 'report' | 'pause' | 'resume';

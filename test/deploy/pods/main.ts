@@ -4,12 +4,12 @@ import { ClientPod } from './client-pod';
 import type { LoadReport } from './load-report';
 import { scenarios, type ScenarioName } from './scenarios';
 
-/** To who started the program, one after another. */
+/** Sent to the parent process after each scenario. */
 export interface ScenarioResult {
   readonly scenario: ScenarioName;
   readonly seconds: number;
   readonly loads: readonly LoadReport[];
-  /** Of the pods, and what the scenario itself came to. */
+  /** Problems recorded by the pods or by the scenario. */
   readonly problems: readonly string[];
 }
 
@@ -17,10 +17,10 @@ export interface Plan extends ClusterOptions {
   readonly scenarios: readonly ScenarioName[];
 }
 
-/** The Service, and the pods that are always there. */
+/** The Service and the three pods that exist at every cluster size. */
 const ENDPOINTS = ['grove', 'grove-0.grove-peers', 'grove-1.grove-peers', 'grove-2.grove-peers'].map((host) => `${host}:7410`);
 
-/** Runs in a network namespace of its own, which it fills: `unshare --net node main.js PLAN`. */
+/** Must run in its own network namespace: `unshare --net node main.js PLAN`. */
 async function main(plan: Plan): Promise<void> {
   const kubernetes = await ActedKubernetes.start(plan);
   let clients: ClientPod | null = null;

@@ -13,19 +13,19 @@ export interface PodOptions {
   readonly container: IContainer;
   readonly env: Readonly<Record<string, string>>;
   readonly graceMs: number;
-  /** Of the template that it was made from. */
+  /** Revision of the pod's template. */
   readonly revision: number;
   readonly node: string;
   readonly logFile: string;
 }
 
-/** The kubelet waits so long before it starts a container again that has ended twice, and twice as long each further time. */
+/** The kubelet's restart backoff after a container's second exit. It doubles with each further exit. */
 const BACK_OFF_MS = 10_000;
 
-/** A pod from its making to its end. Its container is started again whenever that ends; a pod that was deleted never comes back, another one takes its place. */
+/** An emulated pod. Its container restarts whenever it exits. A deleted pod is replaced by a new instance. */
 export class Pod {
   readonly gone: Promise<void>;
-  /** What nobody should have to see: a container that failed, or had to be killed. */
+  /** Unexpected events, such as a container that crashed or had to be killed. */
   readonly problems: string[] = [];
   private sandbox: Sandbox | null = null;
   private container: ServerProcess | null = null;
@@ -49,7 +49,7 @@ export class Pod {
     return this.options.sandbox.hostname;
   }
 
-  /** Null: it has none yet. */
+  /** The pod's address, or null if none is assigned yet. */
   get address(): string | null {
     return this.sandbox?.address ?? null;
   }
@@ -62,7 +62,7 @@ export class Pod {
     return this.readyAtMs !== null && !this.ending;
   }
 
-  /** It has been ready for so long. */
+  /** Whether the pod has been ready for at least `minReadySeconds`. */
   isAvailable(minReadySeconds: number): boolean {
     return this.isReady && performance.now() - (this.readyAtMs ?? 0) >= minReadySeconds * 1_000;
   }
@@ -73,7 +73,7 @@ export class Pod {
     return port;
   }
 
-  /** `kubectl delete pod`: it is not ready from now on; SIGTERM, and SIGKILL after the grace period. */
+  /** Emulates `kubectl delete pod`: marks the pod not ready, sends SIGTERM, and sends SIGKILL after the grace period. */
   async delete(): Promise<void> {
     if (this.ending) return this.gone;
     this.ending = true;
@@ -86,7 +86,7 @@ export class Pod {
     this.leave();
   }
 
-  /** Its node is lost: others hear nothing more of it, not even that its connections are closed. */
+  /** Emulates node loss: the pod goes silent without closing its connections. */
   async lose(): Promise<void> {
     this.ending = true;
     await this.sandbox?.cutOff();
@@ -143,7 +143,7 @@ export class Pod {
       this.problems.push(`${this.name} failed its ${which} probe`);
       void running.stop('SIGTERM', this.options.graceMs).catch(() => undefined);
     };
-    // The others begin when this one has passed.
+    // The other probes start after the startup probe passes.
     probe(startupProbe, (hasStarted) => {
       this.stopProbes();
       if (!hasStarted) return restart('startup');

@@ -8,7 +8,7 @@ const TIMEOUT_S = 1;
 const FAILURES = 3;
 const SUCCESSES = 1;
 
-/** A probe as the kubelet makes it, on connections of its own; tells each time that as many answers agree as the manifest asks for. */
+/** Emulates a kubelet probe, with a new connection per attempt. Reports whenever consecutive results reach the manifest's threshold. */
 export class Probe {
   private stopped = false;
   private last: boolean | null = null;
@@ -16,7 +16,7 @@ export class Probe {
 
   constructor(
     private readonly probe: IProbe,
-    /** Where the port is. */
+    /** The address to probe. */
     private readonly host: string,
     private readonly portOf: (name: string | number) => number,
     private readonly told: (passes: boolean) => void,
@@ -33,7 +33,7 @@ export class Probe {
     await pause(initialDelaySeconds * 1_000);
     while (!this.stopped) {
       const passes = await this.ask();
-      // Changed while it was asked.
+      // The probe may have been stopped during the request.
       if (this.isStopped()) return;
       this.alike = passes === this.last ? this.alike + 1 : 1;
       this.last = passes;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { forgotten, remembered } from '../../cluster/reaper';
 import type { Bridge } from './bridge';
 
-/** A file or folder of this machine, and where the pod sees it. */
+/** A host file or directory and its path inside the pod. */
 export interface Mount {
   readonly from: string;
   readonly to: string;
@@ -12,17 +12,17 @@ export interface Mount {
 
 export interface SandboxOptions {
   readonly hostname: string;
-  /** Within the cluster: POD.SERVICE.NAMESPACE.svc.cluster.local. */
+  /** The fully qualified name: POD.SERVICE.NAMESPACE.svc.cluster.local. */
   readonly fullName: string;
   readonly namespace: string;
   readonly mounts: readonly Mount[];
-  /** Folders that are empty but for what is mounted below them. */
+  /** Directories to cover with an empty tmpfs before mounting. */
   readonly emptied: readonly string[];
-  /** For the files that the kubelet writes. */
+  /** Directory for the files that the kubelet generates. */
   readonly folder: string;
 }
 
-/** It says a word when all is in place, and lives for as long as its standard input: what is called the pause container. */
+/** Emulates the pause container: prints a line after setup, then runs until standard input closes. */
 const SCRIPT = `
   set -e
   ip link set lo up
@@ -38,7 +38,7 @@ const SCRIPT = `
   exec cat
 `;
 
-/** What a pod has before a container runs in it: a host name, an address, names of others, and its volumes. It ends with this process, however that ends. */
+/** A pod's namespaces: host name, address, DNS configuration and volumes. The sandbox never outlives this process. */
 export class Sandbox {
   private constructor(
     private readonly bridge: Bridge,
@@ -80,7 +80,7 @@ export class Sandbox {
     }
   }
 
-  /** Goes before the command of a process that is to run in it. */
+  /** Command prefix that runs a process inside the sandbox. */
   get launcher(): readonly string[] {
     return ['nsenter', '-t', String(this.pid), '-n', '-u', '-m', '--'];
   }

@@ -1,7 +1,7 @@
 import type { ActedKubernetes } from './acted-kubernetes';
 import type { ClientPod } from './client-pod';
 
-/** What people type, or what befalls them, while clients are at work. All begin with three replicas, but for the one that goes back to them. */
+/** Operator actions and failures to run under client load. Each starts with three replicas, except for the scale-down from five. */
 export const scenarios = {
   apply: () => Promise.resolve(),
   'scale from 3 to 5': (kubernetes: ActedKubernetes) => {
@@ -25,7 +25,7 @@ export const scenarios = {
     await kubernetes.settled();
   },
   'scale from 3 to 0 and back': async (kubernetes: ActedKubernetes, clients: ClientPod) => {
-    // Whoever stops a cluster has stopped what needs it. Sessions outlive that, and so does what was written.
+    // Pause the clients, as an operator would before stopping a cluster. Sessions and data must survive.
     await clients.order('pause');
     kubernetes.scale(0);
     await kubernetes.settled();
