@@ -35,7 +35,7 @@ afterAll(() => {
   for (const { cluster } of worlds) cluster.assertHealthy();
 });
 
-describe('BADARGUMENTS: a state that the cluster has not reached', () => {
+describe('BADARGUMENTS: minZxid is ahead of the cluster', () => {
   const world = newWorld();
   const session = world.session();
 
@@ -49,7 +49,7 @@ describe('BADARGUMENTS: a state that the cluster has not reached', () => {
   });
 });
 
-describe('BADARGUMENTS: a unary call’s options within a write of the stream, or within a part', () => {
+describe('BADARGUMENTS: unary call options inside a stream write or a sub-operation', () => {
   const world = newWorld();
   const session = world.session();
   /** `call`, field 15, with a session's id: 2 bytes of tag and length, 2 of content. */
@@ -64,7 +64,7 @@ describe('BADARGUMENTS: a unary call’s options within a write of the stream, o
   });
 });
 
-describe('DATATOOLARGE: a request that is larger than a frame, whatever it carries', () => {
+describe('DATATOOLARGE: a request larger than the maximum frame size', () => {
   const world = newWorld(1, { maxFrameBytes: 4_000 });
   const long = `/${'n'.repeat(4_000)}`;
   const acl: readonly Acl[] = Array.from({ length: 200 }, () => ({ rights: 31, identity: { scheme: 'x509', id: 'CN=someone' } }));
@@ -76,13 +76,13 @@ describe('DATATOOLARGE: a request that is larger than a frame, whatever it carri
     ['setQuota', { type: 'setQuota', path: long, quota: QUOTA }],
     ['removeQuota', { type: 'removeQuota', path: long }],
     ['multi', multi(check(long))],
-  ])('unary: %s; on a stream its frame ends the stream', (_, operation) => {
+  ])('unary: %s; on a stream, the frame closes the stream', (_, operation) => {
     expect(world.unary(encodeOperation(operation)).code).toBe('DATATOOLARGE');
     expect(world.session().do(encodeOperation(operation))).toMatchObject({ code: 'BADARGUMENTS', ended: true });
   });
 });
 
-describe('bounds on the number', () => {
+describe('count limits', () => {
   const world = newWorld();
   const session = world.session();
   const tooMany: readonly Acl[] = Array.from({ length: 1_001 }, () => ({ rights: 31, identity: { scheme: 'world', id: 'anyone' } }));
@@ -103,14 +103,14 @@ describe('bounds on the number', () => {
   });
 });
 
-describe('the order at the door', () => {
+describe('order of admission checks', () => {
   const world = newWorld(1, { maxOutstandingRequests: 2, maxPendingBytes: 5_000 });
   const credentials = [{ scheme: 'sasl', credential: new Uint8Array(0) }];
   const requestId = new Uint8Array(15);
   const large = encodeOperation(create('/wait-', { sequential: true, data: new Uint8Array(3_000) }));
   const tooLarge = encodeOperation(setData('x', null, TOO_LARGE));
 
-  test.each(unaryOperations)('unary: %s: the request id’s length, then AUTHFAILED, then SESSIONEXPIRED', (_, operation) => {
+  test.each(unaryOperations)('unary: %s: request ID length, then AUTHFAILED, then SESSIONEXPIRED', (_, operation) => {
     const wrong = { session: world.session(), secret: new Uint8Array(16), credentials, requestId };
     const bytes = encoded(operation, 'u');
     expect(world.unary(bytes, wrong).code).toBe('BADARGUMENTS');
@@ -131,7 +131,7 @@ describe('the order at the door', () => {
     expect(world.unary(encodeOperation(setData('x'))).code).toBe('BADARGUMENTS');
   });
 
-  test('stream: GAP before what the door refuses: that write has not used a number', () => {
+  test('stream: GAP precedes admission errors and consumes no sequence number', () => {
     const session = world.session();
     expect(session.do(tooLarge, { sequence: 2 }).code).toBe('GAP');
     expect(session.do(tooLarge, { sequence: 1 }).code).toBe('DATATOOLARGE');
@@ -151,7 +151,7 @@ describe('OUTCOMEUNKNOWN', () => {
   const world = newWorld();
 
   const forgotten: readonly (readonly [string, Operation])[] = [...writing, ['addAuth', addAuth()]];
-  test.each(forgotten)('stream: %s sent again though its answer was acknowledged: the answer is forgotten', (_, operation) => {
+  test.each(forgotten)('stream: %s resent after its response was acknowledged and discarded', (_, operation) => {
     const session = world.session();
     const first = session.do(encoded(operation, 's'), { sequence: 1 });
     session.acknowledge(1);
@@ -168,16 +168,16 @@ describe('CONNECTIONLOSS', () => {
   const session = world.session();
   world.cluster.replica(1).engine?.stop(() => undefined);
 
-  test.each(unaryOperations)('unary: %s at a replica that is going down', (_, operation) => {
+  test.each(unaryOperations)('unary: %s on a replica that is shutting down', (_, operation) => {
     expect(world.unary(encoded(operation, 'u')).code).toBe('CONNECTIONLOSS');
   });
 
-  test.each(operations)('stream: %s at a replica that is going down', (_, operation) => {
+  test.each(operations)('stream: %s on a replica that is shutting down', (_, operation) => {
     expect(session.do(encoded(operation, 's'))).toMatchObject({ code: 'CONNECTIONLOSS', ended: true });
   });
 });
 
-describe('addAuth and close: of the session itself', () => {
+describe('session operations: addAuth and close', () => {
   const world = newWorld(3, { maxOutstandingRequests: 2 });
 
   test.each(ofSession)('stream: %s: OK', (type, operation) => {
@@ -187,13 +187,13 @@ describe('addAuth and close: of the session itself', () => {
     if (type === 'close') expect(session.ended).toBe('OK');
   });
 
-  test.each(ofSession)('stream: %s: GAP, and nothing is done', (_, operation) => {
+  test.each(ofSession)('stream: %s: GAP, with no effect', (_, operation) => {
     const session = world.session();
     expect(session.do(encodeOperation(operation), { sequence: 2 })).toMatchObject({ code: 'GAP', ended: false });
     expect(session.do(encodeOperation({ type: 'whoAmI' })).result).toMatchObject({ identities: [] });
   });
 
-  test('stream: a close that was refused leaves the session as it was: its end by another call ends the stream', () => {
+  test('stream: after a rejected close, closing the session by a unary call still ends the stream', () => {
     const session = world.session();
     expect(session.do(encodeOperation({ type: 'close' }), { sequence: 2 }).code).toBe('GAP');
     world.closeSession(session);
@@ -211,13 +211,13 @@ describe('addAuth and close: of the session itself', () => {
     expect(session.do(SYNC).code).toBe('OK');
   });
 
-  test.each(ofSession)('stream: %s: SESSIONEXPIRED, where the session was closed', (_, operation) => {
+  test.each(ofSession)('stream: %s: SESSIONEXPIRED if the session was closed', (_, operation) => {
     const session = world.session();
     world.closeSession(session);
     expect(session.do(encodeOperation(operation))).toMatchObject({ code: 'SESSIONEXPIRED', ended: true });
   });
 
-  test.each(ofSession)('stream: %s: SESSIONMOVED, on the connection that the session left', (_, operation) => {
+  test.each(ofSession)('stream: %s: SESSIONMOVED on the previous connection', (_, operation) => {
     const session = world.session();
     const other: Session = world.session();
     Object.assign(other, { id: session.id, secret: session.secret });
@@ -232,7 +232,7 @@ describe('addAuth and close: of the session itself', () => {
     expect(world.session().do(broken)).toMatchObject({ code: 'MARSHALLINGERROR', ended: false });
   });
 
-  test('stream: addAuth: BADARGUMENTS for one identity more than a session may have, which is not added', () => {
+  test('stream: addAuth: BADARGUMENTS if the session is at its identity limit', () => {
     const session = world.session();
     let added = 0;
     let last = session.do(encodeOperation(addAuth(`user${added}:x`)));
@@ -242,7 +242,7 @@ describe('addAuth and close: of the session itself', () => {
     expect(result?.type === 'whoAmI' && result.identities.length).toBe(added);
   });
 
-  test('stream: a close that another call was faster than: SESSIONEXPIRED, and the stream ends', () => {
+  test('stream: a close that loses a race with another close returns SESSIONEXPIRED and ends the stream', () => {
     const session = world.session();
     const { engine } = world.cluster.replica(1);
     engine?.closeSession({ sessionId: session.id, sessionSecret: session.secret }, () => undefined);

@@ -16,7 +16,7 @@ for (const way of ['s', 'u']) {
   for (const path of [`/${way}delete`, `/${way}set`, `/${way}tree`, `/${way}tree/child`]) world.unary(encodeOperation(create(path)));
 }
 
-describe('every operation, every error, both ways', () => {
+describe('every operation and error, as a stream request and a unary call', () => {
   const session = world.session();
   test.each(table.map((each) => [titleOf(each, each.stream), each] as const))('stream: %s', (_, { call, stream }) => {
     const outcome = session.do(encoded(call, 's'));
@@ -33,13 +33,13 @@ describe('every operation, every error, both ways', () => {
   });
 });
 
-describe('every code', () => {
+describe('error codes', () => {
   test.each(Object.entries(codes))('%s has its number and its gRPC status', (name, [number, status]) => {
     expect(ErrorCode[name as Code]).toBe(number);
     expect(grpcStatusOf(number)).toBe(status);
   });
 
-  test('there are no others', () => {
+  test('the protocol defines no other codes', () => {
     expect(Object.keys(ErrorCode).sort()).toEqual(Object.keys(codes).sort());
   });
 });

@@ -194,7 +194,7 @@ test('every combination of operation, error code and call type has a test case o
   expect(pairs.filter((pair) => !isAccountedFor(pair))).toEqual([]);
 });
 
-test('every operation of the protocol is among them', () => {
+test('covers every operation of the protocol', () => {
   expect([...operations].sort()).toEqual(Object.keys(OperationField).sort());
   expect(Object.keys(given).sort()).toEqual(Object.keys(OperationField).sort());
 });

@@ -50,12 +50,12 @@ describe.each(ways)('%s', (way) => {
     expect(ask(way, asked)).toMatchObject({ code: 'LISTTOOLONG', ended: false, result: null });
   });
 
-  test('LISTTOOLONG comes after the checks of the znode: NONODE and BADARGUMENTS are told first', () => {
+  test('NONODE and BADARGUMENTS take precedence over LISTTOOLONG', () => {
     expect(ask(way, { ...read('getChildren', '/none'), withData: true }).code).toBe('NONODE');
     expect(ask(way, { ...read('getChildren', '/big'), withData: true, pageSize: -1 }).code).toBe('BADARGUMENTS');
   });
 
-  test('the same list comes in pages, every child once', () => {
+  test('paging returns every child exactly once', () => {
     const names: string[] = [];
     let pageToken = new Uint8Array(0);
     do {
@@ -68,12 +68,12 @@ describe.each(ways)('%s', (way) => {
     expect(names.sort()).toEqual([...longNames].sort());
   });
 
-  test('a prefix, a path: what is short enough is answered', () => {
+  test('a listing narrowed by a prefix or path succeeds', () => {
     expect(ask(way, { type: 'getEphemerals', prefix: '/many/1' }).code).toBe('OK');
     expect(ask(way, { type: 'listQuotas', path: `/many/${longNames[0] ?? ''}` }).code).toBe('OK');
   });
 
-  test('multiRead: the part that does not fit has LISTTOOLONG or DATATOOLARGE, what is behind it still comes', () => {
+  test('multiRead: an oversized read returns LISTTOOLONG or DATATOOLARGE, and later reads still succeed', () => {
     const bigs = ['a', 'b', 'c', 'd'].map((name) => ({ type: 'getData', path: `/big/${name}` }) as const);
     const { code, result } = ask(way, { type: 'multiRead', parts: [...bigs, read('getChildren', '/many'), read('exists', '/big')] });
     expect(code).toBe('OK');
@@ -81,7 +81,7 @@ describe.each(ways)('%s', (way) => {
     expect(codesOf(result)).toEqual([0, 0, -1005, -1005, -1004, 0]);
   });
 
-  test('multi: DATATOOLARGE at the read that passes what the reads of one multi may answer, and nothing is done', () => {
+  test('multi: fails with DATATOOLARGE and has no effect if its reads exceed the response limit', () => {
     const parts = [create('/made'), { type: 'getData', path: '/big/a' }, { type: 'getData', path: '/big/b' }] as const;
     expect(ask(way, multi(...parts)).code).toBe('DATATOOLARGE');
     expect(ask(way, multi(create('/made'), read('getChildren', '/many'))).code).toBe('DATATOOLARGE');
@@ -89,7 +89,7 @@ describe.each(ways)('%s', (way) => {
   });
 });
 
-test('a list that was too long has set no watch', () => {
+test('a listing that fails with LISTTOOLONG sets no watch', () => {
   const session = world.session();
   session.do(encodeOperation(read('getChildren', '/many', true)));
   must(create('/many/one-more'));

@@ -168,7 +168,7 @@ const writing = named.filter(([, [, , { type }]]) => !['getChildren', 'getData',
 const isBehindSession = ([told, , call]: Row): boolean => told !== 'DATATOOLARGE' && !(call.type === 'create' && call.ttlMs !== undefined);
 
 test.each(writing.filter(([, row]) => row[2].type !== 'multi' && isBehindSession(row)))(
-  'unary: SESSIONEXPIRED before all of these, where the session ends on the way: %s',
+  'unary: SESSIONEXPIRED takes precedence if the session closes in flight: %s',
   (_, [, , call]) => {
     const ending = world.session();
     const { engine } = world.cluster.replica(1);

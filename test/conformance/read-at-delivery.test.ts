@@ -61,7 +61,7 @@ describe.each(callers)('S47 events for %s', (_, identities, expected) => {
     expect(named(root, session.events)).toEqual(expected);
   });
 
-  test('on the stream, set again at another replica: by the lists of the time', () => {
+  test('on the stream, replayed by another replica with the ACLs in effect at each change', () => {
     const root = newRoot();
     const session = world.session({ identities });
     expect(session.do(SYNC).code).toBe('OK');
@@ -109,7 +109,7 @@ describe.each(callers)('S47 events for %s', (_, identities, expected) => {
     expect(named(root, resumed.events)).toEqual(expected);
   });
 
-  test('a one-shot watch on what may not be read any more is used up, and says nothing', () => {
+  test('a one-shot watch on a znode that is no longer readable is consumed without an event', () => {
     const root = newRoot();
     must(create(`${root}/n`));
     const session = world.session({ identities });

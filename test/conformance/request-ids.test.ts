@@ -14,7 +14,7 @@ function newId(): Uint8Array {
   return Uint8Array.from({ length: 16 }, (_, at) => (at < 12 ? 7 : (ids >>> (8 * (15 - at))) & 0xff));
 }
 
-test.each(written)('unary: %s sent again with its request id, at another replica: the first answer, whatever it was', (_, operation) => {
+test.each(written)('unary: %s retried on another replica returns the original response', (_, operation) => {
   const requestId = newId();
   const bytes = encodeOperation(operation);
   const first = world.unary(bytes, { requestId }, 1);
@@ -24,7 +24,7 @@ test.each(written)('unary: %s sent again with its request id, at another replica
   expect(other.zxid).toBeGreaterThan(first.zxid);
 });
 
-test.each(written)('unary: %s under the request id of another write is BADARGUMENTS and does nothing', (type, operation) => {
+test.each(written)('unary: %s with the request ID of another write returns BADARGUMENTS and has no effect', (type, operation) => {
   const requestId = newId();
   expect(world.unary(encodeOperation(create('/id-', { sequential: true })), { requestId }).code).toBe('OK');
   const other = type === 'create' ? create('/other-', { sequential: true }) : operation;
@@ -32,7 +32,7 @@ test.each(written)('unary: %s under the request id of another write is BADARGUME
 });
 
 test.each(written)(
-  'unary: %s under the request id of another session is BADARGUMENTS: no answer goes to who did not ask',
+  'unary: %s with the request ID of another session returns BADARGUMENTS',
   (_, operation) => {
     const requestId = newId();
     const bytes = encodeOperation(operation);
@@ -42,7 +42,7 @@ test.each(written)(
   },
 );
 
-test.each(written)('unary: %s under the request id of another caller is BADARGUMENTS: by certificate or by password', (_, operation) => {
+test.each(written)('unary: %s with the request ID of another certificate or password identity returns BADARGUMENTS', (_, operation) => {
   const requestId = newId();
   const bytes = encodeOperation(operation);
   const first = world.unary(bytes, { requestId, caller: { identities: ['x509:CN=ann'] } });
@@ -53,13 +53,13 @@ test.each(written)('unary: %s under the request id of another caller is BADARGUM
   expect(world.unary(bytes, { requestId, caller: { identities: ['x509:CN=ann'] } })).toEqual(first);
 });
 
-test.each(written)('unary: %s with a request id that has not 16 bytes', (_, operation) => {
+test.each(written)('unary: %s rejects a request ID that is not 16 bytes long', (_, operation) => {
   for (const length of [1, 15, 17]) {
     expect(world.unary(encodeOperation(operation), { requestId: new Uint8Array(length) }).code).toBe('BADARGUMENTS');
   }
 });
 
-test('unary: a failure is kept as well: what would succeed now is answered as it was', () => {
+test('unary: a retry returns the original failure even if the write would now succeed', () => {
   const requestId = newId();
   const bytes = encodeOperation({ type: 'delete', path: '/comes-later', version: null });
   const first = world.unary(bytes, { requestId });
@@ -69,7 +69,7 @@ test('unary: a failure is kept as well: what would succeed now is answered as it
   expect(world.unary(encodeOperation(read('exists', '/comes-later')), { linearizable: true }).code).toBe('OK');
 });
 
-test('unary: an id is forgotten after five minutes of the log’s time: the write is done anew', () => {
+test('unary: a request ID expires after five minutes of log time, and the write is applied again', () => {
   const requestId = newId();
   const bytes = encodeOperation(create('/forgotten-', { sequential: true }));
   const first = world.unary(bytes, { requestId });

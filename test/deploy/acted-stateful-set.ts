@@ -98,7 +98,7 @@ export class ActedStatefulSet {
   async scale(replicas: number): Promise<void> {
     if (replicas !== this.api.replicas) this.api.scale(replicas);
     const ends = await Promise.all([...this.running.keys()].filter((ordinal) => ordinal >= replicas).map((ordinal) => this.end(ordinal)));
-    for (const end of ends) if (end?.code !== 0) throw new Error(`a pod ended with ${JSON.stringify(end)}`);
+    for (const end of ends) if (end?.code !== 0) throw new Error(`a pod exited with ${JSON.stringify(end)}`);
     for (let ordinal = 0; ordinal < replicas; ordinal++) if (!this.running.has(ordinal)) this.start(ordinal);
     await Promise.all([...this.running.keys()].map((ordinal) => this.waitReady(ordinal)));
   }
@@ -112,7 +112,7 @@ export class ActedStatefulSet {
       const [crash] = this.crashes;
       if (crash !== undefined) {
         const log = this.running.get(crash.ordinal)?.logTail() ?? '';
-        throw new Hopeless(`pod ${crash.ordinal} has ended: ${JSON.stringify(crash.end)}\n${log}`);
+        throw new Hopeless(`pod ${crash.ordinal} exited: ${JSON.stringify(crash.end)}\n${log}`);
       }
       return this.isReady(ordinal);
     });

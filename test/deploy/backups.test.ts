@@ -14,7 +14,7 @@ const pod = set.spec?.template.spec;
 const [replica] = pod?.containers ?? [];
 const kustomization = readFileSync(join(repositoryRoot, 'deploy', 'kubernetes', 'kustomization.yaml'), 'utf8');
 
-it.each(['backup.yaml', 'recover.yaml'])('%s fits its schemas, with its comments and without', (file) => {
+it.each(['backup.yaml', 'recover.yaml'])('%s is valid with and without its optional sections', (file) => {
   for (const manifests of [readManifestsOf(file), readManifestsOf(file, withOptions)]) {
     expect(manifests.flatMap((one) => faultBySchema(one) ?? [])).toEqual([]);
     expect(unknownFields(manifests)).toEqual([]);
@@ -29,13 +29,13 @@ describe('the nightly backup', () => {
   const jobPod = cronJob.spec?.jobTemplate.spec?.template.spec;
   const [container] = jobPod?.containers ?? [];
 
-  it('is a comment of the kustomization', () => {
+  it('is commented out in the kustomization', () => {
     const resourcesOf = (text: string): unknown => (parse(text) as { readonly resources: unknown }).resources;
     expect(resourcesOf(kustomization)).not.toContain('backup.yaml');
     expect(resourcesOf(withOptions(kustomization))).toContain('backup.yaml');
   });
 
-  it('runs a command that the image has, which does what the manifest says', async () => {
+  it('runs a valid command that exists in the image', async () => {
     const { bin } = JSON.parse(readFileSync(join(repositoryRoot, 'package.json'), 'utf8')) as { readonly bin: Record<string, string> };
     expect(container?.command?.slice(0, 2)).toEqual(['tini', '--']);
     expect(Object.keys(bin)).toContain(container?.command?.[2]);
@@ -61,7 +61,7 @@ describe('the nightly backup', () => {
     expect({ code, last: lines.pop() }).toEqual({ code: 1, last: expect.stringContaining('no replica gave a snapshot') as string });
   });
 
-  it('asks all pods, as the superuser that the replicas know, with the settings of the command', () => {
+  it('connects to all pods as the configured superuser, using valid settings', () => {
     const env = new Map(container?.env?.map((each) => [each.name, each]));
     expect(env.get('GROVE_ENDPOINTS')?.value).toBe(
       podsOf(set)
@@ -77,7 +77,7 @@ describe('the nightly backup', () => {
     for (const name of env.keys()) expect(sources).toContain(name);
   });
 
-  it('mounts what it names, under the same protection as the replicas', () => {
+  it('mounts its volumes and uses the same security context as the replicas', () => {
     const volumes = jobPod?.volumes?.map(({ name }) => name);
     expect(container?.volumeMounts?.map(({ name }) => name)).toEqual(volumes);
     expect(jobPod?.volumes?.[0]?.persistentVolumeClaim?.claimName).toBe(claim.metadata?.name);
@@ -89,14 +89,14 @@ describe('the nightly backup', () => {
   });
 });
 
-describe('the recovery', () => {
+describe('the recovery Job', () => {
   const jobs = [readManifestsOf('recover.yaml'), readManifestsOf('recover.yaml', withOptions)].map(
     ([first]) => first?.object as unknown as IJob,
   );
   const [jobPod, withBackup] = jobs.map((job) => job.spec?.template.spec);
   const [container] = jobPod?.containers ?? [];
 
-  it('is done with the settings, the volume and the protection of the first pod', () => {
+  it('uses the settings, volume and security context of the first pod', () => {
     expect(container?.env).toEqual(replica?.env);
     expect(container?.resources).toEqual(replica?.resources);
     expect(container?.securityContext).toEqual(replica?.securityContext);
@@ -110,12 +110,12 @@ describe('the recovery', () => {
     });
   });
 
-  it('takes the image of the kustomization, which does not reach it', () => {
+  it('uses the same image as the kustomization', () => {
     const { images } = parse(kustomization) as { readonly images: readonly { readonly newName: string; readonly newTag: string }[] };
     expect(container?.image).toBe(`${images[0]?.newName ?? ''}:${images[0]?.newTag ?? ''}`);
   });
 
-  it('can begin with a file of the nightly backup', () => {
+  it('can restore a nightly backup file', () => {
     const [recover] = withBackup?.containers ?? [];
     expect(container?.args).toEqual(['recover']);
     expect(recover?.args).toEqual(['recover', '--from', expect.stringMatching(/^\/backup\//) as string]);

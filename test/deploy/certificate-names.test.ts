@@ -15,7 +15,7 @@ const pods = Array.from({ length: 9 }, (_, ordinal) => `grove-${ordinal}.grove-p
 
 test.each(
   certificates.filter(({ spec }) => spec.dnsNames !== undefined).map(({ metadata, spec }) => [metadata.name, spec.dnsNames] as const),
-)('%s has the name of each pod, as replicas and clients check it', (_, dnsNames) => {
+)('%s passes host name verification for every pod', (_, dnsNames) => {
   const certificate = {
     subject: { CN: '' },
     subjectaltname: dnsNames.map((name) => `DNS:${name}`).join(', '),

@@ -32,7 +32,7 @@ const withPrometheus = spawnSync('prometheus', ['--version']).status === 0 ? tes
 const ANSWERED_MS = 40_000;
 const WATCHED_MS = 10_000;
 
-test('the dashboard uses only metrics that a replica has, and asks the data source that is chosen', () => {
+test('the dashboard uses only exported metrics and the selected data source', () => {
   const metrics = createMetrics(() => null);
   const declared = metrics.registry.getMetricsAsArray().map(({ name }) => name);
   metrics.stop();

@@ -10,15 +10,15 @@ import { manifest, podsOf, readManifests, withOptions, type Manifest } from './m
 describe('the manifests', () => {
   const manifests = readManifests();
 
-  it.each(manifests.map((one) => [`${one.object.kind} ${one.object.metadata.name}`, one] as const))('%s fits its schema', (_name, one) => {
+  it.each(manifests.map((one) => [`${one.object.kind} ${one.object.metadata.name}`, one] as const))('%s matches its schema', (_name, one) => {
     expect(faultBySchema(one)).toBeNull();
   });
 
-  it('use no field that Kubernetes does not know', () => {
+  it('contain no unknown fields', () => {
     expect(unknownFields(manifests)).toEqual([]);
   });
 
-  it('would be refused with a wrong value, a missing name or a misspelt probe', () => {
+  it('fail validation with a wrong value, a missing name or a misspelled probe', () => {
     const broken = (change: (text: string) => string): Manifest[] =>
       manifests.map(({ file, object }) => ({ file, object: JSON.parse(change(JSON.stringify(object))) as Manifest['object'] }));
     const faults = (changed: Manifest[]): string[] => changed.flatMap((one) => faultBySchema(one) ?? []);
@@ -31,7 +31,7 @@ describe('the manifests', () => {
     ]);
   });
 
-  it('have TLS as comments, which are as valid and mount what the settings name', () => {
+  it('include valid optional TLS settings that mount the files they refer to', () => {
     const optional = readManifests(withOptions);
     expect(optional.flatMap((one) => faultBySchema(one) ?? [])).toEqual([]);
     expect(unknownFields(optional)).toEqual([]);
@@ -49,7 +49,7 @@ describe('the manifests', () => {
     expect(Object.keys(podsOf(manifest('StatefulSet', 'grove'))[0]?.env ?? {})).not.toContain(tls[0]?.name);
   });
 
-  it('have the port for clients of ZooKeeper as comments, which switch it on in the replica, its pod and both Services', () => {
+  it('include an optional ZooKeeper port for the replica, the pod and both Services', () => {
     const optional = readManifests(withOptions).map(({ object }) => object);
     const ofKind = (kind: string): unknown[] => optional.filter((object) => object.kind === kind);
     const [set] = ofKind('StatefulSet') as IStatefulSet[];
@@ -74,14 +74,14 @@ describe('the manifests', () => {
   const peers = manifest('Service', 'grove-peers');
   const container = set.spec?.template.spec?.containers[0];
 
-  it('give every pod a name before it is ready, or no cluster would ever form', () => {
+  it('publish DNS names for pods that are not ready, so that the cluster can bootstrap', () => {
     expect(peers.metadata?.name).toBe(set.spec?.serviceName);
     expect(peers.spec?.clusterIP).toBe('None');
     expect(peers.spec?.publishNotReadyAddresses).toBe(true);
     expect(set.spec?.podManagementPolicy).toBe('Parallel');
   });
 
-  it('select the pods that they speak of', () => {
+  it('use selectors that match the pod labels', () => {
     const labels = set.spec?.template.metadata?.labels;
     expect(set.spec?.selector.matchLabels).toEqual(labels);
     expect(peers.spec?.selector).toEqual(labels);
@@ -89,7 +89,7 @@ describe('the manifests', () => {
     expect(manifest('PodDisruptionBudget', 'grove').spec?.selector?.matchLabels).toEqual(labels);
   });
 
-  it('name the Service by which the pods are members, which count as the ordinals do', () => {
+  it('derive member addresses from the headless Service and replica IDs from the ordinals', () => {
     const found = podsOf(set).map(({ env, hostname }) => {
       const result = readConfiguration([], env, hostname, '0');
       return result.type === 'configuration' ? result.configuration : result;
@@ -102,7 +102,7 @@ describe('the manifests', () => {
     expect(found).toMatchObject(members.map(({ id }) => ({ engine: { replica: id, initialMembers: members }, listenHost: '::' })));
   });
 
-  it('let the pods read how many there are to be, and nothing else', () => {
+  it('allow the pods to read only their own StatefulSet', () => {
     const { name } = set.metadata ?? {};
     const pod = set.spec?.template.spec;
     const binding = manifest('RoleBinding', 'grove');
@@ -117,7 +117,7 @@ describe('the manifests', () => {
     ]);
   });
 
-  it('let the replica finish its orderly end before it is killed', () => {
+  it('allow enough time for a graceful shutdown', () => {
     const grace = set.spec?.template.spec?.terminationGracePeriodSeconds ?? 0;
     expect(grace * 1_000).toBeGreaterThan(Number(podsOf(set)[0]?.env['GROVE_SHUTDOWN_TIMEOUT_MS']));
   });

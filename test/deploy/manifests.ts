@@ -63,7 +63,7 @@ export interface Pod {
 /** Returns `count` pods of the StatefulSet; by default, one per replica. */
 export function podsOf(set: IStatefulSet, count = set.spec?.replicas ?? 0): readonly Pod[] {
   const [container, ...others] = set.spec?.template.spec?.containers ?? [];
-  if (container === undefined || others.length > 0) throw new Error('a pod has exactly one container');
+  if (container === undefined || others.length > 0) throw new Error('a pod must have exactly one container');
   const env = Object.fromEntries(
     (container.env ?? []).map(({ name, value }) => {
       if (value === undefined) throw new Error(`${name} has no plain value`);

@@ -23,7 +23,7 @@ const member = (replica: number, host = `grove-${replica - 1}.grove-peers`): Mem
   clientAddress: `${host}:7410`,
 });
 
-describe('a leader', () => {
+describe('the membership reconciler on a leader', () => {
   let api: KubernetesApi;
   let keeper: MemberKeeper;
   let engine: FakeEngine;
@@ -69,7 +69,7 @@ describe('a leader', () => {
     return asked();
   };
 
-  it('leaves members alone that were added by hand, also under the number of a pod', async () => {
+  it('ignores manually added members, even if they use the ID of a pod', async () => {
     api.scale(5);
     for (const replica of [1, 2, 3, 5]) there.add(replica);
     expect(await firstChange([member(1), member(2), member(3), member(4, 'elsewhere'), member(8, 'machine8')])).toEqual({
@@ -80,12 +80,12 @@ describe('a leader', () => {
     });
   });
 
-  it('removes none of them, though none answers', async () => {
+  it('does not remove unreachable members that were added manually', async () => {
     for (const replica of [1, 2, 3]) there.add(replica);
     expect(await firstChange([member(1), member(2), member(3), member(4, 'elsewhere')])).toBeNull();
   });
 
-  it('knows its pods by their full names too', async () => {
+  it('recognizes pods by their fully qualified names', async () => {
     for (const replica of [1, 2, 3]) there.add(replica);
     const members = [1, 2, 3, 4].map((replica) => member(replica, `grove-${replica - 1}.grove-peers.default.svc.cluster.local`));
     expect(await firstChange(members)).toMatchObject({ version: 7, joining: [], leaving: [4] });

@@ -36,7 +36,7 @@ function ofKind<Kind>(objects: readonly Manifest['object'][], kind: string): Kin
 const hasKubectl = spawnSync('kubectl', ['kustomize', '--help']).status === 0;
 
 (hasKubectl ? describe : describe.skip)('the overlays (need kubectl)', () => {
-  it.each([...overlays.map((overlay) => [overlay]), overlays])('%s: what they make fits the schemas', (...parts) => {
+  it.each([...overlays.map((overlay) => [overlay]), overlays])('%s: renders valid objects', (...parts) => {
     const manifests = rendered(parts)
       .filter(({ kind }) => ownKinds.has(kind))
       .map((object) => ({ file: parts.join(), object }));
@@ -44,7 +44,7 @@ const hasKubectl = spawnSync('kubectl', ['kustomize', '--help']).status === 0;
     expect(unknownFields(manifests)).toEqual([]);
   });
 
-  it('cert-manager: switches on what stands in the StatefulSet as comments, with Secrets that it makes', () => {
+  it('cert-manager: enables the optional TLS settings and creates their Secrets', () => {
     const objects = rendered(['cert-manager']);
     const [set] = ofKind<IStatefulSet>(objects, 'StatefulSet');
     const commented = readManifests(withOptions).find(({ object }) => object.kind === 'StatefulSet')?.object as unknown as IStatefulSet;
@@ -68,7 +68,7 @@ describe('the overlay', () => {
   const part = (overlay: string, file: string): unknown => parse(readFileSync(join(folder, 'overlays', overlay, file), 'utf8'));
   const labels = manifest('StatefulSet', 'grove').spec?.template.metadata?.labels;
 
-  it('network-policy: has a rule for each port of the container, and for no other', () => {
+  it('network-policy: has rules for exactly the container ports', () => {
     const { spec } = part('network-policy', 'network-policy.yaml') as INetworkPolicy;
     const ports = manifest('StatefulSet', 'grove').spec?.template.spec?.containers[0]?.ports?.map(({ name }) => name);
     expect(spec?.podSelector?.matchLabels).toEqual(labels);
@@ -77,12 +77,12 @@ describe('the overlay', () => {
     for (const { from } of spec?.ingress ?? []) expect(from).not.toHaveLength(0);
   });
 
-  it('monitoring: has the alerts of deploy/prometheus (`node deploy/kubernetes/overlays/monitoring/take-rules.mjs` takes them over)', () => {
+  it('monitoring: matches the alerts in deploy/prometheus (update with `node deploy/kubernetes/overlays/monitoring/take-rules.mjs`)', () => {
     const rules = parse(readFileSync(join(repositoryRoot, 'deploy', 'prometheus', 'rules.yaml'), 'utf8')) as unknown;
     expect(part('monitoring', 'prometheus-rule.yaml')).toMatchObject({ spec: rules });
   });
 
-  it('monitoring: finds one Service with the port, which lists pods that are not ready', () => {
+  it('monitoring: selects one Service that exposes the port and includes unready pods', () => {
     interface ServiceMonitor {
       readonly spec: {
         readonly jobLabel: string;

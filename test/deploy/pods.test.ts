@@ -7,7 +7,7 @@ import { until } from '../cluster/until';
 import { ActedStatefulSet, livenessPath, readinessPath, statefulSet } from './acted-stateful-set';
 import { KubernetesApi } from './kubernetes-api';
 
-describe('three replicas in the environment that the manifests give the pods', () => {
+describe('three replicas with the environment from the manifests', () => {
   const folder = newDataFolder('pods');
   const ordinals = [0, 1, 2];
   let api: KubernetesApi;
@@ -26,7 +26,7 @@ describe('three replicas in the environment that the manifests give the pods', (
     if (passed) rmSync(folder, { recursive: true, force: true });
   });
 
-  it('each take the number after their ordinal, and pass the probes', async () => {
+  it('use their ordinal plus one as the replica ID and pass the probes', async () => {
     for (const ordinal of ordinals) {
       const status: ReplicaStatus = await set.status(ordinal);
       expect(status.replica).toBe(ordinal + 1);
@@ -34,7 +34,7 @@ describe('three replicas in the environment that the manifests give the pods', (
     }
   });
 
-  it('take a write at one and show it at another', async () => {
+  it('replicate a write to another pod', async () => {
     const [writer, reader] = [new UnaryClient(set.endpoint(0)), new UnaryClient(set.endpoint(2))];
     try {
       const written = await writer.create('/from-a-pod', Buffer.from('hello'));
@@ -45,7 +45,7 @@ describe('three replicas in the environment that the manifests give the pods', (
     }
   });
 
-  it('have no use for a tenth, which says so and does not crash', async () => {
+  it('leave a tenth pod running but unused, and it reports why', async () => {
     set.start(9);
     const answer = await until('it answers', 10_000, () => fetch(set.url(9, readinessPath)));
     expect({ code: answer.status, text: await answer.text() }).toEqual({
@@ -56,7 +56,7 @@ describe('three replicas in the environment that the manifests give the pods', (
     expect(await set.end(9)).toEqual({ code: 0, signal: null });
   });
 
-  it('end in order on SIGTERM within the grace period, and come back with the data', async () => {
+  it('shut down gracefully on SIGTERM and keep their data across a restart', async () => {
     expect(await Promise.all(ordinals.map((ordinal) => set.end(ordinal)))).toEqual(ordinals.map(() => ({ code: 0, signal: null })));
     await set.scale(ordinals.length);
     const client = new UnaryClient(set.endpoint(0));
@@ -72,13 +72,13 @@ describe('three replicas in the environment that the manifests give the pods', (
 describe('the image', () => {
   const dockerfile = readFileSync(join(repositoryRoot, 'deploy', 'Dockerfile'), 'utf8');
 
-  it('and npm start and the tests give a replica the same environment for its memory', () => {
+  it('uses the same malloc settings as npm start and the tests', () => {
     const files = ['deploy/Dockerfile', 'packages/local/src/replica-process.ts', 'test/cluster/grove-cluster.ts'];
     const set = files.map((file) => /MALLOC_ARENA_MAX\W+(\d+)/.exec(readFileSync(join(repositoryRoot, file), 'utf8'))?.[1]);
     expect(set).toEqual(['2', '2', '2']);
   });
 
-  it('runs the command of the package, as the same user, on the same ports', () => {
+  it('runs the package binary with the user and ports from the manifests', () => {
     const { bin } = JSON.parse(readFileSync(join(repositoryRoot, 'package.json'), 'utf8')) as { readonly bin: Record<string, string> };
     const [, program = ''] = /^ENTRYPOINT \["tini", "--", "([^"]+)"\]$/m.exec(dockerfile) ?? [];
     expect(Object.keys(bin)).toContain(program);

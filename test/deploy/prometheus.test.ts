@@ -12,7 +12,7 @@ const promtool = (...args: string[]): { readonly status: number | null; readonly
 };
 const withPromtool = spawnSync('promtool', ['--version']).status === 0 ? it : it.skip;
 
-describe('what Prometheus is told', () => {
+describe('the Prometheus configuration', () => {
   withPromtool.each(['prometheus.yaml', 'prometheus-local.yaml'])(
     '%s is a valid configuration, its rules included (needs promtool)',
     (file) => {
@@ -24,7 +24,7 @@ describe('what Prometheus is told', () => {
     expect(promtool('test', 'rules', 'rules-test.yaml')).toMatchObject({ status: 0 });
   });
 
-  it('the alerts use only metrics that a replica has', () => {
+  it('the alerts use only exported metrics', () => {
     const metrics = createMetrics(() => null);
     declareCertificateExpiry(metrics.registry, () => []);
     const declared = metrics.registry.getMetricsAsArray().map(({ name }) => name);

@@ -10,7 +10,7 @@ const hasIpv6 = Object.values(networkInterfaces())
   .some((found) => found?.address === '::1');
 if (!hasIpv6) process.stderr.write('left out: an API on IPv6: this machine has no ::1\n');
 
-describe.each(hasIpv6 ? ['127.0.0.1', '::1'] : ['127.0.0.1'])('the number of replicas, from an API at %s', (host) => {
+describe.each(hasIpv6 ? ['127.0.0.1', '::1'] : ['127.0.0.1'])('the replica count from an API server at %s', (host) => {
   let api: KubernetesApi;
   let counter: ReplicaCounter;
 
@@ -33,7 +33,7 @@ describe.each(hasIpv6 ? ['127.0.0.1', '::1'] : ['127.0.0.1'])('the number of rep
 
   afterEach(() => api.stop());
 
-  it('follows kubectl scale, and tells a deleted StatefulSet from none', async () => {
+  it('follows kubectl scale and distinguishes a deleted StatefulSet from zero replicas', async () => {
     expect(await counter.ask()).toEqual({ type: 'wanted', replicas: 3 });
     api.scale(0);
     expect(await counter.ask()).toEqual({ type: 'wanted', replicas: 0 });
@@ -52,7 +52,7 @@ describe.each(hasIpv6 ? ['127.0.0.1', '::1'] : ['127.0.0.1'])('the number of rep
     ['another kind', 'does not send the StatefulSet grove'],
     ['no replicas', 'does not send the StatefulSet grove'],
   ])(
-    'is not known where the API %s',
+    'is unknown if the API server behavior is "%s"',
     async (manner, words) => {
       api.manner = manner;
       expect(await counter.ask()).toEqual({ type: 'unknown', problem: expect.stringContaining(words) as string });
@@ -62,7 +62,7 @@ describe.each(hasIpv6 ? ['127.0.0.1', '::1'] : ['127.0.0.1'])('the number of rep
     20_000,
   );
 
-  it('is not known without an account, or from a server that the account does not vouch for', async () => {
+  it('is unknown without a service account or with an untrusted server certificate', async () => {
     writeFileSync(join(api.accountDir, 'ca.crt'), 'none');
     expect(await counter.ask()).toMatchObject({ type: 'unknown', problem: expect.stringContaining('does not answer') as string });
     rmSync(join(api.accountDir, 'token'));

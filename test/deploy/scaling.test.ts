@@ -55,7 +55,7 @@ describe('kubectl scale', () => {
     for (const [path, data] of load.acknowledged) written.set(path, data);
   };
 
-  it('before there is a cluster: one forms of those that there are to be, as soon as the API tells', async () => {
+  it('bootstraps with the desired replica count once the API is available', async () => {
     api.manner = 'forbids';
     set.start(0);
     await until('it says what is missing', WITHIN_MS, () => set.log(0).includes('access.yaml'));
@@ -69,7 +69,7 @@ describe('kubectl scale', () => {
     await voters(3);
   }, 60_000);
 
-  it('from three to five and back: the pods join, vote, and leave, and no call fails', async () => {
+  it('scales from three to five and back without failed requests', async () => {
     await underLoad('up-and-down', async () => {
       await set.scale(5);
       await voters(5);
@@ -78,7 +78,7 @@ describe('kubectl scale', () => {
     });
   }, 60_000);
 
-  it('to none stops the cluster, and nothing is gone when it comes back', async () => {
+  it('scales to zero and back without data loss', async () => {
     await set.scale(0);
     api.scale(1);
     set.start(0);
@@ -88,7 +88,7 @@ describe('kubectl scale', () => {
     expect(await missingWrites(set.endpoint(0), written)).toEqual([]);
   }, 60_000);
 
-  it('an API that is away or talks nonsense changes nothing, and is said once', async () => {
+  it('keeps the membership and logs once if the API is unavailable or returns invalid data', async () => {
     for (const manner of ['forbids', 'garbage', 'another kind', 'no replicas', 'fails', 'breaks'] as const) {
       api.manner = manner;
       const { requests } = api;
@@ -112,7 +112,7 @@ describe('kubectl scale', () => {
     await voters(3);
   }, 60_000);
 
-  it('a node that is lost while its pod is scaled away leaves no dead voter, and both kinds of volumes come back', async () => {
+  it('removes a voter whose node is lost during scale-down, and reuses both old volumes on scale-up', async () => {
     // This pod left gracefully in an earlier test.
     expect(existsSync(set.volume(3))).toBe(true);
     await set.scale(5);

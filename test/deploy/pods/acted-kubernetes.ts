@@ -102,7 +102,7 @@ export class ActedKubernetes {
   /** Waits until the desired number of pods are ready on the latest template and are exactly the cluster's members, all voting. */
   async settled(): Promise<void> {
     const { replicas } = this.api;
-    await until(`${replicas} pods are ready, and the voters`, SETTLED_WITHIN_MS, async () => {
+    await until(`${replicas} pods are ready and are voters`, SETTLED_WITHIN_MS, async () => {
       const pods = [...this.pods.values()];
       const state = pods.map((pod) => `${pod.name}${pod.isEnding ? ' ends' : pod.isReady ? ' is ready' : ' is not ready'}`).join(', ');
       if (pods.length !== replicas || pods.some((pod) => !pod.isReady || pod.options.revision !== this.revision)) throw new Error(state);
@@ -110,7 +110,7 @@ export class ActedKubernetes {
         members.map(({ id, voter }) => (voter ? id : -id)),
       );
       const wanted = Array.from({ length: replicas }, (_, ordinal) => ordinal + 1).join();
-      if (found.some((ids) => ids.join() !== wanted)) throw new Error(`members, negative without a vote: ${JSON.stringify(found)}`);
+      if (found.some((ids) => ids.join() !== wanted)) throw new Error(`members (learners are negative): ${JSON.stringify(found)}`);
       return true;
     });
   }
@@ -122,7 +122,7 @@ export class ActedKubernetes {
 
   /** Returns the node that hosts the leader. */
   async nodeOfLeader(): Promise<string> {
-    return until('one leads', SETTLED_WITHIN_MS, async () => {
+    return until('a leader is elected', SETTLED_WITHIN_MS, async () => {
       for (const pod of this.pods.values()) if ((await this.status(pod)).role === 'leader') return pod.options.node;
       return null;
     });

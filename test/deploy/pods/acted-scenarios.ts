@@ -96,5 +96,5 @@ export function actOut(
 
 async function endOf(program: ChildProcess): Promise<never> {
   const [code, signal] = program.exitCode === null ? ((await once(program, 'exit')) as unknown[]) : [program.exitCode];
-  throw new Error(`Kubernetes, as acted out, has ended: ${String(code ?? signal)}`);
+  throw new Error(`the fake Kubernetes process exited: ${String(code ?? signal)}`);
 }

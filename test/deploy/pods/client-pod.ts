@@ -44,7 +44,7 @@ export class ClientPod {
 
   private answer(): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      const ended = (): void => reject(new Error('the clients have ended'));
+      const ended = (): void => reject(new Error('the client process exited'));
       this.program.once('exit', ended);
       this.program.once('message', (message) => {
         this.program.off('exit', ended);

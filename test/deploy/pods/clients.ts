@@ -150,7 +150,7 @@ class Worker {
 async function report(clients: string, workers: readonly Worker[]): Promise<LoadReport> {
   const before = workers.map(({ requests }) => requests);
   const failures: string[] = [];
-  await until('everybody gets an answer', LAST_ANSWERS_MS, () =>
+  await until('every client receives a response', LAST_ANSWERS_MS, () =>
     workers.every(({ requests }, at) => requests > (before[at] ?? 0) + 1),
   ).catch((error: unknown) => failures.push(String(error)));
   return {
@@ -170,13 +170,13 @@ async function main([service = '', ...endpoints]: readonly string[]): Promise<vo
   };
   const all = Object.values(kinds).flat();
   for (const worker of all) void worker.run();
-  await until('all work', LAST_ANSWERS_MS, () => all.every(({ requests }) => requests > 1));
+  await until('all clients are running', LAST_ANSWERS_MS, () => all.every(({ requests }) => requests > 1));
   const obey: Readonly<Record<LoadOrder, () => unknown>> = {
     begin: () => all.forEach((worker) => worker.begin()),
     report: () => Promise.all(Object.entries(kinds).map(([name, workers]) => report(name, workers))),
     pause: () => {
       for (const worker of all) worker.isPaused = true;
-      return until('all have their answers', LAST_ANSWERS_MS, () => all.every(({ isIdle }) => isIdle));
+      return until('all clients are idle', LAST_ANSWERS_MS, () => all.every(({ isIdle }) => isIdle));
     },
     resume: () => {
       for (const worker of all) worker.isPaused = false;

@@ -79,7 +79,7 @@ export class Pod {
     this.ending = true;
     try {
       const end = await this.container?.stop('SIGTERM', this.options.graceMs);
-      if (end !== undefined && end.code !== 0) this.problems.push(`${this.name} ended with ${JSON.stringify(end)}`);
+      if (end !== undefined && end.code !== 0) this.problems.push(`${this.name} exited with ${JSON.stringify(end)}`);
     } catch (error) {
       this.problems.push(error instanceof Error ? error.message : String(error));
     }
@@ -128,7 +128,7 @@ export class Pod {
       this.stopProbes();
       this.readyAtMs = null;
       if (this.isEnding) return;
-      if (code !== 0) this.problems.push(`${this.name} ended by itself with ${code ?? signal}: ${running.logTail(1)}`);
+      if (code !== 0) this.problems.push(`${this.name} exited unexpectedly with ${code ?? signal}: ${running.logTail(1)}`);
       await pause(this.starts === 1 ? 0 : BACK_OFF_MS * 2 ** (this.starts - 2));
       if (!this.isEnding) this.run(sandbox);
     });

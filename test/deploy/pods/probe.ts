@@ -48,7 +48,7 @@ export class Probe {
 
   private ask(): Promise<boolean> {
     const { httpGet, timeoutSeconds = TIMEOUT_S } = this.probe;
-    if (httpGet === undefined) throw new Error('only probes by HTTP are acted out');
+    if (httpGet === undefined) throw new Error('only HTTP probes are supported');
     return new Promise((resolve) => {
       const signal = AbortSignal.timeout(timeoutSeconds * 1_000);
       const options = { host: this.host, port: this.portOf(httpGet.port), path: httpGet.path ?? '/', agent: false, signal };

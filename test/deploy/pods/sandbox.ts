@@ -71,7 +71,7 @@ export class Sandbox {
     try {
       await new Promise((resolve, reject) => {
         holder.stdout.once('data', resolve);
-        holder.once('exit', () => reject(new Error(`the sandbox of ${hostname} could not be made`)));
+        holder.once('exit', () => reject(new Error(`cannot create the sandbox for ${hostname}`)));
       });
       return new Sandbox(bridge, holder, pid, await bridge.attach(pid, address), address);
     } catch (error) {
