@@ -10,7 +10,7 @@ import { withCluster } from '../cluster/with-cluster';
 
 const SMALL_TABLES = { GROVE_ROCKSDB_MODULE: join(repositoryRoot, 'test', 'cluster', 'small-tables.cjs') };
 const FAILS_MS = 20_000;
-/** From RocksDB's first word of the failure. */
+/** Maximum time from RocksDB's first log line about the failure until the process exits. */
 const ENDS_MS = 5_000;
 
 async function startLoad(cluster: GroveCluster): Promise<WriteLoad> {
@@ -20,7 +20,9 @@ async function startLoad(cluster: GroveCluster): Promise<WriteLoad> {
   return new WriteLoad({ endpoints: cluster.endpoints(), closed: cluster.closed, root: '/load', workers: 8, dataBytes: 3_000 });
 }
 
-/** The process ends itself in time and says why, the others go on, and it comes back with everything. */
+/**
+ * Verifies that the replica exits in time and logs the cause, that the other replicas keep serving, and that it restarts with all writes.
+ */
 async function endsAndComesBack(cluster: GroveCluster, id: number, load: WriteLoad, why: RegExp, mend: () => void): Promise<void> {
   const rocksDbLog = join(cluster.dataFolder(id), 'log', 'LOG');
   await until('RocksDB fails', FAILS_MS, () => readFileSync(rocksDbLog, 'utf8').includes('Waiting after background'));
@@ -65,7 +67,7 @@ test('S63 a compaction reads a flipped byte: the process ends and says why, and 
     const victim = await cluster.follower();
     const log = join(cluster.dataFolder(victim), 'log');
     const load = await startLoad(cluster);
-    // A compaction may have read a table already, and be about to delete it: then the next one.
+    // A compaction may already have read a table and be about to delete it, so keep corrupting further tables.
     const flipped = new Set<string>();
     const flipping = setInterval(() => {
       const table = readdirSync(log).find((name) => name.endsWith('.sst') && !flipped.has(name));
@@ -81,7 +83,7 @@ test('S63 a compaction reads a flipped byte: the process ends and says why, and 
   });
 }, 60_000);
 
-/** In place: RocksDB has the file open. */
+/** Corrupts a byte in place, because RocksDB has the file open. */
 function flip(file: string, at: number): void {
   if (!existsSync(file)) return;
   const descriptor = openSync(file, 'r+');

@@ -45,7 +45,7 @@ test('a subtree that was deleted comes back from a backup that was saved under l
     expect(await snapshot('restore', file, '/app')).toMatchObject({ code: 0, out: '/app is restored\n' });
     expect(await contentsOf(client, '/app')).toEqual(before);
     expect((await client.getAcl('/app/secret')).acl).toEqual(bob);
-    // Five were made, and three of them deleted.
+    // Five sequential znodes were created and three of them deleted. Their numbers must not be reused.
     expect((await client.create('/app/queue/job-', '', { sequential: true })).path).toMatch(/job-000000000[5-9]$/);
     expect((await client.create('/app/emptied/job-', '', { sequential: true })).path).toBe('/app/emptied/job-0000000002');
     await load.stop();
@@ -83,7 +83,7 @@ async function fill(client: GroveClient, worker: GroveClient): Promise<void> {
   await worker.create('/app/alive', 'now', { ephemeral: true });
 }
 
-/** Data and kind of all znodes that are not ephemeral. */
+/** Returns the data and kind of every non-ephemeral znode. */
 async function contentsOf(client: GroveClient, path: string): Promise<ReadonlyMap<string, string>> {
   const found = new Map<string, string>();
   const { data, noData, stat } = await client.getData(path);
@@ -95,7 +95,7 @@ async function contentsOf(client: GroveClient, path: string): Promise<ReadonlyMa
   return found;
 }
 
-/** Runs the compiled command. */
+/** Runs the compiled `grove` CLI. */
 function grove(args: readonly string[], environment: NodeJS.ProcessEnv): Promise<Ran> {
   const folder = join(repositoryRoot, 'services', 'cli');
   const { bin } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { readonly bin: { readonly grove: string } };

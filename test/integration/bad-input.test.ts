@@ -7,7 +7,7 @@ import { until } from '../cluster/until';
 const SESSION_METHOD = '/grove.v1.CoordinationService/Session';
 const identity = (bytes: Buffer): Buffer => bytes;
 
-/** One cluster for all cases: what one of them breaks, the last test sees. */
+/** All cases share one cluster, so that the last test detects any damage they cause. */
 describe('bad input', () => {
   let cluster: GroveCluster;
   let client: UnaryClient;
@@ -121,7 +121,7 @@ describe('bad input', () => {
   }, 30_000);
 });
 
-/** Sends one frame on a session stream and tells the name of the code with which the server ends it. */
+/** Sends one frame on a session stream and returns the name of the error code with which the server ends the stream. */
 function firstFrameOf(endpoint: string, frame: Buffer): Promise<string> {
   return new Promise((resolve) => {
     const raw = new Client(endpoint, credentials.createInsecure(), { 'grpc.use_local_subchannel_pool': 1 });
@@ -137,7 +137,7 @@ function firstFrameOf(endpoint: string, frame: Buffer): Promise<string> {
   });
 }
 
-/** SessionResponse {items = 1: Item {ended = 6: SessionEnded {code = 1}}}: its code's name. */
+/** Decodes SessionResponse {items = 1: Item {ended = 6: SessionEnded {code = 1}}} and returns the code's name. */
 function endedCode(frame: Buffer): string {
   const NAMES: Readonly<Record<number, string>> = { [-5]: 'MARSHALLINGERROR', [-8]: 'BADARGUMENTS', [-112]: 'SESSIONEXPIRED' };
   const ENDED = Buffer.from([0x32]);
@@ -149,7 +149,7 @@ function endedCode(frame: Buffer): string {
   return NAMES[value] ?? String(value);
 }
 
-/** Bytes of no protocol; resolves when the server has closed or, at the latest, after a moment. */
+/** Sends garbage bytes. Resolves when the server closes the connection or after a short timeout. */
 function noise(address: string): Promise<void> {
   const [host, port] = address.split(':');
   return new Promise((resolve) => {

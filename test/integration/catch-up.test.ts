@@ -4,9 +4,9 @@ import { UnaryClient } from '../cluster/unary-client';
 import { until } from '../cluster/until';
 import { withCluster } from '../cluster/with-cluster';
 
-/** How many writes go by while the follower is down; by hand more: GROVE_TEST_MISSED_WRITES=200000. */
+/** Number of writes while the follower is down. For a larger manual run, set GROVE_TEST_MISSED_WRITES=200000. */
 const MISSED_WRITES = Number(process.env['GROVE_TEST_MISSED_WRITES'] ?? 20_000);
-/** The flood's znodes alone take more. */
+/** A lower bound: the znodes created by `flood` alone are larger than this. */
 const SNAPSHOT_BYTES_MIN = 100_000;
 const SNAPSHOT_EVERY = Math.floor(MISSED_WRITES / 5);
 
@@ -56,7 +56,7 @@ describe('a follower that was away for longer than the log reaches back', () => 
   }, 180_000);
 });
 
-/** Creates a few thousand znodes and sets their data, `writes` in all, by one session with a deep pipeline. */
+/** Creates a few thousand znodes and updates their data, `writes` operations in total, from one deeply pipelined session. */
 async function flood(endpoint: string, writes: number): Promise<void> {
   const ZNODES = 2_000;
   const WINDOW = 1_000;
@@ -86,7 +86,7 @@ async function flood(endpoint: string, writes: number): Promise<void> {
   });
 }
 
-/** Bytes received on the connections that carry snapshots alone, by the replica's own metric, since it started. */
+/** Returns the bytes received on snapshot connections since the replica started, from its metrics. */
 async function snapshotBytesReceived(url: string): Promise<number> {
   const text = await (await fetch(url)).text();
   return Number(/^grove_peer_received_bytes_total\{channel="snapshot"\} (\d+)/m.exec(text)?.[1] ?? 0);

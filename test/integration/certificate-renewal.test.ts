@@ -23,11 +23,11 @@ const { TestAuthority } = require('../../services/replica/src/testing/certificat
 const ids = [1, 2, 3];
 const sides = ['client', 'peer'] as const;
 type Side = (typeof sides)[number];
-/** Requests that a standing client has under way, times three. */
+/** Number of concurrent request loops per long-lived client. */
 const LINES = 8;
 const inDays = (days: number): Date => new Date(Math.floor(Date.now() / 1_000) * 1_000 + days * 86_400_000);
 
-/** The certificates of each replica and side in a folder of their own, as a pod has them. */
+/** Keeps one certificate directory per replica and listener (client or peer), as in a Kubernetes pod. */
 class CertificateFolders {
   private readonly folder = mkdtempSync(join(tmpdir(), 'grove-renewal-'));
   private version = 0;
@@ -41,7 +41,10 @@ class CertificateFolders {
     return { ...of('client'), ...of('peer') };
   }
 
-  /** Replica 3 gets one file after the other, as tools on a machine write them; the others a link to a new folder, as Kubernetes renews it. */
+  /**
+   * For replica 3, replaces the files one at a time, as host tools do. For the others, switches a symlink to a new directory, as Kubernetes
+   * does.
+   */
   async write(id: number, side: Side, issued: Issued, authorities: readonly Authority[]): Promise<void> {
     const folder = join(this.folder, `${side}-${id}`);
     const contents = { 'tls.crt': issued.cert, 'tls.key': issued.key, 'ca.crt': Buffer.concat(authorities.map(({ cert }) => cert)) };
@@ -72,7 +75,7 @@ class CertificateFolders {
   }
 }
 
-/** Clients that read and write without pause: some on connections that stand, some that connect anew each time. */
+/** Clients that read and write continuously. Some keep their connections, and others reconnect each time. */
 class Load {
   requests = 0;
   newcomers = 0;
@@ -130,7 +133,7 @@ class Load {
   }
 }
 
-/** The name in the certificate that a port shows to a new connection. */
+/** Returns the subject of the certificate that a port presents to a new connection. */
 function shownAt(endpoint: string, own: Issued): Promise<string> {
   const [host = '', port = ''] = endpoint.split(':');
   return new Promise((resolve, reject) => {
@@ -208,7 +211,7 @@ describe('renewed certificates', () => {
         await expect(connect({ ...options(1), tls: { ca, ...young }, connectTimeoutMs: 2_000 })).rejects.toThrow();
         await renew('third', old, [old, next], 70);
         await isShown('third');
-        // From here on newcomers have certificates of the new authority.
+        // From here on, new clients use certificates from the new CA.
         own = young;
         await renew('fourth', next, [old, next], 80);
         await isShown('fourth');
@@ -223,7 +226,7 @@ describe('renewed certificates', () => {
         expect(load.failures).toEqual([]);
         expect(load.newcomers).toBeGreaterThan(30);
 
-        // Connections between replicas can be made again: they know the new authority.
+        // A restarted replica can reconnect to its peers, which shows that they trust the new CA.
         const follower = await cluster.follower();
         await cluster.stopReplica(follower);
         cluster.startReplica(follower);

@@ -10,7 +10,7 @@ import type { Ran } from '../cluster/grove-command';
 import { groveCommand, typedCommand } from '../cluster/typed-command';
 import { until } from '../cluster/until';
 
-/** What only a real `grove` process shows: output errors, signals and terminals. */
+/** These tests need a real `grove` process: they cover output errors, signals and terminals. */
 
 const WAIT_MS = 20_000;
 const TEST_MS = 60_000;
@@ -82,14 +82,14 @@ test(
 );
 
 describe.each(['without a terminal', 'at a terminal'])('grove lock %s', (where) => {
-  /** Starts a shell whose worker, after a signal, keeps stopping until the file `go` exists. Returns the pid of grove. */
+  /** Starts a shell job whose worker, once signalled, delays its exit until the file `go` exists. Returns the pid of `grove`. */
   async function startJob(
     path: string,
     worker = 'sh worker',
   ): Promise<{ readonly pid: number; readonly ended: Promise<unknown>; readonly notes: () => string }> {
     const stop = 'echo stopping >> log; while [ -e worker ] && [ ! -e go ]; do sleep 0.05; done; echo stopped >> log; exit';
     writeFileSync(join(folder, 'worker'), `trap '${stop}' TERM QUIT; echo started >> log; while [ -e worker ]; do sleep 0.05; done`);
-    // The outer shell stays, so that the terminal is not hung up when grove exits.
+    // The outer shell keeps running, so that the terminal does not hang up when `grove` exits.
     const job = `${groveCommand} lock ${path} -- sh -c 'echo $PPID > pid; ${worker}; echo done' 2> notes`;
     writeFileSync(join(folder, 'job'), `cd ${folder}; ulimit -c 0; ${job}; while [ -e worker ] && [ ! -e go ]; do sleep 0.05; done`);
     const command = `sh ${join(folder, 'job')}`;

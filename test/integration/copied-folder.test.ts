@@ -5,10 +5,10 @@ import { UnaryClient } from '../cluster/unary-client';
 import { pause, until } from '../cluster/until';
 import { withCluster } from '../cluster/with-cluster';
 
-/** As long as a process may take to start. */
+/** Upper bound for a process to start. */
 const WAIT_MS = 30_000;
 
-/** What somebody does who tries out a backup: the folders of some replicas, copied while they run, under processes at other ports. */
+/** Simulates an operator testing a file-level backup: copies the data directories of running replicas into a cluster on other ports. */
 async function copyOf(cluster: GroveCluster, ids: readonly number[]): Promise<GroveCluster> {
   const folder = join(cluster.folder, `copy-${ids.join('')}`);
   mkdirSync(folder);
@@ -42,7 +42,7 @@ test('S61: copies of the folders of a running cluster, started elsewhere, end an
       }
       await writes('/after');
 
-      // One that is stopped is not replaced by its copy, and the two others are a majority.
+      // A copy must not replace a stopped replica. The other two replicas still form a quorum.
       const stopped = await cluster.follower();
       await cluster.stopReplica(stopped);
       const other = await copied([stopped]);
@@ -68,7 +68,7 @@ test('S61: a backup that is put back under a voter is older than what that has p
     const client = new UnaryClient(cluster.endpoint(leader));
     await client.create('/first');
     cpSync(cluster.dataFolder(voter), backup, { recursive: true });
-    // The leader looks each second at what the others have.
+    // The leader checks the other replicas' progress once per second.
     for (let n = 0; n < 10; n++) {
       await client.create(`/later-${n}`);
       await pause(500);

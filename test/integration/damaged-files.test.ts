@@ -10,11 +10,11 @@ import { until } from '../cluster/until';
 import { withCluster } from '../cluster/with-cluster';
 
 const READY_MS = 30_000;
-/** A snapshot's worth. */
+/** Enough writes to trigger a snapshot. */
 const WRITES = 55;
 const STARTS_MAX = 3;
 
-/** The newest file of a RocksDB of that kind. */
+/** Returns the newest file with the given extension in a RocksDB directory. */
 function fileOf(folder: string, ending: string): string {
   const [newest] = readdirSync(folder)
     .filter((name) => name.endsWith(ending))
@@ -24,7 +24,7 @@ function fileOf(folder: string, ending: string): string {
   return join(folder, newest);
 }
 
-/** `at` counts from the end where it is negative. */
+/** Corrupts the bytes at the given offsets. Negative offsets count from the end of the file. */
 function flip(file: string, ...places: readonly number[]): void {
   const bytes = readFileSync(file);
   for (const place of places) {
@@ -42,8 +42,8 @@ const DAMAGES: readonly (readonly [string, (dataFolder: string) => void])[] = [
 ];
 
 /**
- * Starts the replica as a supervisor does, until it serves and has what the others have: a process ends by what it finds bad, also after it was
- * ready, and the next one makes something of it.
+ * Restarts the replica, as a supervisor would, until it is ready and caught up. A replica exits when it detects corruption, possibly after
+ * becoming ready, and the next start repairs it.
  */
 async function startUntilCaughtUp(cluster: GroveCluster, id: number, other: number): Promise<void> {
   const { commitIndex } = await cluster.status(other);
@@ -77,7 +77,7 @@ test('S23 files of one replica gone bad, one kind after the other: it comes back
     };
     const start = (): Promise<void> => startUntilCaughtUp(cluster, victim, others[0] ?? 0);
     await write('before');
-    // What a start finds in the write-ahead log it writes to tables.
+    // On startup, RocksDB flushes its write-ahead log to tables.
     await cluster.kill(victim);
     await start();
     for (const [at, [what, damage]] of DAMAGES.entries()) {
@@ -92,7 +92,7 @@ test('S23 files of one replica gone bad, one kind after the other: it comes back
       expect({ what, missing }).toEqual({ what, missing: [] });
     }
     await client.close();
-    // It counts again: with one of the others gone there is a majority by it.
+    // The repaired replica votes again: with another replica down, it is needed for the quorum.
     await cluster.kill(others[1] ?? 0);
     const last = await connect({ endpoints: cluster.endpoints([others[0] ?? 0, victim]) });
     await last.create('/counted', Buffer.from('x'));
@@ -106,13 +106,13 @@ test('S23 files of one replica gone bad, one kind after the other: it comes back
 const library = buildShim();
 const onThisMachine = library === null ? describe.skip : describe;
 
-/** Lone ones, each a record of the journal. */
+/** Number of sequential writes. Each becomes one journal record. */
 const LONE_WRITES = 20;
-/** A cluster that may not form a majority would not do so later either. */
+/** How long to wait before concluding that the cluster will never form a quorum. */
 const REFUSED_MS = 6_000;
 const RECORD_MAGIC = 'GRVR';
 
-/** Where the records of the journal begin that were written since the log's store was synced, oldest first. */
+/** Returns the offsets of the journal records written since the log store was last synced, oldest first. */
 function recordsOf(file: string): number[] {
   const bytes = readFileSync(file);
   const places: number[] = [];
@@ -130,7 +130,10 @@ function recordsOf(file: string): number[] {
 
 const nth = (places: readonly number[], n: number): number => places.at(n) ?? 0;
 
-/** What is done to the journal at `file`, and how the start names it; null: it cannot be told from a write that was never acknowledged. */
+/**
+ * Each case has a name, a function that corrupts the journal, and the message expected at startup. Null means that the damage is
+ * indistinguishable from an unacknowledged write.
+ */
 const JOURNAL_DAMAGES: readonly (readonly [string, (file: string, ofAnother: string) => void, RegExp | null])[] = [
   ['the newest record', (file) => flip(file, nth(recordsOf(file), -1) + 100), null],
   ['an older record', (file) => flip(file, nth(recordsOf(file), -10) + 100), /a record of the journal is damaged/],
@@ -152,7 +155,7 @@ onThisMachine('the journal gone bad, when nothing else has the newest writes', (
   const withPreloadedCluster = (name: string, body: (cluster: GroveCluster) => Promise<void>): Promise<void> =>
     withCluster({ name, envOf: (dataFolder) => shimEnvironment(library ?? '', shimFiles(dataFolder)) }, body);
 
-  /** One after the other, each acknowledged before the next. */
+  /** Writes sequentially, waiting for each acknowledgement. */
   async function writeAlone(endpoint: string, prefix: string, acknowledged: Map<string, string>): Promise<void> {
     const client = new UnaryClient(endpoint);
     for (let n = 0; n < LONE_WRITES; n++) {
@@ -163,7 +166,7 @@ onThisMachine('the journal gone bad, when nothing else has the newest writes', (
     client.close();
   }
 
-  /** RocksDB goes back to its last sync, long ago. */
+  /** Kills the replica and simulates a power loss, which reverts RocksDB to its last sync. */
   async function killAndLosePower(cluster: GroveCluster, id: number): Promise<void> {
     await cluster.kill(id);
     losePower(cluster.dataFolder(id), shimFiles(cluster.dataFolder(id)));
@@ -191,7 +194,7 @@ onThisMachine('the journal gone bad, when nothing else has the newest writes', (
         });
         expect({ what, missing: await missingWrites(cluster.endpoint(victim), acknowledged) }).toEqual({ what, missing: [] });
       }
-      // It counts again, and its journal is in use again.
+      // The repaired replica votes again and uses its journal again.
       await cluster.kill(others[1] ?? 0);
       await writeAlone(cluster.endpoint(victim), 'counted', acknowledged);
       await killAndLosePower(cluster, victim);

@@ -15,7 +15,7 @@ const WAIT_MS = 30_000;
 const PASSWORD = 'super:secret';
 const SUPERUSER = `super:${createHash('sha1').update(PASSWORD).digest('base64')}`;
 
-/** What depends on this machine and on who else uses it, and not on the cluster. */
+/** Findings that depend on the load of the test machine and not on the cluster. */
 const ofTheMachine = ['disk-slow', 'disk-filling', 'processor-busy'];
 
 interface Ran {
@@ -49,7 +49,7 @@ async function check(endpoints: readonly string[]): Promise<Checked & { readonly
 const namesOf = ({ findings }: Checked): string[] =>
   findings.filter(({ name }) => !ofTheMachine.includes(name)).map(({ name, replicas }) => [name, ...replicas].join(' '));
 
-/** Asks again until the cluster has noticed. */
+/** Repeats `grove check` until it reports the expected findings. */
 async function untilFound(endpoints: readonly string[], expected: readonly string[]): Promise<Checked & { readonly code: number | null }> {
   return until(`grove check finds ${expected.join(', ')}`, WAIT_MS, async () => {
     const checked = await check(endpoints);
@@ -67,7 +67,7 @@ test('grove check finds nothing in a healthy cluster under load, then names who 
     client.close();
     const load = new WriteLoad({ endpoints: cluster.endpoints(), closed: cluster.closed, root: '/load', workers: 8, dataBytes: 100 });
     await until('there are writes', WAIT_MS, () => load.acknowledged.size > 200);
-    // One endpoint leads to all members.
+    // One endpoint is enough to discover all members.
     const healthy = await untilFound([cluster.endpoint(one)], []);
     expect([healthy.code, healthy.leader]).toEqual([0, leader]);
     expect(healthy.replicas.map(({ replica, figures }) => [replica, (figures?.['fsync-count'] ?? 0) > 0])).toEqual(

@@ -6,10 +6,10 @@ import { UnaryClient } from '../cluster/unary-client';
 import { until } from '../cluster/until';
 
 const MIB = 1024 * 1024;
-/** RocksDB preallocates its write-ahead logs: two replicas' worth of them fit, and the reserve beside them. */
+/** Large enough for RocksDB's preallocated write-ahead logs (two replicas' worth) plus the reserve. */
 const VOLUME_BYTES = 320 * MIB;
 const RESERVE_BYTES = 32 * MIB;
-/** The space is looked at every 2 s. */
+/** Replicas check free disk space every 2 s. */
 const NOTICED_MS = 10_000;
 
 const way = SmallVolumes.way();
@@ -64,7 +64,7 @@ onThisMachine('volumes that fill up (needs a mount namespace: root or user names
     return `${answer.status} ${(await answer.text()).trimEnd()}`;
   }
 
-  /** So many more than now. */
+  /** Waits until `more` additional writes are acknowledged. */
   async function acknowledgedAre(more: number): Promise<void> {
     const before = load.acknowledged.size;
     await until(`${more} more writes are acknowledged`, 20_000, () => load.acknowledged.size >= before + more);
@@ -79,7 +79,7 @@ onThisMachine('volumes that fill up (needs a mount namespace: root or user names
     const client = new UnaryClient(cluster.endpoint(full));
     await client.create('/taken');
     client.close();
-    // The others go on, and it follows them.
+    // The other replicas keep committing, and the full replica keeps up with them.
     await acknowledgedAre(100);
     const { commitIndex } = await cluster.status(await cluster.leader());
     await until('it follows', NOTICED_MS, async () => (await cluster.status(full)).appliedIndex >= commitIndex);
@@ -116,7 +116,7 @@ onThisMachine('volumes that fill up (needs a mount namespace: root or user names
       expect(await readiness(id)).toBe('200 ok');
       expect(await missingWrites(cluster.endpoint(id), load.acknowledged)).toEqual([]);
     }
-    // Whatever failed was refused or lost its leader, and said so.
+    // Every failure must be an explicit rejection or the result of a leader change.
     expect([...load.failures.keys()].filter((what) => !/ (THROTTLEDOP|OUTCOMEUNKNOWN|CONNECTIONLOSS)$/.test(what))).toEqual([]);
     await cluster.waitSameDigest();
     expect(cluster.pids).toEqual(pids);

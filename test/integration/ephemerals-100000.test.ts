@@ -10,9 +10,9 @@ import { withCluster } from '../cluster/with-cluster';
 
 const EPHEMERALS = 100_000;
 const PARTS = 10_000;
-/** Calls of one turn of the clients' loop. */
+/** Number of calls to issue per event loop iteration. */
 const TURN = 500;
-/** What one turn of the event loop may take of a processor. */
+/** Maximum CPU time of one event loop iteration on a replica. */
 const STALL_MS_MAX = 250;
 const SESSION_TIMEOUT_MS = 6_000;
 const PROBE_EVERY_MS = 20;
@@ -25,18 +25,18 @@ interface Stall {
 
 const stallFile = (dataFolder: string): string => `${dataFolder}.stalls`;
 
-/** The longest turn of each replica since then, in milliseconds of its own work. */
+/** Returns each replica's longest event loop stall after `since`, in milliseconds, excluding time spent waiting for a CPU. */
 function longestStalls(cluster: GroveCluster, since: number): number[] {
   return cluster.ids.map((id) => {
     const file = stallFile(cluster.dataFolder(id));
-    // Without the file nobody looked: then it throws.
+    // Throws if the file is missing, which means that stalls were not monitored.
     const lines = readFileSync(file, 'utf8').trim().split('\n');
     const stalls = lines.filter((line) => line !== '').map((line) => JSON.parse(line) as Stall);
     return Math.max(0, ...stalls.filter(({ at }) => at >= since).map(({ ms, waitedMs }) => ms - waitedMs));
   });
 }
 
-/** Writes and reads now and then, as somebody who has nothing to do with it; answers the longest wait in ms. */
+/** Periodically writes and reads as an unrelated client. The returned function stops the probe and returns the longest latency in ms. */
 function probe(client: GroveClient, path: string): () => Promise<number> {
   let running = true;
   let longestMs = 0;
@@ -81,7 +81,7 @@ describe(`${EPHEMERALS} ephemerals of one session`, () => {
         const parentTold: SessionWatchEvent[] = [];
         await bystander.addWatch('/e', (event) => parentTold.push(event), { types: ['childrenChanged'] });
 
-        /** Runs a phase and tells how it went. */
+        /** Runs one phase of the test and reports its measurements. */
         const phase = async (name: string, type: SessionWatchEvent['type'], body: () => Promise<number>): Promise<void> => {
           told = [];
           parentTold.length = 0;
@@ -109,7 +109,7 @@ describe(`${EPHEMERALS} ephemerals of one session`, () => {
           const creates: Promise<unknown>[] = [];
           for (let n = 0; n < EPHEMERALS; n += 1) {
             creates.push(owner.create(`/e/n${n}`, Buffer.alloc(0), { ephemeral: true }));
-            // All clients are in this process: in one turn the calls would keep the pings of all of them waiting.
+            // Yield, because all clients share this process and one long iteration would delay their pings.
             if (n % TURN === 0) await setImmediate();
           }
           await Promise.all(creates);
@@ -123,7 +123,7 @@ describe(`${EPHEMERALS} ephemerals of one session`, () => {
         const unary = new UnaryClient(cluster.endpoint(1));
         const session = await unary.openSession(SESSION_TIMEOUT_MS);
         const call = { session_id: session.session_id, session_secret: session.session_secret };
-        // As its owner does it: one transaction may take longer than the session lives on a busy machine.
+        // Send keep-alives, because one transaction may outlast the session timeout on a busy machine.
         const alive = setInterval(() => void unary.keepAlive(session).catch(() => undefined), SESSION_TIMEOUT_MS / 3).unref();
         await phase('made in transactions', 'created', async () => {
           for (let first = 0; first < EPHEMERALS; first += PARTS) {

@@ -14,7 +14,10 @@ async function isRefused(cluster: GroveCluster, why: Shortage): Promise<readonly
   return (await Promise.all(cluster.ids.map((id) => cluster.status(id)))).map((status: ReplicaStatus) => status[why]);
 }
 
-/** Writes until all refuse, deletes, and writes again; the processes are the same all the time, and nothing acknowledged is missing. */
+/**
+ * Writes until all replicas reject writes, then deletes and writes again. Verifies that no replica restarts and no acknowledged write is
+ * lost.
+ */
 async function fillsUpAndComesBack(cluster: GroveCluster, why: Shortage, dataBytes: number): Promise<void> {
   await cluster.waitReady();
   const { pids } = cluster;

@@ -1,7 +1,7 @@
 import { withCluster } from '../cluster/with-cluster';
 import { describeSocketFinding, SOCKET_FLAGS, SocketFuzz } from '../fuzz/socket-fuzz';
 
-/** Few, because every run of the suite pays for them; `npm run fuzz -- --target sockets` goes on from there. */
+/** Kept small because this runs with every suite. Use `npm run fuzz -- --target sockets` for more. */
 const SEEDS = 2;
 const INPUTS_EACH = 16;
 

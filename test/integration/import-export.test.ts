@@ -20,7 +20,7 @@ describe('grove import and grove export', () => {
       const importing = grove(['--endpoints', cluster.endpoints().join(','), 'import', source, '/tree']);
       await until('the import is under way', 20_000, async () => (await cluster.status(1)).znodes > before + 10);
       await cluster.kill(3);
-      // Without a majority the import cannot have finished when replica 3 comes back: the kill was in its middle.
+      // Without a quorum the import cannot finish before replica 3 restarts, which guarantees that the kill interrupts it.
       if (leader !== 3) await cluster.kill(leader);
       else await cluster.kill(2);
       cluster.startReplica(3);
@@ -38,7 +38,7 @@ describe('grove import and grove export', () => {
   }, 90_000);
 });
 
-/** Folders within folders; files of no bytes, of all byte values, of 100 KiB; names with spaces and beyond ASCII. */
+/** Creates nested directories with empty, binary and 100 KiB files, and names with spaces and non-ASCII characters. */
 function makeTree(root: string): void {
   for (let f = 0; f < FOLDERS; f++) {
     const folder = join(root, `folder ${f % 3}`, `Größe-${f}`);
@@ -51,7 +51,7 @@ function makeTree(root: string): void {
   mkdirSync(join(root, 'empty folder'));
 }
 
-/** Every file's hash and every folder, by relative path. */
+/** Returns every directory and every file's hash, by relative path. */
 function contentsOf(root: string, folder = root): Map<string, string> {
   const found = new Map<string, string>();
   for (const name of readdirSync(folder).sort()) {
@@ -66,7 +66,7 @@ function contentsOf(root: string, folder = root): Map<string, string> {
   return found;
 }
 
-/** Runs the compiled `grove` command. */
+/** Runs the compiled `grove` CLI. */
 function grove(args: readonly string[]): Promise<{ readonly code: number | null; readonly errors: string }> {
   const folder = join(repositoryRoot, 'services', 'cli');
   const { bin } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { readonly bin: { readonly grove: string } };

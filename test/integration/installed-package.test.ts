@@ -6,7 +6,7 @@ import { freePorts } from '../cluster/ports';
 import { repositoryRoot } from '../cluster/repository';
 import { until } from '../cluster/until';
 
-/** A project of somebody who has no checkout, far from this one: what `npm pack` makes is installed there. */
+/** A user's project outside the repository, into which the output of `npm pack` is installed. */
 const project = mkdtempSync(join(tmpdir(), 'grove-package-'));
 const minutes = 60_000;
 

@@ -9,7 +9,7 @@ const HUNG_BOUND_MS = 1_000;
 const SESSION_TIMEOUT_MS = 6_000;
 const CALL_MS = 400;
 const BIG_TREE = 200_000;
-/** Of one multi. */
+/** Number of operations per multi. */
 const PARTS = 10_000;
 
 describe('the leader fails', () => {
@@ -50,7 +50,7 @@ describe('the leader fails', () => {
   }, 60_000);
 });
 
-/** What an election would have to go through where it took time by the size of the tree. */
+/** Creates a large tree, to detect any failover work that grows with the size of the tree. */
 async function growTree(cluster: GroveCluster): Promise<void> {
   const client = await connect({ endpoints: cluster.endpoints() });
   const data = Buffer.alloc(100);
@@ -69,7 +69,7 @@ async function growTree(cluster: GroveCluster): Promise<void> {
   await client.close();
 }
 
-/** Milliseconds until a survivor accepts a write that was sent after the leader's failure. */
+/** Returns the milliseconds until a surviving replica accepts a write sent after the leader failed. */
 async function timeToNextWrite(cluster: GroveCluster, failed: number): Promise<number> {
   const startMs = performance.now();
   const survivor = cluster.ids.find((id) => id !== failed) ?? 0;
@@ -90,7 +90,7 @@ async function timeToNextWrite(cluster: GroveCluster, failed: number): Promise<n
   }
 }
 
-/** One session with an ephemeral znode at each replica, kept alive by whichever replica answers. */
+/** Opens one session with an ephemeral znode on each replica, and keeps them alive through any responsive replica. */
 async function openSessions(cluster: GroveCluster): Promise<{ expectAlive(): Promise<void>; closeAll(): Promise<void> }> {
   const clients = cluster.ids.map((id) => new UnaryClient(cluster.endpoint(id)));
   const sessions: { readonly handle: SessionHandle; readonly path: string }[] = [];
@@ -118,7 +118,7 @@ async function openSessions(cluster: GroveCluster): Promise<{ expectAlive(): Pro
     }
   };
   const keepers = Promise.all(sessions.map(({ handle }) => keepAlive(handle)));
-  // Looked at in closeAll; an error before that is not unhandled.
+  // Awaited in closeAll. This prevents an unhandled rejection before then.
   keepers.catch(() => undefined);
   return {
     async expectAlive() {

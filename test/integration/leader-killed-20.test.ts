@@ -4,27 +4,27 @@ import { withCluster } from '../cluster/with-cluster';
 
 const KILLS = 20;
 const SESSIONS = 10;
-/** Writes that each session has under way at once, of each of the three kinds. */
+/** Number of in-flight writes per session, for each of the three kinds of write. */
 const UNDER_WAY = 6;
-/** Between two batches of a session: what is tested is the outcome of each write, not how many there are. */
+/** Delay between a session's batches. The test checks outcomes, not throughput. */
 const PACE_MS = 100;
 const SESSION_TIMEOUT_MS = 20_000;
 const READS_UNDER_WAY = 200;
 
-/** What the caller of one write was told. */
+/** The result of one write, as reported to the caller. */
 interface Told {
   readonly zxid: number;
-  /** 0 or the code of the failure. */
+  /** The error code, or 0 on success. */
   readonly code: number;
-  /** Of a create: the path that was made. */
+  /** For a create, the created path. */
   readonly path: string;
-  /** Of a setData: the version asked for, and the version that it made. */
+  /** For a setData, the expected version and the resulting version. */
   readonly expected: number;
   readonly version: number;
 }
 
 class Writer {
-  /** In the order in which the writes were sent. */
+  /** Results, in the order in which the writes were sent. */
   readonly creates: Told[] = [];
   readonly own: Told[] = [];
   readonly contended: Told[] = [];
@@ -43,7 +43,7 @@ class Writer {
     await this.client.create(this.ownPath, Buffer.alloc(0));
   }
 
-  /** Sends batches, each whole before its first answer, until told to stop. */
+  /** Sends batches until stopped. Each batch is sent completely before any response is awaited. */
   async run(isStopped: () => boolean): Promise<void> {
     while (!isStopped()) {
       const version = this.own.length;
@@ -52,7 +52,7 @@ class Writer {
       for (let n = 0; n < UNDER_WAY; n++) {
         batch.push(this.keep(this.creates, -1, this.client.create('/jobs/n-', Buffer.from(String(this.number)), { sequential: true })));
         batch.push(this.keep(this.own, version + n, this.client.setData(this.ownPath, Buffer.from('x'), { version: version + n })));
-        // Only the first of the batch can meet the version that was read; the others must be refused.
+        // Only the first write of the batch can match the version that was read. The others must be rejected.
         const expected = stat.version + (n === 0 ? 0 : 1_000_000 + n);
         batch.push(this.keep(this.contended, expected, this.client.setData('/contended', Buffer.from('x'), { version: expected })));
       }
@@ -65,7 +65,7 @@ class Writer {
     return `/own/${this.number}`;
   }
 
-  /** Keeps the write's place in the order of sending, whenever its answer comes. */
+  /** Records the result at the write's position in send order, whenever the response arrives. */
   private async keep(
     list: Told[],
     expected: number,
@@ -100,7 +100,7 @@ describe(`the leader is killed ${KILLS} times while ${SESSIONS} sessions write`,
       await Promise.all(writers.map((writer) => writer.prepare()));
       let stopped = false;
       const load = Promise.all(writers.map((writer) => writer.run(() => stopped || cluster.closed.aborted)));
-      // Looked at below; an error before that is not unhandled.
+      // Awaited below. This prevents an unhandled rejection before then.
       load.catch(() => undefined);
 
       for (let kill = 0; kill < KILLS; kill++) {
@@ -130,7 +130,7 @@ function successes(writers: readonly Writer[]): number {
 }
 
 async function checkAnswers(reader: GroveClient, writers: readonly Writer[]): Promise<void> {
-  // One zxid each, and in a session in the order of sending.
+  // Each write has a unique zxid, and the zxids of a session follow its send order.
   const zxids = writers.flatMap(({ creates, own, contended }) => [...creates, ...own, ...contended].map(({ zxid }) => zxid));
   expect(new Set(zxids).size).toBe(zxids.length);
   expect(zxids.every((zxid) => zxid > 0)).toBe(true);
@@ -140,7 +140,7 @@ async function checkAnswers(reader: GroveClient, writers: readonly Writer[]): Pr
     }
   }
 
-  // Sequential creates: the numbers have no gap and no double, follow the zxids, and are what the tree holds.
+  // Sequence numbers have no gaps or duplicates, follow zxid order, and match the tree.
   const creates = writers.flatMap((writer) => writer.creates).sort((one, other) => one.zxid - other.zxid);
   expect(creates.map(({ path }) => path)).toEqual(creates.map((_, n) => `/jobs/n-${String(n).padStart(10, '0')}`));
   const { children } = await reader.getChildren('/jobs');
@@ -157,13 +157,13 @@ async function checkAnswers(reader: GroveClient, writers: readonly Writer[]): Pr
   );
   expect(wrong).toEqual([]);
 
-  // Each session's own znode: the conditional writes, sent without waiting for one another, met their versions all.
+  // All pipelined conditional writes to a session's own znode matched their expected versions.
   for (const { own, ownPath } of writers) {
     expect(own.map(({ version }) => version)).toEqual(own.map((_, n) => n + 1));
     expect(await reader.exists(ownPath)).toMatchObject({ version: own.length, mzxid: own.at(-1)?.zxid });
   }
 
-  // The shared znode: who was told yes made the next version; who was told no came when the version was another.
+  // On the shared znode, each successful write produced the next version, and each rejected write had a version mismatch.
   const contended = writers.flatMap((writer) => writer.contended).sort((one, other) => one.zxid - other.zxid);
   let version = 0;
   let mzxid = 0;

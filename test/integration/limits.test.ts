@@ -10,7 +10,7 @@ const flags = {
   'session-watches-max': 4,
   'outstanding-max-requests': 50,
 };
-/** Not to be set: what replicas must refuse alike. */
+/** This limit is not configurable, because all replicas must reject the same requests. */
 const SUBTREE_MAX = 10_000;
 
 interface ServerInfo {
@@ -54,7 +54,7 @@ describe('limits', () => {
       await expect(unary.openSession(10_000)).rejects.toMatchObject({ reason: 'THROTTLEDOP' });
       await expect(connect({ endpoints: cluster.endpoints(), connectTimeoutMs: 1_500 })).rejects.toBeInstanceOf(GroveError);
 
-      // The session has lived through all of it.
+      // The session survived all the rejected requests.
       expect(client.state).toBe('CONNECTED');
       await client.setData('/data', Buffer.from('still here'));
       await client.close();

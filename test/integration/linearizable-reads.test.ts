@@ -11,7 +11,7 @@ const READS_AFTER = 50;
 const SESSION_TIMEOUT_MS = 20_000;
 const CALL_MS = 20_000;
 
-/** The value that a read showed, or the name of what it failed with. */
+/** The value that a read returned, or the name of its error. */
 type Seen = number | string;
 
 describe('reads while the leader is stopped (SIGSTOP) and woken', () => {
@@ -23,7 +23,7 @@ describe('reads while the leader is stopped (SIGSTOP) and woken', () => {
       let value = 0;
       for (let round = 0; round < ROUNDS; round++) {
         const leader = await cluster.leader();
-        // Of this replica alone, on connections that stand before it stops.
+        // These clients use only this replica, and connect before it is suspended.
         const old = new UnaryClient(cluster.endpoint(leader));
         const session = await connect({ endpoints: [cluster.endpoint(leader)], sessionTimeoutMs: SESSION_TIMEOUT_MS });
         await old.sync();
@@ -32,14 +32,14 @@ describe('reads while the leader is stopped (SIGSTOP) and woken', () => {
 
         cluster.pause(leader);
         local.move();
-        // Sent to the stopped leader: it finds them when it wakes, and still believes to lead.
+        // The suspended leader receives these reads when it resumes and still considers itself leader.
         const early = Array.from({ length: READS_BEFORE }, () => [byUnary(old), bySession(session)]).flat();
-        // The others elect another; what it acknowledges the woken one does not know.
+        // The other replicas elect a new leader, which acknowledges writes that the old leader has not seen.
         await writer.setData('/value', bytesOf(++value));
         await writer.setData('/value', bytesOf(++value));
         const floor = value;
         const late = Array.from({ length: READS_BEFORE }, () => [byUnary(old), bySession(session)]).flat();
-        // In its socket's buffer before it wakes.
+        // Let the reads reach the old leader's socket buffer before it resumes.
         await pause(50);
         cluster.resume(leader);
         for (let n = 0; n < READS_AFTER; n++) late.push(byUnary(old), bySession(session));
@@ -63,7 +63,7 @@ describe('reads while the leader is stopped (SIGSTOP) and woken', () => {
   }, 120_000);
 });
 
-/** An error is an honest answer, an old value is not. */
+/** An error is acceptable, but a stale value is not. */
 function expectNotBefore(seen: Seen, floor: number): void {
   if (typeof seen === 'number') expect(seen).toBeGreaterThanOrEqual(floor);
   else expect(['OPERATIONTIMEOUT', 'CONNECTIONLOSS', 'NOTREADONLY', 'UNAVAILABLE']).toContain(seen);
@@ -88,7 +88,7 @@ async function bySession(client: GroveClient): Promise<Seen> {
   }
 }
 
-/** One session that reads locally without pause, wherever it is connected, and is moved about meanwhile. */
+/** A session that continuously makes local reads while it is moved between replicas. */
 class LocalReader {
   reads = 0;
   readonly backwards: string[] = [];
@@ -103,13 +103,13 @@ class LocalReader {
     private readonly closed: AbortSignal,
   ) {
     this.loop = this.run();
-    // Looked at in stop; an error before that is not unhandled.
+    // Awaited in `stop`. This prevents an unhandled rejection before then.
     this.loop.catch(() => undefined);
   }
 
   static async start(cluster: GroveCluster): Promise<LocalReader> {
     const relays = await Promise.all(cluster.endpoints().map((endpoint) => CutOff.start(endpoint)));
-    // Also where the test fails.
+    // Clean up even if the test fails.
     cluster.closed.addEventListener('abort', () => {
       for (const relay of relays) void relay.close();
     });
@@ -118,7 +118,7 @@ class LocalReader {
     return new LocalReader(client, relays, cluster.closed);
   }
 
-  /** Cuts it off from the replica where it reads, which stays closed to it until the next move. */
+  /** Disconnects the session from its current replica, and blocks that replica until the next move. */
   move(): void {
     const { endpoint } = this.client;
     for (const relay of this.relays) relay.refuse(relay.endpoint === endpoint);
@@ -133,7 +133,7 @@ class LocalReader {
 
   private async run(): Promise<void> {
     while (!this.stopped && !this.closed.aborted) {
-      // Several under way at once: they are answered in the order of the calls.
+      // Concurrent reads must complete in call order.
       const batch = Array.from({ length: 8 }, async () => {
         const { data, zxid } = await this.client.getData('/value');
         const seen = { value: numberOf(data), zxid };

@@ -141,7 +141,7 @@ describe('a cluster for tests', () => {
 });
 
 describe('a forgotten stop', () => {
-  /** Starts two replicas in a program of its own, and forgets them. */
+  /** A separate program that starts two replicas and never stops them. */
   const script = `
     const { startReplica } = require(${JSON.stringify(join(repositoryRoot, 'packages', 'local', 'dist'))});
     Promise.all([startReplica(), startReplica({ dataDir: process.argv[1] })]).then((all) => {
@@ -161,7 +161,7 @@ describe('a forgotten stop', () => {
       const pids = await new Promise<number[]>((resolve) => {
         child.stdout.once('data', (line: Buffer) => resolve(JSON.parse(line.toString()) as number[]));
       });
-      // By itself, or however it is made to.
+      // The program either exits by itself or is killed.
       if (how === 'hang') child.kill('SIGKILL');
       expect(await ended).toBe(how === 'hang' ? 'SIGKILL' : 0);
       await until('the replicas have ended', 10_000, () => !pids.some(isAlive));

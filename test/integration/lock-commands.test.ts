@@ -41,7 +41,7 @@ function grove(cluster: GroveCluster, ...args: readonly string[]): Running {
   return { process: child, ended, err: () => err };
 }
 
-/** What the commands have written so far. */
+/** Returns the lines that the commands have written so far. */
 const linesOf = (file: string): string[] => (existsSync(file) ? readFileSync(file, 'utf8').trimEnd().split('\n') : []);
 
 test('grove lock runs commands one after another, with greater tokens, and ends as they do', async () => {
@@ -90,7 +90,7 @@ test('who does not get the lock is told by whom it is held, and Ctrl-C lets the 
     holder.process.kill('SIGINT');
     expect((await holder.ended).code).toBe(130);
     expect((await next.ended).code).toBe(0);
-    // Far below the timeout of a session, which is 10 s.
+    // Well below the session timeout of 10 s.
     expect(performance.now() - startMs).toBeLessThan(7_000);
     expect((await grove(cluster, 'holders', '/locks/a').ended).out).toBe('nobody holds it, nobody waits\n');
   });

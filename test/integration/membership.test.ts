@@ -68,7 +68,7 @@ test('a fourth replica with an empty volume is added, the leader is removed, the
     await cluster.waitReady();
     await writesGoOn();
 
-    // Through the new one, whose own --members has all of them.
+    // Send the request through the new replica, whose --members lists all replicas.
     const before = await listMembers([cluster.endpoint(ADDED)]);
     const change = { version: before.version, joining: [], leaving: [leader], members: null };
     const after = await changeMembers([cluster.endpoint(ADDED)], change, { auth });
@@ -79,7 +79,7 @@ test('a fourth replica with an empty volume is added, the leader is removed, the
     await until('it serves nobody any more', 10_000, async () => !(await cluster.status(leader)).ready);
     await cluster.stopReplica(leader);
 
-    // Two of three: the new one's vote counts.
+    // With two of three voters up, the quorum depends on the new replica.
     await cluster.kill(dies);
     await writesGoOn();
     await removeByZooKeeper(cluster, stays, dies);
@@ -117,7 +117,7 @@ test('two of three voters, the leader among them, are replaced by two in one com
     const { size } = load.acknowledged;
     await until('writes go on', 10_000, () => load.acknowledged.size > size + 50);
 
-    // It goes on as an observer, and as a voter again.
+    // The replica keeps working after demotion to observer and promotion back to voter.
     await grove(at, 'member', 'demote', '4');
     expect(await grove(at, 'member', 'list')).toContain('4        observer');
     expect(await grove(cluster.endpoint(4), 'status')).toContain('observer');
@@ -129,7 +129,7 @@ test('two of three voters, the leader among them, are replaced by two in one com
   });
 }, 90_000);
 
-/** As a client of ZooKeeper's does it. */
+/** Removes a member with a ZooKeeper reconfig request. */
 async function removeByZooKeeper(cluster: GroveCluster, by: number, gone: number): Promise<void> {
   const port = Number(cluster.zooKeeperEndpoints()[by - 1]?.split(':')[1]);
   const socket = connectTcp(port, '127.0.0.1');

@@ -9,7 +9,7 @@ import { until } from '../cluster/until';
 
 const program = join(repositoryRoot, 'deploy', 'local', 'start.mjs');
 
-/** What `npm start` runs, on ports of its own and with its data in one folder. */
+/** Runs the `npm start` program on free ports, with its data in one directory. */
 class LocalCluster {
   output = '';
   private child: ChildProcess | null = null;
@@ -21,7 +21,7 @@ class LocalCluster {
   ) {}
 
   static async create(replicas: number): Promise<LocalCluster> {
-    // Replica N has the ports base + 10 + N, + 20 + N, + 30 + N and + 40 + N.
+    // Replica N uses the ports base + 10 + N, base + 20 + N, base + 30 + N and base + 40 + N.
     const [first] = await freePorts(40);
     return new LocalCluster((first ?? 0) - 10, newDataFolder('npm-start'), replicas);
   }
@@ -47,7 +47,7 @@ class LocalCluster {
     return child;
   }
 
-  /** Within the ports that are free. */
+  /** A port within the reserved range. */
   get consolePort(): number {
     return this.basePort + 49;
   }
@@ -72,7 +72,7 @@ class LocalCluster {
     return new UnaryClient(`127.0.0.1:${this.basePort + 10 + replica}`);
   }
 
-  /** As Ctrl-C does. */
+  /** Sends SIGINT, like Ctrl-C. */
   stop(): ReturnType<LocalCluster['ended']> {
     this.child?.kill('SIGINT');
     return this.ended();
@@ -108,7 +108,7 @@ describe('npm start', () => {
     const client = cluster.client(2);
     await client.create('/kept', Buffer.from('value'));
     client.close();
-    // ZooKeeper's own clients are served too.
+    // The ZooKeeper protocol is served too.
     expect(await askZooKeeper(cluster.basePort + 40 + 3, 'isro')).toBe('rw');
 
     const pid = await cluster.pid(3);
@@ -211,7 +211,7 @@ describe('a replica that must end at once', () => {
     const folder = newDataFolder('exit');
     const fifo = join(folder, 'fifo');
     spawnSync('mkfifo', [fifo]);
-    // Opening a FIFO that nobody writes to blocks a thread as a hanging fsync does.
+    // Opening a FIFO without a writer blocks a thread, just like a hung fsync.
     const script = (exit: string): string => `
       require('node:fs').open(${JSON.stringify(fifo)}, 'r', () => undefined);
       setTimeout(() => { ${exit} }, 100);`;

@@ -27,7 +27,7 @@ onLinux.each([0, 1])(
       try {
         const open = (): number => sockets.filter(({ destroyed }) => !destroyed).length;
         await until('the excess connections are closed', 10_000, () => open() < FILE_LIMIT);
-        // Enough for new log segments and snapshots, which open files.
+        // Write enough to create new log segments and snapshots, which need file descriptors.
         for (let n = 0; n < 250; n++) await client.create(`/n${n}`, Buffer.alloc(100_000, n));
         expect(open()).toBeGreaterThan(50);
       } finally {

@@ -10,10 +10,10 @@ import { withCluster } from '../cluster/with-cluster';
 
 const ROUNDS = 3;
 const WRITES_A_ROUND = 300;
-/** By one writer, who waits for each. */
+/** Writes per round by a single sequential writer. */
 const LONE_WRITES_A_ROUND = 60;
 const READY_MS = 30_000;
-/** A cluster that has lost its log may also refuse to start, and would do so for ever. */
+/** How long to wait before concluding that a cluster that lost its log will never start. */
 const REFUSED_MS = 6_000;
 
 const MANY = { workers: 24, writes: WRITES_A_ROUND };
@@ -24,7 +24,7 @@ const SHORT_STRETCHES = { 'snapshot-every-bytes': 256 * 1024 };
 const library = buildShim();
 const onThisMachine = library === null ? describe.skip : describe;
 
-/** Processes that are killed leave the page cache behind, so a kill says nothing about fsync: files are cut back to their last sync. */
+/** Killing a process leaves the page cache intact and so does not test fsync. These tests also truncate files to their last sync. */
 onThisMachine('power loss of all replicas at once', () => {
   test(`every acknowledged write is there, ${ROUNDS} rounds on the same data`, async () => {
     await withPreloadedCluster(
@@ -49,7 +49,7 @@ onThisMachine('power loss of all replicas at once', () => {
         await writeAndLosePower(cluster, `/round${round}`, acknowledged, LONE);
         const newest = [...acknowledged.keys()].pop() ?? '';
         const holders = cluster.ids.map((id) => placesOf(newest, cluster.dataFolder(id)));
-        // On a majority, and not in RocksDB, whose writes were not synced since.
+        // The write is in the journal of a majority, and not in RocksDB, which has not synced it yet.
         expect(holders.filter((places) => places.includes('journal')).length).toBeGreaterThan(cluster.ids.length / 2);
         expect(holders.filter((places) => places.includes('log'))).toEqual([]);
         await checkAfterRestart(cluster, acknowledged, READY_MS);
@@ -120,11 +120,12 @@ onThisMachine('a disk that fails', () => {
       setFault(files, 'eio');
       await until('the process with the failed disk ends', 5_000, () => !cluster.isRunning(leader));
       clearFault(files);
-      // A write that fails, where a sync of RocksDB or of the witness would say so: nothing but the journal is written with O_DSYNC.
+      // The error names a write, not a sync of RocksDB or the tail marker. Only the journal is written with O_DSYNC, so it must be the
+      // source.
       expect(readFileSync(cluster.logFile(leader), 'utf8')).toMatch(/EIO: i\/o error, write/);
       const before = load.acknowledged.size;
       await until('writes go on', 10_000, () => load.acknowledged.size > before + 20);
-      // What the failed write left in the page cache is not on the disk, and is not counted upon.
+      // Data that the failed write left in the page cache is not on disk, and recovery must not depend on it.
       losePower(cluster.dataFolder(leader), files);
       cluster.startReplica(leader);
       await cluster.waitReady();
@@ -177,7 +178,7 @@ async function writeAndLosePower(
   for (const id of cluster.ids) losePower(cluster.dataFolder(id), shimFiles(cluster.dataFolder(id)));
 }
 
-/** @throws where the cluster does not come back, or an acknowledged write is missing at any replica. */
+/** @throws If the cluster does not restart, or any replica is missing an acknowledged write. */
 async function checkAfterRestart(cluster: GroveCluster, acknowledged: ReadonlyMap<string, string>, readyMs: number): Promise<void> {
   cluster.startAll();
   await cluster.waitReady(cluster.ids, readyMs);
@@ -188,7 +189,7 @@ async function checkAfterRestart(cluster: GroveCluster, acknowledged: ReadonlyMa
   await cluster.waitSameDigest();
 }
 
-/** Which of the log's two places hold this text now. */
+/** Returns which of the journal and the log store currently contain the text. */
 function placesOf(text: string, dataFolder: string): readonly ('journal' | 'log')[] {
   const log = join(dataFolder, 'log');
   const isIn = (file: string): boolean => readFileSync(file).includes(text);
@@ -198,7 +199,7 @@ function placesOf(text: string, dataFolder: string): readonly ('journal' | 'log'
   ];
 }
 
-/** Its header stays: as where no record was ever written. */
+/** Erases all journal records but keeps the header, as if no record had ever been written. */
 function emptyJournal(dataFolder: string): void {
   const file = join(dataFolder, 'journal');
   const bytes = readFileSync(file);

@@ -9,7 +9,7 @@ import { until } from '../cluster/until';
 import { withCluster } from '../cluster/with-cluster';
 
 const PRELOAD = join(repositoryRoot, 'test', 'integration', 'planted-difference.cjs');
-/** More than there are between two checkpoints of the digest. */
+/** More writes than the interval between two digest checkpoints. */
 const WRITES = 1_100;
 const WRITES_WITHOUT = 100;
 const NOTICED_MS = 20_000;
@@ -22,7 +22,7 @@ async function plant(cluster: GroveCluster, id: number): Promise<void> {
   await until('the difference is planted', NOTICED_MS, () => !existsSync(file));
 }
 
-/** All in flight at once. */
+/** Issues all writes concurrently. */
 async function write(client: GroveClient, prefix: string, count: number, acknowledged: Map<string, string>): Promise<void> {
   await Promise.all(
     Array.from({ length: count }, async (_, n) => {
@@ -52,7 +52,7 @@ test('P11 a replica whose state differs ends and is rebuilt by a start, a follow
         await write(client, `/${role}-`, WRITES, acknowledged);
         await until('the replica that differs ends', NOTICED_MS, () => !cluster.isRunning(wrong));
         expect(readFileSync(cluster.logFile(wrong), 'utf8')).toContain('the state differed from a majority');
-        // The others serve, and nobody else is blamed.
+        // The other replicas keep serving, and none of them is reported as diverged.
         const next = await cluster.leader();
         expect(next === leader).toBe(role === 'follower');
         expect(cluster.pids).toHaveLength(2);

@@ -25,7 +25,7 @@ type Stub = Client & {
   FollowHolders(request: object): ClientReadableStream<Holders>;
 };
 
-/** As any foreign client loads them. */
+/** Loaded as a third-party client would load them. */
 const definitions = loadSync('grove/v1/recipe.proto', {
   includeDirs: [join(repositoryRoot, 'proto')],
   keepCase: true,
@@ -60,7 +60,7 @@ test('a lock over gRPC: who waits, who holds, who is sent elsewhere, and what is
     expect(await hold(two, { id: `${ID}-b` })).toMatchObject({ state: 'HOLD_STATE_QUEUED', ahead: 1, holder: Buffer.from('a') });
     await until('both are told', 10_000, () => lists.at(-1)?.count === 2);
     expect(lists.at(-1)?.holders.map(({ holds }) => holds)).toEqual([true, false]);
-    // A call that its caller gives up leaves the place where it is.
+    // A call that the caller abandons keeps its lock node.
     await expect(hold(two, { id: `${ID}-b`, wait_ms: 4_000 }, 300)).rejects.toMatchObject({ code: status.DEADLINE_EXCEEDED });
     const next = hold(three, { id: `${ID}-b`, wait_ms: 4_000 });
     expect(await hold(two, { id: `${ID}-a`, token: first.token, release: true })).toMatchObject({ state: 'HOLD_STATE_LOST' });
@@ -80,7 +80,7 @@ test('a lock over gRPC: who waits, who holds, who is sent elsewhere, and what is
       });
     }
 
-    // Who waits at a replica that goes down is told to call another one at once.
+    // A waiter on a replica that shuts down immediately gets an error, so that it can retry on another replica.
     const waits = hold(three, { id: `${ID}-c`, wait_ms: 4_000 });
     await until('it waits', 10_000, () => lists.at(-1)?.count === 2);
     const [stopped] = await Promise.all([cluster.stopReplica(3), expect(waits).rejects.toMatchObject({ code: status.UNAVAILABLE })]);

@@ -8,10 +8,10 @@ import { until } from '../cluster/until';
 import { withCluster } from '../cluster/with-cluster';
 import { overlaps, tokensOutOfOrder, type HoldRecord, type RecipeRecord, type WrittenRecord } from './recipes-records';
 
-/** More by hand: `RECIPE_ROUNDS=50 npm run test:long -- test/integration/recipes-faults`. */
+/** For a longer manual run: `RECIPE_ROUNDS=50 npm run test:long -- test/integration/recipes-faults`. */
 const ROUNDS = Number(process.env['RECIPE_ROUNDS'] ?? 4);
 const SESSION_MS = 1_000;
-/** Longer than any session lives: its replica may die with it, and the leader change. */
+/** Long enough for any session to expire, even if its replica dies and the leader changes. */
 const STOPPED_MS = 3 * SESSION_MS;
 const NAMES = ['a', 'b', 'c'];
 const KEYS = ['x', 'y', 'z'];
@@ -20,7 +20,7 @@ const nowMs = (): number => Number(process.hrtime.bigint() / 1_000n) / 1_000;
 
 const workerFile = join(__dirname, '..', 'dist', 'integration', 'recipes-worker.js');
 
-/** Breaks one thing and repairs it. */
+/** Each function injects one fault and then repairs it. */
 const faults: Readonly<Record<string, (cluster: GroveCluster, workers: readonly ServerProcess[], round: number) => Promise<void>>> = {
   'the leader is killed': async (cluster) => {
     const leader = await cluster.leader();
@@ -93,7 +93,7 @@ test(
           await cluster.waitReady();
           await settled(`round ${round}: ${title}`, workers, written, value, jobs);
         }
-        // Nothing is left of those who gave up or died.
+        // Workers that gave up or died must leave no znodes behind.
         for (const worker of workers) await worker.stop('SIGKILL', 5_000);
         const queues = ['lock', 'leader', 'rw', 'permits', 'together', 'impatient'];
         await until('the places of the dead are gone', 20_000, async () => {
@@ -122,7 +122,7 @@ async function gate(grove: Recipes): Promise<{ createdMs: number; removedMs: num
   return { createdMs, removedMs };
 }
 
-/** Each recipe goes on in each process, caches and lists are right, and all work is done. */
+/** Waits until every recipe makes progress in every process, caches and instance lists are up to date, and all work is done. */
 async function settled(
   what: string,
   workers: readonly ServerProcess[],
@@ -190,7 +190,7 @@ function judge(
   const counts = of('count').map(({ outcome }) => outcome);
   const sure = counts.filter((outcome) => outcome === 'counted').length;
   expect(counted).toBeGreaterThanOrEqual(sure);
-  // The last one of each process may have been cut off before it was written down.
+  // Each process may have been killed before it recorded its last increment.
   expect(counted).toBeLessThanOrEqual(sure + counts.filter((outcome) => outcome === 'unknown').length + NAMES.length);
 
   expect(of('cache').filter(({ isOlder }) => isOlder)).toEqual([]);
@@ -207,7 +207,7 @@ function judge(
 }
 
 function recordsOf(text: string): WrittenRecord[] {
-  // The last line may still be on its way.
+  // The last line may be incomplete.
   const lines = text.slice(0, text.lastIndexOf('\n') + 1).split('\n');
   return lines.filter((line) => line.startsWith('{"by"')).map((line) => JSON.parse(line) as WrittenRecord);
 }

@@ -6,7 +6,7 @@ import { until } from '../cluster/until';
 import { withCluster } from '../cluster/with-cluster';
 import type { HolderRecord } from './recipes-holder';
 
-/** More by hand: `RECIPE_ROUNDS=50 npm test -- test/integration/recipes-holder`. */
+/** For a longer manual run: `RECIPE_ROUNDS=50 npm test -- test/integration/recipes-holder`. */
 const ROUNDS = Number(process.env['RECIPE_ROUNDS'] ?? 2);
 const SESSION_MS = 1_000;
 
@@ -44,7 +44,7 @@ test(
             next.semaphore('/h/permits', 1, taken('permit')),
             next.elect('/h/leader', taken('leader')),
             next.once(`/h/once/${round}`, taken('once')),
-            // The item is to be there in the next round too.
+            // Keep the item in the queue for the next round.
             next
               .queue('/h/jobs')
               .take(() => {

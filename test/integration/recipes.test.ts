@@ -6,7 +6,7 @@ import { HoldLostError, WaitTimeoutError, connectRecipes, type Recipes } from '@
 import { decodeHoldResponse, encodeHoldRequest, type HoldKind, type HoldRequest, type HoldResponse } from '@grove/wire';
 import { until } from '../cluster/until';
 
-/** One replica for all tests; each has paths of its own. */
+/** All tests share one replica and use separate paths. */
 let grove: LocalCluster;
 let one: Recipes;
 let other: Recipes;

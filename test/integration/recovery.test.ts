@@ -66,7 +66,7 @@ describe('two of three machines are lost for ever', () => {
       const states = await Promise.all(cluster.ids.map((id) => cluster.status(id)));
       return new Set(states.map(({ appliedIndex }) => appliedIndex)).size === 1;
     });
-    // A cluster that rests notes within two seconds how far it has come.
+    // An idle cluster persists its progress within two seconds.
     await new Promise((done) => setTimeout(done, 2_500));
     await cluster.killAll();
     cluster.startReplica(2);
@@ -122,7 +122,7 @@ describe('two of three machines are lost for ever', () => {
       renameSync(`${cluster.dataFolder(id)}.new`, cluster.dataFolder(id));
     }
     expect(cluster.isRunning(2)).toBe(true);
-    // With the folders that they had got since, they are members again.
+    // With their new data directories, they rejoin as members.
     cluster.startReplica(1);
     cluster.startReplica(3);
     await cluster.waitReady();
@@ -150,7 +150,7 @@ test('a backup begins a new cluster beside the old one, which goes on undisturbe
 
     rmSync(fresh.dataFolder(1), { recursive: true, force: true });
     const first = await recover(fresh, 1, '--from', backup);
-    // Once more from the same file: what the first try may have told to clients is not told again.
+    // Recover again from the same file. The zxids that the first attempt may have issued must not be reused.
     const ended = await recover(fresh, 1, '--from', backup);
     expect(ended).toMatchObject({ code: 0 });
     expect(beginningOf(ended)).toBeGreaterThan(beginningOf(first));
@@ -163,7 +163,7 @@ test('a backup begins a new cluster beside the old one, which goes on undisturbe
     expect(await reader.exists('/mine')).toBeNull();
     expect(await reader.exists('/later')).toBeNull();
     expect((await reader.create('/new', '')).stat.czxid).toBeGreaterThan(stat.czxid + 2 ** 39);
-    // The old one has noticed nothing: the same session, the same ephemeral znode.
+    // The old cluster is unaffected: it still has the same session and ephemeral znode.
     expect(await client.exists('/mine')).not.toBeNull();
     expect(await client.exists('/new')).toBeNull();
     await Promise.all([reader.close(), client.close()]);

@@ -33,7 +33,7 @@ const services = loadPackageDefinition(definitions) as unknown as {
   readonly grove: { readonly v1: { readonly MaintenanceService: new (...args: ConstructorParameters<typeof Client>) => Maintenance } };
 };
 
-/** All parts of a snapshot, as any generated client gets them. */
+/** Returns all chunks of a snapshot, as a generated gRPC client receives them. */
 function save(endpoint: string, call: object): Promise<Part[]> {
   const client = new services.grove.v1.MaintenanceService(endpoint, credentials.createInsecure());
   return new Promise<Part[]>((resolve, reject) => {
@@ -45,7 +45,7 @@ function save(endpoint: string, call: object): Promise<Part[]> {
   }).finally(() => client.close());
 }
 
-/** The state that was saved, its digest proven. */
+/** Loads the saved state and verifies its digest. */
 function loaded(parts: readonly Part[]): TreeApi {
   const loader = new SnapshotLoader({ maxDataBytes: 1e9, maxMultiParts: 1e6, historyMaxBytes: 1e7 });
   const chunks = parts.flatMap(({ chunk }) => (chunk === undefined ? [] : [chunk]));

@@ -26,7 +26,7 @@ describe('a session of the TypeScript client while every replica is killed once'
       await watcher.addWatch('/queue', (event) => events.push(`${event.type} ${event.path} ${event.zxid}`), { recursive: true });
       await watcher.create('/alive', Buffer.alloc(0), { ephemeral: true });
 
-      // Each sequential create counts: one done twice leaves a gap in the numbers that the answers name.
+      // A sequential create that was applied twice would leave a gap in the returned sequence numbers.
       const created: string[] = [];
       let stopped = false;
       const lanes = Array.from({ length: UNDER_WAY }, async () => {
@@ -36,7 +36,7 @@ describe('a session of the TypeScript client while every replica is killed once'
         }
       });
       const all = Promise.all(lanes);
-      // Looked at below; an error before that is not unhandled.
+      // Awaited below. This prevents an unhandled rejection before then.
       all.catch(() => undefined);
 
       for (const id of cluster.ids) {

@@ -50,7 +50,7 @@ test('a person types: history over restarts, completion, Ctrl-C and Ctrl-D, a lo
     await first.type(`get /tw${keys.tab}`, String.raw`/two\ words`);
     await first.type(keys.enter, /\nx\r\n[^]*grove> $/);
     await first.type(`get '/tw${keys.tab}`, `'/two words`);
-    // The line is dropped, from its middle too.
+    // Ctrl-C discards the line even if the cursor is in the middle of it.
     await first.type(keys.left + keys.ctrlC, /grove> $/);
     await first.type(`watch -r /${keys.enter}`, 'watching; Ctrl-C ends it');
     expect((await grove(replica.endpoints, 'create', '/seen')).code).toBe(0);
@@ -91,7 +91,7 @@ describe('completion in other shells', () => {
     ['grove mem', 'member '],
     ['grove get /t', String.raw`/two\ words`],
     [`grove get '/t`, '/two words'],
-    // bash takes a word to begin behind the colon.
+    // bash starts a new word after a colon.
     ['grove get /a:b/', 'b/c=d'],
   ])('bash: %s', (line, found) => {
     const script = `grove() { ${groveCommand} "$@"; }; eval "$(grove completion bash)"; COMP_LINE=$LINE; COMP_POINT=\${#LINE}; _grove grove; printf '%s\\n' "\${COMPREPLY[@]}"`;

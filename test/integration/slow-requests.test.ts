@@ -16,7 +16,7 @@ test('a write that waited for a stopped majority is in the log, with where its t
   });
   await new Promise<void>((resolve) => collector.listen(0, '127.0.0.1', resolve));
   const endpoint = `http://127.0.0.1:${(collector.address() as AddressInfo).port}`;
-  // The leader stays, while it waits for the others.
+  // Long election timeouts keep the leader in place while the followers are suspended.
   const elections = { 'election-timeout-min-ms': 2_000, 'election-timeout-max-ms': 3_000 };
   const flags = { 'slow-request-ms': 200, 'otlp-endpoint': endpoint, ...elections };
   await withCluster({ name: 'slow', flags }, async (cluster) => {
@@ -37,7 +37,7 @@ test('a write that waited for a stopped majority is in the log, with where its t
     expect(slow).toMatchObject({ operation: 'create', path: '/slow', session: client.sessionId });
     expect(slow['client']).toMatch(/^127\.0\.0\.1:\d+$/);
     const parts = ['waitingMs', 'leaderMs', 'majorityMs', 'applyMs'].map((name) => Number(slow[name]));
-    // Each is rounded.
+    // Each component is rounded.
     expect(Math.abs(parts.reduce((sum, ms) => sum + ms, 0) - Number(slow['ms']))).toBeLessThanOrEqual(3);
     await until('the collector has it', WAIT_MS, () => traces.join('').includes('"/slow"'));
     await client.close();

@@ -8,12 +8,12 @@ const ROUNDS = 20;
 const CHANGES = 100_000;
 const CHANGES_EACH_ROUND = CHANGES / ROUNDS;
 const WRITERS = 2;
-/** Changes that a writer has under way. */
+/** Number of in-flight changes per writer. */
 const UNDER_WAY = 400;
 const FOLDERS = 20;
 const SESSION_TIMEOUT_MS = 20_000;
 
-/** One change, told by an event or by the answer to the write that made it. */
+/** A change, as reported by a watch event or by the response to the write. */
 type Change = Pick<WatchEvent, 'type' | 'path' | 'zxid'>;
 
 describe(`a recursive watcher is cut off, loses its replica and moves, ${ROUNDS} times`, () => {
@@ -43,13 +43,13 @@ describe(`a recursive watcher is cut off, loses its replica and moves, ${ROUNDS}
       const reading = (async () => {
         for await (const event of stream) streamed.push(event);
       })();
-      // Looked at below; an error before that is not unhandled.
+      // Awaited below. This prevents an unhandled rejection before then.
       reading.catch(() => undefined);
 
       const made: Change[] = [];
       let running = -1;
       for (let round = 0; round < ROUNDS; round++) {
-        // Faults of a round fall into its changes.
+        // Inject the round's faults while its changes are in progress.
         const changes = Promise.all(writers.map((writer, n) => change(writer, n, CHANGES_EACH_ROUND / WRITERS, made)));
         changes.catch(() => undefined);
         if (running >= 0) await cluster.waitReady([running]);
@@ -75,8 +75,8 @@ describe(`a recursive watcher is cut off, loses its replica and moves, ${ROUNDS}
 });
 
 /**
- * Cuts the watcher's connection, kills the replica that it came to, and keeps it away from the next one, so that it moves
- * twice. Answers the replica that was killed, which is starting again.
+ * Drops the watcher's connection, kills the replica that it reconnects to, and blocks the next one, so that it fails over twice. Returns
+ * the killed replica, which is restarting.
  */
 async function disturb(
   cluster: GroveCluster,
@@ -103,13 +103,13 @@ async function disturb(
   return victim;
 }
 
-/** Creates, changes and deletes znodes in turn; notes each change as its answer tells it. */
+/** Creates, updates and deletes znodes, and records each change from its response. */
 async function change(client: GroveClient, writer: number, count: number, made: Change[]): Promise<void> {
   let begun = 0;
   const lane = async (): Promise<void> => {
     while (begun < count) {
       const n = begun++;
-      // Three changes of one znode follow one another in one lane; what is left over changes a folder.
+      // Create, update and delete one znode in sequence within one loop. The remaining changes update a parent znode.
       if (n + 3 <= count && n % 4 === 0) {
         begun += 2;
         const path = `/tree/f${n % FOLDERS}/w${writer}-${made.length}-${n}`;
@@ -125,7 +125,7 @@ async function change(client: GroveClient, writer: number, count: number, made: 
   await Promise.all(Array.from({ length: UNDER_WAY }, lane));
 }
 
-/** As `toEqual` of the two lists, but it says where they part and is quick. */
+/** Like `toEqual` on the two lists, but faster, and reports the first difference. */
 function expectSame(told: readonly Change[], made: readonly Change[]): void {
   const at = made.findIndex(({ type, path, zxid }, n) => told[n]?.type !== type || told[n].path !== path || told[n].zxid !== zxid);
   if (at >= 0)

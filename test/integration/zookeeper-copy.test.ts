@@ -26,7 +26,7 @@ describe('grove import --from and grove export --to', () => {
       expect(copy.errors()).toBe('1 ephemeral znodes were passed over: they go with their sessions, which make them anew\n');
       expect(await contents(client, '/new/place')).toEqual(await contents(client, '/old'));
 
-      // The next in line comes behind those that were taken, and those that are there.
+      // The next sequence number follows those of both deleted and existing children.
       expect(await nextNames(client, '/new/place')).toEqual(await nextNames(client, '/old'));
 
       await change(client, 'one');
@@ -41,7 +41,7 @@ describe('grove import --from and grove export --to', () => {
       expect(await copy.code).toBe(0);
       expect(copy.out()).toContain('\nended in step at zxid 0x');
 
-      // What its clients wrote since is on the way back, and what was deleted where it was asked for.
+      // The export copies later writes back, and copies deletions if requested.
       await client.setData('/new/place/folder-1/znode-1', Buffer.from('since'));
       await client.delete('/new/place/folder-2', { subtree: true });
       const back = grove([...endpoints, 'export', '--to', `${servers}/old`, '/new/place', '--once', '--delete'], cluster.closed);
@@ -67,7 +67,7 @@ async function fill(client: GroveClient): Promise<void> {
     made.push(client.create(`/old/folder-${n % 4}/znode-${n}`, Buffer.alloc(n, n), { acl: n % 3 === 0 ? BOBS : openAcl }));
   }
   await Promise.all(made);
-  // A queue from which most has been taken.
+  // A queue from which most items have been consumed.
   const taken = await Promise.all(Array.from({ length: 9_000 }, () => client.create('/old/folder-1/job-', '', { sequential: true })));
   await Promise.all(taken.map(({ path }) => client.delete(path)));
 }
@@ -86,13 +86,13 @@ async function same(client: GroveClient): Promise<void> {
   });
 }
 
-/** What the next sequential child of each folder would be named by; nothing is made. */
+/** Returns the next sequence number of each parent znode, without creating anything. */
 async function nextNames(client: GroveClient, root: string): Promise<number[]> {
   const stats = await Promise.all([0, 1].map((f) => client.exists(`${root}/folder-${f}`)));
   return stats.map((stat) => (stat === null ? -1 : (stat.cversion + stat.numChildren) / 2));
 }
 
-/** Data and list of what is not ephemeral, by relative path. */
+/** Returns the data and ACL of every non-ephemeral znode, by relative path. */
 async function contents(client: GroveClient, root: string, path = root): Promise<Map<string, string>> {
   const [{ data, stat }, { acl }, { children }] = await Promise.all([client.getData(path), client.getAcl(path), client.getChildren(path)]);
   if (stat.kind === 'ephemeral') return new Map();
@@ -102,7 +102,7 @@ async function contents(client: GroveClient, root: string, path = root): Promise
   return found;
 }
 
-/** Runs the compiled `grove` command as bob, on both sides. */
+/** Runs the compiled `grove` CLI, authenticated as bob to both the source and the destination. */
 function grove(args: readonly string[], signal: AbortSignal) {
   const child = spawn(process.execPath, [GROVE, ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -120,7 +120,7 @@ function grove(args: readonly string[], signal: AbortSignal) {
   return {
     code,
     out: () => out,
-    // Without progress, which is shown only where it takes long.
+    // Drop progress lines, which appear only in slow runs.
     errors: () => errors.replace(/^raising the counters .*\n/gm, ''),
     interrupt: () => child.kill('SIGINT'),
   };

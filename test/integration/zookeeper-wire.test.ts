@@ -25,7 +25,7 @@ afterEach(() => {
   for (const socket of sockets.splice(0)) socket.destroy();
 });
 
-/** A client of ZooKeeper's, as far as its bytes go: one connection, one session. */
+/** Opens a minimal ZooKeeper wire protocol client with one connection and one session. */
 async function session(port: number, request: Partial<ConnectRequest> = {}): Promise<Session> {
   const socket = connectTcp(port, '127.0.0.1');
   sockets.push(socket);
@@ -50,7 +50,7 @@ function eventsOf(client: Conversation): string[] {
   return client.told.flatMap((told) => (told.what === 'event' ? [`${told.type} ${told.path}`] : []));
 }
 
-/** A cluster that serves ZooKeeper's clients too; `ports`: where, by replica. */
+/** Runs `body` against a cluster that also serves the ZooKeeper protocol. `ports` has each replica's ZooKeeper port. */
 async function withBothFaces(name: string, body: (cluster: GroveCluster, ports: readonly number[]) => Promise<void>): Promise<void> {
   const ports = await freePorts(REPLICAS);
   await withCluster(
@@ -72,7 +72,7 @@ describe("ZooKeeper's wire protocol", () => {
       expect((await create(client, '/mine', EPHEMERAL)).error).toBe(0);
       expect((await grove.exists('/mine', { consistency: 'linearizable' }))?.ownerSessionId).toBe(Number(response.sessionId));
 
-      // Its watch fires by what the other writes, and the event comes before the answer that shows it.
+      // A gRPC write triggers the ZooKeeper client's watch, and the event arrives before any response that reflects the write.
       expect(await client.request({ type: 'exists', path: '/theirs', watch: true })).toMatchObject({ error: -101 });
       await client.request({ type: 'addWatch', path: '/', mode: 1 });
       const { zxid } = await grove.create('/theirs', Buffer.from('data'), { ephemeral: true });
@@ -81,7 +81,7 @@ describe("ZooKeeper's wire protocol", () => {
       expect(read?.result).toMatchObject({ type: 'getData', stat: { czxid: zxid, ephemeralOwner: grove.sessionId } });
       expect(client.told.at(-3)).toEqual({ what: 'event', type: 1, path: '/theirs', zxid });
 
-      // The session moves to another replica: the first connection ends, what it missed is told, and the password is what lets it in.
+      // Moving the session to another replica requires its password, closes the first connection, and delivers the missed events.
       expect((await session(second, { ...again(response), password: new Uint8Array(16).fill(9) })).response.timeoutMs).toBe(0);
       const moved = await session(second, again(response, zxid));
       expect(moved.response.sessionId).toBe(response.sessionId);
@@ -97,11 +97,11 @@ describe("ZooKeeper's wire protocol", () => {
         persistentRecursive: ['/'],
       };
       expect(await moved.client.request({ type: 'setWatches2', relativeZxid: zxid, ...lists })).toMatchObject({ error: 0, xid: -8 });
-      // The recursive watch is told of the change, and what else watches that znode has fired by it; ZooKeeper's exists watch fires for whatever
-      // is there, though it was there before.
+      // The recursive watch reports the change, which also triggers the other watches on that znode. As in ZooKeeper, a restored exists
+      // watch fires for any existing znode, even one that existed before.
       expect(eventsOf(moved.client).sort()).toEqual(['1 /mine', '2 /gone', '3 /theirs']);
 
-      // A state that the cluster has not reached is another cluster's.
+      // A zxid that the cluster has not reached must come from another cluster.
       await expect(session(third, again(response, 2 ** 50))).rejects.toThrow('closed');
 
       expect(await moved.client.request({ type: 'closeSession' })).toMatchObject({ error: 0 });
@@ -110,7 +110,7 @@ describe("ZooKeeper's wire protocol", () => {
       expect((await session(third, again(response))).response.timeoutMs).toBe(0);
       await grove.close();
 
-      // One that is not heard any more expires, whichever face it came by.
+      // A silent session expires, whichever protocol it uses.
       const silent = await session(third, { timeoutMs: 500 });
       expect((await create(silent.client, '/silent', EPHEMERAL)).error).toBe(0);
       await silent.client.until(({ what }) => what === 'closed');
@@ -147,12 +147,12 @@ describe("ZooKeeper's wire protocol", () => {
       await until('writes go on without it', 15_000, () => paths.length > atKill + UNDER_WAY);
       stopped = true;
       await all;
-      // One that was lost or done twice would leave a gap; answers that came out of order would not be sorted.
+      // A lost or duplicated request would leave a gap, and out-of-order responses would not be sorted.
       expect(paths).toEqual(paths.map((_, n) => `/queue/n-${String(n).padStart(10, '0')}`));
       const count = await client.request({ type: 'getAllChildrenNumber', path: '/queue' });
       expect(count?.result).toEqual({ type: 'getAllChildrenNumber', count: paths.length });
 
-      // Cut off from the quorum it serves reads to those who ask for that, and to no others.
+      // Without a quorum, the replica serves reads only to clients that request read-only mode.
       const [other = 0] = cluster.ids.filter((id) => id !== leader && id !== follower);
       await cluster.kill(other);
       const readOnly = await session(ports[follower - 1] ?? 0, { readOnly: true, timeoutMs: 30_000 });

@@ -19,7 +19,7 @@ interface Said {
   readonly error: string | null;
 }
 
-/** Runs the writing process until it has said enough, then kills it or, where it ends by itself, waits for that. */
+/** Runs the writer process until it has acknowledged `count` writes and then kills it. If it exits first, waits for the exit. */
 async function run(folder: string, count: number, onDone?: (n: number) => void, only: 'put' | 'page' = 'put'): Promise<Said> {
   if (library === null) throw new Error('no library to preload');
   mkdirSync(folder, { recursive: true });
@@ -42,7 +42,7 @@ async function run(folder: string, count: number, onDone?: (n: number) => void, 
 
 type Found = { readonly keys: number; readonly unsynced: number; readonly slot: number; readonly pages: readonly number[] };
 
-/** The numbers in the file that is overwritten, each where it belongs and at both ends of its place, oldest first. */
+/** Returns the record numbers in the overwritten file, oldest first. Each must be in the right slot and appear at both ends of it. */
 function readPages(folder: string): number[] {
   const bytes = readFileSync(join(folder, 'pages'));
   const places = [0, 1, 2, 3].map((place) => bytes.subarray(place * 16384, (place + 1) * 16384));
@@ -90,11 +90,11 @@ onThisMachine('what the preloaded library leaves of a disk', () => {
     expect(said.put).toBeGreaterThanOrEqual(300);
     expect(found.keys).toBeGreaterThanOrEqual(said.put);
     expect(found.slot).toBeGreaterThanOrEqual(said.slot);
-    // The newest may be one that nobody was told of.
+    // The newest record may not have been acknowledged yet.
     expect(found.pages[3]).toBeGreaterThanOrEqual(said.page);
     expect(found.pages[3]).toBeLessThanOrEqual(said.page + 1);
     expect(found.pages).toEqual([3, 2, 1, 0].map((n) => (found.pages[3] ?? 0) - n));
-    // What was never synced by itself is only there as far as a later sync took it along.
+    // An unsynced write survives only if a later sync covered it.
     expect(found.unsynced).toBeLessThanOrEqual(found.keys);
   }, 60_000);
 
@@ -191,7 +191,7 @@ test('a write that was synced by itself is not put back, what was overwritten be
   const lines = ['10', `0 ${hex('abcdefgh')}`, '2 +3', `3 ${hex('xyz')}`, '4 +1'];
   const files = shimFiles(folder);
   writeFileSync(files.record, lines.map((line) => `${dev} ${ino} ${line}\n`).join(''));
-  // Of "abcdefgh" the bytes 2 to 4 were made durable; of "xyz", which came later, the one in the middle.
+  // Bytes 2 to 4 of "abcdefgh" were made durable, as was the middle byte of the later "xyz".
   losePower(folder, files);
   expect(readFileSync(file, 'utf8')).toBe('abCxEfghIJ');
 });
