@@ -47,7 +47,7 @@ const onThisMachine = library === null ? describe.skip : describe;
 
 onThisMachine('tables of RocksDB that cannot be written', () => {
   test.each(['leader', 'follower'] as const)(
-    'S63 a flush fails at the %s: the process ends and says why, the others go on, and it comes back with every write',
+    'S63 if a flush fails on the %s, it logs the cause and exits, the others keep serving, and it restarts with every write',
     async (role) => {
       const envOf = (folder: string): Record<string, string> => shimEnvironment(library ?? '', shimFiles(folder));
       await withCluster({ name: `failed-flush-${role}`, env: SMALL_TABLES, envOf }, async (cluster) => {
@@ -62,7 +62,7 @@ onThisMachine('tables of RocksDB that cannot be written', () => {
   );
 });
 
-test('S63 a compaction reads a flipped byte: the process ends and says why, and the next start is sound', async () => {
+test('S63 if a compaction reads a corrupted byte, the replica logs the cause and exits, and is healthy after a restart', async () => {
   await withCluster({ name: 'flipped-table', env: SMALL_TABLES }, async (cluster) => {
     const victim = await cluster.follower();
     const log = join(cluster.dataFolder(victim), 'log');

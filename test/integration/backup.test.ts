@@ -20,7 +20,7 @@ interface Ran {
   readonly err: string;
 }
 
-test('a subtree that was deleted comes back from a backup that was saved under load', async () => {
+test('restores a deleted subtree from a backup saved under load', async () => {
   await withCluster({ name: 'backup', flags: { 'superuser-digest': SUPERUSER } }, async (cluster) => {
     const endpoints = cluster.endpoints();
     const file = join(cluster.folder, 'saved.backup');

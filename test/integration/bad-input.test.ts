@@ -53,11 +53,11 @@ describe('bad input', () => {
     ['a parent that is not there', 'Create', { path: '/none/child' }, grpcStatus.NOT_FOUND, 'NONODE'],
   ];
 
-  test.each(cases)('%s gets a typed error', async (_, method, request, status, reason) => {
+  test.each(cases)('%s returns a typed error', async (_, method, request, status, reason) => {
     await expect(client.call(method, request)).rejects.toMatchObject({ status, reason, domain: 'grove' });
   });
 
-  test('a wrong secret of a living session gets SESSIONEXPIRED, and the session lives on', async () => {
+  test('a wrong secret for a live session returns SESSIONEXPIRED and does not affect the session', async () => {
     const session = await client.openSession(6_000);
     const stranger = { ...session, session_secret: Buffer.alloc(16, 1) };
     await expect(client.keepAlive(stranger)).rejects.toMatchObject({ status: grpcStatus.FAILED_PRECONDITION, reason: 'SESSIONEXPIRED' });
@@ -67,13 +67,13 @@ describe('bad input', () => {
     await expect(client.keepAlive(session)).rejects.toMatchObject({ reason: 'SESSIONEXPIRED' });
   });
 
-  test('a failed multi names the failing part and does nothing', async () => {
+  test('a failed multi identifies the failing operation and changes nothing', async () => {
     const parts = [{ create: { path: '/half' } }, { set_data: { path, data: Buffer.from('no'), version: 9 } }];
     await expect(client.call('Multi', { parts })).rejects.toMatchObject({ reason: 'BADVERSION', info: { part: '1', path } });
     await expect(client.exists('/half')).rejects.toMatchObject({ reason: 'NONODE' });
   });
 
-  test('a request above the largest message gets a typed error, one far above it a gRPC error; the connection stays', async () => {
+  test('an oversized request returns a typed error, a far larger one returns a gRPC error, and the connection stays open', async () => {
     const MIB = 1024 * 1024;
     await expect(client.create('/enormous', Buffer.alloc(5 * MIB))).rejects.toMatchObject({
       status: grpcStatus.INVALID_ARGUMENT,
@@ -96,7 +96,7 @@ describe('bad input', () => {
     expect(await firstFrameOf(endpoint, frame)).toBe(reason);
   });
 
-  test('a unary call whose bytes are no protobuf gets a gRPC error', async () => {
+  test('a unary call with invalid protobuf returns a gRPC error', async () => {
     const raw = new Client(endpoint, credentials.createInsecure());
     const error = await new Promise<ServiceError | null>((resolve) => {
       raw.makeUnaryRequest('/grove.v1.CoordinationService/Create', identity, identity, Buffer.from([0x0a, 0xff, 0xff, 0xff]), resolve);
@@ -105,13 +105,13 @@ describe('bad input', () => {
     expect(error?.code).toBe(grpcStatus.INVALID_ARGUMENT);
   });
 
-  test('noise on every port', async () => {
+  test('tolerates garbage bytes on every port', async () => {
     for (const id of cluster.ids) {
       for (const port of [cluster.endpoint(id), cluster.peerAddress(id), new URL(cluster.httpUrl(id, '/')).host]) await noise(port);
     }
   });
 
-  test('afterwards every replica is up, the same process, with the same state, and nothing was lost', async () => {
+  test('after all bad input, no replica has restarted, diverged or lost data', async () => {
     expect(cluster.pids).toEqual(pids);
     await client.create('/after', Buffer.from('fine'));
     expect((await client.getData(path)).data.toString()).toBe('kept');

@@ -10,8 +10,8 @@ const MISSED_WRITES = Number(process.env['GROVE_TEST_MISSED_WRITES'] ?? 20_000);
 const SNAPSHOT_BYTES_MIN = 100_000;
 const SNAPSHOT_EVERY = Math.floor(MISSED_WRITES / 5);
 
-describe('a follower that was away for longer than the log reaches back', () => {
-  test('comes back by a snapshot and catches up while writes go on', async () => {
+describe('a follower that is further behind than the retained log', () => {
+  test('installs a snapshot and catches up while writes continue', async () => {
     const flags = { 'snapshot-every-entries': SNAPSHOT_EVERY, 'log-keep-entries': Math.floor(SNAPSHOT_EVERY / 4) };
     await withCluster({ name: 'catch-up', flags }, async (cluster) => {
       const leader = await cluster.leader();

@@ -151,14 +151,14 @@ const metricOf = async (cluster: GroveCluster, id: number, side: Side): Promise<
 };
 const logOf = (cluster: GroveCluster, id: number): string => readFileSync(cluster.logFile(id), 'utf8');
 
-describe('renewed certificates', () => {
+describe('certificate renewal', () => {
   let folders: CertificateFolders;
   beforeEach(() => {
     folders = new CertificateFolders();
   });
   afterEach(() => folders.remove());
 
-  test('every certificate, then the authorities, are renewed under load, and no request fails', async () => {
+  test('no request fails while all certificates and then the CAs are rotated under load', async () => {
     const [old, next] = [new TestAuthority('CN=old'), new TestAuthority('CN=next')];
     const renew = async (name: string, issuer: Authority, authorities: readonly Authority[], days: number): Promise<void> => {
       const write = (id: number, side: Side) =>
@@ -237,7 +237,7 @@ describe('renewed certificates', () => {
     );
   }, 60_000);
 
-  test('replicas whose certificates have expired find each other again as soon as there are new ones', async () => {
+  test('replicas with expired certificates reconnect as soon as the certificates are renewed', async () => {
     const authority = new TestAuthority('CN=replicas');
     const write = (until: Date): Promise<unknown> =>
       Promise.all(ids.map((id) => folders.write(id, 'peer', authority.issue('CN=peer', undefined, { until }), [authority])));

@@ -72,7 +72,7 @@ test.each<[string, number, RegExp]>([
 );
 
 test(
-  'the shell joins continued lines, and does not run a command that is cut off',
+  'the shell joins continued lines and does not run a truncated command',
   async () => {
     writeFileSync(join(folder, 'script'), '\ufeffcreate /joined \\\r\n  "a\\\r\nb"\u00a0c\r\ndelete /joined \\\r\n');
     expect((await bash('grove shell < script')).code).toBe(2);

@@ -12,7 +12,7 @@ const { TestAuthority } = require('../../services/replica/src/testing/certificat
   };
 };
 
-test('the console acts with the certificate and the password of its command line, over TLS', async () => {
+test('the console connects over TLS with the certificate and password from its command line', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'grove-console-'));
   const authority = new TestAuthority('CN=Root');
   const file = (name: string, content: Buffer): string => {

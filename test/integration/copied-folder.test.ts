@@ -16,7 +16,7 @@ async function copyOf(cluster: GroveCluster, ids: readonly number[]): Promise<Gr
   return GroveCluster.make({ name: 'copy', folder });
 }
 
-test('S61: copies of the folders of a running cluster, started elsewhere, end and say why, and the cluster goes on, also with one replica fewer', async () => {
+test('S61: replicas started from copies of live data directories log the cause and exit, and the cluster keeps serving, even with one replica down', async () => {
   await withCluster({ name: 'copied-folder' }, async (cluster) => {
     const writes = async (path: string): Promise<void> => {
       for (const id of cluster.ids.filter((each) => cluster.isRunning(each))) {
@@ -60,7 +60,7 @@ test('S61: copies of the folders of a running cluster, started elsewhere, end an
   });
 }, 180_000);
 
-test('S61: a backup that is put back under a voter is older than what that has promised: it ends and says so, and comes back with an empty folder', async () => {
+test('S61: a voter restored from an older copy of its data directory detects the rollback and exits, then rejoins with an empty directory', async () => {
   await withCluster({ name: 'older-folder' }, async (cluster) => {
     const leader = await cluster.leader();
     const voter = await cluster.follower();

@@ -59,7 +59,7 @@ async function startUntilCaughtUp(cluster: GroveCluster, id: number, other: numb
   }
 }
 
-test('S23 files of one replica gone bad, one kind after the other: it comes back by what the others have, and nothing is lost', async () => {
+test('S23 a replica recovers from its peers after each kind of file corruption, without data loss', async () => {
   await withCluster({ name: 'damaged-files', flags: { 'snapshot-every-entries': 50 } }, async (cluster) => {
     const victim = await cluster.follower();
     const others = cluster.ids.filter((id) => id !== victim);
@@ -175,7 +175,7 @@ onThisMachine('the journal gone bad, when nothing else has the newest writes', (
   const damageTold = (cluster: GroveCluster, id: number, fromByte: number): string | null =>
     /the log is damaged \(([^)]*)\)/.exec(readFileSync(cluster.logFile(id), 'utf8').slice(fromByte))?.[1] ?? null;
 
-  test('S23 each kind of damage is told, and repaired by what the others have', async () => {
+  test('S23 each kind of corruption is reported and repaired from the other replicas', async () => {
     await withPreloadedCluster('damaged-journal', async (cluster) => {
       const victim = await cluster.follower();
       const others = cluster.ids.filter((id) => id !== victim);
@@ -206,7 +206,7 @@ onThisMachine('the journal gone bad, when nothing else has the newest writes', (
     });
   }, 180_000);
 
-  test('S23 a replica that lost its journal makes no majority with one that never had the writes', async () => {
+  test('S23 a replica that lost its journal does not form a quorum with a replica that never received the writes', async () => {
     await withPreloadedCluster('journal-lost', async (cluster) => {
       const leader = await cluster.leader();
       const [victim = 0, behind = 0] = cluster.ids.filter((id) => id !== leader);

@@ -58,7 +58,7 @@ async function untilFound(endpoints: readonly string[], expected: readonly strin
   });
 }
 
-test('grove check finds nothing in a healthy cluster under load, then names who hangs and who is down, also without a leader', async () => {
+test('grove check reports nothing for a healthy cluster under load, and identifies hung and stopped replicas even without a leader', async () => {
   await withCluster({ name: 'check' }, async (cluster) => {
     const leader = await cluster.leader();
     const [one = 0, other = 0] = cluster.ids.filter((id) => id !== leader);
@@ -87,7 +87,7 @@ test('grove check finds nothing in a healthy cluster under load, then names who 
   });
 }, 120_000);
 
-test('grove sessions tells who is where and owns what, and grove holders where a holder is', async () => {
+test('grove sessions shows the replica and ephemeral znodes of each session, and grove holders shows where a holder is connected', async () => {
   await withCluster({ name: 'sessions' }, async (cluster) => {
     const clients: GroveClient[] = [];
     for (const id of [1, 2]) {
@@ -138,7 +138,7 @@ test('grove sessions tells who is where and owns what, and grove holders where a
   });
 }, 90_000);
 
-test('during an upgrade grove check tells which replicas cannot examine themselves, and in the end that the level can be raised', async () => {
+test('during an upgrade, grove check lists the replicas without diagnostics, and finally reports that the feature level can be raised', async () => {
   const program = releasedProgram('8de901c', ReleasedFile.replica);
   await withCluster({ name: 'check-upgrade', program }, async (cluster) => {
     expect(await grove(cluster.endpoints(), 'sessions')).toMatchObject({
@@ -158,7 +158,7 @@ test('during an upgrade grove check tells which replicas cannot examine themselv
   });
 }, 120_000);
 
-test('where a superuser is set it alone is answered', async () => {
+test('grove check and grove sessions require the superuser if one is configured', async () => {
   await withCluster({ name: 'superuser-asks', replicas: 1, flags: { 'superuser-digest': SUPERUSER } }, async (cluster) => {
     for (const question of ['check', 'sessions']) {
       const refused = await grove(cluster.endpoints(), question);

@@ -70,7 +70,7 @@ onThisMachine('volumes that fill up (needs a mount namespace: root or user names
     await until(`${more} more writes are acknowledged`, 20_000, () => load.acknowledged.size >= before + more);
   }
 
-  test('S08 the leader’s volume falls below the reserve: it says so, another leads, and its clients go on writing', async () => {
+  test('S08 if the leader’s free space falls below the reserve, it reports that and transfers leadership, and its clients keep writing', async () => {
     const full = await cluster.leader();
     fill([full]);
     await until('the metric tells', NOTICED_MS, () => diskLow(full));
@@ -87,7 +87,7 @@ onThisMachine('volumes that fill up (needs a mount namespace: root or user names
     expect(cluster.pids).toEqual(pids);
   }, 60_000);
 
-  test('S08 all volumes are below it: every replica refuses writes and serves reads; deletions make space; no process ends', async () => {
+  test('S08 if all disks are below the reserve, replicas reject writes, serve reads, accept deletes and keep running', async () => {
     fill(cluster.ids);
     for (const id of cluster.ids) await until(`${id} refuses`, NOTICED_MS, async () => (await cluster.status(id)).refusedForDisk);
     const leader = await cluster.leader();
@@ -105,7 +105,7 @@ onThisMachine('volumes that fill up (needs a mount namespace: root or user names
     expect(cluster.pids).toEqual(pids);
   }, 60_000);
 
-  test('S08 with space again writes are taken by themselves, and nothing that was acknowledged is missing anywhere', async () => {
+  test('S08 writes resume automatically once space is freed, and no replica is missing an acknowledged write', async () => {
     for (const id of cluster.ids) volumes.empty(folder(id));
     for (const id of cluster.ids) {
       await until(`${id} takes writes`, NOTICED_MS, async () => !(await diskLow(id)) && !(await cluster.status(id)).refusedForDisk);

@@ -7,7 +7,7 @@ const ROUNDS = 3;
 const WRITES_A_ROUND = 400;
 
 describe('all replicas killed at once', () => {
-  test(`every acknowledged write is there after a restart, ${ROUNDS} rounds on the same data`, async () => {
+  test(`every acknowledged write survives the restart (${ROUNDS} rounds on the same data)`, async () => {
     await withCluster({ name: 'kill-all' }, async (cluster) => {
       const acknowledged = new Map<string, string>();
       for (let round = 1; round <= ROUNDS; round++) {

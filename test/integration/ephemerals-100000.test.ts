@@ -55,8 +55,8 @@ function probe(client: GroveClient, path: string): () => Promise<number> {
   };
 }
 
-describe(`${EPHEMERALS} ephemerals of one session`, () => {
-  test('S36 they are made, and go in one entry by its close and by its expiry, with no long stall; watchers hear of each once, nobody else expires', async () => {
+describe(`${EPHEMERALS} ephemeral znodes in one session`, () => {
+  test('S36 session close and expiry each delete them in one entry without a long stall; watchers get each event once and no other session expires', async () => {
     await withCluster(
       {
         name: 'ephemerals',

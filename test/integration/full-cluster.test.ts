@@ -45,7 +45,7 @@ async function fillsUpAndComesBack(cluster: GroveCluster, why: Shortage, dataByt
   expect([...load.failures.keys()].filter((what) => !/ (THROTTLEDOP|OUTCOMEUNKNOWN|CONNECTIONLOSS)$/.test(what))).toEqual([]);
 }
 
-test('S08 the data reaches the limit of memory: growth is refused everywhere, no process ends, and deletions bring it back', async () => {
+test('S08 at the memory limit, all replicas reject growth and keep running, and writes resume after deletes', async () => {
   const cluster = await GroveCluster.make({ name: 'full-memory', flags: { 'memory-max-bytes': 12 * MIB, 'value-history-max-bytes': 0 } });
   try {
     cluster.startAll();

@@ -5,7 +5,7 @@ import { describeSocketFinding, SOCKET_FLAGS, SocketFuzz } from '../fuzz/socket-
 const SEEDS = 2;
 const INPUTS_EACH = 16;
 
-test('spoilt bytes at every port, and command lines: refused, nothing held, the replica stays up and serves', async () => {
+test('a replica rejects malformed input on every port and malformed command lines, leaks nothing and keeps serving', async () => {
   await withCluster({ name: 'fuzzed-sockets', flags: SOCKET_FLAGS }, async (cluster) => {
     const fuzz = await SocketFuzz.make(cluster, await cluster.follower());
     for (let seed = 1; seed <= SEEDS; seed++) {

@@ -3,8 +3,8 @@ import { UnaryClient } from '../cluster/unary-client';
 import { until } from '../cluster/until';
 import { withCluster } from '../cluster/with-cluster';
 
-describe('SIGTERM to the leader', () => {
-  test('it hands over and ends with code 0; no write at the others fails', async () => {
+describe('graceful shutdown of the leader (SIGTERM)', () => {
+  test('transfers leadership and exits with code 0, and no write on the other replicas fails', async () => {
     await withCluster({ name: 'graceful-stop' }, async (cluster) => {
       const leader = await cluster.leader();
       const others = cluster.ids.filter((id) => id !== leader);

@@ -10,7 +10,7 @@ const FOLDERS = 30;
 const FILES_IN_FOLDER = 10;
 
 describe('grove import and grove export', () => {
-  test('a directory tree comes back byte for byte, though one replica and the leader are killed meanwhile', async () => {
+  test('a directory tree round-trips byte for byte while a replica and the leader are killed', async () => {
     await withCluster({ name: 'import-export' }, async (cluster) => {
       const source = join(cluster.folder, 'source');
       makeTree(source);

@@ -47,7 +47,7 @@ void main();
 `;
 
 test.each(['mts', 'cts'])(
-  'a strict program in TypeScript (.%s) starts a replica, writes and watches',
+  'a strict TypeScript program (.%s) can start a replica, write and watch',
   (kind) => {
     writeFileSync(join(project, `program.${kind}`), program);
     const compiler = join(repositoryRoot, 'node_modules', 'typescript', 'bin', 'tsc');
@@ -59,7 +59,7 @@ test.each(['mts', 'cts'])(
 );
 
 test(
-  'the commands run from there: a cluster, a write, a read',
+  'the installed commands can start a cluster, write and read',
   async () => {
     const bin = (name: string): string => join(project, 'node_modules', '.bin', name);
     expect(run(bin('grove-replica'), ['--version'])).toMatch(/^\d+\.\d+\.\d+/);

@@ -18,7 +18,7 @@ beforeAll(async () => {
   if (!hasIpv6) process.stderr.write('left out: clusters on IPv6: this machine has no ::1\n');
 });
 
-test('replicas that have addresses of IPv6 alone serve each other, the client library, the command and a leader’s loss', async () => {
+test('an IPv6-only cluster replicates, serves the client library and the CLI, and survives the loss of its leader', async () => {
   if (!hasIpv6) return;
   await withCluster({ name: 'ipv6', hostOf: () => LOOPBACK, zooKeeper: true }, async (cluster) => {
     const client = await connect({ endpoints: cluster.endpoints() });
@@ -39,7 +39,7 @@ test('replicas that have addresses of IPv6 alone serve each other, the client li
   });
 }, 60_000);
 
-test('on every address callers by IPv4 come to the same port, and lists know them by their address of IPv4', async () => {
+test('a dual-stack listener accepts IPv4 clients on the same port, and ACLs match their IPv4 address', async () => {
   if (!hasIpv6) return;
   await withCluster({ name: 'dual-stack', replicas: 1, hostOf: () => LOOPBACK, flags: { 'listen-host': '::' } }, async (cluster) => {
     const byIpv6 = new UnaryClient(cluster.endpoint(1));

@@ -4,7 +4,7 @@ import { UnaryClient } from '../cluster/unary-client';
 import { until } from '../cluster/until';
 import { withCluster } from '../cluster/with-cluster';
 
-test('grove leader transfer lets another replica lead under load', async () => {
+test('grove leader transfer moves leadership to another replica under load', async () => {
   await withCluster({ name: 'leader' }, async (cluster) => {
     const leader = await cluster.leader();
     const client = new UnaryClient(cluster.endpoint(leader));

@@ -12,8 +12,8 @@ const BIG_TREE = 200_000;
 /** Number of operations per multi. */
 const PARTS = 10_000;
 
-describe('the leader fails', () => {
-  test(`S27 killed, three times, with ${BIG_TREE} znodes in the tree: writing again within ${KILLED_BOUND_MS} ms, no session lost`, async () => {
+describe('leader failure', () => {
+  test(`S27 writes resume within ${KILLED_BOUND_MS} ms of each of three leader kills with ${BIG_TREE} znodes, and no session is lost`, async () => {
     await withCluster({ name: 'leader-killed' }, async (cluster) => {
       await growTree(cluster);
       const sessions = await openSessions(cluster);
@@ -32,7 +32,7 @@ describe('the leader fails', () => {
     });
   }, 60_000);
 
-  test(`stopped (SIGSTOP): writing again within ${HUNG_BOUND_MS} ms, the old one follows when it wakes, no session lost`, async () => {
+  test(`writes resume within ${HUNG_BOUND_MS} ms of a leader hang (SIGSTOP), the old leader resumes as a follower, and no session is lost`, async () => {
     await withCluster({ name: 'leader-hung' }, async (cluster) => {
       const sessions = await openSessions(cluster);
       const leader = await cluster.leader();

@@ -87,7 +87,7 @@ class Writer {
 }
 
 describe(`the leader is killed ${KILLS} times while ${SESSIONS} sessions write`, () => {
-  test('S45 every write has one outcome, which its caller is told: nothing twice, nothing lost, no CONNECTIONLOSS', async () => {
+  test('S45 every write is applied exactly once and its outcome is reported, without CONNECTIONLOSS', async () => {
     await withCluster({ name: 'leader-killed-20' }, async (cluster) => {
       const clients = await Promise.all(
         Array.from({ length: SESSIONS }, () => connect({ endpoints: cluster.endpoints(), sessionTimeoutMs: SESSION_TIMEOUT_MS })),

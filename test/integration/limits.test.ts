@@ -24,7 +24,7 @@ interface ServerInfo {
 }
 
 describe('limits', () => {
-  test('are told, and are what is enforced: one more is refused by its name, and the session goes on', async () => {
+  test('the reported limits are enforced: exceeding one returns an error that names it, and the session continues', async () => {
     await withCluster({ name: 'limits', replicas: 1, flags }, async (cluster) => {
       const unary = new UnaryClient(cluster.endpoint(1));
       const told = await unary.call<ServerInfo>('GetServerInfo', {});
@@ -62,7 +62,7 @@ describe('limits', () => {
     });
   }, 60_000);
 
-  test('a subtree of just the limit goes in one write, one larger is refused with the number and stays whole', async () => {
+  test('a subtree at the limit is deleted in one write; a larger one is left intact and the error states the number', async () => {
     await withCluster({ name: 'limits-subtree', replicas: 1 }, async (cluster) => {
       const client = await connect({ endpoints: cluster.endpoints() });
       await client.create('/tree', Buffer.alloc(0));

@@ -14,8 +14,8 @@ const CALL_MS = 20_000;
 /** The value that a read returned, or the name of its error. */
 type Seen = number | string;
 
-describe('reads while the leader is stopped (SIGSTOP) and woken', () => {
-  test('S43 a linearizable read shows every write acknowledged before it was sent; a local one never goes back in its session', async () => {
+describe('reads while the leader is suspended (SIGSTOP) and resumed', () => {
+  test('S43 a linearizable read sees every previously acknowledged write, and local reads are monotonic within a session', async () => {
     await withCluster({ name: 'linearizable-reads' }, async (cluster) => {
       const writer = await connect({ endpoints: cluster.endpoints(), sessionTimeoutMs: SESSION_TIMEOUT_MS });
       await writer.create('/value', bytesOf(0));

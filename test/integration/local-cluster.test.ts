@@ -43,8 +43,8 @@ function isAlive(pid: number): boolean {
   }
 }
 
-describe('a replica for tests', () => {
-  test('is there for a client at once, and leaves nothing behind', async () => {
+describe('startReplica', () => {
+  test('accepts clients immediately and cleans up on stop', async () => {
     const lines: string[] = [];
     grove = await startReplica({ log: (line) => lines.push(line) });
     client = await connect({ endpoints: grove.endpoints });
@@ -58,7 +58,7 @@ describe('a replica for tests', () => {
     expect([isAlive(pid), existsSync(dirname(data))]).toEqual([false, false]);
   }, 30_000);
 
-  test('keeps a write over kill and start', async () => {
+  test('keeps a write across a kill and restart', async () => {
     grove = await startReplica();
     client = await connect({ endpoints: grove.endpoints });
     await client.create('/kept', 'value');
@@ -69,7 +69,7 @@ describe('a replica for tests', () => {
     expect(await text('/kept')).toBe('value');
   }, 30_000);
 
-  test('keeps its data in a folder of ones own, for the next time', async () => {
+  test('keeps data in a given dataDir for the next run', async () => {
     grove = await startReplica({ dataDir: folder });
     client = await connect({ endpoints: grove.endpoints });
     await client.create('/kept', 'value');
@@ -83,7 +83,7 @@ describe('a replica for tests', () => {
     expect(await text('/kept')).toBe('value');
   }, 30_000);
 
-  test('takes settings, says what it logs, and serves clients of ZooKeeper where it is asked to', async () => {
+  test('accepts settings, forwards its log, and optionally serves ZooKeeper clients', async () => {
     const lines: string[] = [];
     const options: ClusterOptions = { zooKeeper: true, settings: { 'data-max-bytes': 10 }, log: (line) => lines.push(line) };
     grove = await startReplica(options);
@@ -93,7 +93,7 @@ describe('a replica for tests', () => {
     await expect(client.create('/a', 'more than ten')).rejects.toThrow('DATATOOLARGE');
   }, 30_000);
 
-  test('that cannot start says why, and what to do', async () => {
+  test('reports the cause and remedy if the replica cannot start', async () => {
     await expect(startReplica({ settings: { 'data-max-byte': 10 } })).rejects.toThrow(
       /^replica 1 refuses its settings; `node .*replica\.js --help` lists them\. Its last lines:\n.*unknown option '--data-max-byte'/,
     );
@@ -102,7 +102,7 @@ describe('a replica for tests', () => {
     await expect(startCluster({ replicas: 10 })).rejects.toThrow('replicas: 10 is not a whole number from 1 to 9');
   }, 30_000);
 
-  test('is started on other ports where one was taken in the last moment', async () => {
+  test('retries on other ports if a port is taken just before startup', async () => {
     const claim = await claimFreePorts(1);
     const server = createServer().listen(claim.basePort + 11, '127.0.0.1');
     jest.mocked(claimFreePorts).mockResolvedValueOnce(claim);
@@ -114,8 +114,8 @@ describe('a replica for tests', () => {
   }, 30_000);
 });
 
-describe('a cluster for tests', () => {
-  test('goes on when its leader is killed, and takes it in again', async () => {
+describe('startCluster', () => {
+  test('keeps serving after the leader is killed, and lets it rejoin', async () => {
     grove = await startCluster({ replicas: 3 });
     expect(grove.endpoints).toEqual(grove.replicas.map(({ endpoint }) => endpoint));
     client = await connect({ endpoints: grove.endpoints });
@@ -130,7 +130,7 @@ describe('a cluster for tests', () => {
     expect(await text('/a')).toBe('two');
   }, 60_000);
 
-  test('comes back when all were down, started one after another', async () => {
+  test('recovers from a full outage when replicas are started one at a time', async () => {
     grove = await startCluster();
     client = await connect({ endpoints: grove.endpoints });
     await client.create('/a', 'one');
@@ -140,7 +140,7 @@ describe('a cluster for tests', () => {
   }, 60_000);
 });
 
-describe('a forgotten stop', () => {
+describe('a program that never calls stop', () => {
   /** A separate program that starts two replicas and never stops them. */
   const script = `
     const { startReplica } = require(${JSON.stringify(join(repositoryRoot, 'packages', 'local', 'dist'))});
@@ -150,7 +150,7 @@ describe('a forgotten stop', () => {
     });`;
 
   test.each(['end', 'hang'])(
-    'leaves no process and no temporary folder behind (%s)',
+    'leaves no process or temporary directory behind (%s)',
     async (how) => {
       const temporary = mkdtempSync(join(folder, 'tmp-'));
       const child = spawn(process.execPath, ['-e', script, join(folder, 'data'), how], {

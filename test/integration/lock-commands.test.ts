@@ -44,7 +44,7 @@ function grove(cluster: GroveCluster, ...args: readonly string[]): Running {
 /** Returns the lines that the commands have written so far. */
 const linesOf = (file: string): string[] => (existsSync(file) ? readFileSync(file, 'utf8').trimEnd().split('\n') : []);
 
-test('grove lock runs commands one after another, with greater tokens, and ends as they do', async () => {
+test('grove lock serializes commands, gives them increasing fencing tokens, and exits with their exit code', async () => {
   await withCluster({ name: 'lock-commands', replicas: 1 }, async (cluster) => {
     const log = join(cluster.folder, 'log');
     const script = `echo "in $GROVE_LOCK_TOKEN" >> ${log}; sleep 0.1; echo "out $GROVE_LOCK_TOKEN" >> ${log}`;
@@ -68,7 +68,7 @@ test('grove lock runs commands one after another, with greater tokens, and ends 
   });
 }, 90_000);
 
-test('who does not get the lock is told by whom it is held, and Ctrl-C lets the next one in at once', async () => {
+test('a failed lock attempt names the holder, and Ctrl-C releases the lock to the next waiter immediately', async () => {
   await withCluster({ name: 'lock-waits', replicas: 1 }, async (cluster) => {
     const log = join(cluster.folder, 'log');
     const holder = grove(cluster, 'lock', '/locks/a', '--name', 'first', '--', 'sh', '-c', `echo in >> ${log}; exec sleep 60`);
@@ -96,7 +96,7 @@ test('who does not get the lock is told by whom it is held, and Ctrl-C lets the 
   });
 }, 90_000);
 
-test('a command ends when the session behind its lock is lost; a leader stands again', async () => {
+test('a command is terminated if its lock session is lost, and a leader campaigns again', async () => {
   await withCluster(
     {
       name: 'lock-lost',

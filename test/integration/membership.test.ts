@@ -35,7 +35,7 @@ function votersSeenBy(cluster: GroveCluster, id: number): Promise<string> {
   );
 }
 
-test('a fourth replica with an empty volume is added, the leader is removed, then one that is dead: no write at the one that stays fails', async () => {
+test('no write on the remaining replica fails while a fourth replica is added, then the leader and a dead replica are removed', async () => {
   const options = {
     name: 'membership',
     replicas: FOUNDERS + 1,
@@ -91,7 +91,7 @@ test('a fourth replica with an empty volume is added, the leader is removed, the
   });
 }, 90_000);
 
-test('two of three voters, the leader among them, are replaced by two in one command: no write at the one that stays fails', async () => {
+test('no write on the remaining replica fails while one command replaces two of three voters, including the leader', async () => {
   const options = { name: 'replacement', replicas: FOUNDERS + 2, founders: FOUNDERS, flags: { 'superuser-digest': SUPERUSER } };
   await withCluster(options, async (cluster) => {
     const leader = await cluster.leader();

@@ -6,7 +6,7 @@ import { withCluster } from '../cluster/with-cluster';
 /** promtool is in the Debian package `prometheus`. */
 const withPromtool = spawnSync('promtool', ['--version']).status === 0 ? test : test.skip;
 
-describe('what a replica tells', () => {
+describe('monitoring endpoints', () => {
   withPromtool(
     'metrics that promtool has nothing to say against (needs promtool)',
     async () => {
@@ -25,7 +25,7 @@ describe('what a replica tells', () => {
     60_000,
   );
 
-  test('metrics, liveness, readiness and status', async () => {
+  test('serve metrics, liveness, readiness and status', async () => {
     await withCluster({ name: 'metrics' }, async (cluster) => {
       const client = new UnaryClient(cluster.endpoint(1));
       const session = await client.openSession(6_000);
@@ -41,7 +41,7 @@ describe('what a replica tells', () => {
     });
   }, 60_000);
 
-  test('a replica without a majority lives but is not ready', async () => {
+  test('a replica without a quorum is live but not ready', async () => {
     await withCluster({ name: 'not-ready' }, async (cluster) => {
       await Promise.all([cluster.kill(2), cluster.kill(3)]);
       const readyz = async (): Promise<number> => (await fetch(cluster.httpUrl(1, '/readyz'))).status;

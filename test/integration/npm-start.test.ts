@@ -98,7 +98,7 @@ describe('npm start', () => {
 
   afterEach(() => cluster.close());
 
-  test('starts three replicas, starts one again that died, stops on Ctrl-C, and comes back with the data', async () => {
+  test('starts three replicas, restarts one that died, stops on Ctrl-C, and keeps the data for the next run', async () => {
     cluster = await LocalCluster.create(3);
     cluster.start();
     await cluster.ready();
@@ -127,7 +127,7 @@ describe('npm start', () => {
     again.close();
   }, 90_000);
 
-  test('no replica outlives a supervisor that was killed', async () => {
+  test('no replica outlives a killed supervisor', async () => {
     cluster = await LocalCluster.create(1);
     const child = cluster.start();
     await cluster.ready();
@@ -136,7 +136,7 @@ describe('npm start', () => {
     await until('the replica has ended', 15_000, () => !alive(pid));
   }, 60_000);
 
-  test('a port that is taken, a folder of another cluster and a wrong flag are one clear line each', async () => {
+  test('prints a one-line error for a port in use, the data directory of another cluster, or an invalid flag', async () => {
     cluster = await LocalCluster.create(1);
     const port = cluster.basePort + 21;
     const taker = await listen(port);
@@ -163,7 +163,7 @@ describe('npm start', () => {
     });
   }, 90_000);
 
-  test('--fresh deletes what the cluster has kept and nothing else', async () => {
+  test('--fresh deletes only the data of the cluster', async () => {
     cluster = await LocalCluster.create(1);
     cluster.start();
     await cluster.ready();
@@ -183,7 +183,7 @@ describe('npm start', () => {
 });
 
 describe('grove start', () => {
-  test('is the same for who has no repository: the data lies where one stands', async () => {
+  test('works outside the repository and stores its data in the working directory', async () => {
     const folder = newDataFolder('grove-start');
     const [first] = await freePorts(40);
     const basePort = (first ?? 0) - 10;
@@ -206,8 +206,8 @@ describe('grove start', () => {
   }, 60_000);
 });
 
-describe('a replica that must end at once', () => {
-  test('ends although a worker thread hangs in the disk, which would hold up an ordinary exit for good', async () => {
+describe('immediate exit of a replica', () => {
+  test('succeeds even if a worker thread is stuck in disk I/O, which would block a normal exit forever', async () => {
     const folder = newDataFolder('exit');
     const fifo = join(folder, 'fifo');
     spawnSync('mkfifo', [fifo]);

@@ -26,7 +26,7 @@ const onThisMachine = library === null ? describe.skip : describe;
 
 /** Killing a process leaves the page cache intact and so does not test fsync. These tests also truncate files to their last sync. */
 onThisMachine('power loss of all replicas at once', () => {
-  test(`every acknowledged write is there, ${ROUNDS} rounds on the same data`, async () => {
+  test(`every acknowledged write survives (${ROUNDS} rounds on the same data)`, async () => {
     await withPreloadedCluster(
       'power-loss',
       async (cluster) => {
@@ -42,7 +42,7 @@ onThisMachine('power loss of all replicas at once', () => {
     );
   }, 120_000);
 
-  test(`every acknowledged write of a lone writer is there, though nothing but the journal had it, ${ROUNDS} rounds`, async () => {
+  test(`every acknowledged sequential write survives even if it was only in the journal (${ROUNDS} rounds)`, async () => {
     await withPreloadedCluster('power-loss-lone', async (cluster) => {
       const acknowledged = new Map<string, string>();
       for (let round = 1; round <= ROUNDS; round++) {
@@ -62,7 +62,7 @@ onThisMachine('power loss of all replicas at once', () => {
     ['many writers', MANY],
     ['a lone writer', LONE],
   ] as const)(
-    'the same check fails where syncs are left out: %s',
+    'the durability check fails if syncs are skipped: %s',
     async (_, amount) => {
       await withPreloadedCluster('power-loss-unsynced', async (cluster) => {
         const acknowledged = new Map<string, string>();
@@ -75,7 +75,7 @@ onThisMachine('power loss of all replicas at once', () => {
     60_000,
   );
 
-  test('the same check fails where the journals alone are not on disk', async () => {
+  test('the durability check fails if only the journals are lost', async () => {
     await withPreloadedCluster('power-loss-no-journal', async (cluster) => {
       const acknowledged = new Map<string, string>();
       await writeAndLosePower(cluster, '/unsynced', acknowledged, LONE);
@@ -86,7 +86,7 @@ onThisMachine('power loss of all replicas at once', () => {
 });
 
 onThisMachine('a disk that fails', () => {
-  test('S54 the first failed sync ends the process; the others go on, and it comes back with every write', async () => {
+  test('S54 a replica exits on the first failed sync, the others keep serving, and it restarts with every write', async () => {
     await withPreloadedCluster('failed-sync', async (cluster) => {
       const client = new UnaryClient(cluster.endpoint(1));
       await client.create('/load');
@@ -108,7 +108,7 @@ onThisMachine('a disk that fails', () => {
     });
   }, 60_000);
 
-  test('S54 the first failed write to the journal ends the process, and it comes back with every write', async () => {
+  test('S54 a replica exits on the first failed journal write, and restarts with every write', async () => {
     await withPreloadedCluster('failed-journal', async (cluster) => {
       const client = new UnaryClient(cluster.endpoint(1));
       await client.create('/load');
@@ -135,7 +135,7 @@ onThisMachine('a disk that fails', () => {
     });
   }, 60_000);
 
-  test('S24 a leader whose disk hangs without an error hands over; writes go on', async () => {
+  test('S24 a leader whose disk hangs transfers leadership, and writes continue', async () => {
     await withPreloadedCluster('hung-disk', async (cluster) => {
       const client = new UnaryClient(cluster.endpoint(await cluster.follower()));
       await client.create('/before');

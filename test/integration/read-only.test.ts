@@ -10,8 +10,8 @@ import { withCluster } from '../cluster/with-cluster';
 
 const SESSION_TIMEOUT_MS = 10_000;
 
-describe('a replica that is cut off from the quorum', () => {
-  test('serves reads to who asked for that, refuses writes with NOTREADONLY, and takes the session back when there is a leader', async () => {
+describe('a replica without a quorum', () => {
+  test('serves reads to read-only clients, rejects writes with NOTREADONLY, and resumes the session once there is a leader', async () => {
     await withCluster({ name: 'read-only' }, async (cluster) => {
       const [left, ...others] = cluster.ids;
       if (left === undefined) throw new Error('no replicas');
@@ -51,7 +51,7 @@ describe('a replica that is cut off from the quorum', () => {
     });
   }, 90_000);
 
-  test('gives out a subtree to grove --read-only export: the last copy may be there', async () => {
+  test('serves grove --read-only export, because it may hold the last copy of the data', async () => {
     await withCluster({ name: 'read-only-export' }, async (cluster) => {
       const [left = 0, ...others] = cluster.ids;
       const client = await connect({ endpoints: [cluster.endpoint(left)] });
@@ -66,7 +66,7 @@ describe('a replica that is cut off from the quorum', () => {
     });
   }, 60_000);
 
-  test('a session that does not ask for it cannot be opened there', async () => {
+  test('does not open a session for a client without allowReadOnly', async () => {
     await withCluster({ name: 'read-only-strict' }, async (cluster) => {
       const [left, ...others] = cluster.ids;
       for (const id of others) await cluster.kill(id);

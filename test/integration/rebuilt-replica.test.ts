@@ -33,7 +33,7 @@ async function write(client: GroveClient, prefix: string, count: number, acknowl
   );
 }
 
-test('P11 a replica whose state differs ends and is rebuilt by a start, a follower and then the leader, which hands over; nothing is lost', async () => {
+test('P11 a diverged follower or leader exits and is rebuilt on restart without data loss; the leader first transfers leadership', async () => {
   await withCluster(
     {
       name: 'rebuilt',

@@ -45,7 +45,7 @@ function hold(stub: Stub, request: object, deadlineMs = 20_000): Promise<Held> {
   });
 }
 
-test('a lock over gRPC: who waits, who holds, who is sent elsewhere, and what is refused', async () => {
+test('a lock over gRPC: acquiring, waiting, failover to another replica, and rejected requests', async () => {
   await withCluster({ name: 'recipes' }, async (cluster) => {
     const stubs = cluster.endpoints().map((endpoint) => new grove.v1.RecipeService(endpoint, credentials.createInsecure()));
     const [one, two, three] = stubs as [Stub, Stub, Stub];

@@ -54,7 +54,7 @@ const mechanisms = {
 describe.each(['policy', 'acl'] as const)('access revoked by %s', (name) => {
   const { revoke, grant } = mechanisms[name];
 
-  test('a cache is not live without access, and catches up after a grant', async () => {
+  test('a cache stops being live without access, and catches up after a grant', async () => {
     const path = `/${name}-cache`;
     await admin.create(path, 'old');
     await using cache = await grove.cache(path);
@@ -67,7 +67,7 @@ describe.each(['policy', 'acl'] as const)('access revoked by %s', (name) => {
     expect(cache.get()?.text).toBe('new');
   });
 
-  test('a cache drops a hidden child and shows it again, and reports later changes once', async () => {
+  test('a cache drops a child while it is hidden, restores it afterwards, and reports later changes once', async () => {
     const path = `/${name}-tree/child`;
     await admin.create(path, 'old', { parents: true });
     await using cache = await grove.cache(`/${name}-tree`);
@@ -84,7 +84,7 @@ describe.each(['policy', 'acl'] as const)('access revoked by %s', (name) => {
     expect(await grove.client.checkWatches(cache.path)).toBe(false);
   });
 
-  test('a barrier that was removed while hidden lets its waiter pass', async () => {
+  test('a waiter passes a barrier that was removed while hidden', async () => {
     const path = `/${name}-barrier`;
     await admin.create(path, '');
     const waiting = grove.barrier(path).wait({ timeoutMs: 4_000 });
@@ -96,7 +96,7 @@ describe.each(['policy', 'acl'] as const)('access revoked by %s', (name) => {
   });
 });
 
-test.each([1, 2])('a waiter for one of %i permits gets it after a release that was hidden', async (permits) => {
+test.each([1, 2])('a waiter acquires one of %i permits that was released while hidden', async (permits) => {
   const path = `/permits-${permits}`;
   const holds = await Promise.all(Array.from({ length: permits }, () => other.semaphore(path, permits)));
   const waiting = grove.semaphore(path, permits, () => 'held', { timeoutMs: 4_000 });

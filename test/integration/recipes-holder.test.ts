@@ -13,7 +13,7 @@ const SESSION_MS = 1_000;
 const nowMs = (): number => Number(process.hrtime.bigint() / 1_000n) / 1_000;
 
 test(
-  `a holder that was stopped knows at its first look that it has lost everything, ${ROUNDS} times`,
+  `a suspended holder detects the loss of all its holds on the first check after resuming (${ROUNDS} rounds)`,
   async () => {
     await withCluster({ name: 'recipes-holder', replicas: 1, flags: { 'session-timeout-min-ms': 200 } }, async (cluster) => {
       const endpoints = cluster.endpoints();

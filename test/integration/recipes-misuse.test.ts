@@ -33,7 +33,7 @@ test.each<[string, () => unknown, string]>([
   ['onEvent without a listener', () => grove.onEvent(undefined as never), 'must be a function'],
   ['cache.onChange without a listener', async () => (await grove.cache('/bad')).onChange('x' as never), 'must be a function'],
   ['atLeast without a count', async () => (await grove.discover('/bad')).atLeast(NaN, { timeoutMs: 1 }), 'count must be'],
-])('%s is refused before anything is created', async (_name, call, message) => {
+])('%s is rejected before anything is created', async (_name, call, message) => {
   await expect(Promise.resolve().then(call)).rejects.toThrow(message);
   expect(await grove.client.exists('/bad')).toBeNull();
 });

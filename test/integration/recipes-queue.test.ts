@@ -43,7 +43,7 @@ describe('retries', () => {
     expect(await takeInOrder(queue, 5)).toEqual(['bad', 'a', 'bad', 'b', 'bad']);
   });
 
-  test('failing items are retried in turn', async () => {
+  test('failing items are retried round-robin', async () => {
     const queue = grove.queue('/retry/several');
     for (const text of ['bad1', 'bad2', 'bad3']) await queue.put(text);
     expect((await takeInOrder(queue, 12)).slice(-3).sort()).toEqual(['bad1', 'bad2', 'bad3']);
@@ -59,7 +59,7 @@ describe('retries', () => {
     expect(await takeInOrder(queue, 2)).toEqual(['a']);
   });
 
-  test('the backoff applies to every worker, and ends', async () => {
+  test('the backoff applies to all workers until it expires', async () => {
     const queue = grove.queue('/retry/backoff');
     await using other = await connectAnother();
     await queue.put('bad');
@@ -80,7 +80,7 @@ describe('retries', () => {
     expect(await queue.take(({ attempt }) => attempt)).toBe(2);
   });
 
-  test('the record of an item that another client consumed is removed', async () => {
+  test('removes the attempt record of an item that another client consumed', async () => {
     const queue = grove.queue('/retry/orphan');
     await queue.put('bad');
     await expect(queue.take(fail)).rejects.toThrow('planned');
@@ -90,7 +90,7 @@ describe('retries', () => {
     expect(await childrenOf('/retry/orphan/attempts')).toEqual([]);
   });
 
-  test('a new item does not inherit the record of an earlier item with the same name', async () => {
+  test('a new item does not inherit the attempt record of an earlier item with the same name', async () => {
     const queue = grove.queue('/retry/reused');
     await queue.put('bad');
     await expect(queue.take(fail)).rejects.toThrow('planned');
@@ -99,7 +99,7 @@ describe('retries', () => {
     expect(await queue.take(({ attempt }) => attempt, { timeoutMs: 0 })).toBe(1);
   });
 
-  test('an item is completed although its record was deleted', async () => {
+  test('an item can be completed after its attempt record was deleted', async () => {
     const queue = grove.queue('/retry/deleted');
     await queue.put('a');
     await queue.take(() => grove.client.delete('/retry/deleted/attempts', { subtree: true }));

@@ -156,7 +156,7 @@ describe('with the cluster up', () => {
     expect(open).toHaveBeenCalledTimes(1);
   });
 
-  test('grove --timeout gives up at a replica that cannot verify its token', async () => {
+  test('grove --timeout expires if the replica cannot verify the bearer token', async () => {
     const parts = [
       { alg: 'RS256', kid: 'a' },
       { iss: issuerUrl(), aud: 'grove', sub: 'ann', exp: 4e9 },

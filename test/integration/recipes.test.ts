@@ -24,7 +24,7 @@ afterAll(async () => {
 });
 
 describe('lock', () => {
-  test("is held by one at a time, in the order of each session's calls, with growing tokens", async () => {
+  test("is exclusive, is granted in each session's call order, and has increasing fencing tokens", async () => {
     const seen: string[] = [];
     const tokens: number[] = [];
     let inside = 0;
@@ -44,7 +44,7 @@ describe('lock', () => {
     expect(await one.client.getChildren('/locks/order')).toMatchObject({ children: [] });
   });
 
-  test('is released at the end of a block, also where that throws', async () => {
+  test('is released at the end of an `await using` block, even if the block throws', async () => {
     const failing = async (): Promise<void> => {
       await using hold = await one.lock('/locks/block');
       expect(hold.isHeld).toBe(true);
@@ -55,7 +55,7 @@ describe('lock', () => {
     expect(await other.lock('/locks/block', () => 'free', { timeoutMs: 0 })).toBe('free');
   });
 
-  test('leaves nothing behind where the caller gives up, by time or by signal', async () => {
+  test('leaves no lock node after a timeout or abort', async () => {
     const hold = await one.lock('/locks/late');
     await expect(other.lock('/locks/late', { timeoutMs: 0 })).rejects.toThrow(WaitTimeoutError);
     await expect(other.lock('/locks/late', { timeoutMs: 50 })).rejects.toThrow('waited for 50 ms in vain');
@@ -69,7 +69,7 @@ describe('lock', () => {
     await hold.release();
   });
 
-  test('tells the holder when somebody deletes its znode', async () => {
+  test('notifies the holder if its lock node is deleted', async () => {
     const hold = await one.lock('/locks/deleted');
     const told = new Promise((resolve) => hold.signal.addEventListener('abort', resolve));
     await other.client.delete(hold.znode);
@@ -78,7 +78,7 @@ describe('lock', () => {
     await hold.release();
   });
 
-  test('rejects work that was done after the loss, and is there again in a new session', async () => {
+  test('rejects work that finishes after the lock is lost, and can be acquired again in a new session', async () => {
     const events: string[] = [];
     const mine = await connectRecipes({ endpoints: grove.endpoints });
     mine.onEvent(({ type }) => events.push(type));
@@ -93,7 +93,7 @@ describe('lock', () => {
     await expect(mine.lock('/locks/lost')).rejects.toThrow('closed');
   });
 
-  test('queues again where the session ends while it waits', async () => {
+  test('requeues a waiter whose session ends', async () => {
     const mine = await connectRecipes({ endpoints: grove.endpoints });
     const hold = await one.lock('/locks/again');
     const waiting = mine.lock('/locks/again', () => 'held');
@@ -105,7 +105,7 @@ describe('lock', () => {
     await mine.close();
   });
 
-  test.each(['', 'locks', '/', '/locks/', '//locks'])('refuses the path "%s"', async (path) => {
+  test.each(['', 'locks', '/', '/locks/', '//locks'])('rejects the path "%s"', async (path) => {
     await expect(one.lock(path)).rejects.toThrow('is no path for a recipe');
   });
 });
@@ -124,7 +124,7 @@ test('a release wakes one waiter, not all', async () => {
   for (const next of waiting) await (await next).release();
 });
 
-test("Curator's and kazoo's locks on the same path are respected", async () => {
+test('respects Curator and kazoo locks on the same path', async () => {
   const { client } = other;
   const foreign = async (name: string) => (await client.create(`/locks/foreign/${name}`, '', { ephemeral: true, sequential: true })).path;
   await one.lock('/locks/foreign', () => undefined);
@@ -141,7 +141,7 @@ test("Curator's and kazoo's locks on the same path are respected", async () => {
   await client.delete(reader);
 });
 
-test('callers of the RecipeService queue in the same line, and find the same instances', async () => {
+test('RecipeService callers share the lock queue and discover the same instances', async () => {
   const channel = new Client(grove.endpoints[0] ?? '', credentials.createInsecure());
   const call = (kind: HoldKind, path: string, more: Partial<HoldRequest> = {}): Promise<HoldResponse> => {
     const none = { permits: 2, timeoutMs: 0, data: null, token: 0, waitMs: 100, release: false, credentials: [] };
@@ -180,7 +180,7 @@ test('callers of the RecipeService queue in the same line, and find the same ins
   channel.close();
 });
 
-test('readers share, a writer is alone, and later readers wait behind it', async () => {
+test('readers share the lock, a writer is exclusive, and later readers wait behind the writer', async () => {
   const readers = [await one.readLock('/locks/rw'), await other.readLock('/locks/rw')];
   let wrote = false;
   const writer = other.writeLock('/locks/rw', async () => {
@@ -195,7 +195,7 @@ test('readers share, a writer is alone, and later readers wait behind it', async
   expect(await late).toBe(true);
 });
 
-test('a semaphore lets so many in, whoever leaves first', async () => {
+test('a semaphore admits as many holders as it has permits, in any release order', async () => {
   let inside = 0;
   let most = 0;
   const work = async (): Promise<void> => {
@@ -214,7 +214,7 @@ test('a semaphore lets so many in, whoever leaves first', async () => {
   await first.release();
 });
 
-test('a leader leads until it has done its work, and the next one follows', async () => {
+test('a leader keeps leadership until its work finishes, then the next candidate takes over', async () => {
   const stopping = new AbortController();
   const first = one.elect('/leader', ({ signal }) => new Promise((resolve) => signal.addEventListener('abort', resolve)), {
     data: 'first',
@@ -229,7 +229,7 @@ test('a leader leads until it has done its work, and the next one follows', asyn
   expect(await other.leader('/leader')).toBeNull();
 });
 
-test('a leader whose session ended stands again', async () => {
+test('a leader whose session ended campaigns again', async () => {
   const mine = await connectRecipes({ endpoints: grove.endpoints });
   let terms = 0;
   const result = await mine.elect('/leader-again', async ({ signal }) => {
@@ -243,7 +243,7 @@ test('a leader whose session ended stands again', async () => {
   await mine.close();
 });
 
-test('a barrier holds everybody up until it is removed', async () => {
+test('a barrier blocks all waiters until it is removed', async () => {
   const barrier = one.barrier('/gates/a');
   await barrier.wait();
   await barrier.create();
@@ -255,7 +255,7 @@ test('a barrier holds everybody up until it is removed', async () => {
   await Promise.all(waiting);
 });
 
-test('a double barrier begins complete groups, and ends when all of a group are done', async () => {
+test('a double barrier admits only complete groups, and releases a group when all its members are done', async () => {
   let running = 0;
   let most = 0;
   let finished = 0;
@@ -275,7 +275,7 @@ test('a double barrier begins complete groups, and ends when all of a group are 
   expect(finished).toBe(9);
 });
 
-test('instances are found while they live, with what they last said', async () => {
+test('discovery returns the live instances with their latest data', async () => {
   const web = await other.discover('/services/web');
   expect(web.instances).toEqual([]);
   const mine = await connectRecipes({ endpoints: grove.endpoints });
@@ -294,7 +294,7 @@ test('instances are found while they live, with what they last said', async () =
 });
 
 describe('cache', () => {
-  test('shows the subtree and every change, its own writes at once', async () => {
+  test('reflects the subtree and every change, and its own writes immediately', async () => {
     const { client } = one;
     await client.create('/config/a/b', 'deep', { parents: true });
     const cache = await one.cache('/config');
@@ -317,7 +317,7 @@ describe('cache', () => {
     expect(cache.get('/config/c')?.text).toBe('1');
   });
 
-  test('waits for what is not there yet', async () => {
+  test('picks up a znode that does not exist yet', async () => {
     const cache = await one.cache('/later');
     expect([cache.size, cache.get()]).toEqual([0, undefined]);
     const there = cache.until(() => cache.get('/later/x')?.text === 'here', { timeoutMs: 5_000 });
@@ -327,7 +327,7 @@ describe('cache', () => {
     await cache.close();
   });
 
-  test('is right again after its session ended, and tells what changed', async () => {
+  test('resynchronizes after its session ends and reports the differences', async () => {
     const mine = await connectRecipes({ endpoints: grove.endpoints });
     await one.client.multi([
       { type: 'create', path: '/moved', data: '', kind: 'persistent', sequential: false },
@@ -348,7 +348,7 @@ describe('cache', () => {
     expect(cache.isLive).toBe(false);
   });
 
-  test('takes in a thousand znodes that change while it reads them', async () => {
+  test('loads a thousand znodes that change during the load', async () => {
     const { client } = other;
     await client.create('/many', '');
     await Promise.all(Array.from({ length: 1_500 }, (_, n) => client.create(`/many/${n}`, '0')));
@@ -364,7 +364,7 @@ describe('cache', () => {
   });
 });
 
-test('a counter counts each call once', async () => {
+test('a counter applies each increment exactly once', async () => {
   const counter = one.counter('/counts/a');
   expect(await counter.value()).toBe(0);
   await Promise.all(Array.from({ length: 20 }, (_, n) => (n % 2 === 0 ? one : other).counter('/counts/a').add(n)));
@@ -375,7 +375,7 @@ test('a counter counts each call once', async () => {
 });
 
 describe('queue', () => {
-  test('gives the most urgent first, then the oldest; a delayed one when its time has come', async () => {
+  test('delivers by priority, then by age, and delivers a delayed item when it is due', async () => {
     const queue = one.queue('/jobs/a');
     await queue.put('later', { delayMs: 2_000, priority: 0 });
     for (const [data, priority] of [
@@ -394,7 +394,7 @@ describe('queue', () => {
     await expect(queue.take(() => undefined, { timeoutMs: 20 })).rejects.toThrow(WaitTimeoutError);
   });
 
-  test('gives an item to one worker, and to another one where the work failed', async () => {
+  test('delivers an item to one worker, and redelivers it if the work fails', async () => {
     const queue = one.queue('/jobs/b');
     const seen: string[] = [];
     const workers = [one, other, one].map(async (recipes) => {
@@ -409,7 +409,7 @@ describe('queue', () => {
   });
 });
 
-test('once: the work is done by one, and all get its result', async () => {
+test('once runs the work in one caller and returns the result to all', async () => {
   let times = 0;
   const work = async (): Promise<{ readonly times: number }> => {
     await sleep(10);

@@ -10,7 +10,7 @@ import { until } from '../cluster/until';
 
 jest.setTimeout(60_000);
 
-describe('two of three machines are lost for ever', () => {
+describe('permanent loss of two of three replicas', () => {
   let cluster: GroveCluster;
   const acknowledged: string[] = [];
   let newestZxid = 0;
@@ -32,14 +32,14 @@ describe('two of three machines are lost for ever', () => {
 
   afterAll(() => cluster.close());
 
-  test('while the others answer nothing is recovered, and it says what to do', async () => {
+  test('recover refuses to run while other replicas respond, and explains what to do', async () => {
     await cluster.kill(1);
     const ended = await recover(cluster, 1);
     expect(ended).toMatchObject({ code: 1, out: '' });
     expect(ended.said).toMatch(/replica [23] answers at .* and has data.*start this replica with an empty folder/s);
   });
 
-  test('a folder is recovered under its own number alone', async () => {
+  test('recover rejects the data directory of a different replica ID', async () => {
     await cluster.kill(2);
     renameSync(cluster.dataFolder(2), `${cluster.dataFolder(1)}.other`);
     renameSync(cluster.dataFolder(1), `${cluster.dataFolder(1)}.own`);
@@ -54,14 +54,14 @@ describe('two of three machines are lost for ever', () => {
     await cluster.waitReady();
   });
 
-  test('a folder that is in use is left alone', async () => {
+  test('recover does not touch a data directory that is in use', async () => {
     const ended = await recover(cluster, 1, '--force');
     expect(ended.code).toBe(1);
     expect(ended.said).toContain('is in use: stop the replica that runs there');
     expect(cluster.isRunning(1)).toBe(true);
   });
 
-  test('the one that is left can be read at once', async () => {
+  test('the surviving replica can be read immediately', async () => {
     await until('all have applied it', 10_000, async () => {
       const states = await Promise.all(cluster.ids.map((id) => cluster.status(id)));
       return new Set(states.map(({ appliedIndex }) => appliedIndex)).size === 1;
@@ -82,7 +82,7 @@ describe('two of three machines are lost for ever', () => {
     await cluster.kill(2);
   });
 
-  test('it begins a new cluster with every write that it had; the others join it with empty folders', async () => {
+  test('the survivor bootstraps a new cluster with all its writes, and the others join with empty data directories', async () => {
     for (const id of [1, 3]) renameSync(cluster.dataFolder(id), `${cluster.dataFolder(id)}.lost`);
     const ended = await recover(cluster, 2);
     expect(ended.said).not.toContain('grove-replica recover:');
@@ -106,7 +106,7 @@ describe('two of three machines are lost for ever', () => {
     await client.close();
   });
 
-  test('the lost members come back with their folders: they are turned away, and disturb nobody', async () => {
+  test('lost members that return with their old data directories are rejected and do not disrupt the cluster', async () => {
     const { term } = await cluster.status(2);
     for (const id of [1, 3]) {
       await cluster.stopReplica(id);
@@ -136,7 +136,7 @@ describe('two of three machines are lost for ever', () => {
   });
 });
 
-test('a backup begins a new cluster beside the old one, which goes on undisturbed', async () => {
+test('a backup bootstraps a new cluster without affecting the old cluster, which is still running', async () => {
   const superuser = `super:${createHash('sha1').update('super:secret').digest('base64')}`;
   const old = await GroveCluster.start({ name: 'recovery-old', flags: { 'superuser-digest': superuser } });
   const fresh = await GroveCluster.make({ name: 'recovery-new' });

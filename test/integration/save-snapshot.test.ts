@@ -56,7 +56,7 @@ function loaded(parts: readonly Part[]): TreeApi {
   return loader.finish(first?.header?.zxid ?? 0, first?.header?.digest ?? '');
 }
 
-test('under load a snapshot saved from the leader or a follower is whole, and holds every write acknowledged before the call', async () => {
+test('a snapshot saved under load from the leader or a follower is intact and contains every previously acknowledged write', async () => {
   await withCluster({ name: 'save-snapshot', flags: { 'superuser-digest': SUPERUSER } }, async (cluster) => {
     const leader = await cluster.leader();
     const endpoints = cluster.endpoints();

@@ -5,8 +5,8 @@ import { withCluster } from '../cluster/with-cluster';
 const UNDER_WAY = 50;
 const SESSION_TIMEOUT_MS = 10_000;
 
-describe('a session of the TypeScript client while every replica is killed once', () => {
-  test('each write is done exactly once, in order; a recursive watch misses nothing; ephemerals stay', async () => {
+describe('a TypeScript client session while each replica is killed once', () => {
+  test('applies each write exactly once and in order, misses no recursive watch event, and keeps its ephemeral znodes', async () => {
     await withCluster({ name: 'session-survives' }, async (cluster) => {
       const clients: GroveClient[] = [];
       const lost: string[] = [];

@@ -10,7 +10,7 @@ import type { TypedCommand } from '../cluster/typed-command';
 
 const GROVE = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
 
-test('the shell runs a line after the other, keeps a history for its user alone, and completes paths', async () => {
+test('the shell runs lines in order, keeps a history file that only its user can read, and completes paths', async () => {
   const replica = await startReplica();
   const home = mkdtempSync(join(tmpdir(), 'grove-shell-'));
   try {
@@ -33,7 +33,7 @@ test('the shell runs a line after the other, keeps a history for its user alone,
   }
 }, 60_000);
 
-test('a person types: history over restarts, completion, Ctrl-C and Ctrl-D, a lost cluster', async () => {
+test('the interactive shell handles history across restarts, completion, Ctrl-C, Ctrl-D and a cluster outage', async () => {
   const replica = await startReplica();
   const home = mkdtempSync(join(tmpdir(), 'grove-shell-'));
   const environment = { HOME: home, GROVE_ENDPOINTS: replica.endpoints.join(',') };
@@ -76,7 +76,7 @@ test('a person types: history over restarts, completion, Ctrl-C and Ctrl-D, a lo
   }
 }, 90_000);
 
-describe('completion in other shells', () => {
+describe('completion in bash and fish', () => {
   let replica: Awaited<ReturnType<typeof startReplica>>;
   beforeAll(async () => {
     replica = await startReplica();

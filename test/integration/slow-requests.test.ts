@@ -8,7 +8,7 @@ import { withCluster } from '../cluster/with-cluster';
 
 const WAIT_MS = 20_000;
 
-test('a write that waited for a stopped majority is in the log, with where its time went, and at the collector', async () => {
+test('a write delayed by a suspended majority is logged with a latency breakdown and exported to the trace collector', async () => {
   const traces: string[] = [];
   const collector = createServer((request, response) => {
     request.on('data', (part) => traces.push(String(part)));

@@ -5,7 +5,7 @@ import { ServerProcess } from '../cluster/server-process';
 import { until } from '../cluster/until';
 import { withCluster } from '../cluster/with-cluster';
 
-test('S66: a lock holder that was stopped for longer than its session lives never works beside the next one', async () => {
+test('S66: a lock holder suspended beyond its session timeout never works concurrently with the next holder', async () => {
   await withCluster({ name: 'stopped-client', replicas: 1 }, async (cluster) => {
     const endpoints = cluster.endpoints();
     const file = join(cluster.folder, 'states');

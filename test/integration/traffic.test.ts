@@ -8,7 +8,7 @@ interface Told {
   readonly paths: readonly { readonly path: string; readonly readsPerSecond: number; readonly writesPerSecond: number }[];
 }
 
-test('grove top tells which client and which paths are busy, over all replicas', async () => {
+test('grove top shows the busiest clients and paths across all replicas', async () => {
   await withCluster({ name: 'traffic' }, async (cluster) => {
     const [first = '', second = ''] = cluster.endpoints();
     const reader = await connect({ endpoints: [first] });

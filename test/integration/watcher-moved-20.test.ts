@@ -16,8 +16,8 @@ const SESSION_TIMEOUT_MS = 20_000;
 /** A change, as reported by a watch event or by the response to the write. */
 type Change = Pick<WatchEvent, 'type' | 'path' | 'zxid'>;
 
-describe(`a recursive watcher is cut off, loses its replica and moves, ${ROUNDS} times`, () => {
-  test(`S37 S39 it gets each of ${CHANGES} changes once, in order, on the session's stream and on a Watch stream`, async () => {
+describe(`a recursive watcher that is disconnected, loses its replica and fails over, ${ROUNDS} times`, () => {
+  test(`S37 S39 receives each of ${CHANGES} changes once and in order, on both the session stream and a Watch stream`, async () => {
     await withCluster({ name: 'watcher-moved-20' }, async (cluster) => {
       const relays = await Promise.all(cluster.endpoints().map((endpoint) => CutOff.start(endpoint)));
       const writers = await Promise.all(

@@ -12,7 +12,7 @@ const BOBS = [{ rights: 31, identity: digestIdentity('bob', 'secret') }];
 const CHANGE_MS = 20_000;
 
 describe('grove import --from and grove export --to', () => {
-  test('copy a subtree by the wire protocol of ZooKeeper with its lists, follow it over the death of the server, and back', async () => {
+  test('copy a subtree and its ACLs over the ZooKeeper protocol, keep following it across a server crash, and copy it back', async () => {
     const [port = 0, dead = 0] = await freePorts(2);
     const env = { GROVE_ZOOKEEPER: 'true', GROVE_ZOOKEEPER_PORT: String(port) };
     await withCluster({ name: 'zookeeper-copy', replicas: 1, env }, async (cluster) => {

@@ -65,7 +65,7 @@ async function withBothFaces(name: string, body: (cluster: GroveCluster, ports: 
 }
 
 describe("ZooKeeper's wire protocol", () => {
-  test('is another face of the same sessions: each sees what the other does, its watches fire, and its end is seen', async () => {
+  test('shares state with gRPC clients: writes, watch events and session ends are visible across protocols', async () => {
     await withBothFaces('zookeeper-faces', async (cluster, [first = 0, second = 0, third = 0]) => {
       const grove = await connect({ endpoints: [cluster.endpoint(2)] });
       const { client, response, socket } = await session(first);
@@ -124,7 +124,7 @@ describe("ZooKeeper's wire protocol", () => {
     });
   }, 60_000);
 
-  test('what is under way when the leader dies is done once, and answered in its order, on the connection that it came by', async () => {
+  test('requests in flight when the leader dies are applied once and answered in order on their original connection', async () => {
     await withBothFaces('zookeeper-failover', async (cluster, ports) => {
       const leader = await cluster.leader();
       const [follower = 0] = cluster.ids.filter((id) => id !== leader);

@@ -82,7 +82,7 @@ async function read(folder: string): Promise<Found> {
 }
 
 onThisMachine('what the preloaded library leaves of a disk', () => {
-  test('acknowledged synced writes survive a kill and the loss of power', async () => {
+  test('acknowledged synced writes survive a kill and a power loss', async () => {
     const folder = join(root, 'synced');
     const said = await run(folder, 300);
     losePower(folder, shimFiles(folder));
@@ -98,7 +98,7 @@ onThisMachine('what the preloaded library leaves of a disk', () => {
     expect(found.unsynced).toBeLessThanOrEqual(found.keys);
   }, 60_000);
 
-  test('with the syncs left out the acknowledged ones are gone, appended and overwritten alike', async () => {
+  test('if syncs are skipped, acknowledged appends and overwrites are lost', async () => {
     const folder = join(root, 'skipped');
     const said = await run(folder, 300, (n) => {
       if (n === 100) setFault(shimFiles(folder), 'skip');
@@ -122,7 +122,7 @@ onThisMachine('what the preloaded library leaves of a disk', () => {
     ['eio', 'page', /EIO.*write/],
     ['nospace', 'page', /ENOSPC.*write/],
   ] as const)(
-    'a disk with %s is reported to the writer of a %s',
+    'reports the disk fault %s to the writer of a %s',
     async (kind, only, expected) => {
       const folder = join(root, `${kind}-${only}`);
       const said = await run(
@@ -138,7 +138,7 @@ onThisMachine('what the preloaded library leaves of a disk', () => {
     60_000,
   );
 
-  test('what a failed write with O_DSYNC left in the page cache is lost with the power, and nothing else', async () => {
+  test('a power loss discards only the data that a failed O_DSYNC write left in the page cache', async () => {
     const folder = join(root, 'failed-page');
     const said = await run(
       folder,
@@ -155,7 +155,7 @@ onThisMachine('what the preloaded library leaves of a disk', () => {
   }, 60_000);
 
   test.each(['put', 'page'] as const)(
-    'a hanging disk acknowledges no %s, and goes on afterwards',
+    'a hung disk acknowledges no %s until it recovers',
     async (only) => {
       const folder = join(root, `hanging-${only}`);
       let hungFrom = 0;
@@ -181,7 +181,7 @@ onThisMachine('what the preloaded library leaves of a disk', () => {
   );
 });
 
-test('a write that was synced by itself is not put back, what was overwritten beside it is', () => {
+test('a power loss keeps a synchronous write and undoes adjacent unsynced overwrites', () => {
   const folder = join(root, 'beside');
   mkdirSync(folder);
   const file = join(folder, 'pages');
@@ -196,7 +196,7 @@ test('a write that was synced by itself is not put back, what was overwritten be
   expect(readFileSync(file, 'utf8')).toBe('abCxEfghIJ');
 });
 
-test('a file that nobody synced is as long as its writes with O_DSYNC have made it', () => {
+test('a file that was never synced keeps the length reached by its O_DSYNC writes', () => {
   const folder = join(root, 'grown');
   mkdirSync(folder);
   const file = join(folder, 'pages');
