@@ -1,20 +1,23 @@
 /*
- * Preloaded into a replica (LD_PRELOAD), it knows what a power loss would leave, and makes a disk fail on demand.
+ * A library preloaded into a replica (LD_PRELOAD). It records which data would survive a power loss, and injects disk faults.
  *
- * GROVE_SHIM_RECORD=FILE  After each fsync or fdatasync that succeeded, a line "device inode length" is appended: so much of
- *                         the file is safe. Length -1: the file is gone (its inode may soon be another file's). Whoever
- *                         cuts every file back to its last line, and files without a line to nothing, has the disk
- *                         after a power loss. A write that overwrites is preceded by a line "device inode offset bytes",
- *                         the bytes that were there, in hexadecimal, to be put back unless a sync came after it. A write
- *                         to a file opened with O_DSYNC is a sync of what it wrote and of nothing else: after it, a line
- *                         "device inode offset +count".
- *                         Not modelled: directory entries, which survive here.
- * GROVE_SHIM_FAULT=FILE   While FILE exists, by its first letter: "e": syncs fail with EIO; "h": syncs hang until it is gone;
- *                         "s": syncs do nothing and say that they did, the bug that a test of durability must find;
- *                         "n": writes to files fail with ENOSPC; "t": writes to RocksDB's tables (*.sst) fail with EIO. Writes with O_DSYNC are syncs: what "e" and "s" keep from the
- *                         disk is in the page cache all the same, as the kernel leaves it there.
+ * GROVE_SHIM_RECORD=FILE  Appends these lines to FILE:
+ *   "device inode length"         After a successful fsync or fdatasync: the file is durable up to this length.
+ *                                 A length of -1 means that the file was deleted and its inode may be reused.
+ *   "device inode offset bytes"   Before an overwrite: the previous bytes in hexadecimal, to be restored unless a sync follows.
+ *   "device inode offset +count"  After a write to a file opened with O_DSYNC: only this range became durable.
+ * To simulate a power loss, undo the unsynced overwrites and truncate each file to its last recorded length, or to zero if it
+ * has none. Directory entries are not modelled and always survive.
  *
- * Kernel calls are made directly, so that nothing here calls itself.
+ * GROVE_SHIM_FAULT=FILE  While FILE exists, its first letter selects a fault:
+ *   "e"  Syncs fail with EIO.
+ *   "h"  Syncs hang until FILE is removed.
+ *   "s"  Syncs are skipped but report success. A durability test must detect this.
+ *   "n"  Writes to files fail with ENOSPC.
+ *   "t"  Writes to RocksDB tables (*.sst) fail with EIO.
+ * O_DSYNC writes count as syncs. Under "e" and "s" their data still reaches the page cache, as it would in the kernel.
+ *
+ * The wrappers make raw system calls to avoid recursion.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -38,7 +41,7 @@ __attribute__((constructor)) static void read_environment(void) {
   fault_path = getenv("GROVE_SHIM_FAULT");
 }
 
-/* One write of one line: whole, also with other threads beside it, and kept by the page cache when the process is killed. */
+/* Appends the line with a single write, so that it is atomic across threads and stays in the page cache after a kill. */
 static void record(const struct stat *file, long long length) {
   char line[96];
   if (record_file < 0) return;
@@ -46,7 +49,7 @@ static void record(const struct stat *file, long long length) {
   if (syscall(SYS_write, record_file, line, (size_t)size) != size) abort();
 }
 
-/* The letter in the fault file; 0 where there is none. */
+/* Returns the first letter of the fault file, or 0 if there is none. */
 static char fault(void) {
   char letter = 0;
   if (!fault_path) return 0;
@@ -57,7 +60,7 @@ static char fault(void) {
   return letter;
 }
 
-/* What becomes of a sync, after the time for which it hangs. */
+/* Blocks while the "h" fault is set, then returns the fault that applies to this sync. */
 static char sync_fault(void) {
   char letter = fault();
   while (letter == 'h') {
@@ -75,7 +78,7 @@ static int sync_file(long kernel_call, int file) {
     return -1;
   }
   if (letter == 's') return 0;
-  /* The length before the sync: what is appended while it runs may not be covered by it. */
+  /* Record the length from before the sync, because concurrent appends may not be covered by it. */
   struct stat before;
   int known = fstat(file, &before) == 0 && S_ISREG(before.st_mode);
   int result = (int)syscall(kernel_call, file);
@@ -102,7 +105,7 @@ int rename(const char *from, const char *to) {
   return (int)syscall(SYS_renameat2, AT_FDCWD, from, AT_FDCWD, to, 0);
 }
 
-/* A write goes to a regular file, not to the process's own output or the record. */
+/* Returns whether the descriptor is a regular file other than the standard streams and the record file. */
 static int to_file(int file, struct stat *status) {
   return file > 2 && file != record_file && fstat(file, status) == 0 && S_ISREG(status->st_mode);
 }
@@ -125,20 +128,20 @@ static int write_fails(int file) {
   return 1;
 }
 
-/* The largest record of the journal; the slots of the witness are smaller. */
+/* The size of the largest journal record. Tail marker slots are smaller. */
 #define OVERWRITTEN_MAX 16384
 
-/* Only the part below the present length is overwritten; the rest is cut off by the length. */
+/* Records the bytes that a write will replace. Bytes beyond the current length are handled by truncation. */
 static void record_overwritten(int file, size_t count, off_t offset) {
   static const char digits[] = "0123456789abcdef";
   static char line[64 + 2 * OVERWRITTEN_MAX];
   static char taken = 0;
   struct stat status;
-  /* Aligned for a file that is open with O_DIRECT. */
+  /* Aligned for files opened with O_DIRECT. */
   _Alignas(4096) unsigned char old[OVERWRITTEN_MAX];
   if (record_file < 0 || !to_file(file, &status) || offset >= status.st_size) return;
   if (count > (size_t)(status.st_size - offset)) count = (size_t)(status.st_size - offset);
-  /* Larger ones are nobody's here: better no test than one that says too little. */
+  /* Grove never makes larger overwrites. Abort rather than record incomplete data. */
   if (count > sizeof old) abort();
   ssize_t have = syscall(SYS_pread64, file, old, count, offset);
   if (have <= 0) return;
@@ -156,8 +159,9 @@ static void record_overwritten(int file, size_t count, off_t offset) {
 static int is_for_synced_writes(int file) { return (fcntl(file, F_GETFL) & O_DSYNC) != 0; }
 
 /*
- * What a successful one overwrote is not recorded: killed within it, the process has acknowledged nothing, and the bytes may as well have
- * reached the disk. A record of every page that the journal overwrites would be gigabytes.
+ * Performs an O_DSYNC write. The bytes replaced by a successful write are not recorded, because recording every journal
+ * overwrite would take gigabytes. This is safe: a process killed during the write has not acknowledged it, and the new bytes
+ * could have reached the disk anyway.
  */
 static ssize_t synced_write(int file, const void *bytes, size_t count, off_t offset) {
   char line[112];
@@ -175,7 +179,7 @@ static ssize_t synced_write(int file, const void *bytes, size_t count, off_t off
   return written;
 }
 
-/* Nobody here writes to such a file in another way than by pwrite: better no test than one that says too little. */
+/* O_DSYNC writes are only modelled for pwrite. Abort on any other kind rather than record incomplete data. */
 static void no_synced_write(int file) {
   struct stat status;
   if (record_file >= 0 && to_file(file, &status) && is_for_synced_writes(file)) abort();
@@ -200,7 +204,7 @@ ssize_t pwrite64(int file, const void *bytes, size_t count, off_t offset) {
 
 ssize_t pwrite(int file, const void *bytes, size_t count, off_t offset) { return pwrite64(file, bytes, count, offset); }
 
-/* By position, in pieces: nobody here does. */
+/* Grove does not use pwritev on files, so it is not modelled. */
 ssize_t pwritev64(int file, const struct iovec *pieces, int count, off_t offset) {
   struct stat status;
   if (record_file >= 0 && to_file(file, &status)) abort();
