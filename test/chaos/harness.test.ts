@@ -21,10 +21,10 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 test.each([
-  ['it has ended', false, false, 'leader', true],
-  ['it refuses and follows', true, true, 'follower', true],
-  ['it refuses and still leads', true, true, 'leader', false],
-  ['it does as if nothing were', true, false, 'follower', false],
+  ['exited', false, false, 'leader', true],
+  ['rejects writes as a follower', true, true, 'follower', true],
+  ['rejects writes but is still the leader', true, true, 'leader', false],
+  ['has not noticed', true, false, 'follower', false],
 ] as const)('detects whether a replica has reacted to a full disk: %s', async (_, isRunning, diskLow, role, expected) => {
   expect(await hasGivenWay({ isRunning: () => isRunning, status: () => Promise.resolve({ diskLow, role }) }, 1)).toBe(expected);
 });
@@ -91,7 +91,7 @@ test('each recorder numbers its clients from 1', () => {
 const shim = buildClockShim();
 
 (shim === null ? test.skip : test)(
-  'a clock that is set right again does not end who asks it for the time meanwhile (needs a C compiler)',
+  'resetting the clock offset does not crash a process that is reading the time (needs a C compiler)',
   async () => {
     moveClock(folder, 0);
     const asks = 'process.stdout.write("asks"); for (const end = performance.now() + 700; performance.now() < end;) Date.now();';

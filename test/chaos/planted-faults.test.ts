@@ -28,7 +28,7 @@ test('the checker detects faults planted in real replicas', async () => {
   rmSync(result.folder, { recursive: true, force: true });
   const rules = new Set(result.violations.map((violation) => violation.slice(0, violation.indexOf(':'))));
   expect([...rules]).toEqual(expect.arrayContaining(['exactly once', 'reads', 'total order', 'watches']));
-  expect([...rules]).not.toContain('the run itself');
+  expect([...rules]).not.toContain('run aborted');
   expect(said.join()).toContain('a proxy between replicas');
 }, 60_000);
 

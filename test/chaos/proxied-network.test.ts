@@ -66,8 +66,8 @@ afterEach(async () => {
 });
 
 test.each([
-  ['what it sends', [1, 2]],
-  ['what it would hear', [2, 1]],
+  ['outgoing', [1, 2]],
+  ['incoming', [2, 1]],
 ] as const)('cutting a link (%s) holds data back without closing the connection, and healing delivers it', async (_, [from, to]) => {
   const pair = await newPair();
   pair.dial();
@@ -84,7 +84,7 @@ test.each([
 
 test('no connection is established while one direction is cut', async () => {
   const pair = await newPair();
-  expect(() => pair.network.cut(2, 1)).toThrow('no replica dials the proxies');
+  expect(() => pair.network.cut(2, 1)).toThrow('no replica has connected through the proxies');
   pair.dial();
   pair.say('a');
   await pair.hears('a');

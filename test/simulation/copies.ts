@@ -84,7 +84,7 @@ export class Copies implements ReplicaListener {
   }
 
   onFatal(copy: SimulatedReplica, reason: string, error: Error | null): void {
-    if (reason.startsWith('this is a copy of the folder') || reason.startsWith('this folder is older')) this.endedThemselves++;
+    if (reason.startsWith('this data directory is a copy') || reason.startsWith('this data directory is older')) this.endedThemselves++;
     else this.report('fatal', `${nameOf(copy)} exited with a fatal error: ${reason} ${error?.stack ?? ''}`);
   }
 

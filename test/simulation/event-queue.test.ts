@@ -54,7 +54,7 @@ describe('the event queue', () => {
     const queue = new EventQueue();
     const again = (): void => void queue.after(0, null, Phase.check, again);
     again();
-    expect(() => drain(queue)).toThrow('time stands still');
+    expect(() => drain(queue)).toThrow('simulated time is stuck');
   });
 });
 

@@ -28,5 +28,5 @@ test('Hold provides mutual exclusion and increasing fencing tokens, and leaves n
 test('detects callers that use a lock beyond its validity', () => {
   const { status, stderr } = run(1, SEEDS, 4);
   expect(status).toBe(1);
-  expect(stderr).toMatch(/hold at once|after somebody did/);
+  expect(stderr).toMatch(/conflicting holders|is not greater than the previous token/);
 }, 300_000);

@@ -248,7 +248,7 @@ export class RecoveryRun implements ReplicaListener {
   onLog(): void {}
 
   onFatal(replica: SimulatedReplica, reason: string, error: Error | null): void {
-    if (this.old.delete(replica) && reason.startsWith('this folder belongs to the cluster as it was before')) this.turnedAway += 1;
+    if (this.old.delete(replica) && reason.startsWith('this data directory predates a recovery')) this.turnedAway += 1;
     else this.fail(`replica ${replica.id} exited with a fatal error: ${reason} ${error?.stack ?? ''}`);
   }
 

@@ -178,7 +178,7 @@ export function replay(blocks: readonly DurableBlock[], reads: readonly RequestR
     },
     onEntry: (origin, entry) => {
       zxid++;
-      // A timestamp is discarded if none of its entries took effect.
+      // A skipped entry does not apply its block's timestamp.
       if (isNext(origins, origin)) apply(entry);
       readUpTo(zxid);
     },

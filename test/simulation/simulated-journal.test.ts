@@ -121,10 +121,10 @@ describe('the simulated journal', () => {
 
   it('rejects partial pages, writes past the end and concurrent writes', () => {
     const { port } = setUp(1);
-    expect(() => port.write(new Uint8Array(10), 0, () => {})).toThrow('whole pages');
-    expect(() => port.write(pagesOf(1, 1), (PAGES - 1) * JOURNAL_PAGE_BYTES, () => {})).toThrow('behind the end');
+    expect(() => port.write(new Uint8Array(10), 0, () => {})).toThrow('not page-aligned');
+    expect(() => port.write(pagesOf(1, 1), (PAGES - 1) * JOURNAL_PAGE_BYTES, () => {})).toThrow('past the end');
     port.write(pagesOf(1), 0, () => {});
-    expect(() => port.write(pagesOf(1), 0, () => {})).toThrow('at once');
+    expect(() => port.write(pagesOf(1), 0, () => {})).toThrow('concurrent journal writes');
   });
 
   it('can fail a write, waits while the disk hangs, and is empty after a wipe', () => {

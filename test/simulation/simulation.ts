@@ -382,7 +382,7 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
     if (level !== 'error' || this.divergence.process !== null) return;
     // A snapshot error is a violation unless a disk fault has corrupted data.
     const isFlaw = message.includes('snapshot') && this.faults.damages === 0;
-    if (isFlaw || message.includes('replicas differ')) this.report('errors', `replica ${replica.id}: ${message} ${fields}`);
+    if (isFlaw || message.includes('state digest mismatch')) this.report('errors', `replica ${replica.id}: ${message} ${fields}`);
   }
 
   onDurableLogChanged(replica: number, log: DurableLog, added: Parameters<LogMatching['onAdded']>[2]): void {

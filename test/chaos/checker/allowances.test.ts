@@ -68,8 +68,8 @@ const read = (path: string, watch = false): Operation => ({ type: 'getData', pat
 
 describe('reconnecting to another replica', () => {
   test.each([
-    ['a write that was sent again may be answered behind reads that show it', true, []],
-    ['without a move it may not', false, ['session order']],
+    ['a resent write may complete after reads that already show it', true, []],
+    ['without a reconnect, a write must complete before reads that show it', false, ['session order']],
   ] as const)('%s', (_, hasMoved, broken) => {
     const script = new Script().withRoot();
     const before = script.call(1, read('/r'));
@@ -82,8 +82,8 @@ describe('reconnecting to another replica', () => {
   });
 
   test.each([
-    ['a one-shot watch may tell of what became of the znode meanwhile', true, []],
-    ['without a move it tells of the first change', false, ['watches']],
+    ['a restored one-shot watch may report the latest change', true, []],
+    ['without a reconnect, a one-shot watch must report the first change', false, ['watches']],
   ] as const)('%s', (_, hasMoved, broken) => {
     const script = new Script().withRoot().open(2, 2);
     const watch = script.call(1, read('/r', true));
@@ -114,8 +114,8 @@ describe('session expiry and close', () => {
   });
 
   test.each([
-    ['a close without an answer is no expiry, however early', true, []],
-    ['what nobody closed has expired too early', false, ['ephemerals']],
+    ['a close without a response does not count as an early expiry', true, []],
+    ['a session that ends early without a close is a violation', false, ['ephemerals']],
   ] as const)('%s', (_, isClosed, broken) => {
     const script = twoWithEphemerals();
     if (isClosed) script.call(1, { type: 'close' });
@@ -191,9 +191,9 @@ describe('request IDs', () => {
 });
 
 test.each([
-  ['a credential that proves nothing is refused', 'knows', ErrorCode.AUTHFAILED, []],
-  ['a sound one is not', 'alice:secret', ErrorCode.AUTHFAILED, ['access']],
-  ['and what proves nothing is not taken', 'knows', 0, ['total order']],
+  ['rejecting a malformed credential is allowed', 'knows', ErrorCode.AUTHFAILED, []],
+  ['rejecting a valid credential is a violation', 'alice:secret', ErrorCode.AUTHFAILED, ['access']],
+  ['accepting a malformed credential is a violation', 'knows', 0, ['total order']],
 ] as const)('%s', (_, credential, code, broken) => {
   const script = new Script().withRoot();
   script.done(1, { type: 'addAuth', credential: { scheme: 'digest', credential } }, 20, {}, code);
@@ -226,7 +226,7 @@ describe('a quota change without a response', () => {
     expect(made(new Script().withRoot(), text).broken).toEqual(['changes']);
   });
 
-  test('may have removed the quota, but only if removal was requested', () => {
+  test('may have removed the quota', () => {
     const gone = (script: Script): Script =>
       script
         .change(12, 'deleted', limits)

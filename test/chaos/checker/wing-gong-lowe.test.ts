@@ -15,21 +15,21 @@ const read = (value: number, call: number, answer: number): Interval<Input, numb
 
 describe('the Wing-Gong-Lowe linearizability check', () => {
   const cases: readonly (readonly [string, boolean, readonly Interval<Input, number>[]])[] = [
-    ['nothing happened', true, []],
-    ['a read after a write shows it', true, [write(1, 0, 1), read(1, 2, 3)]],
-    ['a read after a write shows the state before it', false, [write(1, 0, 1), read(0, 2, 3)]],
-    ['a read beside a write may show either', true, [write(1, 0, 5), read(0, 1, 2), read(1, 3, 4)]],
-    ['what was seen once does not go away', false, [write(1, 0, 9), read(1, 1, 2), read(0, 3, 4)]],
+    ['an empty history', true, []],
+    ['a read after a write returns the new value', true, [write(1, 0, 1), read(1, 2, 3)]],
+    ['a read after a write returns the old value', false, [write(1, 0, 1), read(0, 2, 3)]],
+    ['reads concurrent with a write return the old value, then the new one', true, [write(1, 0, 5), read(0, 1, 2), read(1, 3, 4)]],
+    ['a read returns the old value after another read returned the new one', false, [write(1, 0, 9), read(1, 1, 2), read(0, 3, 4)]],
     [
-      'two writes beside each other come in one order for all',
+      'reads disagree on the order of two concurrent writes',
       false,
       [write(1, 0, 9), write(2, 0, 9), read(1, 1, 2), read(2, 3, 4), read(1, 5, 6)],
     ],
-    ['a write without an answer may have happened', true, [lostWrite(1, 0), read(1, 5, 6)]],
-    ['a write without an answer may never have happened', true, [lostWrite(1, 0), read(0, 5, 6)]],
-    ['a write without an answer happens once', false, [lostWrite(1, 0), write(2, 1, 2), read(1, 3, 4), write(3, 5, 6), read(1, 7, 8)]],
-    ['a write without an answer does not happen before it was sent', false, [read(1, 0, 1), lostWrite(1, 2)]],
-    ['a value that nobody wrote', false, [write(1, 0, 1), read(7, 2, 3)]],
+    ['a write without a response takes effect', true, [lostWrite(1, 0), read(1, 5, 6)]],
+    ['a write without a response has no effect', true, [lostWrite(1, 0), read(0, 5, 6)]],
+    ['a write without a response takes effect twice', false, [lostWrite(1, 0), write(2, 1, 2), read(1, 3, 4), write(3, 5, 6), read(1, 7, 8)]],
+    ['a write without a response takes effect before it was sent', false, [read(1, 0, 1), lostWrite(1, 2)]],
+    ['a read returns a value that was never written', false, [write(1, 0, 1), read(7, 2, 3)]],
   ];
 
   test.each(cases)('%s: %s', (_, isGood, history) => {
