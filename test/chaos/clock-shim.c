@@ -1,7 +1,7 @@
 /*
- * Preloaded into a replica (LD_PRELOAD), it moves the replica's wall clock, and its wall clock alone: GROVE_CLOCK_OFFSET=FILE
- * holds nanoseconds, 8 bytes as the machine has them, that are added to the time of day. The file is mapped, so that a
- * change counts at once and costs nothing. The monotonic clock is not touched: no machine's jumps.
+ * Preloaded into a replica with LD_PRELOAD to shift its wall clock. GROVE_CLOCK_OFFSET names a file that contains the offset in
+ * nanoseconds, as an 8-byte integer in native byte order. The file is memory-mapped, so changes take effect immediately and cost
+ * nothing to read. The monotonic clock is left alone, because it never jumps on a real machine.
  */
 #define _GNU_SOURCE
 #include <fcntl.h>
