@@ -9,7 +9,7 @@ import {
 import { create, read, remove, setData } from './cases';
 import { World, type Session } from './world';
 
-/** What watchers are told of changes that nobody's call made, of values, and when the history does not reach back to what they saw. */
+/** Tests watch events for automatic deletions, values in events, and resuming from before the retained history. */
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = (value: Uint8Array | undefined): string | undefined => (value === undefined ? undefined : new TextDecoder().decode(value));
 const SYNC = encodeOperation({ type: 'sync', path: '/' });
@@ -179,7 +179,7 @@ describe('values in events', () => {
     fresh.cluster.clock.run(41_000);
     const session = fresh.session(undefined, 2);
     must(session, create('/x', { data: bytes('one') }));
-    // The replicas that are asked may apply what the session was told of a moment later.
+    // Other replicas may apply the write after the session receives its response.
     fresh.cluster.untilConverged();
     const startCursor = openWatch(fresh, 1, { path: '/x' }).cursor;
     must(session, setData('/x', null, bytes('two')));
@@ -239,7 +239,7 @@ describe('what goes by itself is a change as any other', () => {
   const writer = world.session(undefined, 2, 40_000);
   let trees = 0;
 
-  /** Znodes that go without a call: one whose time is over, and a container whose last child went. */
+  /** Znodes that are deleted automatically: an expired TTL znode and an empty container. */
   const leaving = [
     [
       'a TTL znode',

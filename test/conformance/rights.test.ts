@@ -6,7 +6,7 @@ import { World, type Outcome, type Session } from './world';
 
 const RIGHTS = Object.keys(rights) as Right[];
 const world = new World(1, {
-  // base64(SHA-1("root:toor")), reckoned outside of Grove.
+  // base64(SHA-1("root:toor")), computed outside Grove.
   superuserDigest: 'root:lY9baEGwXmwZENqmbVGJ3Vd1oH0=',
   superuserX509: 'CN=root',
 });
@@ -16,7 +16,7 @@ const credentialsOf = (caller: CallerKind) =>
 
 const pathOf = (grant: string, right: Right): string => `/${grant.replaceAll(/[^a-z0-9]/gi, '-')}-${right}`;
 
-/** One znode for each scheme and right: its list grants this one right to this one identity, and nothing to others. */
+/** Creates one znode per scheme and permission. Its ACL grants only that permission to that identity. */
 beforeAll(() => {
   const must = (operation: Operation, password: string): void => {
     const { code } = world.unary(encodeOperation(operation), { credentials: [{ scheme: 'digest', credential: secret(password) }] });
@@ -31,7 +31,7 @@ beforeAll(() => {
   }
 });
 
-/** What the table says of one call. */
+/** Returns the expected result of a request according to the table. */
 function expected(rule: Rule, caller: CallerKind, grant: (typeof grants)[number], right: Right): Code {
   if (caller.isSuper || (caller.is.includes(grant.name) && rule.needs.includes(right))) return rule.allowed;
   return 'NOAUTH';
@@ -43,7 +43,7 @@ function codeOf(rule: Rule, { code, result }: Outcome): Code | number {
   return nameOf(result.results[0]?.code ?? -1);
 }
 
-/** All rights and schemes of one rule by one caller, in one list that shows where it differs from the table. */
+/** Checks one rule and caller against all schemes and permissions in one assertion, so that the diff shows every mismatch. */
 function compare(rule: Rule, caller: CallerKind, call: (operation: Uint8Array) => Outcome): void {
   const table: string[] = [];
   const seen: string[] = [];

@@ -4,10 +4,10 @@ import { create } from './cases';
 import { nameOf, type Code } from './codes';
 import { World, type Session } from './world';
 
-/** The calls that start, keep and end a session, `Watch`, and the first frame of a stream: what each can be refused with. */
+/** Tests the errors of the session lifecycle calls, `Watch`, and the first frame of a stream. */
 type Answered = Code | number;
 const NO_CURSOR_OF_OURS = Uint8Array.of(9, 9);
-/** A zxid that no cluster of a test reaches. */
+/** A zxid that no test cluster reaches. */
 const NEVER = 1_000_000_000;
 
 const worlds: World[] = [];
@@ -26,7 +26,7 @@ interface Result {
   readonly retryAfterMs?: number;
 }
 
-/** Waits for the answer of a call about a session. */
+/** Waits for the response to a session call. */
 function answerOf(world: World, start: (done: (result: Result) => void) => void): { code: Answered; retryAfterMs: number } {
   const answered: { result: Result | null } = { result: null };
   start((result) => {
@@ -57,7 +57,7 @@ const close = (world: World, session: { sessionId: number; sessionSecret: Uint8A
     engineOf(world, replica).closeSession(session, done);
   });
 
-/** How a Watch stream began: `OK`, or the code that ended it. */
+/** Opens a Watch stream. Returns `OK`, or the code that closed it. */
 function watch(world: World, call: Partial<WatchCall>, replica = 1): Answered {
   const began: { code: Answered | null } = { code: null };
   engineOf(world, replica).openWatch(

@@ -5,8 +5,8 @@ import { samples, streamOnly, writes } from './samples';
 import { World, type Session } from './world';
 
 /**
- * Errors that do not come from what an operation asks, but from when and by whom: the same for each operation. A pair that
- * cannot be reached is a line too, with the reason.
+ * Tests errors that depend on the state of the cluster, session or caller, and so apply to every operation. Combinations that cannot occur
+ * are tested too.
  */
 const operations = Object.entries(samples) as [OperationType, Operation][];
 const unaryOperations = operations.filter(([type]) => !streamOnly.includes(type));
@@ -14,7 +14,7 @@ const isWrite = (type: OperationType): boolean => writes.includes(type);
 const writing = operations.filter(([type]) => isWrite(type));
 const reading = unaryOperations.filter(([type]) => !isWrite(type));
 const CLOSE = encodeOperation({ type: 'close' });
-/** A zxid that no cluster of a test reaches. */
+/** A zxid that no test cluster reaches. */
 const NEVER = 1_000_000_000;
 
 const worlds: World[] = [];
@@ -74,7 +74,7 @@ describe('SESSIONMOVED', () => {
     const taken = { id: session.id, secret: session.secret };
     Object.assign(old, taken);
     old.attach(2);
-    // The replica of before hears of it when it applies the same entry.
+    // The previous replica learns of the move when it applies the same entry.
     world.cluster.untilConverged();
     expect(session.do(encoded(operation, 's'))).toMatchObject({ code: 'SESSIONMOVED', ended: true });
     expect(old.do(encodeOperation({ type: 'sync', path: '/' })).code).toBe('OK');
@@ -125,10 +125,10 @@ describe('exactly once', () => {
 
 describe('MARSHALLINGERROR', () => {
   const world = newWorld();
-  /** The operation's message, cut off in the middle of a field. */
+  /** Returns the operation's message, truncated in the middle of a field. */
   const broken = (operation: Operation): Uint8Array => {
     const whole = encodeOperation(operation);
-    // The tag takes two bytes, the length one: a message of two bytes whose only field says that it has nine.
+    // A two-byte tag, a one-byte length, and a two-byte message whose only field claims nine bytes.
     return Uint8Array.from([whole[0] ?? 0, whole[1] ?? 0, 2, 0x0a, 9]);
   };
 
@@ -189,11 +189,11 @@ describe('THROTTLEDOP', () => {
     const answer = session.answerTo(refused);
     expect(answer).toMatchObject({ code: 'THROTTLEDOP', ended: false });
     expect(answer.retryAfterMs).toBeGreaterThan(0);
-    // A refused write has used its number: the next is done.
+    // A throttled write consumes its sequence number, so the next write succeeds.
     expect(session.do(encodeOperation(create('/after-', { sequential: true }))).code).toBe('OK');
   });
 
-  /** Unary writes of which nobody has heard yet: as many bytes as may wait. */
+  /** Fills the pending byte limit with unary writes. */
   function fill(): () => void {
     const done: string[] = [];
     for (let n = 0; n < 2; n += 1) world.startUnary(large, {}, ({ code }) => done.push(String(code)));
@@ -232,7 +232,7 @@ describe('THROTTLEDOP', () => {
       expect(answer.code).toBe('THROTTLEDOP');
       expect(answer.retryAfterMs).toBeGreaterThan(0);
     }
-    // The same watch once more is none more.
+    // Setting the same watch again does not count against the limit.
     expect(watch('/1').code).toBe('OK');
   });
 });
@@ -243,7 +243,7 @@ describe('NOTREADONLY', () => {
   for (const session of sessions.values()) session.disconnect();
   for (const other of [1, 2]) world.cluster.partition(3, other);
   world.cluster.clock.run(2_000);
-  /** What a replica without a quorum cannot do: writes, and reads that ask a quorum. */
+  /** Writes and sync require a quorum. */
   const needsQuorum = (type: OperationType): boolean => isWrite(type) || type === 'sync';
 
   function readOnly(type: OperationType): Session {
@@ -314,18 +314,18 @@ describe('NOAUTH of quotas', () => {
   test.each(quotas.map((operation) => [operation.type, operation] as const))('stream and unary: %s with it', (_, operation) => {
     const bytes = encodeOperation(operation);
     expect(world.session(ann).do(bytes).code).toBe('OK');
-    // A quota that is gone cannot be removed once more.
+    // The stream request has already removed the quota.
     expect(world.unary(bytes, { caller: ann }).code).toBe(operation.type === 'removeQuota' ? 'NONODE' : 'OK');
   });
 });
 
 describe('without a leader', () => {
-  /** Replica 1 follows, and then hears nobody. */
+  /** Returns a cluster in which replica 1 is a partitioned follower. */
   function cutOff(): World {
     const world = newWorld(3);
     const { cluster } = world;
     const leader = cluster.leader?.id ?? 0;
-    // The case is about replica 1: another has to lead.
+    // Replica 1 must not be the leader.
     if (leader === 1) {
       cluster.replica(1).crash();
       cluster.clock.until(() => cluster.leader !== undefined);
@@ -352,7 +352,7 @@ describe('without a leader', () => {
 
   test.each(operations)('CONNECTIONLOSS stream: %s: the stream ends before the session could', (type, operation) => {
     const behind = cutOffSession();
-    // What needs a leader ends with the stream, and the client goes to another replica.
+    // A request that needs a leader fails with the stream, so the client can try another replica.
     expect(behind.do(encoded(operation, 's'), { linearizable: !isWrite(type) })).toMatchObject({ code: 'CONNECTIONLOSS', ended: true });
   });
 

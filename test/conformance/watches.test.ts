@@ -6,15 +6,15 @@ import { World, type Session } from './world';
 const REAP_MS = 500;
 const TTL_MS = 700;
 const world = new World(3, { reapIntervalMs: REAP_MS });
-/** Where the change is made: not where the watcher is. */
+/** The writer uses a different replica than the watcher. */
 const writer = world.session(undefined, 2);
 let trees = 0;
 
-/** One case's own znodes: `n` is there but before its creation, and belongs to `owner` where that session is to end. */
+/** The znodes of one test case. `n` exists unless the case creates it, and is owned by `owner` if the case closes that session. */
 class Stage {
   readonly root = `/t${++trees}`;
   readonly owner: Session;
-  /** The zxid of what prepared the change, and is none of it. */
+  /** The zxid of the setup write, whose events are ignored. */
   private before = 0;
 
   constructor(private readonly change: Change) {
@@ -22,7 +22,7 @@ class Stage {
     this.must(writer, create(this.root));
     this.must(writer, create(this.at('p')));
     if (change !== 'create') this.must(this.owner, this.creation());
-    // Who is asked next may apply what the owner was told of a moment later.
+    // Other replicas may apply the write after the owner receives its response.
     world.cluster.untilConverged();
   }
 
@@ -44,7 +44,7 @@ class Stage {
     return { above: this.root, p: `${this.root}/p`, n: `${this.root}/p/n` }[place];
   }
 
-  /** Answers the zxid of the change. */
+  /** Makes the change and returns its zxid. */
   perform(): number {
     const path = this.at('n');
     switch (this.change) {
@@ -66,7 +66,7 @@ class Stage {
     }
   }
 
-  /** Nobody's call: the leader finds that it is time. Answers the zxid, which the parent's list of children tells. */
+  /** Waits for the leader to delete the znode. Returns the zxid of the deletion, taken from the parent. */
   private untilGone(): number {
     for (let tries = 0; tries < 20; tries += 1) {
       world.cluster.clock.run(REAP_MS);
@@ -85,7 +85,7 @@ class Stage {
     return zxid;
   }
 
-  /** Events as `type place`, and their zxids. */
+  /** Returns the events as `type place`, and their zxids. */
   named(all: readonly { readonly type: string; readonly path: string; readonly zxid: number }[]): { told: string[]; zxids: number[] } {
     const events = all.filter(({ zxid }) => zxid !== this.before);
     const places: readonly Place[] = ['n', 'p', 'above'];
@@ -104,10 +104,10 @@ function setWatch(session: Session, { kind, on }: Cell, stage: Stage): void {
   expect(code === 'OK' || (kind === 'exists' && code === 'NONODE')).toBe(true);
 }
 
-/** As a client sends them after a new connection: with the last zxid that it saw. */
+/** Builds the setWatches request that a client sends after reconnecting, with its last seen zxid. */
 function againAfter(zxid: number, { kind, on, change }: Cell, stage: Stage): SetWatchesOperation {
   const paths = [stage.at(on)];
-  // An exists watch on a znode that was there is a data watch.
+  // An exists watch on an existing znode is a data watch.
   const isData = kind === 'data' || (kind === 'exists' && !(change === 'create' && on === 'n'));
   return {
     type: 'setWatches',
@@ -137,7 +137,7 @@ describe('on the stream, live', () => {
     const zxid = stage.perform();
     expect(watcher.do(SYNC).code).toBe('OK');
     expectTold(stage, watcher.events, cell, zxid);
-    // Once, unless it stays.
+    // Only persistent watches fire again.
     if (cell.change === 'setData' || cell.change === 'setAcl') {
       const stays = cell.kind === 'persistent' || cell.kind === 'recursive';
       const again = stage.perform();
@@ -168,7 +168,7 @@ describe('on the stream, set again at another replica after the change', () => {
     const zxid = stage.perform();
     watcher.attach(3);
     expect(watcher.do(encodeOperation(againAfter(seen, cell, stage))).code).toBe('OK');
-    // As in ZooKeeper, a one-shot watch hears that its znode is gone, not when it went.
+    // As in ZooKeeper, a restored one-shot watch reports the deletion but not its original zxid.
     const isGone = cell.told === 'deleted n' && (cell.kind === 'data' || cell.kind === 'exists' || cell.kind === 'child');
     const at = isGone ? (watcher.events[0]?.zxid ?? 0) : zxid;
     expect(at).toBeGreaterThanOrEqual(zxid);

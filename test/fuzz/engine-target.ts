@@ -4,8 +4,8 @@ import { expectThat, type Target } from './target';
 import { operationsOf, sessionFrame } from './wire-targets';
 
 /**
- * A whole engine in virtual time behind the three doors for clients: the session stream, unary calls, Watch streams. So paths,
- * lists of rights, page tokens and cursors go all the way, through the log into the tree. After each seed a client that behaves is served.
+ * Fuzzes a complete engine on virtual time through the session stream, unary calls and Watch streams, so that paths, ACLs, page tokens and
+ * cursors reach the log and the tree. After each seed, a valid request must still succeed.
  */
 export const engineTarget: Target = {
   name: 'engine',
@@ -35,7 +35,7 @@ export const engineTarget: Target = {
           },
         );
         stream.receive(input);
-        // The operation as it is in a frame that is whole.
+        // Also send the input as an operation inside a valid frame.
         stream.receive(sessionFrame([input], false));
         const watch = engine.openWatch(
           {
@@ -67,7 +67,7 @@ export const engineTarget: Target = {
   },
 };
 
-/** Operations that succeed in an empty tree, so that mutations of them get far. */
+/** Returns operations that succeed on an empty tree, so that their mutations reach deep code paths. */
 function valid(): readonly Uint8Array[] {
   return [
     encodeOperation(create('/a', 'data')),
@@ -89,7 +89,7 @@ function valid(): readonly Uint8Array[] {
     encodeOperation({ type: 'multiRead', parts: [{ type: 'exists', path: '/a' }] }),
     encodeOperation({ type: 'delete', path: '/b', version: null, subtree: true }),
     encodeOperation({ type: 'setQuota', path: '/a', quota: { countHard: 10, countSoft: 5, bytesHard: 1000, bytesSoft: 500 } }),
-    // An operation of a number that no release knows.
+    // An unassigned operation number.
     Uint8Array.of(((OperationField.exists & 0x0f) << 3) | 0x82, 0x7f, 0),
   ];
 }

@@ -5,9 +5,9 @@ import { mutated } from './mutation';
 import { SeededRandom } from './seeded-random';
 import type { Target } from './target';
 
-/** Processor time of one input, not time on the clock: a busy machine is no finding. */
+/** CPU time limit per input. Wall-clock time would cause false positives on a busy machine. */
 const INPUT_CPU_MS_MAX = 3_000;
-/** What a seed may hold when it ends, above what was held before. */
+/** Maximum memory growth per seed. */
 const HELD_BYTES_MAX = 512 * 1024 * 1024;
 
 export interface Finding {
@@ -15,11 +15,11 @@ export interface Finding {
   readonly seed: number;
   readonly input: Uint8Array;
   readonly error: unknown;
-  /** What repeats it. */
+  /** The command that reproduces the finding. */
   readonly command: string;
 }
 
-/** Inputs that once found something or reach far, as hexadecimal text: `TARGET-what.hex`. */
+/** Returns the stored inputs for a target, from hexadecimal files named `TARGET-description.hex`. */
 export function corpusOf(target: string): readonly Uint8Array[] {
   const folder = join(repositoryRoot, 'test', 'fuzz', 'corpus');
   return readdirSync(folder)
@@ -28,7 +28,7 @@ export function corpusOf(target: string): readonly Uint8Array[] {
     .map((name) => new Uint8Array(Buffer.from(readFileSync(join(folder, name), 'utf8').replace(/\s/g, ''), 'hex')));
 }
 
-/** All inputs of one seed; the seed decides everything. The stored corpus comes first, as it is. */
+/** Runs one seed deterministically: first the stored corpus, then mutated inputs. */
 export function fuzzSeed(target: Target, seed: number): { readonly inputs: number; readonly finding: Finding | null } {
   const random = new SeededRandom(seed);
   const corpus = corpusOf(target.name);

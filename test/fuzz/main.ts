@@ -17,9 +17,9 @@ Mutates valid encodings and gives them to everything that parses bytes from outs
 
 The exit code is 0 where nothing was found, 1 otherwise, 2 for a wrong option.`;
 
-/** At each door, for each seed. */
+/** Inputs per entry point and seed. */
 const SOCKET_INPUTS = 64;
-/** Of one target; more say the same again. */
+/** Limit per target; further findings are usually duplicates. */
 const FINDINGS_MAX = 3;
 
 function wholeNumber(name: string, text: string | undefined, initial: number): number {
@@ -58,7 +58,7 @@ async function main(): Promise<number> {
       const finding = await sockets.fuzz.seed(seed, SOCKET_INPUTS);
       socketSeeds += 1;
       if (finding !== null) {
-        // The replica may be gone: what follows would say the same.
+        // The replica may have crashed, so later seeds would only repeat this finding.
         socketFindings += 1;
         console.log(`\n${describeSocketFinding(finding)}\n`);
       }

@@ -1,9 +1,9 @@
 import type { SeededRandom } from './seeded-random';
 
-/** Longer inputs say nothing that shorter ones do not, and cost time. */
+/** Longer inputs are slower and add no coverage. */
 const INPUT_BYTES_MAX = 64 * 1024;
 
-/** What decoders get wrong: ends of ranges, lengths that promise more than is there, varints that never end, tags of all kinds. */
+/** Byte sequences that commonly break decoders: boundary values, oversized lengths, unterminated varints and unusual tags. */
 const TOKENS: readonly [Uint8Array, ...Uint8Array[]] = [
   Uint8Array.of(0),
   Uint8Array.of(0x7f),
@@ -21,7 +21,7 @@ const TOKENS: readonly [Uint8Array, ...Uint8Array[]] = [
   Uint8Array.of(0xfa, 0x07, 0x02, 0x41, 0x42),
   Uint8Array.of(0xfb, 0x07, 0xfc, 0x07),
   Uint8Array.of(0xfd, 0x07, 1, 2, 3, 4),
-  // Text that is no UTF-8, a zero byte, a surrogate, dots and slashes.
+  // Invalid UTF-8, a NUL byte, a surrogate, dots and slashes.
   Uint8Array.of(0xc0, 0xaf),
   Uint8Array.of(0xed, 0xa0, 0x80),
   Uint8Array.of(0xf4, 0x90, 0x80, 0x80),
@@ -87,7 +87,7 @@ const MUTATIONS: readonly [Mutation, ...Mutation[]] = [
     return joined(bytes.subarray(0, from), ...Array.from({ length: times }, () => part), bytes.subarray(from + part.length));
   },
   function nest(bytes, _other, random) {
-    // The whole as a field of itself, again and again.
+    // Nest the message inside itself repeatedly.
     const field = varint(1 + random.below(45));
     const tag = varint(((field[0] ?? 1) << 3) | 2);
     let nested: Uint8Array = bytes.slice(0, 256);
@@ -102,7 +102,7 @@ const MUTATIONS: readonly [Mutation, ...Mutation[]] = [
   },
 ];
 
-/** One to four mutations of `bytes`, one after the other. */
+/** Applies one to four random mutations to `bytes`. */
 export function mutated(bytes: Uint8Array, other: Uint8Array, random: SeededRandom): Uint8Array {
   let result = bytes;
   for (let count = 1 + random.below(4); count > 0; count--)

@@ -8,16 +8,16 @@ import { peerMessages } from './wire-targets';
 const CHANNELS: readonly [PeerChannel, ...PeerChannel[]] = ['control', 'append', 'snapshot'];
 const REPLICAS = 3;
 
-/** A message as it went between two of the cluster's replicas, to be mutated: its numbers are those of this moment. */
+/** A recent message between two replicas. Mutating it keeps terms and indexes realistic. */
 interface Heard {
   readonly channel: PeerChannel;
   readonly bytes: Uint8Array;
 }
 
 /**
- * Three engines in virtual time, at work, that hear spoilt messages from their peers and from replicas that are no members. Consensus trusts
- * what a member says of itself, so a lie may end a process, by a rule that names the numbers and by nothing else; it comes back as a
- * supervisor would start it. From a stranger nothing ends anybody. Afterwards all serve, are of one state, and have what was acknowledged.
+ * Sends corrupted messages from members and non-members to three running engines on virtual time. Consensus trusts members, so a corrupted
+ * member message may crash a replica, but only through a consensus invariant check; the replica is then restarted. A non-member must never
+ * cause a crash. Afterwards the cluster must be available, consistent, and retain all acknowledged writes.
  */
 export const peerTarget: Target = {
   name: 'engine-peers',
@@ -40,7 +40,7 @@ export const peerTarget: Target = {
         cluster.startEnded();
       },
       finish: () => {
-        // A lie may be found out late, by a rule that meets what it left behind.
+        // A corrupted message can trip an invariant check much later.
         for (let seconds = 0; seconds < 30; seconds++) {
           cluster.clock.run(1_000);
           cluster.startEnded();
@@ -66,20 +66,20 @@ class ListeningCluster extends TestCluster {
   }
 
   override send(from: number, to: number, channel: PeerChannel, bytes: Uint8Array): void {
-    // A stranger has no connection to be answered on.
+    // A non-member has no connection for responses.
     if (to > REPLICAS) return;
     if (this.heard.length >= HEARD_MAX) this.heard.shift();
     this.heard.push({ channel, bytes: bytes.slice() });
     super.send(from, to, channel, bytes);
   }
 
-  /** Mostly something that was really said; else the input as it is. */
+  /** Usually returns a captured message, and otherwise the raw input. */
   heardOrNoted(input: Uint8Array, random: SeededRandom): Heard {
     const said = this.heard[random.below(this.heard.length)];
     return said === undefined || random.below(3) === 0 ? { channel: random.pick(CHANNELS), bytes: input } : said;
   }
 
-  /** As a supervisor does it. What ended a replica must have been a rule of consensus. */
+  /** Restarts crashed replicas, after checking that a consensus invariant caused each crash. */
   startEnded(): void {
     for (const replica of this.replicas) {
       const [reason] = replica.fatal;

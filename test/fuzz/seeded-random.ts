@@ -1,4 +1,4 @@
-/** Equal seeds, equal numbers (mulberry32). */
+/** A deterministic pseudorandom generator (mulberry32). */
 export class SeededRandom {
   private state: number;
 

@@ -18,7 +18,9 @@ function populated(): Pick<Tree, 'beginSnapshot'> {
   return driver.tree;
 }
 
-/** A chunk behind a right checksum, of another mind: the state must be the one that the digest names, or it is refused. */
+/**
+ * Loads a snapshot with a mutated chunk that has a valid checksum. The loader must reject it or produce the state that matches the digest.
+ */
 export const snapshotTarget: Target = {
   name: 'snapshot',
   inputs: 200,
@@ -34,7 +36,7 @@ export const snapshotTarget: Target = {
           const loaded = loader.finish(zxid, digest);
           expectThat(loaded.recomputeDigest() === digest, 'another state than the digest says was loaded');
         } catch (error) {
-          // What makes it throw is the loader's own judgement, never a broken access or an absurd request for memory.
+          // Only deliberate validation errors are acceptable, not invalid accesses or failed allocations.
           const typed = error instanceof OtherSnapshotFormat || (error instanceof Error && error.constructor === Error);
           if (!typed) throw error;
         }

@@ -2,11 +2,11 @@ import { connect as connectHttp2, type ClientHttp2Session } from 'node:http2';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { Client, credentials } from '@grpc/grpc-js';
 
-/** No answer within this time is no finding here: who says nonsense may be left without one. The socket is given up. */
+/** How long to wait before closing the socket. A server may ignore invalid input, so a timeout is not a finding. */
 const PATIENCE_MS = 250;
 const identity = (bytes: Buffer): Buffer => bytes;
 
-/** Sends bytes as they are, and goes when the other side does, or after a moment. */
+/** Sends raw bytes, then waits for the server to close the connection or for the timeout. */
 export function sendRaw(address: string, bytes: Uint8Array, patienceMs = PATIENCE_MS): Promise<void> {
   const { host, port } = partsOf(address);
   return new Promise((resolve) => {
@@ -21,7 +21,7 @@ export function sendRaw(address: string, bytes: Uint8Array, patienceMs = PATIENC
   });
 }
 
-/** One gRPC stream with a body of our own on a connection that behaves: the five bytes before a message are part of the body. */
+/** Sends an arbitrary gRPC request body over a valid HTTP/2 connection. The body includes the five-byte message prefixes. */
 export function sendBody(address: string, method: string, pieces: readonly Uint8Array[]): Promise<void> {
   return new Promise((resolve) => {
     let session: ClientHttp2Session | null = connectHttp2(`http://${address}`);
@@ -43,7 +43,7 @@ export function sendBody(address: string, method: string, pieces: readonly Uint8
   });
 }
 
-/** Messages on one call, each whole as gRPC frames it; ends when the server ends the call, or after a moment. */
+/** Sends correctly framed messages on one call, then waits for the call to end or for the timeout. */
 export function sendMessages(address: string, method: string, messages: readonly Uint8Array[]): Promise<void> {
   return new Promise((resolve) => {
     const client = new Client(address, credentials.createInsecure(), { 'grpc.use_local_subchannel_pool': 1 });
@@ -63,7 +63,7 @@ export function sendMessages(address: string, method: string, messages: readonly
   });
 }
 
-/** What a client that behaves writes to its socket, from the first byte on: a connection to be mutated as a whole. */
+/** Records the bytes that a valid client sends on a new connection, for use as a base input. */
 export async function recordedConnection(address: string, method: string, messages: readonly Uint8Array[]): Promise<Uint8Array> {
   const pieces: Buffer[] = [];
   const { host, port } = partsOf(address);

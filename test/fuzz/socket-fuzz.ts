@@ -10,15 +10,15 @@ import { recordedConnection, sendBody, sendMessages, sendRaw } from './socket-do
 import { expectThat } from './target';
 import { operationsOf, peerMessages, sessionFrame } from './wire-targets';
 
-/** Its name on the command line, among the targets. */
+/** The target name on the command line. */
 export const SOCKETS = 'sockets';
 
-/** A client that is gone without a word, its stream never ended, is found out by pings alone: within 3 s here instead of 30. */
+/** Only keepalive pings detect a client that disappears with an open stream. These flags reduce that delay from 30 s to 3 s. */
 export const SOCKET_FLAGS = { 'client-keepalive-ms': 2_000, 'client-keepalive-timeout-ms': 1_000 } as const;
 
-/** What a replica may hold more than before, after all that was sent to it. */
+/** Maximum memory growth of the replica during fuzzing. */
 const HELD_BYTES_MAX = 200 * 1024 * 1024;
-/** Under way at the same time, so that most of the waiting is shared. */
+/** Inputs in flight at once, so that their timeouts overlap. */
 const AT_ONCE = 8;
 const SETTLED_MS = 20_000;
 const COORDINATION = '/grove.v1.CoordinationService';
@@ -37,7 +37,7 @@ const UNARY = [
   'Watch',
 ].map((name) => `${COORDINATION}/${name}`);
 const PEER = ['Control', 'Append', 'Snapshot'].map((name) => `/grove.peer.v1.PeerService/${name}`);
-/** No member of the cluster: what a member says of itself consensus believes. */
+/** Use a non-member ID, because consensus trusts messages from members. */
 const STRANGER = 9;
 const REQUESTS = [
   'GET /metrics HTTP/1.1\r\nhost: a\r\n\r\n',
@@ -57,7 +57,7 @@ const JSON_REQUESTS = [
     `POST ${COORDINATION}/${method} HTTP/1.1\r\nhost: a\r\ncontent-type: ${type}\r\nconnect-timeout-ms: 200\r\ncontent-length: ${body.length}\r\n\r\n${body}`,
   ),
 );
-/** On a znode of their own: some take rights, as they should. */
+/** These commands use a dedicated znode, because some mutations revoke permissions. */
 const COMMANDS = [
   'create /cli x',
   'get /commands',
@@ -84,7 +84,7 @@ export interface SocketFinding {
   readonly error: unknown;
 }
 
-/** Spoilt bytes to every port of one running replica. The seed decides what is sent; when it arrives is the machine's. */
+/** Sends corrupted input to every port of a running replica. The seed determines the inputs but not their timing. */
 export class SocketFuzz {
   private constructor(
     private readonly cluster: GroveCluster,
@@ -141,7 +141,7 @@ export class SocketFuzz {
     return new SocketFuzz(cluster, victim, doors, residentBytes(cluster, victim), cluster.pids);
   }
 
-  /** `inputs` at each door; then the replica is the same process, serves, and holds nothing of it. */
+  /** Sends `inputs` inputs to each entry point, then checks that the replica has not crashed, serves requests and has leaked nothing. */
   async seed(seed: number, inputs: number): Promise<SocketFinding | null> {
     let at = 'all doors';
     try {
@@ -209,10 +209,10 @@ function residentBytes(cluster: GroveCluster, id: number): number {
   return processUsage(cluster.pid(id))?.residentBytes ?? 0;
 }
 
-/** `grove` with these arguments: it ends with one of its exit codes and says in words what was wrong. */
+/** Runs the CLI with mutated arguments. It must return a documented exit code and print no stack trace. */
 async function command(endpoint: string, input: Uint8Array): Promise<void> {
   const args = Buffer.from(input.subarray(0, 2048)).toString('utf8').split('\n').slice(0, 40);
-  // They write or read files, or go on until they are interrupted.
+  // Skip commands that access files or run until interrupted.
   if (args.some((arg) => /^(im|ex)port|^watch|^-w|tls|endpoints|^-e|@/i.test(arg))) return;
   let said = '';
   const note = (text: string): void => {

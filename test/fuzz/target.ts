@@ -1,13 +1,16 @@
 import type { SeededRandom } from './seeded-random';
 
-/** Something that parses bytes from outside, as the fuzzer sees it. */
+/** A fuzz target: code that parses untrusted input. */
 export interface Target {
   readonly name: string;
-  /** Inputs of one seed; a target with a state opens it anew for each. */
+  /** Number of inputs per seed. A stateful target is reopened for each seed. */
   readonly inputs: number;
-  /** Valid encodings to begin from, beside those of the stored corpus. */
+  /** Returns valid encodings to mutate, in addition to the stored corpus. */
   bases(seed: number): readonly Uint8Array[];
-  /** What takes the inputs of one seed. It throws where a promise is broken: what is refused must be refused by type. */
+  /**
+   * Creates the consumer for one seed's inputs. It throws if an invariant is violated, for example if input is rejected with an untyped
+   * error.
+   */
   open(random: SeededRandom): { take(input: Uint8Array): void; finish?(): void };
 }
 

@@ -7,7 +7,7 @@ import { tlsTarget } from './tls-target';
 import { wireTargets } from './wire-targets';
 import { zooKeeperTarget } from './zookeeper-target';
 
-/** Everything that parses bytes from outside. */
+/** All in-process fuzz targets. */
 export const targets: readonly Target[] = [
   ...wireTargets,
   snapshotTarget,

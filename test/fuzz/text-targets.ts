@@ -16,7 +16,7 @@ function bytesOf(text: string): Uint8Array {
 
 const GOOD = ['--replica', '1', '--members', '1=localhost:7421,2=[::1]:7422/[::1]:7412', '--data-dir', '/tmp/x'];
 const FLAGS = Object.values(settingGroups).flatMap((group) => Object.keys(group));
-/** They name files, which are read. */
+/** Settings that would make the parser read a file. */
 const READS_FILES = /tls/;
 
 export const textTargets: readonly Target[] = [

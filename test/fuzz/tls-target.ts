@@ -7,7 +7,7 @@ import { ConfigurationMistake } from '@grove/replica/dist/configuration/configur
 import { readTls } from '@grove/replica/dist/configuration/tls';
 import { expectThat, type Target } from './target';
 
-/** Of nobody, its key thrown away. */
+/** A test certificate whose private key was discarded. */
 const CERTIFICATE = `-----BEGIN CERTIFICATE-----
 MIIBdTCCARugAwIBAgIUfpAnqd4MDddYkQsskJc8Wycxma8wCgYIKoZIzj0EAwIw
 DzENMAsGA1UEAwwEZnV6ejAgFw0yNjExMjcwMzI4MDBaGA8yMTI2MTEwMzAzMjgw
@@ -25,8 +25,8 @@ const keyPem = (): Buffer =>
   Buffer.from(generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }));
 
 /**
- * Files of certificates and keys, one of them spoilt: a mistake in one line that names the flag and shows nothing of the key. Roots that are
- * accepted must be ones that a listener can be opened with.
+ * Corrupts one of the certificate, key and CA files. An error must be a single line that names the flag and reveals no key material. An
+ * accepted CA bundle must be usable by a listener.
  */
 export const tlsTarget: Target = {
   name: 'tls',
@@ -53,7 +53,7 @@ export const tlsTarget: Target = {
             !message.includes('-----') && !message.includes(good.key.toString().slice(40, 60)),
             `the mistake shows what is in a file: ${message}`,
           );
-          // Certificate and roots were accepted, the key alone is another's.
+          // The certificate and CA bundle were accepted; only the key does not match.
           if (message.includes('is not the key of')) createSecureContext({ ca: spoilt === 'ca' ? Buffer.from(input) : good.ca });
         }
       },

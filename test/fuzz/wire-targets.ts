@@ -48,7 +48,7 @@ import { expectThat, type Target } from './target';
 
 const SECRET = new Uint8Array(16).fill(7);
 
-/** A decoder without a state: it answers something or null, and never throws. */
+/** Builds a target for a stateless decoder, which must return a value or null and never throw. */
 function decoder(name: string, bases: (seed: number) => readonly Uint8Array[], take: (input: Uint8Array) => void): Target {
   return { name, inputs: 400, bases, open: () => ({ take }) };
 }
@@ -215,7 +215,7 @@ export const wireTargets: readonly Target[] = [
     (input) => {
       openBlock(input, LOG_ORIGIN);
       openChunk(input, 1, 0);
-      // Behind a right checksum too: every entry that was promised is told, whatever the bytes are.
+      // With a valid checksum, the decoder must report every declared entry regardless of the contents.
       const body = input.subarray(Math.min(40, input.length));
       let entries = 0;
       visitBlockBody(body, 20, {

@@ -27,7 +27,7 @@ const PACKET_BYTES_MAX = 64 * 1024;
 const REPLY_HEADER_BYTES = 16;
 const PASSWORD_BYTES = 16;
 
-/** What ZooKeeper's clients said to a ZooKeeper server, without the lengths. */
+/** Returns packets captured from real ZooKeeper clients, without length prefixes. */
 function captured(): readonly Uint8Array[] {
   const file = join(repositoryRoot, 'packages', 'zookeeper-wire', 'capture', 'packets-3.9.5.json');
   const { captures } = JSON.parse(readFileSync(file, 'utf8')) as {
@@ -52,7 +52,7 @@ function connectPacket(): Uint8Array {
   return writer.take();
 }
 
-/** A change of the root, which the client watches. */
+/** Returns a write to the root znode, which the client watches. */
 function changePacket(): Uint8Array {
   const writer = new JuteWriter();
   writeRequest(writer, 2, { type: 'setData', path: '/', data: new Uint8Array(1), version: -1 });
@@ -60,13 +60,13 @@ function changePacket(): Uint8Array {
 }
 
 /**
- * A socket without a network: what is written to it must be whole packets, replies in the order of the requests, and an event before any
- * reply that shows what it tells of.
+ * A fake socket that checks the server's output: packets are complete, replies follow request order, and an event precedes any reply that
+ * reflects its change.
  */
 class Wire extends EventEmitter {
   isOver = false;
   packets = 0;
-  /** The client takes nothing: what is written does not leave. */
+  /** Simulates a client that has stopped reading. */
   isUnread = false;
   private readonly order = new ReplyOrder();
   private readonly replies = new PacketStream(16 * 1024 * 1024);
@@ -74,7 +74,7 @@ class Wire extends EventEmitter {
   private unread: (() => void)[] = [];
   private isPaused = false;
 
-  /** From the client. */
+  /** Delivers bytes from the client. */
   give(bytes: Uint8Array): void {
     this.order.ask(bytes);
     this.arrived.push(Uint8Array.from(bytes));
@@ -89,7 +89,7 @@ class Wire extends EventEmitter {
     }
   }
 
-  /** What was written leaves after all. */
+  /** Resumes reading and completes the pending writes. */
   readOn(): void {
     this.isUnread = false;
     const { unread } = this;
@@ -135,14 +135,14 @@ class Wire extends EventEmitter {
   }
 }
 
-/** What one client has asked and was not answered, and what it was shown. */
+/** Tracks one client's outstanding requests and the highest zxid in its replies. */
 class ReplyOrder {
   private readonly requests = new PacketStream(PACKET_BYTES_MAX);
   private readonly asked: { readonly xid: number; readonly type: number }[] = [];
   private isConnected = false;
   private pings = 0;
   private shownZxid = 0;
-  /** False once a request has a number by which a reply cannot be told from an event or a ping's. */
+  /** False after a request uses an xid reserved for events or pings, which makes replies ambiguous. */
   private isJudged = true;
 
   ask(bytes: Uint8Array): void {
@@ -155,7 +155,7 @@ class ReplyOrder {
       }
       const reader = new JuteReader(buffer, start, end);
       const request = { xid: reader.int32(), type: reader.int32() };
-      // It ends the connection; what is behind it is nobody's.
+      // A malformed packet closes the connection, so later requests get no reply.
       if (reader.failed) this.isJudged = false;
       if (request.type === OpCode.ping) this.pings += 1;
       else this.asked.push(request);
@@ -171,7 +171,7 @@ class ReplyOrder {
     if (!this.isJudged) return;
     const [next] = this.asked;
     if (xid === Xid.notification) {
-      // What setWatches tells was missed before it.
+      // Events replayed by setWatches can have older zxids.
       const isMissed = next?.type === OpCode.setWatches || next?.type === OpCode.setWatches2;
       expectThat(isMissed || zxid > this.shownZxid, `an event of ${zxid} behind a reply of ${this.shownZxid}`);
       return;
@@ -187,7 +187,7 @@ class ReplyOrder {
   }
 }
 
-/** Runs with the event loop's turns in the cluster's virtual time: what waits for the next one comes in it. */
+/** Runs `run` with `setImmediate` scheduled on the cluster's virtual clock. */
 function inVirtualTurns(cluster: TestCluster, run: () => void): void {
   const real = globalThis.setImmediate;
   globalThis.setImmediate = ((fire: () => void) => cluster.clock.after(0, fire)) as unknown as typeof setImmediate;
@@ -199,8 +199,8 @@ function inVirtualTurns(cluster: TestCluster, run: () => void): void {
 }
 
 /**
- * The door for ZooKeeper's clients, with a whole engine in virtual time behind it: bytes go as packets of a connection that has a session, and
- * as its very first ones. Whatever comes of it, the replies are packets, and a client that behaves is served afterwards.
+ * Fuzzes the ZooKeeper protocol listener, backed by a complete engine on virtual time. Inputs are sent both on an established session and
+ * as the first bytes of a connection. Replies must be valid packets, and a valid request must succeed afterwards.
  */
 export const zooKeeperTarget: Target = {
   name: 'zookeeper',
@@ -244,7 +244,7 @@ export const zooKeeperTarget: Target = {
       wire.give(connectPacket());
       for (let ms = 0; wire.packets === 0 && ms < 1_000; ms += 1) cluster.clock.run(1);
       expectThat(wire.packets === 1, 'no session was opened');
-      // It hears of every change, its own too.
+      // Watch every change, including this client's own.
       const watch = new JuteWriter();
       writeRequest(watch, 1, { type: 'addWatch', path: '/', mode: AddWatchMode.persistentRecursive });
       wire.give(watch.take());
@@ -258,15 +258,15 @@ export const zooKeeperTarget: Target = {
           readConnectRequest(new JuteReader(input));
           readConnectResponse(new JuteReader(input));
           for (let type = 0; type < 110; type += 1) readResult(new JuteReader(input), type);
-          // In the place of a first packet, or right behind one in the same piece, once or several times.
+          // Send the input as the first packet, or one or more times in the same chunk as a connect packet.
           const first = open();
           const behind = Buffer.concat([connectPacket(), ...Array.from({ length: 1 + random.below(6) }, () => packet(input))]);
           first.give([input, packet(input), behind][random.below(3)] ?? behind);
           if (wire.isOver) wire = joined();
           wire.isUnread = random.below(4) === 0;
-          // A change that it certainly hears of: the event lies between the requests, before the answer.
+          // Add a watched change. Its event must arrive before its reply.
           if (random.below(2) === 0) wire.give(changePacket());
-          // Whole behind its length, as it is, and cut in two.
+          // Send the input with or without a length prefix, split into two chunks.
           const bytes = random.below(8) === 0 ? input : packet(input);
           const middle = random.below(bytes.length + 1);
           for (const piece of [bytes.subarray(0, middle), bytes.subarray(middle)]) if (!wire.isOver) wire.give(piece);

@@ -85,7 +85,7 @@ const faultless: Readonly<Record<string, string>> = {
   'services/replica/src/faultless.test.ts': 'export const a = 1;',
 };
 
-/** Lays out a small repository with these files and answers what dependency-cruiser says of it, as `rule: file`. */
+/** Creates a small repository with these files and returns dependency-cruiser's violations as `rule: file`. */
 function importRulesBrokenBy(files: Readonly<Record<string, string>>): readonly string[] {
   const folder = mkdtempSync(join(tmpdir(), 'grove-import-rules-'));
   try {
@@ -93,7 +93,7 @@ function importRulesBrokenBy(files: Readonly<Record<string, string>>): readonly 
       mkdirSync(dirname(join(folder, path)), { recursive: true });
       writeFileSync(join(folder, path), `${text}\n`);
     }
-    // A library is found by its folder.
+    // The library must exist in node_modules to be resolved.
     mkdirSync(join(folder, 'node_modules/@grpc/grpc-js'), { recursive: true });
     writeFileSync(
       join(folder, 'node_modules/@grpc/grpc-js/package.json'),
@@ -163,7 +163,7 @@ const lintFaults: readonly (readonly [fault: string, rule: string, path: string,
   ['a name in another style', 'grove/file-name', 'packages/raft/src/readIndex.ts', 'export const a = 1;'],
 ];
 
-/** For each text, as if it lay at its path: the rules that it breaks. */
+/** Lints each text as if it were at its path, and returns the violated rules. */
 function lintRulesBrokenBy(texts: readonly { readonly path: string; readonly text: string }[]): readonly (readonly string[])[] {
   const script = `
     const { ESLint } = require('eslint');

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 const root = join(__dirname, '..', '..');
 
-/** What a person who opens the repository sees first; every further name has to earn its place here. */
+/** The allowed top-level entries. Keep this list short. */
 const agreed = [
   'LICENSE',
   'README.md',

@@ -1,4 +1,4 @@
-/** `node bystander-process.js ENDPOINT PATH`, forked by `Bystander`: writes at PATH until it is ended. */
+/** `node bystander-process.js ENDPOINT PATH`: forked by `Bystander`. Writes to PATH until it is killed. */
 import { connect, type GroveClient } from '@grove/client';
 import { pause } from '../cluster/until';
 import type { BystanderReport } from './bystander';

@@ -2,16 +2,16 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 
-/** What `bystander-process.ts` answers to any message. */
+/** The reply of `bystander-process.ts` to any message. */
 export interface BystanderReport {
-  /** The slowest write since the last report, one still under way included, in ms. */
+  /** The highest write latency since the last report, including a write still in flight, in ms. */
   readonly slowestMs: number;
   readonly writes: number;
 }
 
 /**
- * A small session that writes a little all the time, and remembers how long its slowest write took. In a process of its own: what it
- * sees is the cluster's slowness, not that of the crowd's event loop.
+ * A session that writes continuously at a low rate and tracks its highest latency. It runs in a separate process, so that the load
+ * generator's event loop does not affect the measurement.
  */
 export class Bystander {
   private readonly ended: Promise<never>;
@@ -20,7 +20,7 @@ export class Bystander {
     this.ended = once(child, 'exit').then(() => {
       throw new Error('the small session has ended: its reason stands above');
     });
-    // Whoever waits for a report hears it; nobody does at the orderly end.
+    // Avoid an unhandled rejection on a normal stop, when no report is pending.
     this.ended.catch(() => undefined);
   }
 
@@ -30,13 +30,13 @@ export class Bystander {
     return bystander;
   }
 
-  /** The slowest write since the last call, in ms. */
+  /** Returns the highest write latency since the last call, in ms. */
   async take(): Promise<number> {
     this.child.send('take');
     return (await this.report()).slowestMs;
   }
 
-  /** Ends the process; its session expires by itself. */
+  /** Kills the process and leaves its session to expire. */
   stop(): void {
     this.child.kill();
   }

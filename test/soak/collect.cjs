@@ -1,6 +1,6 @@
 /*
- * Loaded into a replica by `node --expose-gc --require`: SIGUSR2 collects all garbage, so that what is measured next is what is held, and not how
- * long V8 has let garbage lie.
+ * Preloaded into a replica with `node --expose-gc --require`. SIGUSR2 forces a garbage collection, so that the next measurement shows only
+ * retained memory.
  */
 'use strict';
 

@@ -3,13 +3,13 @@ import { until } from '../cluster/until';
 
 const OPENED_AT_ONCE = 200;
 
-/** Very many sessions, each with a connection of its own, that first meet at one replica. */
+/** A large number of sessions, each with its own connection, that all start on the same replica. */
 export class Crowd {
   readonly clients: GroveClient[] = [];
-  /** Told by the server, or not heard by it in time. */
+  /** Number of sessions that expired, as detected by the server or the client. */
   expired = 0;
 
-  /** `endpoints`: the first is where all begin. */
+  /** All sessions first connect to `endpoints[0]`. */
   constructor(
     private readonly endpoints: readonly string[],
     private readonly timeoutMs: number,
@@ -19,7 +19,7 @@ export class Crowd {
     return this.clients.reduce((count, { state }) => count + (state === 'CONNECTED' ? 1 : 0), 0);
   }
 
-  /** Opens them some at a time: what is measured is how they come back. */
+  /** Opens the sessions in batches. Only reconnection is measured. */
   async open(count: number): Promise<void> {
     while (this.clients.length < count) {
       for (let n = 0; n < OPENED_AT_ONCE && this.clients.length < count; n += 1) this.clients.push(this.begin());

@@ -19,7 +19,7 @@ import {
 import { pause } from '../cluster/until';
 
 export interface SoakLoadOptions {
-  /** Where clients connect; these connections are broken now and then. */
+  /** Client endpoints. Connections to them are dropped periodically. */
   readonly endpoints: readonly string[];
   readonly steadySessions: number;
   readonly churners: number;
@@ -27,32 +27,31 @@ export interface SoakLoadOptions {
 
 const KEYS = 500;
 const ROOT = '/soak/keys';
-/** Znodes that one session makes and leaves to its end. */
+/** Number of ephemeral znodes per session. */
 const EPHEMERALS = 20;
 const STEADY_TIMEOUT_MS = 20_000;
 const CHURN_TIMEOUT_MS = 4_000;
 const BATCH = 20;
-/** Of so many short sessions one leaves without a word and expires. */
+/** One in this many short-lived sessions is abandoned and left to expire. */
 const ABANDONED_OF = 10;
-/** A breather between batches: the soak is about what stays, not about throughput. */
+/** Pause between batches. The soak test measures leaks, not throughput. */
 const BATCH_PAUSE_MS = 5;
 const WRITE_ONCE_PAUSE_MS = 20;
 
-/** What may be the answer where several sessions write the same keys. */
+/** Errors that are expected when several sessions write the same keys. */
 const expected: readonly number[] = [ErrorCode.NONODE, ErrorCode.NODEEXISTS, ErrorCode.BADVERSION, ErrorCode.THROTTLEDOP];
 
 /**
- * A mixture that uses, again and again, everything that a replica could forget to give back: sessions that come and go or
- * expire, identities and access control lists that no other znode ever had, watches of every kind, ephemerals, request ids,
- * values of many sizes, connections that break. What it keeps in the tree is bounded.
+ * A workload that exercises every resource that a replica could leak: closed and expired sessions, unique identities and ACLs, all kinds of
+ * watches, ephemeral znodes, request IDs, values of many sizes and dropped connections. The tree size stays bounded.
  */
 export class SoakLoad {
-  /** Distinct lists that were set so far. */
+  /** Number of distinct ACLs set so far. */
   lists = 0;
   sessions = 0;
   operations = 0;
   events = 0;
-  /** What must not happen: failures of operations, sessions that expired while their client lived, broken watches. */
+  /** Unexpected events: failed operations, expiry of a live client's session, and lost watches. */
   readonly troubles: string[] = [];
   private stopped = false;
   private readonly workers: Promise<void>[] = [];
@@ -97,13 +96,13 @@ export class SoakLoad {
     return `${ROOT}/${Math.floor(Math.random() * KEYS)}`;
   }
 
-  /** A list that no znode had before; everybody may go on. */
+  /** Returns a unique ACL that still allows access to everyone. */
   private freshList(): readonly Acl[] {
     this.lists += 1;
     return [...openAcl, { rights: Right.read, identity: digestIdentity(`user-${this.lists}`, 'secret') }];
   }
 
-  /** The answer does not matter where it is one of those that a race gives. */
+  /** Awaits an operation and ignores errors caused by races. */
   private async done(operation: Promise<unknown>): Promise<void> {
     try {
       await operation;
@@ -149,7 +148,7 @@ export class SoakLoad {
     ]);
   }
 
-  /** Sessions of their own identities, with ephemerals and watches, that are closed or left to expire. */
+  /** Runs short-lived sessions with unique identities, ephemeral znodes and watches. Each is closed or left to expire. */
   private async shortSessions(): Promise<void> {
     while (!this.stopped) {
       const core = new SessionCore(
@@ -176,7 +175,7 @@ export class SoakLoad {
     }
   }
 
-  /** Unary writes with request ids, each on connections of its own. */
+  /** Makes unary writes with request IDs, each on new connections. */
   private async writesOnce(): Promise<void> {
     for (let n = 0; !this.stopped; n += 1) {
       const path = `/soak/once/${n % KEYS}`;

@@ -23,8 +23,8 @@ replica's memory, history and event loop did, and one line: "flat", or what grow
 `;
 
 /**
- * What has a bound is given a small one, so that it is reached in the first half even on a slow machine: what still grows in the second
- * half has none.
+ * Small limits, so that bounded resources fill up in the first half even on a slow machine. Growth in the second half then indicates a
+ * leak.
  */
 const FLAGS = {
   'history-max-bytes': 2 * 1024 * 1024,
@@ -37,7 +37,7 @@ const FLAGS = {
 
 const SAMPLES = 240;
 const TELL_EVERY = 8;
-/** One replica's connections are broken so often: sessions move, watches resume. */
+/** Interval for dropping one replica's connections, which makes sessions move and watches resume. */
 const BREAK_EVERY_MS = 7_000;
 const SETTLE_MS = 30_000;
 const EXIT_GROWS = 1;
@@ -90,7 +90,7 @@ async function overload(sessions: number): Promise<void> {
   if (told.length > 0) process.exitCode = EXIT_GROWS;
 }
 
-/** False: broken off. */
+/** Runs the workload. Returns false if it was interrupted. */
 async function run(
   lengthMs: number,
   cluster: GroveCluster,
@@ -185,5 +185,5 @@ main()
     process.stderr.write(`soak: ${error instanceof Error ? error.message : String(error)}\n`);
     process.exitCode = error instanceof UsageError ? EXIT_USAGE : EXIT_GROWS;
   })
-  // After a failure the load's clients still look for a cluster that is gone.
+  // After a failure, reconnecting clients would keep the process alive.
   .finally(() => process.exit());

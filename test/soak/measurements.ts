@@ -4,7 +4,7 @@ import { trendOf, type Sample, type Trend } from './trend';
 
 const MIB = 1024 * 1024;
 
-/** What is taken from a replica's `/metrics`. Those with `judged` must be flat; the others are told. */
+/** The metrics to sample from `/metrics`. Those marked `judged` must not grow; the rest are only reported. */
 export const MEASURES = [
   { name: 'resident', metric: 'process_resident_memory_bytes', unit: 'MiB', scale: MIB, judged: true, floor: false },
   { name: 'heap', metric: 'nodejs_heap_size_used_bytes', unit: 'MiB', scale: MIB, judged: true, floor: true },
@@ -25,10 +25,10 @@ const TOTALS = [
   'grove_leader_changes_total',
 ];
 
-/** A rise of fewer bytes over half the run is no leak. */
+/** Growth below this over the second half does not count as a leak. */
 const ALLOWANCE_BYTES = 8 * MIB;
 const SCRAPE_MS = 5_000;
-/** Until the signal has come and the collection is over; the scrape waits for the loop in any case. */
+/** Time allowed for signal delivery and garbage collection. */
 const COLLECT_MS = 300;
 
 export interface Verdict {
@@ -51,7 +51,7 @@ export class Measurements {
   constructor(private readonly cluster: GroveCluster) {}
 
   async take(): Promise<void> {
-    // What counts is what is held: garbage is collected first.
+    // Collect garbage first, to measure only retained memory.
     for (const pid of this.cluster.pids) process.kill(pid, 'SIGUSR2');
     await pause(COLLECT_MS);
     await Promise.all(
@@ -72,7 +72,7 @@ export class Measurements {
     );
   }
 
-  /** One total over all replicas, as of the last sample. */
+  /** Returns the sum of a metric over all replicas at the last sample. */
   total(metric: string): number {
     return this.cluster.ids.reduce((sum, id) => sum + (this.totals.get(`${id} ${metric}`) ?? 0), 0);
   }
@@ -88,13 +88,13 @@ export class Measurements {
     );
   }
 
-  /** The last sample, for the line that is printed meanwhile. */
+  /** Returns the latest sample, for progress output. */
   last(replica: number, name: string): number {
     return this.samples.get(`${replica} ${name}`)?.at(-1)?.value ?? 0;
   }
 }
 
-/** Prometheus' text format, metrics without labels alone. */
+/** Parses the unlabeled metrics from Prometheus text format. */
 function valuesOf(text: string): Map<string, number> {
   const values = new Map<string, number>();
   for (const line of text.split('\n')) {

@@ -17,19 +17,21 @@ export interface OverloadOptions {
 }
 
 const TIMEOUT_MS = 30_000;
-/** The shortest election timeout of the defaults: a loop that stands still for longer is taken for dead. */
+/** The default minimum election timeout. A replica whose event loop stalls for longer is considered down. */
 const TURN_MS_MAX = 300;
-/** What a write of a small session, in a process of its own, may take while others misbehave. */
+/** Maximum write latency of the bystander session during overload. */
 const SMALL_WRITE_MS_MAX = 3_000;
 const MIB = 1024 * 1024;
-/** What one stage may add to a replica: the bound on unread frames of all clients, and as much again for what a connection costs. */
+/**
+ * Maximum memory growth per replica and stage: the limit on unread frames across all clients, plus the same again for connection overhead.
+ */
 const GROWTH_MIB_MAX = 512;
 const SLOW_READERS = 100;
 const READS_OF_EACH = 64;
 const SILENT_CONNECTIONS = 3_000;
 const LARGE_BYTES = 1_000_000;
 
-/** One check of the run: what was seen, and the bound it has to keep. */
+/** A measured value and its limit. */
 export interface Finding {
   readonly what: string;
   readonly seen: number;
@@ -43,7 +45,7 @@ interface Stall {
   readonly waitedMs: number;
 }
 
-/** Crowds and abuse against real processes, one after the other; a small session goes on writing beside all of it. */
+/** Runs the overload scenarios in sequence against real processes, while a bystander session keeps writing. */
 export async function runOverload({ sessions, say }: OverloadOptions): Promise<Finding[]> {
   const stallsOf = (folder: string): string => join(folder, 'stalls.jsonl');
   const cluster = await GroveCluster.start({
@@ -57,7 +59,7 @@ export async function runOverload({ sessions, say }: OverloadOptions): Promise<F
     findings.push({ what, seen, most, unit });
     say(`${what}: ${seen.toFixed(0)} ${unit} (at most ${most})`);
   };
-  /** The longest stall since then of each running replica, without what the machine gave to others meanwhile. */
+  /** Returns the longest event loop stall on any running replica since `sinceMs`, excluding time spent waiting for a CPU. */
   const longestStall = (sinceMs: number): number =>
     Math.max(
       0,
@@ -164,7 +166,7 @@ export async function runOverload({ sessions, say }: OverloadOptions): Promise<F
   return findings;
 }
 
-/** A client that asks for much and never reads an answer. */
+/** A client that sends many requests and never reads the responses. */
 class SlowReader {
   private readonly client: Client;
   private readonly stream: ClientDuplexStream<Buffer, Buffer>;

@@ -7,7 +7,7 @@ function run(valueAt: (seconds: number, n: number) => number): Sample[] {
   return Array.from({ length: 360 }, (_, n) => ({ atSeconds: n * 5, value: valueAt(n * 5, n) }));
 }
 
-/** Between −1 and 1, the same on every run. */
+/** Returns deterministic noise between −1 and 1. */
 function noise(n: number): number {
   return (((Math.imul(n + 1, 0x9e3779b1) >>> 0) % 2001) - 1000) / 1000;
 }
@@ -18,7 +18,7 @@ test('S48 what fills up in the first half and stays, with noise, is flat', () =>
 });
 
 test('S48 a small leak below a large sawtooth is found, by what a collection leaves behind', () => {
-  // What is there between two collections says nothing; every third sample comes right after one.
+  // Every third sample directly follows a collection; the others include garbage.
   const garbage = (n: number): number => (n % 3 === 0 ? 0 : 80 * MIB * (1 + noise(n)));
   const heap = run((seconds, n) => 80 * MIB + garbage(n) + (seconds / 1800) * 20 * MIB);
   const { grows, growth } = trendOf(heap, true, 4 * MIB);

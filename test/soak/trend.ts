@@ -1,4 +1,4 @@
-/** One measurement of one replica: when, in seconds from the beginning, and how much. */
+/** One measurement of one replica, with its time in seconds since the start. */
 export interface Sample {
   readonly atSeconds: number;
   readonly value: number;
@@ -7,23 +7,23 @@ export interface Sample {
 export interface Trend {
   /** The mean of the second half. */
   readonly level: number;
-  /** What the line through the second half rises from its beginning to its end. */
+  /** The rise of the regression line over the second half. */
   readonly growth: number;
   readonly grows: boolean;
 }
 
-/** The second half is cut into so many pieces; each counts once, so that neighbouring samples are not taken for independent ones. */
+/** Samples in the second half are aggregated into this many buckets, because adjacent samples are not independent. */
 const PIECES = 20;
-/** Student's t for 18 degrees of freedom, one-sided, one error in two hundred. */
+/** Critical value of Student's t for 18 degrees of freedom, one-sided, p = 0.005. */
 const T_CRITICAL = 2.88;
-/** A rise below both of these is no leak that anyone would meet: less than a twentieth of the level, or a few megabytes. */
+/** Growth below this fraction of the level is ignored. */
 const SHARE_ALLOWED = 0.05;
 
 /**
- * Judges whether a measurement goes on growing once everything that has a bound has reached it: the regression line of the second half
- * must not rise by more than a twentieth of the level and `allowance`, where the rise is no chance.
+ * Detects a leak with a linear regression over the second half of the samples. Growth counts if it is statistically significant and exceeds
+ * both 5% of the level and `allowance`.
  *
- * `floor`: of each piece the least sample counts, for what rises and falls with every garbage collection; else the median.
+ * If `floor` is set, each bucket uses its minimum, which suits values that vary with garbage collection. Otherwise it uses its median.
  */
 export function trendOf(samples: readonly Sample[], floor: boolean, allowance: number): Trend {
   const end = samples[samples.length - 1]?.atSeconds ?? 0;

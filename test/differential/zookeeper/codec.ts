@@ -2,8 +2,8 @@ import { JuteReader, JuteWriter } from './jute';
 import { CREATE_FLAGS, type Acl, type Create, type MultiPart, type MultiReadPart, type Operation } from './operation';
 
 /**
- * The client's side of ZooKeeper's protocol, written down a second time: nothing is taken from the codec under test. The real
- * ZooKeeper on the other side of the comparison says that it is right.
+ * The client side of ZooKeeper's protocol, implemented independently of the codec under test. The real ZooKeeper in the comparison
+ * validates it.
  */
 export const OP = {
   create: 1,
@@ -36,7 +36,7 @@ export const OP = {
   error: -1,
 } as const;
 
-/** The numbers of requests that are no answers to one. */
+/** Reserved xids. */
 export const XID = { event: -1, ping: -2, auth: -4, setWatches: -8 } as const;
 
 export interface Stat {
@@ -53,7 +53,7 @@ export interface Stat {
   readonly pzxid: bigint;
 }
 
-/** What one request was answered, as far as it has a body; lists that ZooKeeper keeps as sets in one order. */
+/** A decoded response body. Lists that ZooKeeper stores as sets are sorted. */
 export interface Body {
   readonly path?: string;
   readonly stat?: Stat;
@@ -64,7 +64,7 @@ export interface Body {
   readonly paths?: readonly string[];
   readonly identities?: readonly string[];
   readonly parts?: readonly PartAnswer[];
-  /** Bytes after all that is known. */
+  /** Unexpected trailing bytes. */
   readonly more?: string;
 }
 
@@ -74,7 +74,7 @@ export interface PartAnswer {
   readonly body: Body;
 }
 
-/** The operation's number and the bytes after the header. */
+/** Returns the opcode and the request body. */
 export function encodeOperation(operation: Operation, seenZxid: bigint): { readonly type: number; readonly body: Buffer } {
   const out = new JuteWriter();
   const type = write(out, operation, seenZxid);
@@ -170,7 +170,7 @@ function bytesOf(data: string | null): Uint8Array | null {
   return data === null ? null : Buffer.from(data);
 }
 
-/** Reads the body of a good answer (or of a multi, whose failed parts come in a body). */
+/** Decodes the body of a successful response, or of a multi, which reports failures in its body. */
 export function decodeBody(type: number, bytes: Buffer): Body {
   const from = new JuteReader(bytes);
   if (from.left === 0) return {};

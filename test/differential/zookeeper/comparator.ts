@@ -4,14 +4,14 @@ import type { Item } from './raw-session';
 import type { Operation } from './operation';
 import { ZxidMap } from './zxid-map';
 
-/** How far the clocks of servers and this process may be apart. */
+/** Allowed clock skew between the servers and this process. */
 const CLOCK_SLACK_MS = 10_000;
 const WRITES = new Set<Operation['op']>(['create', 'delete', 'setData', 'setAcl', 'multi']);
 
-/** What both sides told, made comparable; the differences are sentences. */
+/** Compares the output of both servers and describes the differences. */
 export class Comparator {
   private readonly zxids = new ZxidMap();
-  /** Owners of ephemerals, by the names that the runner gave the sessions. */
+  /** For each side, maps session IDs to the runner's session names. */
   private readonly owners = [new Map<bigint, string>(), new Map<bigint, string>()] as const;
 
   sessionIs(name: string, reference: bigint, subject: bigint): void {
@@ -56,7 +56,7 @@ export class Comparator {
     }
     for (const name of ['ctime', 'mtime'] as const) {
       const [a, b] = [Number(left[name]), Number(right[name])];
-      // 0: what was there from the start.
+      // Built-in znodes have timestamp 0.
       if ((a === 0) !== (b === 0)) found.push(`${name}: ${a} against ${b}`);
       else if (b !== 0 && Math.abs(Date.now() - b) > CLOCK_SLACK_MS && Math.abs(a - b) > CLOCK_SLACK_MS)
         found.push(`${name}: ${b} is not now, nor near ${a}`);
@@ -72,7 +72,7 @@ export class Comparator {
   }
 }
 
-/** Everything but the numbers that two servers choose for themselves. */
+/** Strips the values that each server assigns independently. */
 function shapeOf(item: Item): unknown {
   if (item.kind === 'event') return { kind: item.kind, type: item.type, state: item.state, path: item.path };
   if (item.kind !== 'answer') return item;

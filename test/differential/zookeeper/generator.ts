@@ -6,20 +6,19 @@ import type { Acl, Create, CreateMode, MultiPart, MultiReadPart, Operation, Step
 const NAMES = ['a', 'b', 'c'] as const;
 const OPEN: readonly Acl[] = [{ rights: 31, scheme: 'world', id: 'anyone' }];
 const USERS = [userOf('one', '1'), userOf('two', '2')] as const;
-/** What is there before anybody comes. */
 const ANCIENT_PATHS = ['/', '/zookeeper', '/zookeeper/quota'] as const;
-/** What no server lets pass in a write. No client asks to read it, and what is answered differs: a script says how. */
+/** Paths that both servers reject in writes. They are not used in reads, where the responses differ; a script covers that. */
 const BAD_PATHS = ['/./x', '/a//b', '/x/', 'x', '/x\u0001', '/x/..'] as const;
 const FAR_BACK = 40;
 
-/** Chooses what happens next; the choice depends on the seed and on what the servers answered, which is the same for both. */
+/** Generates steps deterministically from the seed and the servers' responses. */
 export class StepGenerator {
   private readonly random: SeededRandom;
   private readonly known: string[];
   private readonly ended: boolean[];
   private readonly identities: string[][];
   private readonly toTellAgain: Step[] = [];
-  /** Paths, before the number where they are sequential, that may have had an access list of their own. */
+  /** Paths that may have had a custom ACL, without any sequence suffix. */
   private readonly restricted = new Set<string>();
 
   constructor(
@@ -33,7 +32,7 @@ export class StepGenerator {
     this.identities = this.ended.map(() => []);
   }
 
-  /** What all the rest happens below. */
+  /** Returns the request that creates the base znode for all other steps. */
   makeBase(): Operation {
     return { op: 'create', path: this.base, data: '', acl: OPEN, mode: 'persistent', ttlMs: 0, stat: true };
   }
@@ -48,7 +47,7 @@ export class StepGenerator {
     return { session, does: this.operation() };
   }
 
-  /** Takes note of what one step was answered. */
+  /** Updates the generator's model with the responses to a step. */
   learn({ session, does }: Step, items: readonly Item[]): void {
     if (items.some(({ kind }) => kind === 'ended')) this.ended[session] = true;
     if (does.op === 'open') {
@@ -57,7 +56,7 @@ export class StepGenerator {
     }
     const identities = this.identities[session] ?? [];
     if (does.op === 'addAuth' && !identities.includes(does.auth)) identities.push(does.auth);
-    // As every client does: ZooKeeper's sessions lose their identities with the connection, Grove's keep them.
+    // Reauthenticate, as real clients do. ZooKeeper drops identities with the connection; Grove keeps them.
     if (does.op === 'reconnect') {
       this.toTellAgain.push(...identities.map((auth): Step => ({ session, does: { op: 'addAuth', scheme: 'digest', auth } })));
     }
@@ -66,7 +65,7 @@ export class StepGenerator {
       for (const path of [item.body.path, ...(item.body.parts ?? []).map(({ body }) => body.path)]) {
         if (path === undefined || item.to === 'sync' || this.known.includes(path)) continue;
         this.known.push(path);
-        // Few enough that most are met again.
+        // Keep the set small, so that paths are reused often.
         if (this.known.length > 14) this.known.splice(1 + this.random.below(this.known.length - 1), 1);
       }
     }
@@ -92,7 +91,8 @@ export class StepGenerator {
       [4, () => ({ op: 'removeWatches', path: this.path(), type: 1 + this.random.below(3) })],
       [2, () => ({ op: 'checkWatches', path: this.path(), type: 1 + this.random.below(3) })],
       [2, () => ({ op: 'setWatches', lists: this.lists(), seenBack: 0, old: this.chance(0.3) })],
-      // What a persistent watch missed is Grove's alone to tell, and whether a znode that has gone could be read is not known any more.
+      // Restore only one-shot watches on unrestricted paths. Only Grove replays events for persistent watches, and the ACL of a deleted
+      // znode is unknown.
       [2, () => ({ op: 'setWatches', lists: this.listsOfOpen(), seenBack: this.random.below(FAR_BACK), old: this.chance(0.3) })],
       [2, () => ({ op: 'addAuth', scheme: 'digest', auth: this.random.pick(USERS).auth })],
       [1, () => ({ op: 'whoAmI' })],
@@ -185,7 +185,7 @@ export class StepGenerator {
     return choice < 0.98 ? this.newPath() : this.random.pick(ANCIENT_PATHS);
   }
 
-  /** Below the base, or one that cannot be: what is there for all stays as it is, for the seeds that follow. */
+  /** Returns a path below the base, or an invalid one, so that later seeds are unaffected. */
   private pathToWrite(): string {
     const path = this.path();
     return this.chance(0.02) ? this.random.pick(BAD_PATHS) : path.startsWith(this.base) ? path : this.base;
@@ -226,7 +226,7 @@ export class StepGenerator {
   }
 }
 
-/** A user of the digest scheme, as told by addAuth and as it stands in an access list. */
+/** Returns a digest user's addAuth credential and ACL identity. */
 function userOf(name: string, password: string): { readonly auth: string; readonly id: string } {
   const auth = `${name}:${password}`;
   return { auth, id: `${name}:${createHash('sha1').update(auth).digest('base64')}` };

@@ -9,17 +9,17 @@ const NOAUTH = -102;
 const BADARGUMENTS = -8;
 const RUNTIMEINCONSISTENCY = -2;
 
-/** Why items came. */
+/** The requests that produced a list of items. */
 export interface Asked {
-  /** What this session asked for, in its order. */
+  /** This session's requests, in order. */
   readonly requests: readonly Operation[];
-  /** Whether it or another one was closed. */
+  /** Whether the step closed any session. */
   readonly closes: boolean;
 }
 
 /**
- * Where Grove is meant to answer other than ZooKeeper: each a rule of its own, as exact as it can be, and a line in
- * packages/zookeeper-wire/README.md. What Grove is to say, made from the requests and what ZooKeeper said to them.
+ * Derives Grove's expected output from the requests and ZooKeeper's output. Each intended difference has a narrow rule here and an entry in
+ * docs/reference/zookeeper-differences.md.
  */
 export function expectedOf({ requests, closes }: Asked, reference: readonly Item[], subject: readonly Item[]): Item[] {
   const items =
@@ -34,9 +34,9 @@ export function expectedOf({ requests, closes }: Asked, reference: readonly Item
 }
 
 /**
- * What a client that comes back is told has the zxid of its change, comes in the order of changes, says once that a znode went, and
- * leaves out what the client may not read (here: what its getData just before was refused). ZooKeeper puts no zxid (−1) there, goes by
- * the lists of watches, says it for each list, and looks at no right.
+ * After setWatches, Grove delivers events in change order with their zxids, reports a deletion once, and omits znodes that the client
+ * cannot read (detected by the preceding getData). ZooKeeper uses zxid −1, follows the order of the watch lists, reports a deletion once
+ * per list, and ignores ACLs.
  */
 function toldAgain(requests: readonly Operation[], reference: readonly Item[], subject: readonly Item[]): readonly Item[] {
   const from = requests.length - 1;
@@ -52,8 +52,8 @@ function toldAgain(requests: readonly Operation[], reference: readonly Item[], s
 }
 
 /**
- * Ephemerals of a session go in the order in which they were made; in ZooKeeper in that of a hash table. All in one change. The session
- * itself has no identities any more then, and is not told of what they alone may read.
+ * Grove deletes a session's ephemeral znodes in creation order, and ZooKeeper in hash table order, both in one transaction. The closed
+ * session has lost its identities, so it receives no events that require them.
  */
 function goneTogether(reference: readonly Item[], subject: readonly Item[]): readonly Item[] {
   const [all, right] = [reference, subject].map((items) => items.filter((item): item is Event => item.kind === 'event'));
@@ -73,7 +73,7 @@ function nameOf({ type, state, path }: Event): string {
   return `${type} ${state} ${path}`;
 }
 
-/** A path that cannot be is the first thing that is wrong with a write; ZooKeeper looks at most of a path after parent and rights. */
+/** Grove validates the path of a write first. ZooKeeper does most path validation after checking the parent and permissions. */
 function badPathFirst(request: Operation, error: number, body: Body): { readonly error: number; readonly body: Body } {
   if (request.op === 'multi' && body.parts !== undefined) return { error, body: { ...body, parts: partsOf(request.parts, body.parts) } };
   return error !== 0 && isBad(request) ? { error: BADARGUMENTS, body } : { error, body };
@@ -90,7 +90,7 @@ function partsOf(requests: readonly MultiPart[], answers: readonly PartAnswer[])
 function isBad(request: Operation): boolean {
   switch (request.op) {
     case 'create':
-      // The number that comes behind it is part of a sequential path.
+      // The sequence suffix is part of the path.
       return isBadPath(request.mode.endsWith('equential') ? `${request.path}1` : request.path);
     case 'delete':
     case 'setData':

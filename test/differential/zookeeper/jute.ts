@@ -1,4 +1,4 @@
-/** Writes ZooKeeper's jute encoding: big-endian numbers, lengths before bytes, −1 for what is null. */
+/** Writes ZooKeeper's jute encoding: big-endian numbers, length-prefixed bytes, and length −1 for null. */
 export class JuteWriter {
   private readonly pieces: Buffer[] = [];
 
@@ -47,7 +47,7 @@ export class JuteWriter {
   }
 }
 
-/** Reads it; what ends too early throws a RangeError. */
+/** Reads the jute encoding. Throws a RangeError on truncated input. */
 export class JuteReader {
   private at = 0;
 

@@ -5,7 +5,7 @@ import type { Operation, Step, WatchLists } from './operation';
 const SESSION_TIMEOUT_MS = 30_000;
 const STEPS_KEPT = 12;
 
-/** A real ZooKeeper, and where the subject listens; sessions go round its endpoints. */
+/** Endpoints of the reference ZooKeeper and of the system under test. Sessions use the subject's endpoints round-robin. */
 export interface Sides {
   readonly reference: string;
   readonly subject: readonly string[];
@@ -14,11 +14,11 @@ export interface Sides {
 export interface Divergence {
   readonly step: number;
   readonly differences: readonly string[];
-  /** The steps before it, the one that diverged last. */
+  /** The most recent steps, ending with the one that diverged. */
   readonly story: readonly string[];
 }
 
-/** Sessions at both sides that take the same steps, one at a time; what both say is compared after each. */
+/** Runs each step on both sides and compares the output before the next step. */
 export class LockStep {
   private readonly comparator = new Comparator();
   private readonly sides: readonly [Side, Side];
@@ -26,7 +26,7 @@ export class LockStep {
   private readonly story: string[] = [];
   private taken = 0;
 
-  /** @param fenced whether every session is asked after each step for what came to it; else that waits for a step that listens. */
+  /** @param fenced Whether to collect every session's pending events after each step. If false, only `listen` steps collect them. */
   constructor({ reference, subject }: Sides, sessions: number, fenced = true) {
     this.sides = [new Side([reference], sessions, fenced), new Side(subject, sessions, fenced)];
     this.opened = Array.from({ length: sessions }, () => 0);
@@ -38,7 +38,7 @@ export class LockStep {
     for (const at of this.opened.keys()) this.nameSession(at);
   }
 
-  /** What the reference said to the session that took it; or where both differ. */
+  /** Runs a step. Returns the reference's output for the acting session, or the divergence. */
   async take(step: Step): Promise<readonly Item[] | Divergence> {
     this.story.push(`${this.taken}: session ${step.session} ${JSON.stringify(step.does)}`);
     if (this.story.length > STEPS_KEPT) this.story.shift();
@@ -55,7 +55,7 @@ export class LockStep {
     return differences.length > 0 ? { step: this.taken - 1, differences, story: this.story } : (left[0] ?? []);
   }
 
-  /** Closes the sessions: what they leave behind would go in the middle of what comes next. */
+  /** Closes the sessions, so that their ephemeral znodes do not expire during a later test. */
   async close(): Promise<void> {
     await Promise.all(this.sides.map((side) => side.close()));
   }
@@ -67,7 +67,7 @@ export class LockStep {
   }
 }
 
-/** One side: its sessions, each with its own connection. */
+/** The sessions on one side of the comparison, each with its own connection. */
 class Side {
   readonly sessions: RawSession[];
 
@@ -79,7 +79,7 @@ class Side {
     this.sessions = Array.from({ length: sessions }, (_, at) => this.fresh(at, SESSION_TIMEOUT_MS));
   }
 
-  /** Does one step, then asks every session for what came to it besides. First what was said to the one that did it. */
+  /** Runs a step, then collects each session's pending events. The step's own output comes first. */
   async take(step: Step): Promise<Item[][]> {
     const own = await this.own(step);
     if (!this.fenced) return [own];
@@ -144,7 +144,7 @@ function requestsOf(does: Step['does']): readonly Operation[] {
   }
 }
 
-/** Shows which of the znodes that watches are told for the session may read. */
+/** Returns reads that reveal which of the watched znodes the session can read. */
 function probesOf(lists: WatchLists): readonly Operation[] {
   const paths = new Set([lists.data, lists.exists, lists.children, lists.persistent, lists.recursive].flat());
   return [...paths].map((path) => ({ op: 'getData', path, watch: false }));

@@ -20,7 +20,7 @@ watch events are compared.
 
 The exit code is 0 where nothing differs but what is meant to, 1 otherwise, 2 for a wrong option.`;
 
-/** More say the same again. */
+/** Stop after this many divergences; further ones are usually duplicates. */
 const DIVERGENCES_MAX = 5;
 
 const PACES = ['still', 'timed'] as const;

@@ -4,7 +4,7 @@ export interface Acl {
   readonly id: string;
 }
 
-/** How a znode is made; the numbers are ZooKeeper's flags. */
+/** ZooKeeper's flags for each create mode. */
 export const CREATE_FLAGS = {
   persistent: 0,
   ephemeral: 1,
@@ -24,7 +24,7 @@ export interface Create {
   readonly acl: readonly Acl[];
   readonly mode: CreateMode;
   readonly ttlMs: number;
-  /** Whether the Stat is wanted (create2); kinds of their own answer it always. */
+  /** Whether to return the Stat (create2). Container and TTL creates always return it. */
   readonly stat: boolean;
 }
 
@@ -38,7 +38,7 @@ export type MultiReadPart =
   | { readonly op: 'getData'; readonly path: string; readonly watch: boolean }
   | { readonly op: 'getChildren'; readonly path: string; readonly watch: boolean };
 
-/** Paths of each kind of watch, as a client that comes back tells them. */
+/** The watched paths by kind, as a reconnecting client sends them. */
 export interface WatchLists {
   readonly data: readonly string[];
   readonly exists: readonly string[];
@@ -63,22 +63,22 @@ export type Operation =
   | { readonly op: 'addWatch'; readonly path: string; readonly mode: number }
   | { readonly op: 'removeWatches'; readonly path: string; readonly type: number }
   | { readonly op: 'checkWatches'; readonly path: string; readonly type: number }
-  /** With the zxid that the session had seen so many answers ago; without the persistent kinds where it is the old request. */
+  /** Uses the zxid seen `seenBack` responses ago. `old` selects the original request, which has no persistent watches. */
   | { readonly op: 'setWatches'; readonly lists: WatchLists; readonly seenBack: number; readonly old: boolean }
   | { readonly op: 'addAuth'; readonly scheme: string; readonly auth: string }
   | { readonly op: 'whoAmI' }
   | { readonly op: 'closeSession' };
 
-/** One thing that one of the sessions does. */
+/** One action of one session. */
 export type Step =
   | { readonly session: number; readonly does: Operation }
-  /** Requests sent together, before the first is answered. */
+  /** Pipelines several requests. */
   | { readonly session: number; readonly does: { readonly op: 'burst'; readonly operations: readonly Operation[] } }
-  /** The connection is cut; the session comes back over a new one, with its password or another. */
+  /** Drops the connection and reattaches the session, optionally with a different password. */
   | { readonly session: number; readonly does: { readonly op: 'reconnect'; readonly password?: string } }
-  /** The connection is cut, the session stays away. */
+  /** Drops the connection without reconnecting. */
   | { readonly session: number; readonly does: { readonly op: 'cut' } }
   /** Waits for the next event. */
   | { readonly session: number; readonly does: { readonly op: 'listen' } }
-  /** A session in place of the one before it. */
+  /** Replaces the session with a new one. */
   | { readonly session: number; readonly does: { readonly op: 'open'; readonly timeoutMs?: number } };

@@ -5,16 +5,16 @@ import type { Operation } from './operation';
 
 const ANSWER_MS = 20_000;
 
-/** What a server sent, in its order. */
+/** One message or connection event from a server. */
 export type Item =
   | { readonly kind: 'event'; readonly zxid: bigint; readonly type: number; readonly state: number; readonly path: string }
   | { readonly kind: 'answer'; readonly to: Operation['op']; readonly zxid: bigint; readonly error: number; readonly body: Body }
-  /** The server took up the session, or (timeout 0) said that it has ended. */
+  /** The response to a connect request. A timeout of 0 means that the session has expired. */
   | { readonly kind: 'connected'; readonly timeoutMs: number; readonly alive: boolean }
-  /** The server ended the connection. */
+  /** The server closed the connection. */
   | { readonly kind: 'ended' };
 
-/** One session of ZooKeeper's protocol over one connection after the other: one request at a time, everything that comes is kept. */
+/** A minimal ZooKeeper session that can reconnect and records everything that it receives. */
 export class RawSession {
   sessionId = 0n;
   private password: Buffer = Buffer.alloc(16);
@@ -25,7 +25,7 @@ export class RawSession {
   private wake: () => void = () => undefined;
   private xid = 0;
   private seenZxid = 0n;
-  /** The newest zxid after each request, the newest last. */
+  /** The last seen zxid after each request, oldest first. */
   private readonly seen: bigint[] = [0n];
 
   constructor(
@@ -33,7 +33,7 @@ export class RawSession {
     private readonly timeoutMs: number,
   ) {}
 
-  /** Connects, for the first time or again with the same session. */
+  /** Opens a session, or reattaches the existing one. */
   async connect(password: string | null = null): Promise<Item> {
     this.cut();
     const [host = '', port = ''] = this.endpoint.split(':');
@@ -70,7 +70,7 @@ export class RawSession {
     return { kind: 'connected', timeoutMs, alive: timeoutMs > 0 };
   }
 
-  /** Sends requests together; what came until the last one's answer, in its order. */
+  /** Pipelines the requests. Returns everything received up to the last response, in order. */
   async request(...operations: readonly Operation[]): Promise<Item[]> {
     const waiting = operations.map((operation) => {
       const seenBack = operation.op === 'setWatches' ? operation.seenBack : 0;
@@ -94,14 +94,14 @@ export class RawSession {
       if (zxid > this.seenZxid) this.seenZxid = zxid;
       this.seen.push(this.seenZxid);
       items.push({ kind: 'answer', to: operation.op, zxid, error, body: decodeBody(error === 0 ? type : OP.ping, rest) });
-      // The server ends the connection after these.
+      // The server closes the connection after these requests.
       const isLast = operation.op === 'closeSession' || (operation.op === 'addAuth' && error !== 0);
       if (isLast && (await this.nextFrame('the end of the connection')) === null) return [...items, { kind: 'ended' }];
     }
     return items;
   }
 
-  /** What comes next without a request. */
+  /** Waits for the next event. */
   async listen(): Promise<Item[]> {
     const reply = await this.nextReply('an event');
     if (reply === null) return [{ kind: 'ended' }];
@@ -114,13 +114,13 @@ export class RawSession {
     return this.socket !== null && !this.ended;
   }
 
-  /** Cuts the connection without a word. */
+  /** Drops the connection without closing the session. */
   cut(): void {
     this.socket?.destroy();
     this.socket = null;
   }
 
-  /** The next event, or the header and the bytes of the next answer; null where the connection has ended. */
+  /** Returns the next event or response, or null if the connection has closed. */
   private async nextReply(
     what: string,
   ): Promise<Item | { readonly gotXid: number; readonly zxid: bigint; readonly error: number; readonly rest: Buffer } | null> {

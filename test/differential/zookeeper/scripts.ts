@@ -7,7 +7,7 @@ const SESSIONS = 2;
 export interface Script {
   readonly name: string;
   readonly isTimed?: boolean;
-  /** Below `base`, a path of its own. */
+  /** Returns the steps. `base` is a path reserved for this script. */
   readonly steps: (base: string) => readonly Step[];
 }
 
@@ -18,7 +18,7 @@ function create(path: string, data: string | null = '', mode: CreateMode = 'pers
   return { op: 'create', path, data, acl: OPEN, mode, ttlMs, stat: true };
 }
 
-/** What seeds do not reach: told by time, at the connection, or in an order that chance seldom finds. */
+/** Scripted scenarios for behavior that random steps rarely reach, such as connection handling and specific orderings. */
 export const scripts: readonly Script[] = [
   {
     name: 'timeouts that are asked for are bounded alike',
@@ -48,7 +48,7 @@ export const scripts: readonly Script[] = [
       one({ op: 'whoAmI' }),
       one({ op: 'addAuth', scheme: 'unheard', auth: 'of' }),
       one({ op: 'reconnect' }),
-      // As every client does: ZooKeeper's sessions lose their identities with the connection, Grove's keep them.
+      // Reauthenticate, as real clients do. ZooKeeper drops identities with the connection; Grove keeps them.
       one({ op: 'addAuth', scheme: 'digest', auth: 'user:word' }),
       one({ op: 'addAuth', scheme: 'digest', auth: 'other:word' }),
       one({ op: 'whoAmI' }),
@@ -230,7 +230,9 @@ export const scripts: readonly Script[] = [
   },
 ];
 
-/** What only time brings; for servers that look every half second. It may come between any two steps: nothing is fenced. */
+/**
+ * Time-dependent scenarios, for servers that check for expiry every 500 ms. Events can arrive between any two steps, so these run unfenced.
+ */
 export const timedScripts: readonly Script[] = [
   {
     name: 'an empty container, a TTL that is over and an expired session are told to who watches',
@@ -256,7 +258,7 @@ export const timedScripts: readonly Script[] = [
   },
 ];
 
-/** Null where both sides say the same all along. */
+/** Runs a script. Returns the first divergence, or null. */
 export async function runScript({ steps, name, isTimed = false }: Script, sides: Sides): Promise<Divergence | null> {
   const lockStep = new LockStep(sides, SESSIONS, !isTimed);
   const base = `/script-${process.pid}-${name.replaceAll(/\W+/g, '-')}`;

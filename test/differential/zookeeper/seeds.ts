@@ -4,7 +4,7 @@ import type { Step } from './operation';
 
 const SESSIONS = 3;
 
-/** The steps of one seed; null where both sides say the same all along. */
+/** Runs the steps generated from a seed. Returns the first divergence, or null. */
 export async function runSeed(seed: number, steps: number, sides: Sides): Promise<Divergence | null> {
   const base = `/seed-${seed}-${process.pid}`;
   const generator = new StepGenerator(seed, base, SESSIONS);

@@ -2,12 +2,12 @@ import { GroveCluster } from '../../cluster/grove-cluster';
 import { newDataFolder } from '../../cluster/repository';
 import { ZooKeeperServer } from '../../cluster/zookeeper-server';
 
-/** Nothing goes by time while steps are compared. */
+/** Long enough that nothing expires during a comparison. */
 const NEVER_MS = 3_600_000;
-/** What is to go by time goes soon. */
+/** Expiry check interval for the timed scripts. */
 const SOON_MS = 500;
 
-/** How the servers of both sides are made: for steps that only requests decide, or for scripts that wait for time. */
+/** Server configuration: `still` disables time-driven changes, and `timed` makes them happen quickly. */
 export type Pace = 'still' | 'timed';
 
 export function startReference(classPath: string, pace: Pace = 'still'): Promise<ZooKeeperServer> {
@@ -23,7 +23,7 @@ export function startGrove(replicas: number, pace: Pace = 'still'): Promise<Grov
     replicas,
     zooKeeper: true,
     flags: { 'reap-interval-ms': pace === 'still' ? NEVER_MS : SOON_MS },
-    // As the ZooKeeper beside it.
+    // Match the reference ZooKeeper's configuration.
     env: { GROVE_ZOOKEEPER_ENFORCE_QUOTA: 'true' },
   });
 }

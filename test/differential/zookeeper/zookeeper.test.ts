@@ -4,7 +4,7 @@ import { runScript, scripts } from './scripts';
 import { runSeed } from './seeds';
 import { startGrove, startReference } from './servers';
 
-/** Few, because every run of the suite pays for them; `npm run differential` goes on from there, and waits for what time brings. */
+/** Kept small for the regular test suite. `npm run differential` runs more seeds and the timed scripts. */
 const SEEDS = 4;
 const STEPS = 100;
 

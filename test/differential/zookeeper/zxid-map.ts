@@ -1,14 +1,14 @@
 /**
- * Which zxid of one server is which of the other. Two servers number the same changes differently (elections, clocks and sessions
- * take numbers too), so numbers are compared by what they name: equal here must be equal there, and earlier here earlier there.
+ * Maps the zxids of one server to those of the other. The numbers differ, because elections, clock entries and sessions also consume zxids,
+ * so only equality and order are compared.
  */
 export class ZxidMap {
-  /** In rising order, on both sides. */
+  /** Ascending on both sides. */
   private readonly pairs: { readonly reference: bigint; readonly subject: bigint }[] = [];
 
-  /** Both name the same change; null where that fits all that is known, else why not. */
+  /** Records that both zxids identify the same change. Returns the conflict with earlier pairs, or null. */
   same(reference: bigint, subject: bigint): string | null {
-    // 0 and −1 are no changes: the tree's beginning, and "not told".
+    // 0 (initial state) and −1 (not reported) do not identify changes.
     if (reference <= 0n || subject <= 0n) return reference === subject ? null : `${reference} against ${subject}`;
     const at = this.pairs.findIndex((pair) => pair.reference >= reference || pair.subject >= subject);
     const found = at < 0 ? undefined : this.pairs[at];
@@ -20,7 +20,7 @@ export class ZxidMap {
     return null;
   }
 
-  /** Both are states that hold the same changes, as far as known. */
+  /** Checks that the states at both zxids contain the same known changes. Returns the conflict, or null. */
   sameState(reference: bigint, subject: bigint): string | null {
     const before = this.pairs.filter((pair) => pair.reference <= reference).at(-1);
     const after = this.pairs.find((pair) => pair.reference > reference);
