@@ -70,7 +70,7 @@ describe('COMPACTED', () => {
     return session;
   };
 
-  test('Watch: a cursor from before the history', () => {
+  test('Watch: a cursor older than the retained history', () => {
     const resumed = openWatch(world, 3, { path: '/', startCursor: before, minZxid: writer.lastZxid });
     expect(resumed).toMatchObject({ events: [], ended: -1001 });
   });
@@ -79,7 +79,7 @@ describe('COMPACTED', () => {
     ['persistent', { persistentPaths: ['/c'] }],
     ['recursive', { persistentRecursivePaths: ['/'] }],
     ['with options', { persistentWatches: [{ type: 'addWatch', path: '/c', mode: 'persistent', withData: true }] }],
-  ] as const)('stream: setWatches of a watch that stays (%s): nothing is set and no event told', (_, paths) => {
+  ] as const)('stream: setWatches with a persistent watch (%s) sets nothing and delivers no events', (_, paths) => {
     const session = caughtUp(3);
     expect(session.do(setWatches(zxidBefore, paths))).toMatchObject({ code: 'COMPACTED', ended: false });
     must(writer, setData('/c'));
@@ -87,7 +87,7 @@ describe('COMPACTED', () => {
     expect(session.events).toEqual([]);
   });
 
-  test('stream: setWatches from a cursor before the history, and from one that is none', () => {
+  test('stream: setWatches with a compacted or invalid cursor', () => {
     const session = caughtUp(3);
     const cursor = Uint8Array.from(before);
     expect(session.do(setWatches(zxidBefore, { persistentPaths: ['/c'], cursor })).code).toBe('COMPACTED');
@@ -95,7 +95,7 @@ describe('COMPACTED', () => {
     expect(session.do(setWatches(zxidBefore, { persistentPaths: ['c'] })).code).toBe('BADARGUMENTS');
   });
 
-  test('stream: one-shot watches need no history: the state alone tells that they have fired', () => {
+  test('stream: one-shot watches fire from the current state, without history', () => {
     const session = caughtUp(3);
     const answer = session.do(setWatches(zxidBefore, { dataPaths: ['/gone', '/c'], childPaths: ['/c'], existsPaths: ['/c/7', '/never'] }));
     expect(answer.code).toBe('OK');
@@ -128,17 +128,17 @@ describe('values in events', () => {
   const shown = (events: readonly ({ readonly type: string } & EventDetails)[]) =>
     events.map(({ type, data, stat, previousData }) => [type, text(data), stat?.version, text(previousData)]);
 
-  test('Watch, live: the new data with its Stat and the data before, each of its own change', () => {
+  test('Watch, live: each event carries its new data, Stat and previous data', () => {
     expect(shown(live.events)).toEqual(expected);
   });
 
-  test('Watch, from a cursor at another replica: the same, though the znode is gone', () => {
+  test('Watch, resumed on another replica: events carry values even after the znode is deleted', () => {
     const resumed = openWatch(world, 3, { path: '/v', values: true, startCursor: start });
     world.cluster.clock.run(100);
     expect(shown(resumed.events)).toEqual(expected);
   });
 
-  test('stream: a persistent watch with values, live and set again', () => {
+  test('stream: a persistent watch delivers values live and after setWatches', () => {
     const watch = { type: 'addWatch', path: '/s', mode: 'persistentRecursive', withData: true, withPreviousData: true } as const;
     const session = world.session();
     expect(session.do(encodeOperation(watch)).code).toBe('OK');
@@ -158,7 +158,7 @@ describe('values in events', () => {
     expect(shown(session.events)).toEqual(told);
   });
 
-  test('values that are not held any more are marked as absent, never left out in silence', () => {
+  test('values that are no longer retained are marked as absent', () => {
     const small = new World(1, { valueHistoryMaxBytes: 4096 });
     const session = small.session();
     must(session, create('/w'));
@@ -174,7 +174,7 @@ describe('values in events', () => {
     small.cluster.assertHealthy();
   });
 
-  describe('nobody asked for values in the time of the longest session timeout', () => {
+  describe('no watch has requested values within the maximum session timeout', () => {
     const fresh = new World(3);
     fresh.cluster.clock.run(41_000);
     const session = fresh.session(undefined, 2);
@@ -194,14 +194,14 @@ describe('values in events', () => {
       return events;
     };
 
-    test('those of before are absent', () => {
+    test('earlier values are absent', () => {
       expect(first.events).toMatchObject([
         { dataAbsent: true, previousDataAbsent: true },
         { data: bytes('three'), previousDataAbsent: true },
       ]);
     });
 
-    test('from the first such watch on every replica keeps them, and over a restart of all', () => {
+    test('every replica retains values after the first such watch, even across a full restart', () => {
       must(session, setData('/x', null, bytes('four')));
       must(session, setData('/x', null, bytes('five')));
       const told = [
@@ -220,7 +220,7 @@ describe('values in events', () => {
     });
   });
 
-  test('who did not ask for values gets none', () => {
+  test('a watch that did not request values receives none', () => {
     const resumed = openWatch(world, 3, { path: '/v', startCursor: start });
     world.cluster.clock.run(100);
     expect(shown(resumed.events).map(([, data, version, previous]) => [data, version, previous])).toEqual(
@@ -233,7 +233,7 @@ describe('values in events', () => {
   });
 });
 
-describe('what goes by itself is a change as any other', () => {
+describe('automatic deletions fire watches', () => {
   const REAP_MS = 1000;
   const world = new World(3, { reapIntervalMs: REAP_MS });
   const writer = world.session(undefined, 2, 40_000);
@@ -292,7 +292,7 @@ describe('what goes by itself is a change as any other', () => {
       expect(events.filter((event) => event === told)).toHaveLength(1);
     });
 
-    test('Watch, live and from the cursor before', () => {
+    test('Watch, live and resumed from an earlier cursor', () => {
       const root = `/r${(trees += 1)}`;
       must(writer, create(root));
       const start = prepare(`${root}/n`);

@@ -57,7 +57,7 @@ function compare(rule: Rule, caller: CallerKind, call: (operation: Uint8Array) =
   expect(seen).toEqual(table);
 }
 
-describe.each(callers.map((caller) => [caller.name, caller] as const))('rights of the caller %s', (_, caller) => {
+describe.each(callers.map((caller) => [caller.name, caller] as const))('permissions of caller: %s', (_, caller) => {
   let session: Session;
   beforeAll(() => {
     session = world.session({ identities: caller.connection });
@@ -75,12 +75,12 @@ describe.each(callers.map((caller) => [caller.name, caller] as const))('rights o
     compare(rule, caller, (operation) => world.unary(operation, options));
   });
 
-  test.each(rules.map((rule) => [rule.name, rule] as const))('unary, by the identities of the session alone: %s', (__, rule) => {
+  test.each(rules.map((rule) => [rule.name, rule] as const))('unary, using only the identities of the session: %s', (__, rule) => {
     compare(rule, caller, (operation) => world.unary(operation, { session }));
   });
 });
 
-describe('what no right allows', () => {
+describe('operations that even the superuser cannot perform', () => {
   const root = { credentials: [{ scheme: 'digest', credential: secret('root:toor') }] };
   test.each<[string, Operation, Code]>([
     ['the superuser does not write the configuration', setData('/zookeeper/config'), 'NOAUTH'],

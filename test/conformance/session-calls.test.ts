@@ -88,18 +88,18 @@ const calls = [
 describe.each(calls)('%s', (_, call) => {
   const world = newWorld();
 
-  test('of a session with its secret', () => {
+  test('succeeds with the correct session secret', () => {
     expect(call(world, credentials(world.session())).code).toBe('OK');
   });
 
-  test('SESSIONEXPIRED: with the secret of another', () => {
+  test('SESSIONEXPIRED: with the secret of another session', () => {
     const session = world.session();
     expect(call(world, { sessionId: session.id, sessionSecret: world.session().secret }).code).toBe('SESSIONEXPIRED');
     expect(call(world, { sessionId: session.id, sessionSecret: new Uint8Array(0) }).code).toBe('SESSIONEXPIRED');
     expect(session.ended).toBeNull();
   });
 
-  test('SESSIONEXPIRED: of one that was closed, that was not heard in time, that never was', () => {
+  test('SESSIONEXPIRED: for a closed, expired or unknown session', () => {
     const closed = world.session();
     world.closeSession(closed);
     expect(call(world, credentials(closed)).code).toBe('SESSIONEXPIRED');
@@ -111,10 +111,10 @@ describe.each(calls)('%s', (_, call) => {
   });
 });
 
-describe('THROTTLEDOP: more sessions than the cluster may have', () => {
+describe('THROTTLEDOP: the cluster is at its session limit', () => {
   const world = newWorld(1, { maxSessions: 2 });
 
-  test('OpenSession, with a delay; a stream’s open; and room when one was closed', () => {
+  test('rejects OpenSession and stream opens with a retry delay until a session closes', () => {
     const first = world.session();
     world.session();
     const refused = open(world);
@@ -129,7 +129,7 @@ describe('THROTTLEDOP: more sessions than the cluster may have', () => {
 describe('the first frame of a stream', () => {
   const world = newWorld();
 
-  test('BADARGUMENTS: attach to a state that the cluster has not reached; the session lives on', () => {
+  test('BADARGUMENTS: attaching with a future zxid, which leaves the session alive', () => {
     const session = world.session();
     session.disconnect();
     session.attach(1, NEVER);
@@ -138,7 +138,7 @@ describe('the first frame of a stream', () => {
     expect(session.ended).toBeNull();
   });
 
-  test('BADARGUMENTS comes before SESSIONEXPIRED: the state is what the session is looked up in', () => {
+  test('BADARGUMENTS takes precedence over SESSIONEXPIRED', () => {
     const session = world.session();
     session.disconnect();
     session.secret = new Uint8Array(16);
@@ -170,7 +170,7 @@ describe('Watch', () => {
     expect(watch(world, { ...wrong, sessionSecret: writer.secret })).toBe('AUTHFAILED');
   });
 
-  test('only the types that were asked for', () => {
+  test('delivers only the requested event types', () => {
     const told: string[] = [];
     engineOf(world).openWatch(
       { path: '/', recursive: true, startCursor: new Uint8Array(0), types: [2], minZxid: 0 },
@@ -188,18 +188,18 @@ describe('Watch', () => {
   });
 });
 
-describe('a replica that is cut off, or goes down', () => {
+describe('a partitioned or stopping replica', () => {
   const world = newWorld(3);
   const session = world.session(undefined, 3, 40_000);
   for (const other of [1, 2]) world.cluster.partition(3, other);
   world.cluster.clock.run(1_000);
 
-  test('OUTCOMEUNKNOWN: OpenSession and CloseSession: they may still happen', () => {
+  test('OUTCOMEUNKNOWN: OpenSession and CloseSession may still be applied', () => {
     expect(open(world, 3).code).toBe('OUTCOMEUNKNOWN');
     expect(close(world, credentials(session), 3).code).toBe('OUTCOMEUNKNOWN');
   });
 
-  test('CONNECTIONLOSS: everything', () => {
+  test('CONNECTIONLOSS: all calls', () => {
     const watching = { code: null as Answered | null };
     engineOf(world, 2).openWatch(
       { path: '/', recursive: true, startCursor: new Uint8Array(0), types: [], minZxid: 0 },

@@ -31,7 +31,7 @@ afterAll(() => {
 describe('SESSIONEXPIRED', () => {
   const world = newWorld();
 
-  test.each(operations)('stream: %s on a connection whose session was closed: the stream has ended so', (_, operation) => {
+  test.each(operations)('stream: %s after the session was closed', (_, operation) => {
     const session = world.session();
     world.closeSession(session);
     expect(session.do(encoded(operation, 's'))).toMatchObject({ code: 'SESSIONEXPIRED', ended: true });
@@ -42,14 +42,14 @@ describe('SESSIONEXPIRED', () => {
     expect(world.unary(encoded(operation, 'u'), { session, secret: world.session().secret }).code).toBe('SESSIONEXPIRED');
   });
 
-  test.each(unaryOperations)('unary: %s in a session that was not heard in time', (_, operation) => {
+  test.each(unaryOperations)('unary: %s in an expired session', (_, operation) => {
     const session = world.session(undefined, 1, 4_000);
     session.disconnect();
     world.cluster.clock.run(10_000);
     expect(world.unary(encoded(operation, 'u'), { session }).code).toBe('SESSIONEXPIRED');
   });
 
-  test('stream: attach with another session’s secret, and to a session that has ended', () => {
+  test('stream: attaching with a wrong secret or to a closed session', () => {
     const session = world.session();
     session.disconnect();
     const { secret } = session;
@@ -68,7 +68,7 @@ describe('SESSIONEXPIRED', () => {
 describe('SESSIONMOVED', () => {
   const world = newWorld(3);
 
-  test.each(operations)('stream: %s on the connection that the session left: the stream has ended so', (_, operation) => {
+  test.each(operations)('stream: %s on the previous connection of the session', (_, operation) => {
     const session = world.session();
     const old = world.session();
     const taken = { id: session.id, secret: session.secret };
@@ -80,7 +80,7 @@ describe('SESSIONMOVED', () => {
     expect(old.do(encodeOperation({ type: 'sync', path: '/' })).code).toBe('OK');
   });
 
-  test.each(unaryOperations)('unary: %s cannot be: a call names the session, not one of its connections', (_, operation) => {
+  test.each(unaryOperations)('unary: %s is unaffected, because unary calls are not bound to a connection', (_, operation) => {
     const session = world.session();
     session.attach(2);
     const { code } = world.unary(encoded(operation, 'u'), { session });
@@ -91,13 +91,13 @@ describe('SESSIONMOVED', () => {
 describe('GAP', () => {
   const world = newWorld();
 
-  test.each(writing)('stream: %s with a number that leaves one out is not done and uses no number', (_, operation) => {
+  test.each(writing)('stream: %s that skips a sequence number has no effect and consumes no number', (_, operation) => {
     const session = world.session();
     expect(session.do(encoded(operation, 's'), { sequence: 2 })).toMatchObject({ code: 'GAP', ended: false });
     expect(session.do(encodeOperation(create('/gap-', { sequential: true })), { sequence: 1 }).code).toBe('OK');
   });
 
-  test.each(writing)('unary: %s cannot be: a unary call has no number', (_, operation) => {
+  test.each(writing)('unary: %s is unaffected, because unary calls have no sequence number', (_, operation) => {
     expect(world.unary(encoded(operation, 'u'), { session: world.session() }).code).not.toBe('GAP');
   });
 });
@@ -105,7 +105,7 @@ describe('GAP', () => {
 describe('exactly once', () => {
   const world = newWorld();
 
-  test('stream: a write sent again with its number gets the first answer', () => {
+  test('stream: a write resent with the same sequence number returns the original response', () => {
     const session = world.session();
     const operation = encodeOperation(create('/once-', { sequential: true }));
     const first = session.do(operation, { sequence: 1 });
@@ -113,7 +113,7 @@ describe('exactly once', () => {
     expect(session.do(operation, { sequence: 1 })).toEqual(first);
   });
 
-  test('stream: one that failed gets the same failure, also when it would succeed now', () => {
+  test('stream: a resent write returns the original failure even if it would now succeed', () => {
     const session = world.session();
     const operation = encodeOperation(remove('/later'));
     const first = session.do(operation, { sequence: 1 });
@@ -132,12 +132,12 @@ describe('MARSHALLINGERROR', () => {
     return Uint8Array.from([whole[0] ?? 0, whole[1] ?? 0, 2, 0x0a, 9]);
   };
 
-  test.each(operations.filter(([type]) => type !== 'sync'))('stream: %s whose bytes are cut off', (_, operation) => {
+  test.each(operations.filter(([type]) => type !== 'sync'))('stream: truncated %s', (_, operation) => {
     const session = world.session();
     expect(session.do(broken(operation))).toMatchObject({ code: 'MARSHALLINGERROR', ended: false });
   });
 
-  test.each(unaryOperations.filter(([type]) => type !== 'sync'))('unary: %s whose bytes are cut off', (_, operation) => {
+  test.each(unaryOperations.filter(([type]) => type !== 'sync'))('unary: truncated %s', (_, operation) => {
     expect(world.unary(broken(operation)).code).toBe('MARSHALLINGERROR');
   });
 });
@@ -147,7 +147,7 @@ describe('AUTHFAILED', () => {
   const wrong = { scheme: 'sasl', credential: new Uint8Array(0) };
   const malformed = { scheme: 'digest', credential: new TextEncoder().encode('without a colon') };
 
-  test.each([wrong, malformed])('stream: addAuth: the connection ends, the session can be attached again', (credential) => {
+  test.each([wrong, malformed])('stream: a failed addAuth closes the connection, and the session can reattach', (credential) => {
     const session = world.session();
     expect(session.do(encodeOperation({ type: 'addAuth', credential }))).toMatchObject({ code: 'AUTHFAILED' });
     expect(session.do(encodeOperation({ type: 'sync', path: '/' }))).toMatchObject({ ended: true });
@@ -155,7 +155,7 @@ describe('AUTHFAILED', () => {
     expect(session.ended).toBeNull();
   });
 
-  test.each(unaryOperations)('unary: %s with a credential that proves nothing', (_, operation) => {
+  test.each(unaryOperations)('unary: %s with an invalid credential', (_, operation) => {
     for (const credential of [wrong, malformed]) {
       expect(world.unary(encoded(operation, 'u'), { credentials: [credential] }).code).toBe('AUTHFAILED');
     }
@@ -165,13 +165,13 @@ describe('AUTHFAILED', () => {
 describe('UNIMPLEMENTED', () => {
   const world = newWorld();
 
-  test('an operation of a later version', () => {
+  test('an operation from a future version', () => {
     const later = Uint8Array.from([0xfa, 0x03, 0x00]);
     expect(world.session().do(later)).toMatchObject({ code: 'UNIMPLEMENTED', ended: false });
     expect(world.unary(later).code).toBe('UNIMPLEMENTED');
   });
 
-  test.each(operations.filter(([type]) => streamOnly.includes(type)))('unary: %s belongs to the stream', (_, operation) => {
+  test.each(operations.filter(([type]) => streamOnly.includes(type)))('unary: %s requires a stream', (_, operation) => {
     expect(world.unary(encodeOperation(operation)).code).toBe('UNIMPLEMENTED');
   });
 });
@@ -180,7 +180,7 @@ describe('THROTTLEDOP', () => {
   const world = newWorld(1, { maxOutstandingRequests: 2, maxPendingBytes: 5_000, maxWatchesPerSession: 2 });
   const large = encodeOperation(create('/wait-', { sequential: true, data: new Uint8Array(3_000) }));
 
-  test.each(operations)('stream: %s when more than the allowed number wait, with a delay', (_, operation) => {
+  test.each(operations)('stream: %s over the outstanding request limit, with a retry delay', (_, operation) => {
     const session = world.session();
     // Each of these waits for the leader's disk.
     const waiting = [0, 1].map(() => session.send(encodeOperation(create('/wait-', { sequential: true }))));
@@ -203,7 +203,7 @@ describe('THROTTLEDOP', () => {
     };
   }
 
-  test.each(writing)('unary: %s when as many bytes wait as may, with a delay, and nothing is done', (_, operation) => {
+  test.each(writing)('unary: %s over the pending byte limit has no effect and returns a retry delay', (_, operation) => {
     const settle = fill();
     const answer = world.unary(encoded(operation, 'u'));
     expect(answer.code).toBe('THROTTLEDOP');
@@ -212,13 +212,13 @@ describe('THROTTLEDOP', () => {
     expect(world.unary(encoded(operation, 'u')).code).not.toBe('THROTTLEDOP');
   });
 
-  test.each(reading)('unary: %s cannot be: a read waits for nobody’s writes', (_, operation) => {
+  test.each(reading)('unary: %s is unaffected, because reads do not wait for pending writes', (_, operation) => {
     const settle = fill();
     expect(world.unary(encoded(operation, 'u')).code).not.toBe('THROTTLEDOP');
     settle();
   });
 
-  test('stream: addWatch, setWatches and a read that sets a watch, when the session has as many as it may', () => {
+  test('stream: addWatch, setWatches and a watching read over the session watch limit', () => {
     const session = world.session();
     const watch = (path: string) => session.do(encodeOperation({ type: 'addWatch', path, mode: 'persistent' }));
     expect([watch('/1').code, watch('/2').code]).toEqual(['OK', 'OK']);
@@ -255,7 +255,7 @@ describe('NOTREADONLY', () => {
   }
 
   test.each(operations)(
-    'stream: %s on a read-only connection: what needs the quorum is refused, the rest is answered',
+    'stream: %s on a read-only connection is rejected only if it requires a quorum',
     (type, operation) => {
       const { code, ended } = readOnly(type).do(encoded(operation, 's'));
       expect(ended).toBe(false);
@@ -265,7 +265,7 @@ describe('NOTREADONLY', () => {
   );
 
   test.each(operations.filter(([type]) => !isWrite(type)))(
-    'stream: %s that is to be linearizable, or newer than what is here',
+    'stream: %s that is linearizable or requires a newer zxid',
     (type, operation) => {
       const session = readOnly(type);
       expect(session.do(encoded(operation, 's'), { linearizable: true }).code).toBe('NOTREADONLY');
@@ -273,7 +273,7 @@ describe('NOTREADONLY', () => {
     },
   );
 
-  test('stream: a refused write takes no number: it is done with the same one when there is a leader', () => {
+  test('stream: a rejected write can be retried with the same sequence number once there is a leader', () => {
     const session = readOnly('create');
     const write = encodeOperation(create('/not-read-only'));
     expect(session.do(write, { sequence: 1 }).code).toBe('NOTREADONLY');
@@ -284,7 +284,7 @@ describe('NOTREADONLY', () => {
   });
 });
 
-describe('NOAUTH of quotas', () => {
+describe('NOAUTH for quota operations', () => {
   const world = newWorld(1);
   const { code } = world.unary(
     encodeOperation({
@@ -302,7 +302,7 @@ describe('NOAUTH of quotas', () => {
   ];
 
   test.each(quotas.map((operation) => [operation.type, operation] as const))(
-    'stream and unary: %s without the right on /zookeeper/quota',
+    'stream and unary: %s without permission on /zookeeper/quota',
     (_, operation) => {
       expect(code).toBe('OK');
       const bytes = encodeOperation(operation);
@@ -311,7 +311,7 @@ describe('NOAUTH of quotas', () => {
     },
   );
 
-  test.each(quotas.map((operation) => [operation.type, operation] as const))('stream and unary: %s with it', (_, operation) => {
+  test.each(quotas.map((operation) => [operation.type, operation] as const))('stream and unary: %s with permission', (_, operation) => {
     const bytes = encodeOperation(operation);
     expect(world.session(ann).do(bytes).code).toBe('OK');
     // The stream request has already removed the quota.
@@ -338,19 +338,19 @@ describe('without a leader', () => {
 
   const world = cutOff();
 
-  test.each(unaryOperations.filter(([type]) => isWrite(type)))('OUTCOMEUNKNOWN unary: %s: it may still happen', (_, operation) => {
+  test.each(unaryOperations.filter(([type]) => isWrite(type)))('OUTCOMEUNKNOWN unary: %s may still be applied', (_, operation) => {
     expect(world.unary(encoded(operation, 'u')).code).toBe('OUTCOMEUNKNOWN');
   });
 
-  test.each(reading)('OPERATIONTIMEOUT unary: %s that is to be linearizable', (_, operation) => {
+  test.each(reading)('OPERATIONTIMEOUT unary: linearizable %s', (_, operation) => {
     expect(world.unary(encoded(operation, 'u'), { linearizable: true }).code).toBe('OPERATIONTIMEOUT');
   });
 
-  test.each(reading)('OPERATIONTIMEOUT unary: %s of a zxid that never comes', (_, operation) => {
+  test.each(reading)('OPERATIONTIMEOUT unary: %s with an unreachable minZxid', (_, operation) => {
     expect(world.unary(encoded(operation, 'u'), { minZxid: NEVER }).code).toBe('OPERATIONTIMEOUT');
   });
 
-  test.each(operations)('CONNECTIONLOSS stream: %s: the stream ends before the session could', (type, operation) => {
+  test.each(operations)('CONNECTIONLOSS stream: %s ends the stream before the session can expire', (type, operation) => {
     const behind = cutOffSession();
     // A request that needs a leader fails with the stream, so the client can try another replica.
     expect(behind.do(encoded(operation, 's'), { linearizable: !isWrite(type) })).toMatchObject({ code: 'CONNECTIONLOSS', ended: true });

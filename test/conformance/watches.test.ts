@@ -129,7 +129,7 @@ const expectTold = (stage: Stage, events: Parameters<Stage['named']>[0], cell: C
 
 describe('on the stream, live', () => {
   const watcher = world.session();
-  test.each(titled)('%s, before the answer that shows it', (_, cell) => {
+  test.each(titled)('%s, before any response that reflects the change', (_, cell) => {
     const stage = new Stage(cell.change);
     expect(watcher.do(SYNC).code).toBe('OK');
     watcher.events.length = 0;
@@ -146,7 +146,7 @@ describe('on the stream, live', () => {
     }
   });
 
-  test('a data and a child watch on one znode are told of its end once', () => {
+  test('a data watch and a child watch on the same znode produce one deletion event', () => {
     const stage = new Stage('delete');
     expect(watcher.do(SYNC).code).toBe('OK');
     watcher.events.length = 0;
@@ -157,7 +157,7 @@ describe('on the stream, live', () => {
   });
 });
 
-describe('on the stream, set again at another replica after the change', () => {
+describe('on the stream, restored on another replica after the change', () => {
   test.each(titled)('%s', (_, cell) => {
     const stage = new Stage(cell.change);
     const watcher = world.session();
@@ -213,7 +213,7 @@ describe('on a Watch stream', () => {
   }
 
   const lasting = titled.filter(([, { kind }]) => kind === 'persistent' || kind === 'recursive');
-  test.each(lasting)('%s, live and from the cursor before it', (_, cell) => {
+  test.each(lasting)('%s, live and resumed from an earlier cursor', (_, cell) => {
     const stage = new Stage(cell.change);
     const path = stage.at(cell.on);
     const live = open(1, path, cell.kind === 'recursive', new Uint8Array(0));

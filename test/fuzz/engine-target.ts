@@ -16,7 +16,7 @@ export const engineTarget: Target = {
     cluster.start();
     cluster.untilReady();
     const { engine } = cluster.replica(1);
-    if (engine === null) throw new Error('the engine does not run');
+    if (engine === null) throw new Error('the engine is not running');
     let calls = 0;
     let answers = 0;
     const open = (): ReturnType<typeof engine.openStream> => {
@@ -59,9 +59,9 @@ export const engineTarget: Target = {
         stream.disconnected();
         cluster.clock.run(30_000);
         cluster.assertHealthy();
-        expectThat(answers === calls, `${answers} of ${calls} unary calls were answered`);
+        expectThat(answers === calls, `only ${answers} of ${calls} unary calls received a response`);
         const client = new TestClient(cluster).open(1);
-        expectThat(client.do(create('/behaves-well')).code === 0, 'a client that behaves is not served');
+        expectThat(client.do(create('/behaves-well')).code === 0, 'a valid request failed after fuzzing');
       },
     };
   },

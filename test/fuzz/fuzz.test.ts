@@ -5,7 +5,7 @@ import { targets } from './targets';
 const SEEDS = 3;
 
 test.each(targets.map((target) => [target.name, target] as const))(
-  '%s: bytes from outside are refused by type, in bounded time',
+  '%s: rejects invalid input with a typed error in bounded time',
   (_, target) => {
     for (let seed = 1; seed <= SEEDS; seed++) {
       const { finding } = fuzzSeed(target, seed);

@@ -40,7 +40,7 @@ export function fuzzSeed(target: Target, seed: number): { readonly inputs: numbe
     const run = target.open(random);
     for (; count < target.inputs; count++) {
       const [base, other] = [bases[random.below(bases.length)], bases[random.below(bases.length)]];
-      if (base === undefined || other === undefined) throw new Error('a target without an input to begin from');
+      if (base === undefined || other === undefined) throw new Error('the target has no base inputs');
       input = corpus[count] ?? mutated(base, other, random);
       const before = process.cpuUsage();
       run.take(input);
@@ -49,7 +49,7 @@ export function fuzzSeed(target: Target, seed: number): { readonly inputs: numbe
     }
     run.finish?.();
     const held = process.memoryUsage().rss - heldBefore;
-    if (held > HELD_BYTES_MAX) throw new Error(`${held} bytes more are held after the seed`);
+    if (held > HELD_BYTES_MAX) throw new Error(`memory grew by ${held} bytes during the seed`);
     return { inputs: count, finding: null };
   } catch (error) {
     const command = `npm run fuzz -- --target ${target.name} --from ${seed} --seeds 1`;
@@ -60,5 +60,5 @@ export function fuzzSeed(target: Target, seed: number): { readonly inputs: numbe
 export function describeFinding({ target, input, error, command }: Finding): string {
   const shown = Buffer.from(input.subarray(0, 400)).toString('hex');
   const why = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return `${target}: ${why}\ninput of ${input.length} bytes: ${shown}\nagain: ${command}`;
+  return `${target}: ${why}\ninput of ${input.length} bytes: ${shown}\nreproduce with: ${command}`;
 }

@@ -6,16 +6,16 @@ import { targets } from './targets';
 
 const HELP = `npm run fuzz -- [options]
 
-Mutates valid encodings and gives them to everything that parses bytes from outside. The seed decides everything.
+Feeds mutated encodings to every parser of untrusted input. Inputs are determined by the seed.
 
-  --target X    ${[...targets.map(({ name }) => name), SOCKETS].join(', ')} (default: all, in turn).
-                ${SOCKETS}: a running replica's ports, and the command line against it; the seed decides what is sent
-  --seeds N     how many seeds for each target (default 100)
-  --from S      the first seed (default 1)
-  --minutes M   go on until M minutes are over
-  --help        this text
+  --target X    ${[...targets.map(({ name }) => name), SOCKETS].join(', ')} (default: all).
+                ${SOCKETS} fuzzes the ports of a running replica and the CLI
+  --seeds N     seeds per target (default 100)
+  --from S      first seed (default 1)
+  --minutes M   run for M minutes
+  --help        show this help
 
-The exit code is 0 where nothing was found, 1 otherwise, 2 for a wrong option.`;
+Exit codes: 0 no findings, 1 findings, 2 usage error.`;
 
 /** Inputs per entry point and seed. */
 const SOCKET_INPUTS = 64;
@@ -44,7 +44,7 @@ async function main(): Promise<number> {
   }
   const chosen = targets.filter(({ name }) => values.target === undefined || name === values.target);
   const withSockets = values.target === undefined || values.target === SOCKETS;
-  if (chosen.length === 0 && !withSockets) throw new Error(`no target '${values.target}'`);
+  if (chosen.length === 0 && !withSockets) throw new Error(`unknown target '${values.target}'`);
   const from = wholeNumber('from', values.from, 1);
   const minutes = values.minutes === undefined ? null : Number(values.minutes);
   if (minutes !== null && !(minutes > 0)) throw new Error(`--minutes must be a positive number, not '${values.minutes}'`);

@@ -28,7 +28,7 @@ export const peerTarget: Target = {
     cluster.start();
     cluster.untilReady();
     const client = new TestClient(cluster).open(1);
-    expectThat(client.do(create('/kept', 'kept')).code === 0, 'a write before is not acknowledged');
+    expectThat(client.do(create('/kept', 'kept')).code === 0, 'the initial write was not acknowledged');
     return {
       take: (input) => {
         const to = 1 + random.below(REPLICAS);
@@ -47,8 +47,8 @@ export const peerTarget: Target = {
         }
         cluster.untilReady();
         const after = new TestClient(cluster).open(2);
-        expectThat(after.do(create('/behaves-well')).code === 0, 'a client that behaves is not served');
-        expectThat(after.do({ type: 'exists', path: '/kept', watch: false }).code === 0, 'an acknowledged write is gone');
+        expectThat(after.do(create('/behaves-well')).code === 0, 'a valid request failed after fuzzing');
+        expectThat(after.do({ type: 'exists', path: '/kept', watch: false }).code === 0, 'an acknowledged write was lost');
         cluster.untilConverged();
         cluster.assertHealthy();
       },

@@ -34,7 +34,7 @@ export const snapshotTarget: Target = {
         try {
           chunks.forEach((chunk, n) => loader.add(n === at ? input : chunk));
           const loaded = loader.finish(zxid, digest);
-          expectThat(loaded.recomputeDigest() === digest, 'another state than the digest says was loaded');
+          expectThat(loaded.recomputeDigest() === digest, 'the loaded state does not match the digest');
         } catch (error) {
           // Only deliberate validation errors are acceptable, not invalid accesses or failed allocations.
           const typed = error instanceof OtherSnapshotFormat || (error instanceof Error && error.constructor === Error);

@@ -106,7 +106,7 @@ export class SocketFuzz {
     const frames = [sessionFrame([], true), ...operationsOf(1).map((operation) => sessionFrame([operation], false))];
     const doors: readonly Door[] = [
       {
-        name: 'the connection of a client',
+        name: 'client connection',
         bases: [
           await recordedConnection(client, SESSION, frames.slice(0, 4)),
           await recordedConnection(client, UNARY[0] ?? '', operationsOf(1).slice(0, 1)),
@@ -118,7 +118,7 @@ export class SocketFuzz {
       { name: 'session frames', bases: frames, send: (input) => sendMessages(client, SESSION, [frames[0] ?? input, input]) },
       { name: 'unary requests', bases: operationsOf(2), send: (input, random) => sendMessages(client, pick(UNARY, random), [input]) },
       {
-        name: 'the framing of messages',
+        name: 'gRPC message framing',
         bases: [framed(frames[0] ?? hello), Uint8Array.of(0, 0xff, 0xff, 0xff, 0xff, 1, 2, 3), Uint8Array.of(1, 0, 0, 0, 4, 1, 2, 3, 4)],
         send: (input, random) => {
           const [address, methods] = random.below(2) === 0 ? [client, [SESSION, ...UNARY]] : [peer, PEER];
@@ -126,12 +126,12 @@ export class SocketFuzz {
         },
       },
       {
-        name: 'the connection of a peer',
+        name: 'peer connection',
         bases: [await recordedConnection(peer, PEER[0] ?? '', [hello, ...peerMessages().slice(1, 3)])],
         send: (input) => sendRaw(peer, input),
       },
       {
-        name: 'what a peer says',
+        name: 'peer messages',
         bases: [hello, ...peerMessages()],
         send: (input, random) => sendMessages(peer, pick(PEER, random), random.below(4) === 0 ? [input] : [hello, input]),
       },
@@ -143,7 +143,7 @@ export class SocketFuzz {
 
   /** Sends `inputs` inputs to each entry point, then checks that the replica has not crashed, serves requests and has leaked nothing. */
   async seed(seed: number, inputs: number): Promise<SocketFinding | null> {
-    let at = 'all doors';
+    let at = 'all entry points';
     try {
       for (const door of this.doors) {
         at = door.name;
@@ -155,7 +155,7 @@ export class SocketFuzz {
             ),
           );
         }
-        expectThat(this.cluster.pids.join() === this.pids.join(), 'a replica has ended');
+        expectThat(this.cluster.pids.join() === this.pids.join(), 'a replica exited');
       }
       await this.settled();
       return null;
@@ -170,7 +170,7 @@ export class SocketFuzz {
     const client = new UnaryClient(cluster.endpoint(victim));
     try {
       await until(
-        'a client that behaves is served',
+        'a valid read succeeds',
         SETTLED_MS,
         async () => (await client.getData('/kept', { consistency: 'CONSISTENCY_LINEARIZABLE' })).zxid > 0,
       );
@@ -182,9 +182,9 @@ export class SocketFuzz {
     } finally {
       client.close();
     }
-    await until('no connection is left', SETTLED_MS, async () => (await cluster.status(victim)).connections === 0);
+    await until('all connections are closed', SETTLED_MS, async () => (await cluster.status(victim)).connections === 0);
     const held = residentBytes(cluster, victim) - this.heldBefore;
-    expectThat(held < HELD_BYTES_MAX, `${held} bytes more are held`);
+    expectThat(held < HELD_BYTES_MAX, `memory grew by ${held} bytes`);
   }
 }
 
@@ -237,5 +237,5 @@ async function command(endpoint: string, input: Uint8Array): Promise<void> {
 
 export function describeSocketFinding({ door, seed, error }: SocketFinding): string {
   const why = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return `${door}: ${why}\nagain: npm run fuzz -- --target ${SOCKETS} --from ${seed} --seeds 1`;
+  return `${door}: ${why}\nreproduce with: npm run fuzz -- --target ${SOCKETS} --from ${seed} --seeds 1`;
 }

@@ -35,7 +35,7 @@ export const textTargets: readonly Target[] = [
         const flag = FLAGS[random.below(FLAGS.length)] ?? 'replica';
         const environment = READS_FILES.test(flag) ? {} : { [environmentName(flag)]: textOf(input.subarray(0, 200)) };
         for (const result of [readConfiguration(args, {}, 'host-1', '0'), readConfiguration(GOOD, environment, 'host-1', '0')]) {
-          if (result.type === 'mistake') expectThat(result.message !== '' && !result.message.includes('\n'), 'a mistake is one line');
+          if (result.type === 'mistake') expectThat(result.message !== '' && !result.message.includes('\n'), 'an error message must be a single line');
         }
       },
     }),
@@ -53,7 +53,7 @@ export const textTargets: readonly Target[] = [
         parseIdentity(text);
         plainAddress(text);
         const name = distinguishedName(text);
-        expectThat(name === null || Buffer.byteLength(name) <= 1024, 'a subject without a bound');
+        expectThat(name === null || Buffer.byteLength(name) <= 1024, 'the subject exceeds 1024 bytes');
         try {
           parseAcl(text.slice(0, 4096));
         } catch (error) {

@@ -48,10 +48,10 @@ export const tlsTarget: Target = {
         } catch (error) {
           if (!(error instanceof ConfigurationMistake)) throw error;
           const { message } = error;
-          expectThat(message.startsWith('--client-tls-') && !message.includes('\n'), `no line about a flag: ${message}`);
+          expectThat(message.startsWith('--client-tls-') && !message.includes('\n'), `the error is not a single line that names a flag: ${message}`);
           expectThat(
             !message.includes('-----') && !message.includes(good.key.toString().slice(40, 60)),
-            `the mistake shows what is in a file: ${message}`,
+            `the error reveals file contents: ${message}`,
           );
           // The certificate and CA bundle were accepted; only the key does not match.
           if (message.includes('is not the key of')) createSecureContext({ ca: spoilt === 'ca' ? Buffer.from(input) : good.ca });

@@ -145,7 +145,7 @@ export const wireTargets: readonly Target[] = [
         onRequest: (frame, request) => {
           expectThat(
             request.operationEnd <= frame.length && request.operationStart <= request.operationEnd,
-            'an operation outside its frame',
+            'an operation extends outside its frame',
           );
           decodeOperation(frame, request.operationStart, request.operationEnd);
         },
@@ -225,7 +225,7 @@ export const wireTargets: readonly Target[] = [
           decodeOperation(entry.buffer, entry.operationStart, entry.operationEnd);
         },
       });
-      expectThat(entries === 20, `${entries} entries of a block of 20`);
+      expectThat(entries === 20, `decoded ${entries} entries from a block of 20`);
     },
   ),
   decoder(

@@ -109,7 +109,7 @@ class Wire extends EventEmitter {
       this.packets += 1;
       if (this.packets > 1) this.order.answer(readReplyHeader(new JuteReader(buffer, start, end)), end - start === REPLY_HEADER_BYTES);
     }
-    expectThat(!this.replies.failed && this.replies.heldBytes === 0, 'what was written is not made of packets');
+    expectThat(!this.replies.failed && this.replies.heldBytes === 0, 'the server wrote an incomplete or invalid packet');
     if (this.isUnread) this.unread.push(written);
     else written();
     return true;
@@ -173,16 +173,16 @@ class ReplyOrder {
     if (xid === Xid.notification) {
       // Events replayed by setWatches can have older zxids.
       const isMissed = next?.type === OpCode.setWatches || next?.type === OpCode.setWatches2;
-      expectThat(isMissed || zxid > this.shownZxid, `an event of ${zxid} behind a reply of ${this.shownZxid}`);
+      expectThat(isMissed || zxid > this.shownZxid, `an event with zxid ${zxid} arrived after a reply with zxid ${this.shownZxid}`);
       return;
     }
     this.shownZxid = Math.max(this.shownZxid, zxid);
     if (xid === Xid.ping) {
       this.pings -= 1;
-      expectThat(isBare && this.pings >= 0, 'an answer to a ping that was not sent');
+      expectThat(isBare && this.pings >= 0, 'received a reply to a ping that was not sent');
       return;
     }
-    expectThat(xid === next?.xid, `a reply to ${xid} where ${next?.xid} is next`);
+    expectThat(xid === next?.xid, `received a reply to ${xid}, expected ${next?.xid}`);
     this.asked.shift();
   }
 }
@@ -211,7 +211,7 @@ export const zooKeeperTarget: Target = {
     cluster.start();
     cluster.untilReady();
     const { engine } = cluster.replica(1);
-    if (engine === null) throw new Error('the engine does not run');
+    if (engine === null) throw new Error('the engine is not running');
     const all = new ServerStatistics();
     const open = (): Wire => {
       const wire = new Wire();
@@ -274,7 +274,7 @@ export const zooKeeperTarget: Target = {
           first.destroy();
           wire.readOn();
           cluster.clock.run(3);
-          expectThat(wire.isOver || wire.isAnswered, 'a request is not answered');
+          expectThat(wire.isOver || wire.isAnswered, 'a request received no reply');
           cluster.assertHealthy();
         }),
       finish: () =>
@@ -284,7 +284,7 @@ export const zooKeeperTarget: Target = {
           cluster.assertHealthy();
           joined().destroy();
           const client = new TestClient(cluster).open(1);
-          expectThat(client.do(create('/behaves-well')).code === 0, 'a client that behaves is not served');
+          expectThat(client.do(create('/behaves-well')).code === 0, 'a valid request failed after fuzzing');
         }),
     };
   },

@@ -120,11 +120,11 @@ function importRulesBrokenBy(files: Readonly<Record<string, string>>): readonly 
 describe('the import rules', () => {
   const broken = importRulesBrokenBy({ ...faultless, ...Object.fromEntries(importFaults.map(([, , from, text]) => [from, text])) });
 
-  it.each(importFaults)('find %s', (_fault, rule, from) => {
+  it.each(importFaults)('detect %s', (_fault, rule, from) => {
     expect(broken).toContain(`${rule}: ${from}`);
   });
 
-  it('find nothing in faultless code', () => {
+  it('accept valid code', () => {
     expect(broken.filter((violation) => violation.includes('faultless'))).toEqual([]);
   });
 });
@@ -179,11 +179,11 @@ describe('the lint rules', () => {
   const shell = { path: 'services/replica/src/planted.ts', text: 'export const now = (): number => Date.now();' };
   const broken = lintRulesBrokenBy([...lintFaults.map(([, , path, text]) => ({ path, text })), shell]);
 
-  it.each(lintFaults.map(([fault, rule], index) => [fault, rule, index] as const))('find %s', (_fault, rule, index) => {
+  it.each(lintFaults.map(([fault, rule], index) => [fault, rule, index] as const))('detect %s', (_fault, rule, index) => {
     expect(broken[index]).toEqual([rule]);
   });
 
-  it('find nothing where the shell does the same', () => {
+  it('allow the same code outside the deterministic core', () => {
     expect(broken.at(-1)).toEqual([]);
   });
 });

@@ -24,26 +24,26 @@ function trackedFiles(): readonly string[] {
     .filter(Boolean);
 }
 
-describe('the shape of the repository', () => {
+describe('the repository layout', () => {
   const files = trackedFiles();
   const topLevel = [...new Set(files.map((file) => file.split('/')[0] ?? ''))].sort();
 
-  it('has exactly the agreed names at the top', () => {
+  it('has exactly the allowed top-level entries', () => {
     expect(topLevel.filter((name) => !name.startsWith('.'))).toEqual(agreed);
   });
 
-  it('has no other dotfile than those of its tools', () => {
+  it('has only the allowed dotfiles', () => {
     expect(topLevel.filter((name) => name.startsWith('.') && !agreedDotfiles.includes(name))).toEqual([]);
   });
 
-  it('names files in kebab-case, and for an idea', () => {
+  it('uses specific, kebab-case file names', () => {
     const allowedAsTheirToolWantsThem = /(^|\/)(README|DESIGN|LICENSE|Dockerfile|cert-manager\/|\.[a-z]+)|\.java$/;
     const emptyWords = /(^|[/.-])(utils?|helpers?|manager|common|misc|shared)([/.-]|$)/;
     const odd = files.filter((file) => !allowedAsTheirToolWantsThem.test(file) && (/[A-Z]/.test(file) || emptyWords.test(file)));
     expect(odd).toEqual([]);
   });
 
-  it('has the full text of its licence', () => {
+  it('includes the full license text', () => {
     const licence = execFileSync('cat', [join(root, 'LICENSE')], { encoding: 'utf8' });
     expect(licence).toContain('Apache License');
     expect(licence).toContain('END OF TERMS AND CONDITIONS');

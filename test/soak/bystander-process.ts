@@ -31,6 +31,6 @@ async function main(endpoint: string, path: string): Promise<never> {
 
 const [, , endpoint = '', path = ''] = process.argv;
 main(endpoint, path).catch((error: unknown) => {
-  process.stderr.write(`the small session: ${error instanceof Error ? error.message : String(error)}\n`);
+  process.stderr.write(`bystander session: ${error instanceof Error ? error.message : String(error)}\n`);
   process.exit(1);
 });

@@ -18,7 +18,7 @@ export class Bystander {
 
   private constructor(private readonly child: ChildProcess) {
     this.ended = once(child, 'exit').then(() => {
-      throw new Error('the small session has ended: its reason stands above');
+      throw new Error('the bystander process exited; see its error above');
     });
     // Avoid an unhandled rejection on a normal stop, when no report is pending.
     this.ended.catch(() => undefined);

@@ -69,7 +69,7 @@ export class SoakLoad {
     await client.close();
     for (let n = 0; n < this.options.steadySessions; n += 1) this.begin(`steady session ${n}`, () => this.steadySession());
     for (let n = 0; n < this.options.churners; n += 1) this.begin(`short sessions ${n}`, () => this.shortSessions());
-    this.begin('writes once', () => this.writesOnce());
+    this.begin('idempotent writes', () => this.writesOnce());
     this.begin('watch stream', () => this.followStream());
   }
 
@@ -116,7 +116,7 @@ export class SoakLoad {
     const client = await connect({ endpoints: this.options.endpoints, sessionTimeoutMs: STEADY_TIMEOUT_MS });
     this.steady.push(client);
     client.onState((state) => {
-      if (state === 'EXPIRED') this.troubles.push(`session ${client.sessionId} expired, its client alive`);
+      if (state === 'EXPIRED') this.troubles.push(`session ${client.sessionId} expired while its client was running`);
     });
     const heard = (): void => void (this.events += 1);
     await client.addWatch(ROOT, heard, {

@@ -10,15 +10,15 @@ import { runOverload } from './overload';
 
 const HELP = `npm run soak -- [options]
 
-Three replicas under a mixture that uses everything that could be forgotten to be given back, for a long time. Ends with what each
-replica's memory, history and event loop did, and one line: "flat", or what grows. Judged by the regression over the second half.
+Runs a mixed workload against three replicas to detect resource leaks. Reports each replica's memory, history
+size and event loop delay, then "flat" or what grew, based on a linear regression over the second half of the run.
 
-  --minutes M        how long (default 30; below 5 the second half is still filling up)
-  --sessions N       steady sessions (default 4)
-  --churners N       loops of short sessions (default 2)
-  --overload         instead: crowds and abuse, some minutes: many sessions that come back at once after their replica's death, one change
-                     told to all of them, clients that never read, connections that say nothing
-  --crowd N          with it: how many sessions (default 10000; each needs a file descriptor here and at a replica)
+  --minutes M        duration (default 30; below 5, buffers are still filling in the second half)
+  --sessions N       long-lived sessions (default 4)
+  --churners N       concurrent loops of short-lived sessions (default 2)
+  --overload         run the overload test instead: mass reconnection after a replica crash, watch fan-out,
+                     clients that never read, and idle connections (takes a few minutes)
+  --crowd N          sessions for --overload (default 10000; each needs a file descriptor here and on a replica)
   --help
 `;
 
@@ -73,7 +73,7 @@ async function main(): Promise<void> {
     await load.start();
     const whole = await run(minutes * 60_000, cluster, relays, load, measurements);
     await load.stop();
-    if (!whole) throw new UsageError('broken off: no verdict');
+    if (!whole) throw new UsageError('interrupted before a result was available');
     const { digest } = await cluster.waitSameDigest(SETTLE_MS);
     conclude(minutes, load, measurements, digest);
   } finally {
@@ -86,7 +86,7 @@ async function overload(sessions: number): Promise<void> {
   const findings = await runOverload({ sessions, say });
   const broken = findings.filter(({ seen, most }) => seen > most);
   const told = broken.map(({ what, seen, most, unit }) => `${what}: ${number(seen)} ${unit}, at most ${most}`);
-  process.stdout.write(`overload with ${sessions} sessions: ${told.length === 0 ? `${findings.length} bounds kept` : told.join('; ')}\n`);
+  process.stdout.write(`overload with ${sessions} sessions: ${told.length === 0 ? `${findings.length} checks passed` : told.join('; ')}\n`);
   if (told.length > 0) process.exitCode = EXIT_GROWS;
 }
 
@@ -107,7 +107,7 @@ async function run(
   try {
     for (let n = 1; n <= SAMPLES && !stopped; n += 1) {
       await pause(Math.max(0, began + (n * lengthMs) / SAMPLES - performance.now()));
-      for (const id of cluster.ids) if (!cluster.isRunning(id)) throw new Error(`replica ${id} has ended; log: ${cluster.logFile(id)}`);
+      for (const id of cluster.ids) if (!cluster.isRunning(id)) throw new Error(`replica ${id} exited; log: ${cluster.logFile(id)}`);
       await measurements.take();
       if (n % TELL_EVERY === 0) say(progress(cluster, load, measurements, (performance.now() - began) / 60_000));
     }
@@ -120,8 +120,8 @@ async function run(
 function progress(cluster: GroveCluster, load: SoakLoad, measurements: Measurements, minutes: number): string {
   const memory = cluster.ids.map((id) => (measurements.last(id, 'resident') / 1024 ** 2).toFixed(0)).join(' ');
   return (
-    `${minutes.toFixed(1)} min: ${load.operations} operations, ${load.sessions} short sessions, ${load.lists} lists, ` +
-    `${load.events} events; resident ${memory} MiB; ${load.troubles.length} troubles`
+    `${minutes.toFixed(1)} min: ${load.operations} operations, ${load.sessions} short sessions, ${load.lists} ACLs, ` +
+    `${load.events} events; resident ${memory} MiB; ${load.troubles.length} errors`
   );
 }
 
@@ -129,24 +129,24 @@ function conclude(minutes: number, load: SoakLoad, measurements: Measurements, d
   const verdicts = measurements.verdicts();
   process.stdout.write(`${verdicts.map(line).join('\n')}\n`);
   process.stdout.write(
-    `${load.operations} operations, ${load.sessions} short sessions, ${load.lists} distinct lists, ${load.events} events heard; ` +
+    `${load.operations} operations, ${load.sessions} short sessions, ${load.lists} distinct ACLs, ${load.events} events received; ` +
       `replicas: ${measurements.total('grove_reads_total')} reads, ${measurements.total('grove_writes_total')} writes, ` +
       `${measurements.total('grove_watch_events_total')} events, ${measurements.total('grove_snapshots_total')} snapshots, ` +
-      `${measurements.total('grove_leader_changes_total')} changes of leader seen; one digest, ${digest}\n`,
+      `${measurements.total('grove_leader_changes_total')} leader changes; all replicas have digest ${digest}\n`,
   );
-  for (const trouble of load.troubles.slice(0, 20)) process.stdout.write(`trouble: ${trouble}\n`);
+  for (const trouble of load.troubles.slice(0, 20)) process.stdout.write(`error: ${trouble}\n`);
   const growing = verdicts.filter(({ judged, trend }) => judged && trend.grows);
   const told = growing.map(
     ({ replica, name, scale, unit, trend }) => `replica ${replica} ${name} +${number(trend.growth / scale)} ${unit}`,
   );
-  if (load.troubles.length > 0) told.push(`${load.troubles.length} troubles`);
+  if (load.troubles.length > 0) told.push(`${load.troubles.length} errors`);
   process.stdout.write(`soak of ${minutes} min: ${told.length === 0 ? 'flat' : `not flat: ${told.join(', ')}`}\n`);
   if (told.length > 0) process.exitCode = EXIT_GROWS;
 }
 
 function line({ replica, name, unit, scale, first, most, trend }: Verdict): string {
   const growth = `${trend.growth < 0 ? '' : '+'}${number(trend.growth / scale)}`;
-  return `replica ${replica} ${name.padEnd(14)} first ${number(first / scale)}, second half ${number(trend.level / scale)} (${growth}), most ${number(most / scale)} ${unit}`;
+  return `replica ${replica} ${name.padEnd(14)} first ${number(first / scale)}, second half ${number(trend.level / scale)} (${growth}), max ${number(most / scale)} ${unit}`;
 }
 
 function number(value: number): string {
@@ -176,7 +176,7 @@ function parseOptions() {
 
 function positive(option: string, value: string): number {
   const given = Number(value);
-  if (!(given > 0)) throw new UsageError(`--${option}: "${value}" is no positive number`);
+  if (!(given > 0)) throw new UsageError(`--${option} must be a positive number, not "${value}"`);
   return given;
 }
 

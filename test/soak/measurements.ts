@@ -61,7 +61,7 @@ export class Measurements {
         const atSeconds = (performance.now() - this.beganMs) / 1000;
         for (const { name, metric } of MEASURES) {
           const value = values.get(metric);
-          if (value === undefined) throw new Error(`replica ${id} does not tell ${metric}`);
+          if (value === undefined) throw new Error(`replica ${id} does not export ${metric}`);
           const key = `${id} ${name}`;
           const all = this.samples.get(key) ?? [];
           all.push({ atSeconds, value });

@@ -95,11 +95,11 @@ export async function runOverload({ sessions, say }: OverloadOptions): Promise<F
 
     let began = Date.now();
     await cluster.kill(victim);
-    await until('the sessions have noticed', TIMEOUT_MS, () => crowd.connected < sessions / 2);
-    note(`S59 ${sessions} sessions are back after their replica's death`, await crowd.allConnected(3 * TIMEOUT_MS), TIMEOUT_MS, 'ms');
+    await until('the sessions detect the disconnect', TIMEOUT_MS, () => crowd.connected < sessions / 2);
+    note(`S59 time for ${sessions} sessions to reconnect after a replica crash`, await crowd.allConnected(3 * TIMEOUT_MS), TIMEOUT_MS, 'ms');
     note('S59 sessions that expired', crowd.expired, 0, '');
-    note('S59 longest turn of a surviving replica', longestStall(began), TURN_MS_MAX, 'ms');
-    note('S59 slowest write of a small session beside it', await small.take(), SMALL_WRITE_MS_MAX, 'ms');
+    note('S59 longest event loop stall on a surviving replica', longestStall(began), TURN_MS_MAX, 'ms');
+    note('S59 highest bystander write latency', await small.take(), SMALL_WRITE_MS_MAX, 'ms');
 
     let told = 0;
     for (let from = 0; from < sessions; from += 500) {
@@ -111,11 +111,11 @@ export async function runOverload({ sessions, say }: OverloadOptions): Promise<F
     began = Date.now();
     const changedMs = performance.now();
     await client.setData('/news', Buffer.from('changed'));
-    await until(`all ${sessions} watchers are told`, TIMEOUT_MS, () => told === sessions);
-    note(`one change told to ${sessions} watchers`, performance.now() - changedMs, 10_000, 'ms');
-    note('longest turn of a replica meanwhile', longestStall(began), TURN_MS_MAX, 'ms');
-    note('slowest write of a small session beside it', await small.take(), SMALL_WRITE_MS_MAX, 'ms');
-    note('growth of a replica', growth(before), GROWTH_MIB_MAX, 'MiB');
+    await until(`all ${sessions} watchers are notified`, TIMEOUT_MS, () => told === sessions);
+    note(`time to notify ${sessions} watchers of one change`, performance.now() - changedMs, 10_000, 'ms');
+    note('longest event loop stall', longestStall(began), TURN_MS_MAX, 'ms');
+    note('highest bystander write latency', await small.take(), SMALL_WRITE_MS_MAX, 'ms');
+    note('replica memory growth', growth(before), GROWTH_MIB_MAX, 'MiB');
 
     before = resident();
     began = Date.now();
@@ -125,9 +125,9 @@ export async function runOverload({ sessions, say }: OverloadOptions): Promise<F
       await pause(100);
       most = Math.max(most, growth(before));
     }
-    note(`S58 growth of a replica under ${SLOW_READERS} clients that never read`, most, GROWTH_MIB_MAX, 'MiB');
-    note('S58 longest turn of a replica meanwhile', longestStall(began), TURN_MS_MAX, 'ms');
-    note('S58 slowest write of a small session beside it', await small.take(), SMALL_WRITE_MS_MAX, 'ms');
+    note(`S58 replica memory growth with ${SLOW_READERS} clients that never read`, most, GROWTH_MIB_MAX, 'MiB');
+    note('S58 longest event loop stall', longestStall(began), TURN_MS_MAX, 'ms');
+    note('S58 highest bystander write latency', await small.take(), SMALL_WRITE_MS_MAX, 'ms');
     for (const one of slow) one.close();
 
     before = resident();
@@ -143,16 +143,16 @@ export async function runOverload({ sessions, say }: OverloadOptions): Promise<F
     }
     await pause(2_000);
     note(
-      `growth of a replica under ${SILENT_CONNECTIONS} connections that say nothing, or nonsense`,
+      `replica memory growth with ${SILENT_CONNECTIONS} idle or invalid connections`,
       growth(before),
       GROWTH_MIB_MAX,
       'MiB',
     );
-    note('longest turn of a replica meanwhile', longestStall(began), TURN_MS_MAX, 'ms');
-    note('slowest write of a small session beside it', await small.take(), SMALL_WRITE_MS_MAX, 'ms');
+    note('longest event loop stall', longestStall(began), TURN_MS_MAX, 'ms');
+    note('highest bystander write latency', await small.take(), SMALL_WRITE_MS_MAX, 'ms');
     for (const socket of silent) socket.destroy();
 
-    note('sessions of the crowd that expired in all of it', crowd.expired, 0, '');
+    note('sessions that expired during the run', crowd.expired, 0, '');
     small.stop();
     await crowd.close();
     await client.close();

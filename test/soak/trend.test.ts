@@ -12,12 +12,12 @@ function noise(n: number): number {
   return (((Math.imul(n + 1, 0x9e3779b1) >>> 0) % 2001) - 1000) / 1000;
 }
 
-test('S48 what fills up in the first half and stays, with noise, is flat', () => {
+test('S48 noisy usage that levels off in the first half is flat', () => {
   const resident = run((seconds, n) => (Math.min(seconds, 600) / 600) * 200 * MIB + 10 * MIB * noise(n));
   expect(trendOf(resident, false, 4 * MIB)).toMatchObject({ grows: false });
 });
 
-test('S48 a small leak below a large sawtooth is found, by what a collection leaves behind', () => {
+test('S48 detects a small leak under a large garbage collection sawtooth', () => {
   // Every third sample directly follows a collection; the others include garbage.
   const garbage = (n: number): number => (n % 3 === 0 ? 0 : 80 * MIB * (1 + noise(n)));
   const heap = run((seconds, n) => 80 * MIB + garbage(n) + (seconds / 1800) * 20 * MIB);
@@ -27,7 +27,7 @@ test('S48 a small leak below a large sawtooth is found, by what a collection lea
   expect(trendOf(heap, false, 4 * MIB).grows).toBe(false);
 });
 
-test('S48 a rise that is not worth a word, and one that is chance, are flat', () => {
+test('S48 negligible or statistically insignificant growth is flat', () => {
   expect(
     trendOf(
       run((seconds) => 200 * MIB + (seconds / 1800) * MIB),
@@ -54,6 +54,6 @@ test('S48 a step up in the second half counts as growth', () => {
   ).toBe(true);
 });
 
-test('too few samples give no verdict', () => {
+test('throws if there are too few samples', () => {
   expect(() => trendOf(run(() => 1).slice(0, 6), false, 0)).toThrow(RangeError);
 });

@@ -40,7 +40,7 @@ export function trendOf(samples: readonly Sample[], floor: boolean, allowance: n
     const value = values[floor ? 0 : Math.floor(values.length / 2)];
     if (value !== undefined) points.push({ x: from + pieceSeconds / 2, y: value });
   }
-  if (points.length < PIECES / 2) throw new RangeError(`${points.length} pieces with samples are too few to judge by`);
+  if (points.length < PIECES / 2) throw new RangeError(`too few samples for a trend: only ${points.length} buckets have data`);
   const mean = (of: (point: { x: number; y: number }) => number): number => points.reduce((sum, p) => sum + of(p), 0) / points.length;
   const meanX = mean(({ x }) => x);
   const level = mean(({ y }) => y);

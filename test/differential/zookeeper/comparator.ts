@@ -57,13 +57,13 @@ export class Comparator {
     for (const name of ['ctime', 'mtime'] as const) {
       const [a, b] = [Number(left[name]), Number(right[name])];
       // Built-in znodes have timestamp 0.
-      if ((a === 0) !== (b === 0)) found.push(`${name}: ${a} against ${b}`);
+      if ((a === 0) !== (b === 0)) found.push(`${name}: ${a} vs ${b}`);
       else if (b !== 0 && Math.abs(Date.now() - b) > CLOCK_SLACK_MS && Math.abs(a - b) > CLOCK_SLACK_MS)
-        found.push(`${name}: ${b} is not now, nor near ${a}`);
+        found.push(`${name}: ${b} is close to neither the current time nor ${a}`);
     }
     if (right.mtime < right.ctime) found.push(`mtime ${right.mtime} before ctime ${right.ctime}`);
     const owners = [this.ownerOf(0, left.ephemeralOwner), this.ownerOf(1, right.ephemeralOwner)];
-    if (owners[0] !== owners[1]) found.push(`ephemeralOwner: ${owners[0]} against ${owners[1]}`);
+    if (owners[0] !== owners[1]) found.push(`ephemeralOwner: ${owners[0]} vs ${owners[1]}`);
     return found;
   }
 

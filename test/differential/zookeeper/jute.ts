@@ -86,7 +86,7 @@ export class JuteReader {
 
   private step(length: number): number {
     const from = this.at;
-    if (from + length > this.bytes.length) throw new RangeError(`${length} bytes wanted, ${this.left} left`);
+    if (from + length > this.bytes.length) throw new RangeError(`need ${length} bytes, but only ${this.left} remain`);
     this.at += length;
     return from;
   }

@@ -61,7 +61,7 @@ export class LockStep {
   }
 
   private nameSession(at: number): void {
-    const name = `session ${at}, its ${(this.opened[at] = (this.opened[at] ?? 0) + 1)}.`;
+    const name = `session ${at}, generation ${(this.opened[at] = (this.opened[at] ?? 0) + 1)}`;
     const [reference, subject] = this.sides.map(({ sessions }) => sessions[at]?.sessionId ?? 0n);
     this.comparator.sessionIs(name, reference ?? 0n, subject ?? 0n);
   }

@@ -7,18 +7,18 @@ import { startGrove, startReference, type Pace } from './servers';
 
 const HELP = `npm run differential -- [options]
 
-The same requests, from a seed, to a real ZooKeeper and to three replicas of Grove, in lock step; answers, errors, Stats and
-watch events are compared.
+Sends the same generated requests to a real ZooKeeper and a three-replica Grove cluster, and compares
+responses, errors, Stats and watch events after each step.
 
-  --seeds N          how many seeds (default 100)
-  --from S           the first seed (default 1)
-  --steps N          steps of each (default 150)
-  --no-scripts       seeds alone
-  --endpoint H:P,…   against these servers instead of new replicas
-  --jars CLASSPATH   against another ZooKeeper instead: what two releases of it do differently
-  --help             this text
+  --seeds N          number of seeds (default 100)
+  --from S           first seed (default 1)
+  --steps N          steps per seed (default 150)
+  --no-scripts       skip the scripted scenarios
+  --endpoint H:P,…   test these servers instead of starting replicas
+  --jars CLASSPATH   compare with another ZooKeeper release instead of Grove
+  --help             show this help
 
-The exit code is 0 where nothing differs but what is meant to, 1 otherwise, 2 for a wrong option.`;
+Exit codes: 0 no unintended differences, 1 differences found, 2 usage error.`;
 
 /** Stop after this many divergences; further ones are usually duplicates. */
 const DIVERGENCES_MAX = 5;

@@ -55,14 +55,14 @@ export class RawSession {
     const offered = password === null ? this.password : Buffer.from(password.padEnd(this.password.length));
     const hello = new JuteWriter().int(0).long(this.seenZxid).int(this.timeoutMs).long(this.sessionId).buffer(offered).bool(false);
     socket.write(new JuteWriter().buffer(hello.bytes()).bytes());
-    const frame = await this.nextFrame('the answer to a connect request');
+    const frame = await this.nextFrame('the connect response');
     if (frame === null) return { kind: 'ended' };
     const from = new JuteReader(frame);
     from.int();
     const timeoutMs = from.int();
     const sessionId = from.long();
     const given = from.buffer();
-    if (timeoutMs <= 0) await this.nextFrame('the end of the connection');
+    if (timeoutMs <= 0) await this.nextFrame('the connection to close');
     else {
       this.sessionId = sessionId;
       this.password = Buffer.from(given ?? []);
@@ -82,21 +82,21 @@ export class RawSession {
     const items: Item[] = [];
     for (let [next] = waiting; next !== undefined; [next] = waiting) {
       const { operation, type, xid } = next;
-      const reply = await this.nextReply(`the answer to ${JSON.stringify(operation)}`);
+      const reply = await this.nextReply(`the response to ${JSON.stringify(operation)}`);
       if (reply === null) return [...items, { kind: 'ended' }];
       if ('kind' in reply) {
         items.push(reply);
         continue;
       }
       const { gotXid, zxid, error, rest } = reply;
-      if (gotXid !== xid) throw new Error(`${this.endpoint}: an answer to request ${gotXid} came while ${xid} was waited for`);
+      if (gotXid !== xid) throw new Error(`${this.endpoint}: received a response to request ${gotXid}, expected ${xid}`);
       waiting.shift();
       if (zxid > this.seenZxid) this.seenZxid = zxid;
       this.seen.push(this.seenZxid);
       items.push({ kind: 'answer', to: operation.op, zxid, error, body: decodeBody(error === 0 ? type : OP.ping, rest) });
       // The server closes the connection after these requests.
       const isLast = operation.op === 'closeSession' || (operation.op === 'addAuth' && error !== 0);
-      if (isLast && (await this.nextFrame('the end of the connection')) === null) return [...items, { kind: 'ended' }];
+      if (isLast && (await this.nextFrame('the connection to close')) === null) return [...items, { kind: 'ended' }];
     }
     return items;
   }
@@ -106,7 +106,7 @@ export class RawSession {
     const reply = await this.nextReply('an event');
     if (reply === null) return [{ kind: 'ended' }];
     if ('kind' in reply) return [reply];
-    throw new Error(`${this.endpoint}: an answer to request ${reply.gotXid} came while an event was waited for`);
+    throw new Error(`${this.endpoint}: received a response to request ${reply.gotXid}, expected an event`);
   }
 
   /** Whether requests can be sent. */
@@ -151,7 +151,7 @@ export class RawSession {
       const frame = this.frames.shift();
       if (frame !== undefined) return frame;
       if (this.ended) return null;
-      if (performance.now() > deadline) throw new Error(`${this.endpoint}: waited ${ANSWER_MS} ms in vain for ${what}`);
+      if (performance.now() > deadline) throw new Error(`${this.endpoint}: timed out after ${ANSWER_MS} ms waiting for ${what}`);
       await this.woken(deadline - performance.now());
     }
   }

@@ -21,11 +21,11 @@ function create(path: string, data: string | null = '', mode: CreateMode = 'pers
 /** Scripted scenarios for behavior that random steps rarely reach, such as connection handling and specific orderings. */
 export const scripts: readonly Script[] = [
   {
-    name: 'timeouts that are asked for are bounded alike',
+    name: 'requested session timeouts are clamped to the same range',
     steps: () => [0, 1, 4_000, 4_001, 39_999, 40_000, 10_000_000].map((timeoutMs) => one({ op: 'open', timeoutMs })),
   },
   {
-    name: 'a session comes back with its password alone, and not once it is closed',
+    name: 'a session reattaches only with its password and only until it is closed',
     steps: (base) => [
       one(create(base, '', 'ephemeral')),
       one({ op: 'reconnect' }),
@@ -40,7 +40,7 @@ export const scripts: readonly Script[] = [
     ],
   },
   {
-    name: 'an identity that cannot be proven ends the connection, not the session',
+    name: 'failed authentication closes the connection but not the session',
     steps: (base) => [
       one(create(base, '', 'ephemeral')),
       one({ op: 'addAuth', scheme: 'digest', auth: 'user:word' }),
@@ -56,7 +56,7 @@ export const scripts: readonly Script[] = [
     ],
   },
   {
-    name: 'no data is not empty data',
+    name: 'null data differs from empty data',
     steps: (base) => [
       one(create(base, null)),
       one({ op: 'getData', path: base, watch: false }),
@@ -67,7 +67,7 @@ export const scripts: readonly Script[] = [
     ],
   },
   {
-    name: 'a quota lies below /zookeeper/quota, is kept count of, and holds',
+    name: 'a quota is stored below /zookeeper/quota, tracked and enforced',
     steps: (base) => {
       const quota = `/zookeeper/quota${base}`;
       const limits = (text: string): string => `${text};byteHardLimit=-1;countHardLimit=3`;
@@ -105,7 +105,7 @@ export const scripts: readonly Script[] = [
     },
   },
   {
-    name: 'a quota is set by a multi as by single writes, and what fails leaves it as it was',
+    name: 'a multi can set a quota, and a failed write leaves it unchanged',
     steps: (base) => {
       const quota = `/zookeeper/quota${base}`;
       const limits = (count: number): string => `count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=${count}`;
@@ -146,7 +146,7 @@ export const scripts: readonly Script[] = [
     },
   },
   {
-    name: 'watches of a connection end with it; those that are told again live on',
+    name: 'watches end with the connection unless setWatches restores them',
     steps: (base) => [
       one(create(base)),
       two({ op: 'getData', path: base, watch: true }),
@@ -169,7 +169,7 @@ export const scripts: readonly Script[] = [
     ],
   },
   {
-    name: 'what changed while a client was away is told by the kind of its watch',
+    name: 'restored watches report changes made while the client was disconnected',
     steps: (base) => [
       one(create(base)),
       ...['changed', 'deleted', 'listed', 'same'].map((name) => one(create(`${base}/${name}`))),
@@ -200,7 +200,7 @@ export const scripts: readonly Script[] = [
     ],
   },
   {
-    name: 'in a burst every event comes before the answer that shows its change',
+    name: 'with pipelined requests, each event precedes the response that reflects its change',
     steps: (base) => [
       one(create(base)),
       one({
@@ -235,7 +235,7 @@ export const scripts: readonly Script[] = [
  */
 export const timedScripts: readonly Script[] = [
   {
-    name: 'an empty container, a TTL that is over and an expired session are told to who watches',
+    name: 'watchers are notified of container cleanup, TTL expiry and session expiry',
     isTimed: true,
     steps: (base) => [
       one(create(base)),

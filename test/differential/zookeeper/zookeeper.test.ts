@@ -8,7 +8,7 @@ import { startGrove, startReference } from './servers';
 const SEEDS = 4;
 const STEPS = 100;
 
-describe('Grove answers as ZooKeeper 3.9.5 does, but where it is meant not to', () => {
+describe('Grove matches ZooKeeper 3.9.5 except for the intended differences', () => {
   const found = fetchedZooKeeper();
   const run = 'missing' in found ? test.skip : test;
 

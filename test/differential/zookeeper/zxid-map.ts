@@ -9,12 +9,12 @@ export class ZxidMap {
   /** Records that both zxids identify the same change. Returns the conflict with earlier pairs, or null. */
   same(reference: bigint, subject: bigint): string | null {
     // 0 (initial state) and −1 (not reported) do not identify changes.
-    if (reference <= 0n || subject <= 0n) return reference === subject ? null : `${reference} against ${subject}`;
+    if (reference <= 0n || subject <= 0n) return reference === subject ? null : `${reference} vs ${subject}`;
     const at = this.pairs.findIndex((pair) => pair.reference >= reference || pair.subject >= subject);
     const found = at < 0 ? undefined : this.pairs[at];
     if (found?.reference === reference && found.subject === subject) return null;
     if (found !== undefined && !(found.reference > reference && found.subject > subject)) {
-      return `${reference} against ${subject}, but ${found.reference} is ${found.subject}`;
+      return `${reference} vs ${subject}, but ${found.reference} maps to ${found.subject}`;
     }
     this.pairs.splice(at < 0 ? this.pairs.length : at, 0, { reference, subject });
     return null;
