@@ -6,5 +6,5 @@ test('never allocates a port twice, even to concurrent callers', async () => {
 });
 
 test('rejects a request for more ports than one block contains', async () => {
-  await expect(freePorts(64)).rejects.toThrow('at most 63 ports');
+  await expect(freePorts(64)).rejects.toThrow('the maximum is 63');
 });

@@ -26,14 +26,14 @@ async function startLoad(cluster: GroveCluster): Promise<WriteLoad> {
 async function endsAndComesBack(cluster: GroveCluster, id: number, load: WriteLoad, why: RegExp, mend: () => void): Promise<void> {
   const rocksDbLog = join(cluster.dataFolder(id), 'log', 'LOG');
   await until('RocksDB fails', FAILS_MS, () => readFileSync(rocksDbLog, 'utf8').includes('Waiting after background'));
-  await until('the process ends', ENDS_MS, () => !cluster.isRunning(id));
+  await until('the process exits', ENDS_MS, () => !cluster.isRunning(id));
 
   expect(await cluster.stopReplica(id)).toEqual({ code: 1, signal: null });
   const lines = readFileSync(cluster.logFile(id), 'utf8').trimEnd().split('\n');
   const last = JSON.parse(lines[lines.length - 1] ?? '') as object;
-  expect(last).toMatchObject({ message: 'fatal: the disk failed', error: { message: expect.stringMatching(why) as string } });
+  expect(last).toMatchObject({ message: 'fatal: disk failure', error: { message: expect.stringMatching(why) as string } });
   const before = load.acknowledged.size;
-  await until('writes go on', 10_000, () => load.acknowledged.size > before + 100);
+  await until('writes continue', 10_000, () => load.acknowledged.size > before + 100);
   mend();
   cluster.startReplica(id);
   await cluster.waitReady();
@@ -45,7 +45,7 @@ async function endsAndComesBack(cluster: GroveCluster, id: number, load: WriteLo
 const library = buildShim();
 const onThisMachine = library === null ? describe.skip : describe;
 
-onThisMachine('tables of RocksDB that cannot be written', () => {
+onThisMachine('RocksDB table write failures', () => {
   test.each(['leader', 'follower'] as const)(
     'S63 if a flush fails on the %s, it logs the cause and exits, the others keep serving, and it restarts with every write',
     async (role) => {

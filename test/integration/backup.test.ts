@@ -32,7 +32,7 @@ test('restores a deleted subtree from a backup saved under load', async () => {
     const before = await contentsOf(client, '/app');
     await client.create('/load', '');
     const load = new WriteLoad({ endpoints, closed: cluster.closed, root: '/load', workers: 4, dataBytes: 1_000 });
-    await until('there are writes', 20_000, () => load.acknowledged.size > 500);
+    await until('writes are acknowledged', 20_000, () => load.acknowledged.size > 500);
 
     const saved = await snapshot('save', file);
     expect(saved).toMatchObject({ code: 0, err: '' });
@@ -42,7 +42,7 @@ test('restores a deleted subtree from a backup saved under load', async () => {
     expect((await openBackup(file)).header.members).toHaveLength(3);
 
     await client.delete('/app', { subtree: true });
-    expect(await snapshot('restore', file, '/app')).toMatchObject({ code: 0, out: '/app is restored\n' });
+    expect(await snapshot('restore', file, '/app')).toMatchObject({ code: 0, out: 'restored /app\n' });
     expect(await contentsOf(client, '/app')).toEqual(before);
     expect((await client.getAcl('/app/secret')).acl).toEqual(bob);
     // Five sequential znodes were created and three of them deleted. Their numbers must not be reused.
@@ -55,7 +55,7 @@ test('restores a deleted subtree from a backup saved under load', async () => {
     expect((await snapshot('restore', file, '/app')).code).toBe(1);
     expect((await snapshot('restore', file, '/app', '--missing-only')).code).toBe(0);
     expect(await client.exists('/app/secret')).not.toBeNull();
-    expect((await snapshot('restore', file, '/app', '--force')).err).toContain('1 znodes that differ are overwritten');
+    expect((await snapshot('restore', file, '/app', '--force')).err).toContain('overwrite 1 znodes that differ');
     expect((await client.getData('/app')).data.toString()).toBe('top');
 
     expect(await grove(['snapshot', 'save', `${file}-2`], { GROVE_ENDPOINTS: endpoints.join(',') })).toMatchObject({

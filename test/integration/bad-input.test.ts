@@ -85,14 +85,14 @@ describe('bad input', () => {
 
   test.each([
     [
-      'bytes that are no protobuf',
+      'invalid protobuf',
       Buffer.from([0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01]),
       'MARSHALLINGERROR',
     ],
-    ['a field that ends too early', Buffer.from([0x1a, 0x7f, 0x08]), 'MARSHALLINGERROR'],
-    ['nothing: neither open nor attach', Buffer.alloc(0), 'BADARGUMENTS'],
-    ['an attach to a session that is not there', Buffer.from([0x12, 0x03, 0x08, 0xff, 0x7f]), 'SESSIONEXPIRED'],
-  ])('a session stream that starts with %s ends with a typed reason', async (_, frame, reason) => {
+    ['a truncated field', Buffer.from([0x1a, 0x7f, 0x08]), 'MARSHALLINGERROR'],
+    ['neither open nor attach', Buffer.alloc(0), 'BADARGUMENTS'],
+    ['an attach to an unknown session', Buffer.from([0x12, 0x03, 0x08, 0xff, 0x7f]), 'SESSIONEXPIRED'],
+  ])('a session stream that starts with %s ends with a typed error', async (_, frame, reason) => {
     expect(await firstFrameOf(endpoint, frame)).toBe(reason);
   });
 

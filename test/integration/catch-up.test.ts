@@ -32,15 +32,15 @@ describe('a follower that is further behind than the retained log', () => {
         workers: 8,
         dataBytes: 200,
       });
-      await until('writes go on', 10_000, () => load.acknowledged.size > 50);
+      await until('writes continue', 10_000, () => load.acknowledged.size > 50);
       const missedUpTo = (await cluster.status(leader)).appliedIndex;
       expect(missedUpTo).toBeGreaterThan(MISSED_WRITES);
 
       cluster.startReplica(away);
       await cluster.waitReady([away], 60_000);
-      await until('the follower has passed what it had missed', 30_000, async () => (await cluster.status(away)).appliedIndex > missedUpTo);
+      await until('the follower applies the missed entries', 30_000, async () => (await cluster.status(away)).appliedIndex > missedUpTo);
       const beforeMore = load.acknowledged.size;
-      await until('writes still go on', 10_000, () => load.acknowledged.size > beforeMore + 50);
+      await until('writes still continue', 10_000, () => load.acknowledged.size > beforeMore + 50);
       await load.stop();
 
       expect(load.failureCount).toBe(0);

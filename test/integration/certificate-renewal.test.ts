@@ -191,12 +191,12 @@ describe('certificate renewal', () => {
           ...cluster.zooKeeperEndpoints(),
         ];
         const isShown = (name: string): Promise<unknown> =>
-          until(`every port shows ${name}`, 15_000, async () => {
+          until(`every port presents ${name}`, 15_000, async () => {
             const shown = await Promise.all(ports.map((port) => shownAt(port, own)));
             return shown.every((each) => each === `CN=${name}`);
           });
         const isSaid = (days: number): Promise<unknown> =>
-          until(`the metric says ${days} days`, 5_000, async () => {
+          until(`the metric reports ${days} days`, 5_000, async () => {
             const said = await Promise.all(ids.flatMap((id) => sides.map((side) => metricOf(cluster, id, side))));
             return said.every((seconds) => Math.abs(seconds - inDays(days).getTime() / 1_000) < 60);
           });
@@ -250,7 +250,7 @@ describe('certificate renewal', () => {
         const said = await Promise.all(ids.map((id) => metricOf(cluster, id, 'peer')));
         return said.every((seconds) => seconds === endsAt.getTime() / 1_000);
       });
-      await until('each replica says that its certificate has expired', 15_000, () =>
+      await until('each replica logs that its certificate has expired', 15_000, () =>
         ids.every((id) => logOf(cluster, id).includes('the peer certificate has expired')),
       );
       const client = await connect({ endpoints: cluster.endpoints() });
@@ -260,7 +260,7 @@ describe('certificate renewal', () => {
       const others = ids.filter((id) => id !== follower);
       await cluster.stopReplica(follower);
       cluster.startReplica(follower);
-      await until('both sides say why they do not connect', 10_000, () =>
+      await until('both sides log the connection failure', 10_000, () =>
         [follower, ...others].every((id) => /"level":"error".*"reason":"CERT_HAS_EXPIRED"/.test(logOf(cluster, id))),
       );
       const verbose = await fetch(cluster.httpUrl(follower, '/readyz?verbose'));

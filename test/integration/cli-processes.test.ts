@@ -60,7 +60,7 @@ test.each<[string, number, RegExp]>([
   ['grove snapshot save - > /dev/full', 1, /ENOSPC/],
   ['grove snapshot save - | head -c 1', 1, /incomplete/],
   ['mkfifo fifo; head -c 1 fifo & grove snapshot save fifo', 1, /incomplete/],
-  ['grove snapshot save - | cat > file && grove snapshot verify file', 0, /^-: \d+ znodes/],
+  ['grove snapshot save - | cat > file && grove snapshot verify file', 0, /^saved -: \d+ znodes/],
   ['grove snapshot verify - < /dev/null', 2, /standard input/],
   [String.raw`printf 'get /large\nget /small\n' | grove shell | head -c 1`, 1, /remaining commands/],
 ])(

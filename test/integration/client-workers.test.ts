@@ -14,7 +14,7 @@ const onLinux = process.platform === 'linux' ? test : test.skip;
 
 const childrenOf = (pid: number): number[] => (readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? []).map(Number);
 const allEnd = (pids: readonly number[], ms = 5_000) =>
-  until('the workers end', ms, () => pids.every((pid) => (processUsage(pid)?.residentBytes ?? 0) === 0));
+  until('the workers exit', ms, () => pids.every((pid) => (processUsage(pid)?.residentBytes ?? 0) === 0));
 
 onLinux(
   'a session outlives killed workers, and no worker outlives its replica',
@@ -57,7 +57,7 @@ const readsByJson = async (cluster: GroveCluster, id: number): Promise<boolean> 
 };
 
 onLinux(
-  'a worker that hangs is replaced, and one whose replica hangs lets its clients go',
+  'a hung worker is replaced, and the worker of a hung replica disconnects its clients',
   async () => {
     await withCluster({ name: 'silent-workers', flags: { 'client-workers': 1 } }, async (cluster) => {
       const [hung, deserted, sound] = [childrenOf(cluster.pid(1)), childrenOf(cluster.pid(2)), childrenOf(cluster.pid(3))];
@@ -76,7 +76,7 @@ onLinux(
 );
 
 onLinux(
-  'the limit of connections holds for all workers together; a worker that cannot be replaced ends the replica',
+  'the connection limit applies across all workers, and the replica exits if a worker cannot be replaced',
   async () => {
     const folder = newDataFolder('worker-preload');
     const preload = join(folder, 'preload.js');
@@ -90,11 +90,11 @@ onLinux(
       await Promise.all(sockets.map((socket) => once(socket, 'connect')));
       await expect(readsByJson(cluster, 1)).rejects.toThrow('fetch failed');
       for (const socket of sockets) socket.destroy();
-      await until('a connection is taken again', 20_000, () => readsByJson(cluster, 1));
+      await until('connections are accepted again', 20_000, () => readsByJson(cluster, 1));
 
       for (const pid of childrenOf(cluster.pid(1)).slice(1)) process.kill(pid, 'SIGKILL');
-      await until('the replica ends', 20_000, () => !cluster.isRunning(1));
-      expect(cluster.saidBy(1)).toContain('--client-workers 0 does without');
+      await until('the replica exits', 20_000, () => !cluster.isRunning(1));
+      expect(cluster.saidBy(1)).toContain('set --client-workers 0 to run without workers');
     });
   },
   90_000,

@@ -21,7 +21,7 @@ test('S61: replicas started from copies of live data directories log the cause a
     const writes = async (path: string): Promise<void> => {
       for (const id of cluster.ids.filter((each) => cluster.isRunning(each))) {
         const client = new UnaryClient(cluster.endpoint(id));
-        await until(`replica ${id} takes a write`, WAIT_MS, () => client.create(`${path}-${id}`).then(() => true));
+        await until(`replica ${id} accepts a write`, WAIT_MS, () => client.create(`${path}-${id}`).then(() => true));
         client.close();
       }
     };
@@ -37,8 +37,8 @@ test('S61: replicas started from copies of live data directories log the cause a
       for (const id of [1, 2]) copy.startReplica(id);
       await writes('/during');
       for (const id of [1, 2]) {
-        await until(`the copy of replica ${id} has ended`, WAIT_MS, () => !copy.isRunning(id));
-        expect(readFileSync(copy.logFile(id), 'utf8')).toContain('copy of the folder of a replica that runs');
+        await until(`the copy of replica ${id} exits`, WAIT_MS, () => !copy.isRunning(id));
+        expect(readFileSync(copy.logFile(id), 'utf8')).toContain(`this data directory is a copy: replica ${id} is already running`);
       }
       await writes('/after');
 
@@ -48,9 +48,9 @@ test('S61: replicas started from copies of live data directories log the cause a
       const other = await copied([stopped]);
       other.startReplica(stopped);
       await writes('/without-one');
-      await until('it says what it waits for', WAIT_MS, () => readFileSync(other.logFile(stopped), 'utf8').includes('grove member move'));
+      await until('the copy logs why it is waiting', WAIT_MS, () => readFileSync(other.logFile(stopped), 'utf8').includes('grove member move'));
       cluster.startReplica(stopped);
-      await until('its copy has ended', WAIT_MS, () => !other.isRunning(stopped));
+      await until('the copy exits', WAIT_MS, () => !other.isRunning(stopped));
       await cluster.waitReady();
       await writes('/again');
     } finally {
@@ -77,14 +77,14 @@ test('S61: a voter restored from an older copy of its data directory detects the
     rmSync(cluster.dataFolder(voter), { recursive: true });
     cpSync(backup, cluster.dataFolder(voter), { recursive: true });
     cluster.startReplica(voter);
-    await until('it has ended', WAIT_MS, () => !cluster.isRunning(voter));
+    await until('the replica exits', WAIT_MS, () => !cluster.isRunning(voter));
     expect(readFileSync(cluster.logFile(voter), 'utf8')).toContain(
-      `this folder is older than what replica ${voter} has promised to replica`,
+      `this data directory is older than the state that replica ${voter} acknowledged to replica`,
     );
     rmSync(cluster.dataFolder(voter), { recursive: true });
     cluster.startReplica(voter);
     await cluster.waitReady();
-    await until('it votes again', WAIT_MS, async () => (await cluster.status(leader)).members.every((member) => member.voter));
+    await until('the replica is a voter again', WAIT_MS, async () => (await cluster.status(leader)).members.every((member) => member.voter));
     await client.create('/last');
     client.close();
     await cluster.waitSameDigest();

@@ -37,7 +37,7 @@ function flip(file: string, ...places: readonly number[]): void {
 const DAMAGES: readonly (readonly [string, (dataFolder: string) => void])[] = [
   ['a block in a table of the log', (folder) => flip(fileOf(join(folder, 'log'), '.sst'), 2_000)],
   ['the end of a table of the log', (folder) => flip(fileOf(join(folder, 'log'), '.sst'), -3)],
-  ['both slots of the witness', (folder) => flip(join(folder, 'witness'), 20, 4096 + 20)],
+  ['both slots of the tail marker', (folder) => flip(join(folder, 'witness'), 20, 4096 + 20)],
   ['a table of the snapshots', (folder) => flip(fileOf(join(folder, 'snapshots'), '.sst'), 40)],
 ];
 
@@ -49,13 +49,13 @@ async function startUntilCaughtUp(cluster: GroveCluster, id: number, other: numb
   const { commitIndex } = await cluster.status(other);
   for (let start = 1; ; start++) {
     cluster.startReplica(id);
-    const outcome = await until(`replica ${id} serves or has ended`, READY_MS, async () => {
+    const outcome = await until(`replica ${id} is ready or has exited`, READY_MS, async () => {
       if (!cluster.isRunning(id)) return 'ended';
       const ready = (await fetch(cluster.httpUrl(id, '/readyz'))).ok;
       return ready && (await cluster.status(id)).appliedIndex >= commitIndex ? 'serves' : null;
     });
     if (outcome === 'serves') return;
-    if (start === STARTS_MAX) throw new Error(`replica ${id} does not come up; log: ${cluster.logFile(id)}`);
+    if (start === STARTS_MAX) throw new Error(`replica ${id} failed to start; log: ${cluster.logFile(id)}`);
   }
 }
 
@@ -85,7 +85,7 @@ test('S23 a replica recovers from its peers after each kind of file corruption, 
       damage(cluster.dataFolder(victim));
       await write(`damage${at}`);
       await start();
-      const missing = await until(`${what}: every write can be asked for`, READY_MS, async () => {
+      const missing = await until(`${what}: every write can be read`, READY_MS, async () => {
         if (!cluster.isRunning(victim)) await start();
         return missingWrites(cluster.endpoint(victim), acknowledged);
       });
@@ -134,22 +134,22 @@ const nth = (places: readonly number[], n: number): number => places.at(n) ?? 0;
  * Each case has a name, a function that corrupts the journal, and the message expected at startup. Null means that the damage is
  * indistinguishable from an unacknowledged write.
  */
-const JOURNAL_DAMAGES: readonly (readonly [string, (file: string, ofAnother: string) => void, RegExp | null])[] = [
+const JOURNAL_DAMAGES: readonly (readonly [string, (file: string, otherJournal: string) => void, RegExp | null])[] = [
   ['the newest record', (file) => flip(file, nth(recordsOf(file), -1) + 100), null],
-  ['an older record', (file) => flip(file, nth(recordsOf(file), -10) + 100), /a record of the journal is damaged/],
-  ['the oldest record', (file) => flip(file, nth(recordsOf(file), 0) + 8), /a record of the journal is damaged/],
-  ['the header', (file) => flip(file, 9), /the journal is gone or damaged/],
-  ['the journal, deleted', (file) => removeFile(shimFiles(dirname(file)), file), /the journal is gone or damaged/],
-  ['the journal, zeroed', (file) => writeFileSync(file, Buffer.alloc(readFileSync(file).length)), /the journal is gone or damaged/],
-  ['the journal, cut short', (file) => truncateSync(file, nth(recordsOf(file), -10)), /the journal is gone or damaged/],
+  ['an older record', (file) => flip(file, nth(recordsOf(file), -10) + 100), /a journal record is corrupted/],
+  ['the oldest record', (file) => flip(file, nth(recordsOf(file), 0) + 8), /a journal record is corrupted/],
+  ['the header', (file) => flip(file, 9), /the journal is missing or corrupted/],
+  ['the journal, deleted', (file) => removeFile(shimFiles(dirname(file)), file), /the journal is missing or corrupted/],
+  ['the journal, zeroed', (file) => writeFileSync(file, Buffer.alloc(readFileSync(file).length)), /the journal is missing or corrupted/],
+  ['the journal, cut short', (file) => truncateSync(file, nth(recordsOf(file), -10)), /the journal is missing or corrupted/],
   [
     'the journal, of another replica',
-    (file, ofAnother) => writeFileSync(file, readFileSync(ofAnother)),
-    /not the one that belongs to the log/,
+    (file, otherJournal) => writeFileSync(file, readFileSync(otherJournal)),
+    /the journal does not belong to this log/,
   ],
 ];
 
-onThisMachine('the journal gone bad, when nothing else has the newest writes', () => {
+onThisMachine('journal corruption while the newest writes are only in the journal', () => {
   const journalOf = (cluster: GroveCluster, id: number): string => join(cluster.dataFolder(id), 'journal');
 
   const withPreloadedCluster = (name: string, body: (cluster: GroveCluster) => Promise<void>): Promise<void> =>
@@ -172,7 +172,7 @@ onThisMachine('the journal gone bad, when nothing else has the newest writes', (
     losePower(cluster.dataFolder(id), shimFiles(cluster.dataFolder(id)));
   }
 
-  const damageTold = (cluster: GroveCluster, id: number, fromByte: number): string | null =>
+  const reportedDamage = (cluster: GroveCluster, id: number, fromByte: number): string | null =>
     /the log is damaged \(([^)]*)\)/.exec(readFileSync(cluster.logFile(id), 'utf8').slice(fromByte))?.[1] ?? null;
 
   test('S23 each kind of corruption is reported and repaired from the other replicas', async () => {
@@ -188,7 +188,7 @@ onThisMachine('the journal gone bad, when nothing else has the newest writes', (
         await writeAlone(cluster.endpoint(other), `meanwhile${at}`, acknowledged);
         const from = readFileSync(cluster.logFile(victim), 'utf8').length;
         await startUntilCaughtUp(cluster, victim, other);
-        expect({ what, told: damageTold(cluster, victim, from) }).toEqual({
+        expect({ what, told: reportedDamage(cluster, victim, from) }).toEqual({
           what,
           told: told === null ? null : (expect.stringMatching(told) as string),
         });
@@ -218,7 +218,7 @@ onThisMachine('the journal gone bad, when nothing else has the newest writes', (
       removeFile(shimFiles(cluster.dataFolder(victim)), journalOf(cluster, victim));
       cluster.startReplica(victim);
       cluster.startReplica(behind);
-      await expect(cluster.waitReady([victim, behind], REFUSED_MS)).rejects.toThrow('in vain');
+      await expect(cluster.waitReady([victim, behind], REFUSED_MS)).rejects.toThrow('timed out after');
       cluster.startReplica(leader);
       await cluster.waitReady();
       for (const id of cluster.ids) expect(await missingWrites(cluster.endpoint(id), acknowledged)).toEqual([]);

@@ -66,7 +66,7 @@ test('grove check reports nothing for a healthy cluster under load, and identifi
     await client.create('/load');
     client.close();
     const load = new WriteLoad({ endpoints: cluster.endpoints(), closed: cluster.closed, root: '/load', workers: 8, dataBytes: 100 });
-    await until('there are writes', WAIT_MS, () => load.acknowledged.size > 200);
+    await until('writes are acknowledged', WAIT_MS, () => load.acknowledged.size > 200);
     // One endpoint is enough to discover all members.
     const healthy = await untilFound([cluster.endpoint(one)], []);
     expect([healthy.code, healthy.leader]).toEqual([0, leader]);
@@ -97,7 +97,7 @@ test('grove sessions shows the replica and ephemeral znodes of each session, and
     }
     const [one, two] = clients.map(({ sessionId }) => sessionId);
     const address = expect.stringMatching(/^127\.0\.0\.1:\d+$/) as string;
-    const listed = await until('all replicas have applied it', WAIT_MS, async () => {
+    const listed = await until('all replicas have applied the writes', WAIT_MS, async () => {
       const list = JSON.parse((await grove([cluster.endpoint(3)], 'sessions', '--json')).out) as { readonly paths: readonly string[] }[];
       return list.filter(({ paths }) => paths.length === 1).length === 2 ? list : null;
     });
@@ -143,7 +143,7 @@ test('during an upgrade, grove check lists the replicas without diagnostics, and
   await withCluster({ name: 'check-upgrade', program }, async (cluster) => {
     expect(await grove(cluster.endpoints(), 'sessions')).toMatchObject({
       code: 1,
-      err: expect.stringContaining('no replica can tell') as string,
+      err: expect.stringContaining('could not list sessions from any replica') as string,
     });
     for (const [id, left] of [
       [1, ['not-examined 2', 'not-examined 3']],

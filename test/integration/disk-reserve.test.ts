@@ -15,14 +15,14 @@ const NOTICED_MS = 10_000;
 const way = SmallVolumes.way();
 const onThisMachine = way === null ? describe.skip : describe;
 
-onThisMachine('volumes that fill up (needs a mount namespace: root or user namespaces, with `unshare` and `nsenter`)', () => {
+onThisMachine('full disks (needs a mount namespace: root or user namespaces, with `unshare` and `nsenter`)', () => {
   let cluster: GroveCluster;
   let volumes: SmallVolumes;
   let pids: number[];
   let load: WriteLoad;
 
   beforeAll(async () => {
-    if (way === null) throw new Error('left out');
+    if (way === null) throw new Error('skipped: cannot create a mount namespace');
     let launcher: readonly string[] = [];
     cluster = await GroveCluster.make({
       name: 'disk-reserve',
@@ -73,8 +73,8 @@ onThisMachine('volumes that fill up (needs a mount namespace: root or user names
   test('S08 if the leader’s free space falls below the reserve, it reports that and transfers leadership, and its clients keep writing', async () => {
     const full = await cluster.leader();
     fill([full]);
-    await until('the metric tells', NOTICED_MS, () => diskLow(full));
-    await until('another leads', NOTICED_MS, async () => (await cluster.leader()) !== full);
+    await until('the metric reports low disk space', NOTICED_MS, () => diskLow(full));
+    await until('another replica is the leader', NOTICED_MS, async () => (await cluster.leader()) !== full);
     expect(await readiness(full)).toBe('200 ok, but the disk of this replica is nearly full');
     const client = new UnaryClient(cluster.endpoint(full));
     await client.create('/taken');
@@ -82,14 +82,14 @@ onThisMachine('volumes that fill up (needs a mount namespace: root or user names
     // The other replicas keep committing, and the full replica keeps up with them.
     await acknowledgedAre(100);
     const { commitIndex } = await cluster.status(await cluster.leader());
-    await until('it follows', NOTICED_MS, async () => (await cluster.status(full)).appliedIndex >= commitIndex);
+    await until('the old leader catches up', NOTICED_MS, async () => (await cluster.status(full)).appliedIndex >= commitIndex);
     expect(volumes.freeBytes(folder(full))).toBeGreaterThan(0);
     expect(cluster.pids).toEqual(pids);
   }, 60_000);
 
   test('S08 if all disks are below the reserve, replicas reject writes, serve reads, accept deletes and keep running', async () => {
     fill(cluster.ids);
-    for (const id of cluster.ids) await until(`${id} refuses`, NOTICED_MS, async () => (await cluster.status(id)).refusedForDisk);
+    for (const id of cluster.ids) await until(`replica ${id} rejects writes`, NOTICED_MS, async () => (await cluster.status(id)).refusedForDisk);
     const leader = await cluster.leader();
     for (const id of cluster.ids) {
       const client = new UnaryClient(cluster.endpoint(id));
@@ -108,7 +108,7 @@ onThisMachine('volumes that fill up (needs a mount namespace: root or user names
   test('S08 writes resume automatically once space is freed, and no replica is missing an acknowledged write', async () => {
     for (const id of cluster.ids) volumes.empty(folder(id));
     for (const id of cluster.ids) {
-      await until(`${id} takes writes`, NOTICED_MS, async () => !(await diskLow(id)) && !(await cluster.status(id)).refusedForDisk);
+      await until(`replica ${id} accepts writes`, NOTICED_MS, async () => !(await diskLow(id)) && !(await cluster.status(id)).refusedForDisk);
     }
     await acknowledgedAre(100);
     await load.stop();

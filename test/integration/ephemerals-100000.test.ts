@@ -89,23 +89,23 @@ describe(`${EPHEMERALS} ephemeral znodes in one session`, () => {
           const stopProbe = probe(bystander, '/bystander');
           const startedAt = performance.now();
           const count = await body();
-          await until('the watcher was told of everything', 60_000, () => told.length >= count);
+          await until('the watcher receives all events', 60_000, () => told.length >= count);
           const tookMs = performance.now() - startedAt;
           const waitMs = await stopProbe();
           expect(told).toHaveLength(count);
           expect(new Set(told.map(({ path }) => path)).size).toBe(count);
           expect(told.every((event, n) => event.type === type && event.zxid >= (told[n - 1]?.zxid ?? 0))).toBe(true);
           if (type === 'deleted') expect(new Set(told.map(({ zxid }) => zxid)).size).toBe(1);
-          await until('the parent’s watcher was told as often', 10_000, () => parentTold.length >= count);
+          await until('the parent’s watcher receives as many events', 10_000, () => parentTold.length >= count);
           const stalls = longestStalls(cluster, since);
           console.log(
-            `${name}: ${tookMs.toFixed(0)} ms until the last event; longest turns ${stalls.map((ms) => ms.toFixed(0)).join(', ')} ms; a bystander’s write waited ${waitMs.toFixed(0)} ms at most`,
+            `${name}: ${tookMs.toFixed(0)} ms until the last event; longest event loop stalls ${stalls.map((ms) => ms.toFixed(0)).join(', ')} ms; a bystander’s write waited ${waitMs.toFixed(0)} ms at most`,
           );
           expect(Math.max(...stalls)).toBeLessThan(STALL_MS_MAX);
         };
 
         const owner = await connect({ endpoints: cluster.endpoints([1]), sessionTimeoutMs: SESSION_TIMEOUT_MS });
-        await phase('made one by one', 'created', async () => {
+        await phase('created one by one', 'created', async () => {
           const creates: Promise<unknown>[] = [];
           for (let n = 0; n < EPHEMERALS; n += 1) {
             creates.push(owner.create(`/e/n${n}`, Buffer.alloc(0), { ephemeral: true }));
@@ -125,7 +125,7 @@ describe(`${EPHEMERALS} ephemeral znodes in one session`, () => {
         const call = { session_id: session.session_id, session_secret: session.session_secret };
         // Send keep-alives, because one transaction may outlast the session timeout on a busy machine.
         const alive = setInterval(() => void unary.keepAlive(session).catch(() => undefined), SESSION_TIMEOUT_MS / 3).unref();
-        await phase('made in transactions', 'created', async () => {
+        await phase('created in transactions', 'created', async () => {
           for (let first = 0; first < EPHEMERALS; first += PARTS) {
             const parts = Array.from({ length: PARTS }, (_, n) => ({ create: { path: `/e/n${first + n}`, kind: 'NODE_KIND_EPHEMERAL' } }));
             await unary.call('Multi', { parts, call });

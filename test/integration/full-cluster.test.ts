@@ -26,7 +26,7 @@ async function fillsUpAndComesBack(cluster: GroveCluster, why: Shortage, dataByt
   if (client === undefined) throw new Error('no replicas');
   await client.create('/load');
   const load = new WriteLoad({ endpoints: cluster.endpoints(), closed: cluster.closed, root: '/load', workers: 12, dataBytes });
-  await until('every replica refuses', FILLED_MS, async () => (await isRefused(cluster, why)).every((refused) => refused));
+  await until('every replica rejects writes', FILLED_MS, async () => (await isRefused(cluster, why)).every((refused) => refused));
   await load.stop();
   for (const each of clients) await expect(each.create('/more')).rejects.toMatchObject({ reason: 'THROTTLEDOP' });
   for (const id of cluster.ids) expect(await missingWrites(cluster.endpoint(id), load.acknowledged)).toEqual([]);
@@ -37,7 +37,7 @@ async function fillsUpAndComesBack(cluster: GroveCluster, why: Shortage, dataByt
       for (let path = paths.pop(); path !== undefined; path = paths.pop()) await each.delete(path);
     }),
   );
-  await until('every replica takes writes again', BACK_MS, async () => (await isRefused(cluster, why)).every((refused) => !refused));
+  await until('every replica accepts writes again', BACK_MS, async () => (await isRefused(cluster, why)).every((refused) => !refused));
   for (const [at, each] of clients.entries()) await each.create(`/again-${at}`, Buffer.alloc(dataBytes));
   for (const each of clients) each.close();
   await cluster.waitSameDigest();
@@ -60,7 +60,7 @@ const way = SmallVolumes.way();
 (way === null ? test.skip : test)(
   'S08 the data fills the volumes: growth is refused everywhere, no process ends, and deletions bring the space back (needs a mount namespace)',
   async () => {
-    if (way === null) throw new Error('left out');
+    if (way === null) throw new Error('skipped: cannot create a mount namespace');
     let launcher: readonly string[] = [];
     const cluster = await GroveCluster.make({
       name: 'full-disk',

@@ -24,7 +24,7 @@ describe('graceful shutdown of the leader (SIGTERM)', () => {
       expect(end).toEqual({ code: 0, signal: null });
       const handedOver = load.acknowledged.size;
       expect(others).toContain(await cluster.leader());
-      await until('writes go on', 10_000, () => load.acknowledged.size > handedOver + 200);
+      await until('writes continue', 10_000, () => load.acknowledged.size > handedOver + 200);
 
       cluster.startReplica(leader);
       await cluster.waitReady([leader]);

@@ -18,7 +18,7 @@ describe('grove import and grove export', () => {
       const leader = await cluster.leader();
 
       const importing = grove(['--endpoints', cluster.endpoints().join(','), 'import', source, '/tree']);
-      await until('the import is under way', 20_000, async () => (await cluster.status(1)).znodes > before + 10);
+      await until('the import is in progress', 20_000, async () => (await cluster.status(1)).znodes > before + 10);
       await cluster.kill(3);
       // Without a quorum the import cannot finish before replica 3 restarts, which guarantees that the kill interrupts it.
       if (leader !== 3) await cluster.kill(leader);

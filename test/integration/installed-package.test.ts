@@ -12,7 +12,7 @@ const minutes = 60_000;
 
 function run(command: string, args: readonly string[], cwd = project): string {
   const { status, stdout, stderr } = spawnSync(command, args, { cwd, encoding: 'utf8', env: { ...process.env, NODE_OPTIONS: '' } });
-  if (status !== 0) throw new Error(`${[command, ...args].join(' ')} ended with ${status}: ${stdout}${stderr}`);
+  if (status !== 0) throw new Error(`${[command, ...args].join(' ')} exited with ${status}: ${stdout}${stderr}`);
   return stdout;
 }
 
@@ -72,7 +72,7 @@ test(
     let output = '';
     cluster.stdout.on('data', (piece: Buffer) => (output += piece.toString()));
     try {
-      await until('the ready line', 30_000, () => output.includes('Grove is ready'));
+      await until('the ready line is printed', 30_000, () => output.includes('Grove is ready'));
       const endpoint = ['--endpoints', `127.0.0.1:${port}`];
       run(bin('grove'), [...endpoint, 'create', '/a', 'hello']);
       expect(run(bin('grove'), [...endpoint, 'get', '/a'])).toContain('hello');
@@ -83,7 +83,7 @@ test(
       expect([page.status, page.headers.get('content-type')]).toEqual([200, 'text/javascript; charset=utf-8']);
     } finally {
       cluster.kill('SIGINT');
-      await until('its end', 20_000, () => cluster.exitCode !== null);
+      await until('the cluster exits', 20_000, () => cluster.exitCode !== null);
     }
     expect(cluster.exitCode).toBe(0);
     expect(existsSync(join(folder, 'replica-1'))).toBe(true);

@@ -15,7 +15,7 @@ beforeAll(async () => {
     const server = createServer().once('error', () => resolve(false));
     server.listen(0, '::1', () => server.close(() => resolve(true)));
   });
-  if (!hasIpv6) process.stderr.write('left out: clusters on IPv6: this machine has no ::1\n');
+  if (!hasIpv6) process.stderr.write('skipping the IPv6 tests: this machine has no ::1\n');
 });
 
 test('an IPv6-only cluster replicates, serves the client library and the CLI, and survives the loss of its leader', async () => {

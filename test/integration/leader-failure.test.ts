@@ -41,7 +41,7 @@ describe('leader failure', () => {
       process.stderr.write(`leader stopped: next accepted write after ${tookMs.toFixed(0)} ms\n`);
       expect(tookMs).toBeLessThan(HUNG_BOUND_MS);
       cluster.resume(leader);
-      await until('the old leader follows', 10_000, async () => (await cluster.status(leader)).role === 'follower');
+      await until('the old leader is a follower', 10_000, async () => (await cluster.status(leader)).role === 'follower');
       await cluster.waitReady();
       await sessions.expectAlive();
       await cluster.waitSameDigest();

@@ -80,7 +80,7 @@ class Writer {
       if (!(error instanceof GroveError)) throw error;
       list[at] = { zxid: error.zxid, code: error.code, path: '', expected, version: -1 };
       if (list !== this.contended || error.code !== ErrorCode.BADVERSION) {
-        this.unexpected.push(`session ${this.number} was told ${error.message}`);
+        this.unexpected.push(`session ${this.number} received ${error.message}`);
       }
     }
   }
@@ -109,7 +109,7 @@ describe(`the leader is killed ${KILLS} times while ${SESSIONS} sessions write`,
         await cluster.kill(leader);
         cluster.startReplica(leader);
         await cluster.waitReady([leader]);
-        await until('writes go on', 15_000, () => successes(writers) > before + SESSIONS * UNDER_WAY);
+        await until('writes continue', 15_000, () => successes(writers) > before + SESSIONS * UNDER_WAY);
       }
       stopped = true;
       await load;
@@ -169,7 +169,7 @@ async function checkAnswers(reader: GroveClient, writers: readonly Writer[]): Pr
   let mzxid = 0;
   for (const { zxid, code, expected, version: made } of contended) {
     if (code !== (expected === version ? 0 : ErrorCode.BADVERSION)) {
-      wrong.push(`a write that expected version ${expected} was told ${code} at ${zxid}, when the version was ${version}`);
+      wrong.push(`a write that expected version ${expected} returned ${code} at ${zxid}, when the version was ${version}`);
     }
     if (code !== 0) continue;
     version++;

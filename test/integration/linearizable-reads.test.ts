@@ -48,12 +48,12 @@ describe('reads while the leader is suspended (SIGSTOP) and resumed', () => {
         const answered = await Promise.all(late);
         for (const seen of answered) expectNotBefore(seen, floor);
         expect(answered.filter((seen) => typeof seen === 'number').length).toBeGreaterThan(READS_AFTER);
-        await until('the woken one follows', 10_000, async () => (await cluster.status(leader)).role === 'follower');
+        await until('the resumed leader is a follower', 10_000, async () => (await cluster.status(leader)).role === 'follower');
         await cluster.waitReady();
         await session.close();
         old.close();
       }
-      await until('the local reads went on elsewhere', 20_000, () => Promise.resolve(local.replicas.size > 1));
+      await until('local reads continue on another replica', 20_000, () => Promise.resolve(local.replicas.size > 1));
       await local.stop();
       expect(local.backwards).toEqual([]);
       expect(local.reads).toBeGreaterThan(ROUNDS * READS_AFTER);

@@ -75,10 +75,10 @@ describe('startReplica', () => {
     await client.create('/kept', 'value');
     await client.close();
     await grove.stop();
-    await expect(startCluster({ dataDir: folder, replicas: 3 })).rejects.toThrow(`${folder} holds a cluster of 1, not of 3`);
+    await expect(startCluster({ dataDir: folder, replicas: 3 })).rejects.toThrow(`${folder} contains a 1-replica cluster, but 3 replicas were requested`);
     grove = await startCluster({ dataDir: folder });
     expect(grove.replicas).toHaveLength(1);
-    await expect(startReplica({ dataDir: folder })).rejects.toThrow('does it run already?');
+    await expect(startReplica({ dataDir: folder })).rejects.toThrow('check whether the cluster is already running');
     client = await connect({ endpoints: grove.endpoints });
     expect(await text('/kept')).toBe('value');
   }, 30_000);
@@ -95,11 +95,11 @@ describe('startReplica', () => {
 
   test('reports the cause and remedy if the replica cannot start', async () => {
     await expect(startReplica({ settings: { 'data-max-byte': 10 } })).rejects.toThrow(
-      /^replica 1 refuses its settings; `node .*replica\.js --help` lists them\. Its last lines:\n.*unknown option '--data-max-byte'/,
+      /^replica 1 rejected its settings; run `node .*replica\.js --help` to list the valid ones\. Last log lines:\n.*unknown option '--data-max-byte'/,
     );
-    await expect(startReplica({ settings: { 'client-port': 7411 } })).rejects.toThrow("settings: 'client-port' is no choice here");
-    await expect(startReplica({ startTimeoutMs: 1 })).rejects.toThrow('replica 1 did not serve clients within 1 ms (startTimeoutMs)');
-    await expect(startCluster({ replicas: 10 })).rejects.toThrow('replicas: 10 is not a whole number from 1 to 9');
+    await expect(startReplica({ settings: { 'client-port': 7411 } })).rejects.toThrow("settings: 'client-port' is managed by the local cluster");
+    await expect(startReplica({ startTimeoutMs: 1 })).rejects.toThrow('replica 1 did not become ready within 1 ms (startTimeoutMs)');
+    await expect(startCluster({ replicas: 10 })).rejects.toThrow('replicas must be an integer from 1 to 9, got 10');
   }, 30_000);
 
   test('retries on other ports if a port is taken just before startup', async () => {
@@ -164,8 +164,8 @@ describe('a program that never calls stop', () => {
       // The program either exits by itself or is killed.
       if (how === 'hang') child.kill('SIGKILL');
       expect(await ended).toBe(how === 'hang' ? 'SIGKILL' : 0);
-      await until('the replicas have ended', 10_000, () => !pids.some(isAlive));
-      await until('the temporary folder is gone', 10_000, () => readdirSync(temporary).length === 0);
+      await until('the replicas exit', 10_000, () => !pids.some(isAlive));
+      await until('the temporary directory is removed', 10_000, () => readdirSync(temporary).length === 0);
       expect(existsSync(join(folder, 'data', 'replica-1'))).toBe(true);
     },
     60_000,

@@ -72,13 +72,13 @@ test('a failed lock attempt names the holder, and Ctrl-C releases the lock to th
   await withCluster({ name: 'lock-waits', replicas: 1 }, async (cluster) => {
     const log = join(cluster.folder, 'log');
     const holder = grove(cluster, 'lock', '/locks/a', '--name', 'first', '--', 'sh', '-c', `echo in >> ${log}; exec sleep 60`);
-    await until('the first one holds it', WAIT_MS, () => linesOf(log).includes('in'));
+    await until('the first command holds the lock', WAIT_MS, () => linesOf(log).includes('in'));
     const refused = await grove(cluster, 'lock', '/locks/a', '--wait', '0', '--', 'true').ended;
-    expect(refused).toEqual({ code: 75, out: '', err: 'grove: /locks/a was not free: held by first\n' });
+    expect(refused).toEqual({ code: 75, out: '', err: 'grove: could not acquire /locks/a: held by first\n' });
     expect((await grove(cluster, 'lock', '/locks/a', '--wait', '0.2', '--shared', '--', 'true').ended).code).toBe(75);
 
     const next = grove(cluster, 'lock', '/locks/a', '--name', 'second', '--', 'true');
-    await until('the second one says for whom it waits', WAIT_MS, () => next.err().includes('held by first'));
+    await until('the second command names the holder', WAIT_MS, () => next.err().includes('held by first'));
     const listed = await grove(cluster, 'holders', '/locks/a', '--output', 'json').ended;
     expect(JSON.parse(listed.out)).toMatchObject([
       { holds: true, name: 'first' },
@@ -92,7 +92,7 @@ test('a failed lock attempt names the holder, and Ctrl-C releases the lock to th
     expect((await next.ended).code).toBe(0);
     // Well below the session timeout of 10 s.
     expect(performance.now() - startMs).toBeLessThan(7_000);
-    expect((await grove(cluster, 'holders', '/locks/a').ended).out).toBe('nobody holds it, nobody waits\n');
+    expect((await grove(cluster, 'holders', '/locks/a').ended).out).toBe('no holders or waiters\n');
   });
 }, 90_000);
 
@@ -108,13 +108,13 @@ test('a command is terminated if its lock session is lost, and a leader campaign
       const script = (name: string): string[] => ['sh', '-c', `echo ${name} $$ >> ${log}; sleep 60; echo never >> ${log}`];
       const runsOf = (name: string): number => linesOf(log).filter((line) => line.startsWith(`${name} `)).length;
       const leader = grove(cluster, 'elect', '/leader', '--', ...script('leader'));
-      await until('it leads', WAIT_MS, () => runsOf('leader') > 0);
+      await until('the candidate is the leader', WAIT_MS, () => runsOf('leader') > 0);
       // A busy machine can stall the leader at any time, and each stall adds a run. One is forced here, so no wait can rely on an exact count.
       leader.process.kill('SIGSTOP');
       await grove(cluster, 'lock', '/leader', '--', 'true').ended;
       leader.process.kill('SIGCONT');
       const lock = grove(cluster, 'lock', '/locks/a', '--', ...script('lock'));
-      await until('both hold', WAIT_MS, () => runsOf('lock') > 0 && runsOf('leader') > 1);
+      await until('the lock and the leadership are held', WAIT_MS, () => runsOf('lock') > 0 && runsOf('leader') > 1);
       for (const { process } of [lock, leader]) process.kill('SIGSTOP');
       const next = await Promise.all(['/locks/a', '/leader'].map((path) => grove(cluster, 'lock', path, '--', 'true').ended));
       expect(next.map(({ code }) => code)).toEqual([0, 0]);
@@ -123,12 +123,12 @@ test('a command is terminated if its lock session is lost, and a leader campaign
 
       const end = await lock.ended;
       expect(end.code).toBe(1);
-      expect(end.err).toMatch(/^grove: \/locks\/a is not held any more: .*The command has ended \(exit code 143\)\n$/);
-      await until('it leads again', WAIT_MS, () => {
+      expect(end.err).toMatch(/^grove: \/locks\/a is no longer held: .*The command has exited \(exit code 143\)\n$/);
+      await until('the candidate is the leader again', WAIT_MS, () => {
         if (runsOf('leader') > earlierRuns) return true;
-        throw new Error(`exit code ${leader.process.exitCode}, signal ${leader.process.signalCode}, and it said: ${leader.err()}`);
+        throw new Error(`exit code ${leader.process.exitCode}, signal ${leader.process.signalCode}, stderr: ${leader.err()}`);
       });
-      expect(leader.err()).toContain('standing for election again');
+      expect(leader.err()).toContain('rejoining the election');
       leader.process.kill('SIGTERM');
       expect((await leader.ended).code).toBe(143);
       expect(linesOf(log)).not.toContain('never');

@@ -54,7 +54,7 @@ test('no write on the remaining replica fails while a fourth replica is added, t
     const load = new WriteLoad({ endpoints: [at], closed: cluster.closed, root: '/load', workers: 4, dataBytes: 100 });
     const writesGoOn = (): Promise<boolean> => {
       const { size } = load.acknowledged;
-      return until('writes go on', 10_000, () => load.acknowledged.size > size + 50);
+      return until('writes continue', 10_000, () => load.acknowledged.size > size + 50);
     };
     await writesGoOn();
 
@@ -64,7 +64,7 @@ test('no write on the remaining replica fails while a fourth replica is added, t
     });
     const list = await grove(at, 'member', 'add', `${ADDED}=${cluster.peerAddress(ADDED)}/${cluster.endpoint(ADDED)}`);
     expect(list).toContain(`${ADDED}        awaited  ${cluster.peerAddress(ADDED)}  ${cluster.endpoint(ADDED)}`);
-    await until('it votes', 20_000, async () => (await votersSeenBy(cluster, stays)) === '1,2,3,4');
+    await until('the new replica is a voter', 20_000, async () => (await votersSeenBy(cluster, stays)) === '1,2,3,4');
     await cluster.waitReady();
     await writesGoOn();
 
@@ -76,7 +76,7 @@ test('no write on the remaining replica fails while a fourth replica is added, t
     await expect(changeMembers([at], change, { auth })).rejects.toMatchObject({ code: ErrorCode.BADVERSION });
     expect(await cluster.leader()).not.toBe(leader);
     await writesGoOn();
-    await until('it serves nobody any more', 10_000, async () => !(await cluster.status(leader)).ready);
+    await until('the removed replica is no longer ready', 10_000, async () => !(await cluster.status(leader)).ready);
     await cluster.stopReplica(leader);
 
     // With two of three voters up, the quorum depends on the new replica.
@@ -108,21 +108,21 @@ test('no write on the remaining replica fails while one command replaces two of 
 
     await grove(at, ...command);
     for (const id of [4, 5]) cluster.startReplica(id);
-    await until('the new ones vote alone', 30_000, async () => (await votersSeenBy(cluster, stays)) === [stays, 4, 5].join());
-    await until('both serve nobody any more', 10_000, async () => {
+    await until('the new replicas have replaced the old voters', 30_000, async () => (await votersSeenBy(cluster, stays)) === [stays, 4, 5].join());
+    await until('both removed replicas are no longer ready', 10_000, async () => {
       const states = await Promise.all([leader, other].map((id) => cluster.status(id)));
       return states.every(({ ready }) => !ready);
     });
     for (const id of [leader, other]) await cluster.stopReplica(id);
     const { size } = load.acknowledged;
-    await until('writes go on', 10_000, () => load.acknowledged.size > size + 50);
+    await until('writes continue', 10_000, () => load.acknowledged.size > size + 50);
 
     // The replica keeps working after demotion to observer and promotion back to voter.
     await grove(at, 'member', 'demote', '4');
     expect(await grove(at, 'member', 'list')).toContain('4        observer');
     expect(await grove(cluster.endpoint(4), 'status')).toContain('observer');
     await grove(at, 'member', 'promote', '4');
-    await until('it votes again', 10_000, async () => (await votersSeenBy(cluster, stays)) === [stays, 4, 5].join());
+    await until('the replica is a voter again', 10_000, async () => (await votersSeenBy(cluster, stays)) === [stays, 4, 5].join());
     await load.stop();
     expect([...load.failures]).toEqual([]);
     expect(await missingWrites(cluster.endpoint(5), load.acknowledged)).toEqual([]);

@@ -8,7 +8,7 @@ const withPromtool = spawnSync('promtool', ['--version']).status === 0 ? test : 
 
 describe('monitoring endpoints', () => {
   withPromtool(
-    'metrics that promtool has nothing to say against (needs promtool)',
+    'metrics pass promtool validation (needs promtool)',
     async () => {
       await withCluster({ name: 'promtool' }, async (cluster) => {
         const client = new UnaryClient(cluster.endpoint(1));
@@ -45,7 +45,7 @@ describe('monitoring endpoints', () => {
     await withCluster({ name: 'not-ready' }, async (cluster) => {
       await Promise.all([cluster.kill(2), cluster.kill(3)]);
       const readyz = async (): Promise<number> => (await fetch(cluster.httpUrl(1, '/readyz'))).status;
-      await until('/readyz says no', 10_000, async () => (await readyz()) === 503);
+      await until('/readyz returns 503', 10_000, async () => (await readyz()) === 503);
       expect((await fetch(cluster.httpUrl(1, '/livez'))).status).toBe(200);
       cluster.startReplica(2);
       await cluster.waitReady([1, 2]);

@@ -53,13 +53,13 @@ class LocalCluster {
   }
 
   async ready(): Promise<void> {
-    await until('the ready line', 30_000, () => this.output.includes('Grove is ready'));
+    await until('the ready line is printed', 30_000, () => this.output.includes('Grove is ready'));
   }
 
   async ended(): Promise<{ code: number | null; signal: string | null }> {
     const { child } = this;
     if (child === null) throw new Error('not started');
-    await until('the end of the supervisor', 20_000, () => child.exitCode !== null || child.signalCode !== null);
+    await until('the supervisor exits', 20_000, () => child.exitCode !== null || child.signalCode !== null);
     return { code: child.exitCode, signal: child.signalCode };
   }
 
@@ -114,7 +114,7 @@ describe('npm start', () => {
     const pid = await cluster.pid(3);
     process.kill(pid, 'SIGKILL');
     await until('replica 3 runs again', 20_000, async () => (await cluster.pid(3)) !== pid);
-    expect(cluster.output).toContain('replica 3 ended (SIGKILL); starting it again');
+    expect(cluster.output).toContain('replica 3 exited (SIGKILL); restarting in');
 
     const pids = await Promise.all([1, 2, 3].map((n) => cluster.pid(n)));
     expect(await cluster.stop()).toEqual({ code: 0, signal: null });
@@ -133,7 +133,7 @@ describe('npm start', () => {
     await cluster.ready();
     const pid = await cluster.pid(1);
     child.kill('SIGKILL');
-    await until('the replica has ended', 15_000, () => !alive(pid));
+    await until('the replica exits', 15_000, () => !alive(pid));
   }, 60_000);
 
   test('prints a one-line error for a port in use, the data directory of another cluster, or an invalid flag', async () => {
@@ -142,7 +142,7 @@ describe('npm start', () => {
     const taker = await listen(port);
     cluster.start();
     expect(await cluster.ended()).toEqual({ code: 1, signal: null });
-    expect(cluster.output).toMatch(new RegExp(`^grove: port ${port} is taken[^\n]*\n$`));
+    expect(cluster.output).toMatch(new RegExp(`^grove: port ${port} is in use[^\n]*\n$`));
     await new Promise((resolve) => taker.close(resolve));
 
     cluster.start();
@@ -154,12 +154,12 @@ describe('npm start', () => {
     });
     expect({ status: other.status, error: other.stderr }).toEqual({
       status: 1,
-      error: `grove: ${folder} holds a cluster of 1 with base port ${basePort}: use --replicas 1 --base-port ${basePort}, another --data, or --fresh.\n`,
+      error: `grove: ${folder} contains a 1-replica cluster with base port ${basePort}: use --replicas 1 --base-port ${basePort}, a different --data directory, or --fresh.\n`,
     });
     const wrong = spawnSync(process.execPath, [program, '--replicas', 'many'], { encoding: 'utf8' });
     expect({ status: wrong.status, error: wrong.stderr }).toEqual({
       status: 2,
-      error: "grove: --replicas 'many' is not a whole number from 1 to 9.\n",
+      error: "grove: --replicas 'many' is not an integer from 1 to 9.\n",
     });
   }, 90_000);
 
@@ -193,11 +193,11 @@ describe('grove start', () => {
     try {
       let output = '';
       child.stdout.on('data', (piece: Buffer) => (output += piece.toString()));
-      await until('the next steps', 30_000, () => output.includes('npx grove create /hello world'));
+      await until('the next steps are printed', 30_000, () => output.includes('npx grove create /hello world'));
       expect(output).toContain(`endpoints 127.0.0.1:${basePort + 11}\n`);
       expect(existsSync(join(folder, '.grove', 'replica-1'))).toBe(true);
       child.kill('SIGINT');
-      await until('the end', 20_000, () => child.exitCode !== null);
+      await until('the process exits', 20_000, () => child.exitCode !== null);
       expect([child.exitCode, output.split('\n').at(-2)]).toEqual([0, 'stopped']);
     } finally {
       child.kill('SIGKILL');

@@ -85,7 +85,7 @@ onThisMachine('power loss of all replicas at once', () => {
   }, 60_000);
 });
 
-onThisMachine('a disk that fails', () => {
+onThisMachine('disk failure', () => {
   test('S54 a replica exits on the first failed sync, the others keep serving, and it restarts with every write', async () => {
     await withPreloadedCluster('failed-sync', async (cluster) => {
       const client = new UnaryClient(cluster.endpoint(1));
@@ -96,10 +96,10 @@ onThisMachine('a disk that fails', () => {
       await until('writes are acknowledged', 10_000, () => load.acknowledged.size > 100);
       const files = shimFiles(cluster.dataFolder(leader));
       setFault(files, 'eio');
-      await until('the process with the failed disk ends', 5_000, () => !cluster.isRunning(leader));
+      await until('the replica with the failed disk exits', 5_000, () => !cluster.isRunning(leader));
       clearFault(files);
       const before = load.acknowledged.size;
-      await until('writes go on', 10_000, () => load.acknowledged.size > before + 100);
+      await until('writes continue', 10_000, () => load.acknowledged.size > before + 100);
       cluster.startReplica(leader);
       await cluster.waitReady();
       await load.stop();
@@ -118,13 +118,13 @@ onThisMachine('a disk that fails', () => {
       await until('writes are acknowledged', 10_000, () => load.acknowledged.size > 20);
       const files = shimFiles(cluster.dataFolder(leader));
       setFault(files, 'eio');
-      await until('the process with the failed disk ends', 5_000, () => !cluster.isRunning(leader));
+      await until('the replica with the failed disk exits', 5_000, () => !cluster.isRunning(leader));
       clearFault(files);
       // The error names a write, not a sync of RocksDB or the tail marker. Only the journal is written with O_DSYNC, so it must be the
       // source.
       expect(readFileSync(cluster.logFile(leader), 'utf8')).toMatch(/EIO: i\/o error, write/);
       const before = load.acknowledged.size;
-      await until('writes go on', 10_000, () => load.acknowledged.size > before + 20);
+      await until('writes continue', 10_000, () => load.acknowledged.size > before + 20);
       // Data that the failed write left in the page cache is not on disk, and recovery must not depend on it.
       losePower(cluster.dataFolder(leader), files);
       cluster.startReplica(leader);
@@ -147,7 +147,7 @@ onThisMachine('a disk that fails', () => {
         client.call('Create', { path: `/during-${Math.round(performance.now() * 1000)}` }, 500),
       );
       process.stderr.write(`leader's disk hung: next accepted write after ${(performance.now() - start).toFixed(0)} ms\n`);
-      await until('another leads', 10_000, async () => (await cluster.status(await cluster.follower())).leader !== leader);
+      await until('another replica is the leader', 10_000, async () => (await cluster.status(await cluster.follower())).leader !== leader);
       clearFault(files);
       await cluster.waitReady();
       await cluster.waitSameDigest();

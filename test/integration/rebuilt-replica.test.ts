@@ -19,7 +19,7 @@ const plantFile = (dataFolder: string): string => `${dataFolder}.plant`;
 async function plant(cluster: GroveCluster, id: number): Promise<void> {
   const file = plantFile(cluster.dataFolder(id));
   writeFileSync(file, '');
-  await until('the difference is planted', NOTICED_MS, () => !existsSync(file));
+  await until('the divergence is injected', NOTICED_MS, () => !existsSync(file));
 }
 
 /** Issues all writes concurrently. */
@@ -50,8 +50,8 @@ test('P11 a diverged follower or leader exits and is rebuilt on restart without 
         const client = await connect({ endpoints: cluster.endpoints(others) });
         await plant(cluster, wrong);
         await write(client, `/${role}-`, WRITES, acknowledged);
-        await until('the replica that differs ends', NOTICED_MS, () => !cluster.isRunning(wrong));
-        expect(readFileSync(cluster.logFile(wrong), 'utf8')).toContain('the state differed from a majority');
+        await until('the diverged replica exits', NOTICED_MS, () => !cluster.isRunning(wrong));
+        expect(readFileSync(cluster.logFile(wrong), 'utf8')).toContain('state diverged from the majority');
         // The other replicas keep serving, and none of them is reported as diverged.
         const next = await cluster.leader();
         expect(next === leader).toBe(role === 'follower');

@@ -58,7 +58,7 @@ test('a lock over gRPC: acquiring, waiting, failover to another replica, and rej
     expect(first).toMatchObject({ state: 'HOLD_STATE_HELD', ahead: 0 });
     expect(first.valid_ms).toBeGreaterThan(6_000);
     expect(await hold(two, { id: `${ID}-b` })).toMatchObject({ state: 'HOLD_STATE_QUEUED', ahead: 1, holder: Buffer.from('a') });
-    await until('both are told', 10_000, () => lists.at(-1)?.count === 2);
+    await until('the stream reports both contenders', 10_000, () => lists.at(-1)?.count === 2);
     expect(lists.at(-1)?.holders.map(({ holds }) => holds)).toEqual([true, false]);
     // A call that the caller abandons keeps its lock node.
     await expect(hold(two, { id: `${ID}-b`, wait_ms: 4_000 }, 300)).rejects.toMatchObject({ code: status.DEADLINE_EXCEEDED });
@@ -82,7 +82,7 @@ test('a lock over gRPC: acquiring, waiting, failover to another replica, and rej
 
     // A waiter on a replica that shuts down immediately gets an error, so that it can retry on another replica.
     const waits = hold(three, { id: `${ID}-c`, wait_ms: 4_000 });
-    await until('it waits', 10_000, () => lists.at(-1)?.count === 2);
+    await until('the waiter is queued', 10_000, () => lists.at(-1)?.count === 2);
     const [stopped] = await Promise.all([cluster.stopReplica(3), expect(waits).rejects.toMatchObject({ code: status.UNAVAILABLE })]);
     expect(stopped).toMatchObject({ code: 0 });
     await until('the stream ends', 5_000, () => ended !== null);

@@ -28,19 +28,19 @@ const faults: Readonly<Record<string, (cluster: GroveCluster, workers: readonly 
     await sleep(500);
     cluster.startReplica(leader);
   },
-  'a worker is stopped, and works on': async (_, workers, round) => {
+  'a worker is suspended and resumed': async (_, workers, round) => {
     const worker = workers[Math.floor(round / 4) % workers.length];
     worker?.signal('SIGSTOP');
     await sleep(STOPPED_MS);
     worker?.signal('SIGCONT');
   },
-  'a replica is stopped, and works on': async (cluster, _, round) => {
+  'a replica is suspended and resumed': async (cluster, _, round) => {
     const id = (Math.floor(round / 4) % 3) + 1;
     cluster.pause(id);
     await sleep(STOPPED_MS);
     cluster.resume(id);
   },
-  'a worker is stopped while a replica is killed': async (cluster, workers, round) => {
+  'a worker is suspended while a replica is killed': async (cluster, workers, round) => {
     const worker = workers[(Math.floor(round / 4) + 1) % workers.length];
     worker?.signal('SIGSTOP');
     const follower = await cluster.follower();
@@ -96,7 +96,7 @@ test(
         // Workers that gave up or died must leave no znodes behind.
         for (const worker of workers) await worker.stop('SIGKILL', 5_000);
         const queues = ['lock', 'leader', 'rw', 'permits', 'together', 'impatient'];
-        await until('the places of the dead are gone', 20_000, async () => {
+        await until('the lock nodes of killed workers are removed', 20_000, async () => {
           const left = await Promise.all(queues.map(async (name) => (await grove.client.exists(`/f/${name}`))?.numChildren ?? 0));
           return left.every((count) => count === 0);
         });
@@ -133,7 +133,7 @@ async function settled(
   const fromMs = nowMs();
   const missing = (): string[] => {
     const ended = workers.find(({ endState }) => endState !== null);
-    if (ended !== undefined) throw new Error(`${what}: a worker ended: ${ended.logTail()}`);
+    if (ended !== undefined) throw new Error(`${what}: a worker exited: ${ended.logTail()}`);
     const records = written();
     const found: string[] = [];
     for (const by of NAMES) {
@@ -160,7 +160,7 @@ async function settled(
   try {
     await until(what, 25_000, () => missing().length === 0);
   } catch (error) {
-    throw new Error(`${what}: not there again: ${missing().join('; ')}`, { cause: error });
+    throw new Error(`${what}: did not recover: ${missing().join('; ')}`, { cause: error });
   }
 }
 

@@ -33,7 +33,7 @@ test(
       try {
         await next.queue('/h/jobs').put('one');
         for (let round = 0; round < ROUNDS; round++) {
-          await until('it holds everything', 20_000, () =>
+          await until('the holder has acquired everything', 20_000, () =>
             records().some((record) => record.round === round && record.lastHeldMs === null),
           );
           const takenMs: Record<string, number> = {};
@@ -56,7 +56,7 @@ test(
           holder.signal('SIGSTOP');
           await all;
           holder.signal('SIGCONT');
-          const lost = await until('it knows', 20_000, () =>
+          const lost = await until('the holder detects the loss', 20_000, () =>
             records().find((record) => record.round === round && record.lastHeldMs !== null),
           );
           const names = ['item', 'leader', 'lock', 'once', 'permit', 'writer'];

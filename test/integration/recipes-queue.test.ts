@@ -76,7 +76,7 @@ describe('retries', () => {
     const queue = grove.queue('/retry/crash');
     await queue.put('a');
     const other = await connectAnother();
-    await expect(other.queue(queue.path).take(() => other.close())).rejects.toThrow('not held');
+    await expect(other.queue(queue.path).take(() => other.close())).rejects.toThrow('no longer held');
     expect(await queue.take(({ attempt }) => attempt)).toBe(2);
   });
 

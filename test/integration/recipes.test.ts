@@ -58,7 +58,7 @@ describe('lock', () => {
   test('leaves no lock node after a timeout or abort', async () => {
     const hold = await one.lock('/locks/late');
     await expect(other.lock('/locks/late', { timeoutMs: 0 })).rejects.toThrow(WaitTimeoutError);
-    await expect(other.lock('/locks/late', { timeoutMs: 50 })).rejects.toThrow('waited for 50 ms in vain');
+    await expect(other.lock('/locks/late', { timeoutMs: 50 })).rejects.toThrow('timed out after 50 ms');
     const reason = new Error('not needed any more');
     const stopping = new AbortController();
     const waiting = other.lock('/locks/late', { signal: stopping.signal });
@@ -97,23 +97,23 @@ describe('lock', () => {
     const mine = await connectRecipes({ endpoints: grove.endpoints });
     const hold = await one.lock('/locks/again');
     const waiting = mine.lock('/locks/again', () => 'held');
-    await until('it waits', 5_000, async () => (await one.client.getChildren('/locks/again')).children.length === 2);
+    await until('the waiter is queued', 5_000, async () => (await one.client.getChildren('/locks/again')).children.length === 2);
     await mine.client.close();
-    await until('it waits again', 5_000, async () => (await one.client.getChildren('/locks/again')).children.length === 2);
+    await until('the waiter is queued again', 5_000, async () => (await one.client.getChildren('/locks/again')).children.length === 2);
     await hold.release();
     expect(await waiting).toBe('held');
     await mine.close();
   });
 
   test.each(['', 'locks', '/', '/locks/', '//locks'])('rejects the path "%s"', async (path) => {
-    await expect(one.lock(path)).rejects.toThrow('is no path for a recipe');
+    await expect(one.lock(path)).rejects.toThrow('is not a valid recipe path');
   });
 });
 
 test('a release wakes one waiter, not all', async () => {
   const hold = await one.lock('/locks/herd');
   const waiting = Array.from({ length: 20 }, () => other.lock('/locks/herd'));
-  await until('all wait', 5_000, async () => (await one.client.getChildren('/locks/herd')).children.length === 21);
+  await until('all waiters are queued', 5_000, async () => (await one.client.getChildren('/locks/herd')).children.length === 21);
   await sleep(100);
   const list = jest.spyOn(other.client, 'getChildren');
   await hold.release();
@@ -153,7 +153,7 @@ test('RecipeService callers share the lock queue and discover the same instances
         decodeHoldResponse,
         Buffer.from(request),
         (error, response) => {
-          if (error !== null || response === null || response === undefined) reject(error ?? new Error('no answer'));
+          if (error !== null || response === null || response === undefined) reject(error ?? new Error('no response'));
           else resolve(response);
         },
       );
@@ -221,7 +221,7 @@ test('a leader keeps leadership until its work finishes, then the next candidate
     signal: stopping.signal,
   });
   const leader = async (): Promise<string> => Buffer.from((await other.leader('/leader'))?.data ?? []).toString();
-  await until('the first one leads', 5_000, async () => (await leader()) === 'first');
+  await until('the first candidate is the leader', 5_000, async () => (await leader()) === 'first');
   const second = other.elect('/leader', () => leader(), { data: 'second' });
   stopping.abort();
   await expect(first).rejects.toThrow('aborted');
@@ -284,11 +284,11 @@ test('discovery returns the live instances with their latest data', async () => 
   expect((await web.atLeast(2)).map(({ text }) => text)).toEqual(['a:1', 'b:1']);
   await registration.update('a:2');
   await mine.client.close();
-  await until('it is registered again', 5_000, () => web.instances.map(({ text }) => text).join() === 'b:1,a:2');
+  await until('the instance is registered again', 5_000, () => web.instances.map(({ text }) => text).join() === 'b:1,a:2');
   await one.client.delete(registration.znode ?? '');
-  await until('and again', 5_000, () => web.instances.length === 2);
+  await until('the instance is registered once more', 5_000, () => web.instances.length === 2);
   await registration.remove();
-  await until('it is gone', 5_000, () => web.instances.length === 1);
+  await until('the instance is removed', 5_000, () => web.instances.length === 1);
   await web.close();
   await mine.close();
 });
@@ -371,7 +371,7 @@ test('a counter applies each increment exactly once', async () => {
   expect(await counter.value()).toBe(190);
   expect(await counter.add(-200)).toBe(-10);
   await one.client.setData('/counts/a', 'text');
-  await expect(counter.add()).rejects.toThrow('is no count');
+  await expect(counter.add()).rejects.toThrow('which is not an integer');
 });
 
 describe('queue', () => {

@@ -36,7 +36,7 @@ describe('permanent loss of two of three replicas', () => {
     await cluster.kill(1);
     const ended = await recover(cluster, 1);
     expect(ended).toMatchObject({ code: 1, out: '' });
-    expect(ended.said).toMatch(/replica [23] answers at .* and has data.*start this replica with an empty folder/s);
+    expect(ended.said).toMatch(/replica [23] is running at .* and has data.*start this replica with an empty data directory/s);
   });
 
   test('recover rejects the data directory of a different replica ID', async () => {
@@ -47,7 +47,7 @@ describe('permanent loss of two of three replicas', () => {
     await cluster.kill(3).catch(() => undefined);
     const ended = await recover(cluster, 1);
     expect(ended.code).toBe(1);
-    expect(ended.said).toContain('belongs to replica 2: recover it with --replica 2');
+    expect(ended.said).toContain('belongs to replica 2; recover and start it with --replica 2');
     renameSync(cluster.dataFolder(1), cluster.dataFolder(2));
     renameSync(`${cluster.dataFolder(1)}.own`, cluster.dataFolder(1));
     for (const id of [1, 2, 3]) cluster.startReplica(id);
@@ -57,12 +57,12 @@ describe('permanent loss of two of three replicas', () => {
   test('recover does not touch a data directory that is in use', async () => {
     const ended = await recover(cluster, 1, '--force');
     expect(ended.code).toBe(1);
-    expect(ended.said).toContain('is in use: stop the replica that runs there');
+    expect(ended.said).toContain('is in use; stop the replica that uses it');
     expect(cluster.isRunning(1)).toBe(true);
   });
 
   test('the surviving replica can be read immediately', async () => {
-    await until('all have applied it', 10_000, async () => {
+    await until('all replicas have applied the writes', 10_000, async () => {
       const states = await Promise.all(cluster.ids.map((id) => cluster.status(id)));
       return new Set(states.map(({ appliedIndex }) => appliedIndex)).size === 1;
     });
@@ -87,16 +87,16 @@ describe('permanent loss of two of three replicas', () => {
     const ended = await recover(cluster, 2);
     expect(ended.said).not.toContain('grove-replica recover:');
     expect(ended.code).toBe(0);
-    expect(ended.out).toContain(`holds ${acknowledged.length + 4} znodes`);
+    expect(ended.out).toContain(`contains ${acknowledged.length + 4} znodes`);
     expect(ended.out).toContain(
-      'What may be missing: writes that were acknowledged after that by replica 1 and replica 3 without this one.',
+      'Possibly lost: any later writes that replica 1 and replica 3 committed without this replica.',
     );
     cluster.startReplica(2);
     await cluster.waitReady([2]);
     cluster.startReplica(1);
     cluster.startReplica(3);
     await cluster.waitReady();
-    await until('all vote', 20_000, async () => (await cluster.status(1)).members.filter(({ voter }) => voter).length === 3);
+    await until('all replicas are voters', 20_000, async () => (await cluster.status(1)).members.filter(({ voter }) => voter).length === 3);
     const client = await connect({ endpoints: cluster.endpoints([3]) });
     const found = await Promise.all(acknowledged.map((path) => client.exists(path)));
     expect(found.filter((stat) => stat === null)).toEqual([]);
@@ -116,8 +116,8 @@ describe('permanent loss of two of three replicas', () => {
     cluster.startReplica(1);
     cluster.startReplica(3);
     for (const id of [1, 3]) {
-      await until(`replica ${id} has ended itself`, 15_000, () => Promise.resolve(!cluster.isRunning(id)));
-      expect(cluster.saidBy(id)).toContain('this folder belongs to the cluster as it was before it was recovered');
+      await until(`replica ${id} exits`, 15_000, () => Promise.resolve(!cluster.isRunning(id)));
+      expect(cluster.saidBy(id)).toContain('this data directory predates a recovery of the cluster');
       rmSync(cluster.dataFolder(id), { recursive: true });
       renameSync(`${cluster.dataFolder(id)}.new`, cluster.dataFolder(id));
     }
@@ -155,7 +155,7 @@ test('a backup bootstraps a new cluster without affecting the old cluster, which
     expect(ended).toMatchObject({ code: 0 });
     expect(beginningOf(ended)).toBeGreaterThan(beginningOf(first));
     expect(ended.out).toContain('znodes of cluster grove, up to zxid');
-    expect(ended.out).toContain('1 sessions have ended, with 1 ephemeral znodes.');
+    expect(ended.out).toContain('Closed 1 sessions and deleted their 1 ephemeral znodes.');
     fresh.startAll();
     await fresh.waitReady();
     const reader = await connect({ endpoints: fresh.endpoints([2]) });
@@ -173,7 +173,7 @@ test('a backup bootstraps a new cluster without affecting the old cluster, which
 });
 
 function beginningOf({ out }: RecoverEnded): number {
-  return Number(/begins at zxid (\d+)/.exec(out)?.[1]);
+  return Number(/starts at zxid (\d+)/.exec(out)?.[1]);
 }
 
 function grove(args: readonly string[]): Promise<void> {

@@ -65,7 +65,7 @@ test('a snapshot saved under load from the leader or a follower is intact and co
     const load = new WriteLoad({ endpoints, closed: cluster.closed, root: '/load', workers: 8, dataBytes: 1_000 });
     for (const id of [leader, ...cluster.ids.filter((other) => other !== leader)]) {
       const { size } = load.acknowledged;
-      await until('there are more writes', 20_000, () => load.acknowledged.size > size + 500);
+      await until('more writes are acknowledged', 20_000, () => load.acknowledged.size > size + 500);
       const before = [...load.acknowledged.keys()];
       const parts = await save(cluster.endpoint(id), { credentials: [{ scheme: 'digest', credential: Buffer.from(PASSWORD) }] });
       const tree = loaded(parts);

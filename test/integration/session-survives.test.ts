@@ -41,10 +41,10 @@ describe('a TypeScript client session while each replica is killed once', () => 
 
       for (const id of cluster.ids) {
         const before = created.length;
-        await until('writes go on', 15_000, () => created.length > before + 200);
+        await until('writes continue', 15_000, () => created.length > before + 200);
         await cluster.kill(id);
         const atKill = created.length;
-        await until('writes go on without it', 15_000, () => created.length > atKill + 200);
+        await until('writes continue without the killed replica', 15_000, () => created.length > atKill + 200);
         cluster.startReplica(id);
         await cluster.waitReady([id]);
       }
@@ -53,7 +53,7 @@ describe('a TypeScript client session while each replica is killed once', () => 
 
       const numbers = created.map((line) => Number(/n-(\d{10}) /.exec(line)?.[1]));
       expect(numbers).toEqual(numbers.map((_, n) => n));
-      await until('every event has come', 15_000, () => events.length >= created.length);
+      await until('every event is received', 15_000, () => events.length >= created.length);
       expect(events).toEqual(created);
       expect(lost).toEqual([]);
       expect((await writer.exists('/alive', { consistency: 'linearizable' }))?.ownerSessionId).toBe(watcher.sessionId);

@@ -21,7 +21,7 @@ test('the shell runs lines in order, keeps a history file that only its user can
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (data) => (said += String(data)));
     child.stdin.end(`create /app 'two words'\nget /none\nset /app 'open\nget /app\n`);
     const code = await new Promise((resolve) => child.once('close', resolve));
-    expect(said).toMatch(/"path": "\/app"[^]*NONODE: \/none[^]*a quote is open[^]*"data": "two words"/);
+    expect(said).toMatch(/"path": "\/app"[^]*NONODE: \/none[^]*unterminated quote[^]*"data": "two words"/);
     expect(code).toBe(0);
     const history = join(home, '.grove_history');
     expect(readFileSync(history, 'utf8')).toBe(`create /app 'two words'\nget /none\nget /app\n`);
@@ -52,7 +52,7 @@ test('the interactive shell handles history across restarts, completion, Ctrl-C,
     await first.type(`get '/tw${keys.tab}`, `'/two words`);
     // Ctrl-C discards the line even if the cursor is in the middle of it.
     await first.type(keys.left + keys.ctrlC, /grove> $/);
-    await first.type(`watch -r /${keys.enter}`, 'watching; Ctrl-C ends it');
+    await first.type(`watch -r /${keys.enter}`, 'watching; press Ctrl-C to stop');
     expect((await grove(replica.endpoints, 'create', '/seen')).code).toBe(0);
     await first.type('', /\d\d:\d\d:\d\d\.\d{3}.*created.*\/seen/);
     await first.type(keys.ctrlC, /grove> $/);

@@ -28,7 +28,7 @@ test('a write delayed by a suspended majority is logged with a latency breakdown
     await sleep(300);
     for (const id of followers) cluster.resume(id);
     await write;
-    const line = await until('the log tells of it', WAIT_MS, () =>
+    const line = await until('the slow request is logged', WAIT_MS, () =>
       readFileSync(cluster.logFile(leader), 'utf8')
         .split('\n')
         .find((each) => each.includes('"slow request"') && each.includes('/slow')),
@@ -39,7 +39,7 @@ test('a write delayed by a suspended majority is logged with a latency breakdown
     const parts = ['waitingMs', 'leaderMs', 'majorityMs', 'applyMs'].map((name) => Number(slow[name]));
     // Each component is rounded.
     expect(Math.abs(parts.reduce((sum, ms) => sum + ms, 0) - Number(slow['ms']))).toBeLessThanOrEqual(3);
-    await until('the collector has it', WAIT_MS, () => traces.join('').includes('"/slow"'));
+    await until('the collector receives the trace', WAIT_MS, () => traces.join('').includes('"/slow"'));
     await client.close();
   });
   collector.close();

@@ -20,7 +20,7 @@ test('S66: a lock holder suspended beyond its session timeout never works concur
     try {
       await until('the holder works', 20_000, () => states().includes('CONNECTED'));
       holder.signal('SIGSTOP');
-      await until('the lock is free and taken', 30_000, async () => {
+      await until('the next client acquires the lock', 30_000, async () => {
         try {
           return await next.create('/lock', 'next', { ephemeral: true });
         } catch (error) {
@@ -30,7 +30,7 @@ test('S66: a lock holder suspended beyond its session timeout never works concur
       });
       const before = states().length;
       holder.signal('SIGCONT');
-      await until('the holder knows that its session is over', 20_000, () => states().includes('EXPIRED'));
+      await until('the holder detects that its session has expired', 20_000, () => states().includes('EXPIRED'));
       const after = new Set(states().slice(before));
       expect(after.has('CONNECTED')).toBe(false);
       expect([...after].every((state) => ['SUSPENDED', 'CONNECTING', 'EXPIRED'].includes(state))).toBe(true);

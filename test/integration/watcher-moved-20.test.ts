@@ -59,8 +59,8 @@ describe(`a recursive watcher that is disconnected, loses its replica and fails 
       await cluster.waitReady();
 
       expect(made).toHaveLength(CHANGES);
-      await until('the session was told everything', 30_000, () => told.length >= CHANGES);
-      await until('the stream told everything', 30_000, () => streamed.length >= CHANGES);
+      await until('the session receives all events', 30_000, () => told.length >= CHANGES);
+      await until('the Watch stream delivers all events', 30_000, () => streamed.length >= CHANGES);
       await stream.return();
       await reading;
       expect(lost).toEqual([]);

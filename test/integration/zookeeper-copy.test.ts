@@ -22,8 +22,8 @@ describe('grove import --from and grove export --to', () => {
       const endpoints = ['--endpoints', cluster.endpoint(1)];
 
       const copy = grove([...endpoints, 'import', '--from', `${servers}/old`, '/new/place'], cluster.closed);
-      await until('the copy is in step', CHANGE_MS, () => Promise.resolve(/^in step at zxid 0x\w+, 205 znodes, /.test(copy.out())));
-      expect(copy.errors()).toBe('1 ephemeral znodes were passed over: they go with their sessions, which make them anew\n');
+      await until('the copy is in sync', CHANGE_MS, () => Promise.resolve(/^in sync at zxid 0x\w+, 205 znodes, /.test(copy.out())));
+      expect(copy.errors()).toBe('skipped 1 ephemeral znodes; their clients recreate them after migrating\n');
       expect(await contents(client, '/new/place')).toEqual(await contents(client, '/old'));
 
       // The next sequence number follows those of both deleted and existing children.
@@ -35,11 +35,11 @@ describe('grove import --from and grove export --to', () => {
       cluster.startReplica(1);
       await change(client, 'two');
       await same(client);
-      await until('the copy is in step again', CHANGE_MS, () => Promise.resolve(copy.out().includes('in step again')));
+      await until('the copy is in sync again', CHANGE_MS, () => Promise.resolve(copy.out().includes('in sync again')));
 
       copy.interrupt();
       expect(await copy.code).toBe(0);
-      expect(copy.out()).toContain('\nended in step at zxid 0x');
+      expect(copy.out()).toContain('\nstopped in sync at zxid 0x');
 
       // The export copies later writes back, and copies deletions if requested.
       await client.setData('/new/place/folder-1/znode-1', Buffer.from('since'));
@@ -81,7 +81,7 @@ async function change(client: GroveClient, text: string): Promise<void> {
 
 async function same(client: GroveClient): Promise<void> {
   const wanted = await contents(client, '/old');
-  await until('the copy says what the source says', CHANGE_MS, async () => {
+  await until('the copy matches the source', CHANGE_MS, async () => {
     return JSON.stringify([...(await contents(client, '/new/place'))]) === JSON.stringify([...wanted]);
   });
 }
@@ -121,7 +121,7 @@ function grove(args: readonly string[], signal: AbortSignal) {
     code,
     out: () => out,
     // Drop progress lines, which appear only in slow runs.
-    errors: () => errors.replace(/^raising the counters .*\n/gm, ''),
+    errors: () => errors.replace(/^raising sequence counters: .*\n/gm, ''),
     interrupt: () => child.kill('SIGINT'),
   };
 }

@@ -42,7 +42,7 @@ function again({ sessionId, password }: ConnectResponse, lastZxidSeen = 0): Part
 
 async function create(client: Conversation, path: string, flags = 0): Promise<Reply> {
   const reply = await client.request({ type: 'create', path, data: Buffer.from('x'), acl: OPEN, flags });
-  if (reply === null) throw new Error(`the connection ended before ${path} was made`);
+  if (reply === null) throw new Error(`the connection ended before ${path} was created`);
   return reply;
 }
 
@@ -141,10 +141,10 @@ describe("ZooKeeper's wire protocol", () => {
       });
       const all = Promise.all(lanes);
       all.catch(() => undefined);
-      await until('writes go on', 15_000, () => paths.length > UNDER_WAY);
+      await until('writes continue', 15_000, () => paths.length > UNDER_WAY);
       await cluster.kill(leader);
       const atKill = paths.length;
-      await until('writes go on without it', 15_000, () => paths.length > atKill + UNDER_WAY);
+      await until('writes continue without the killed replica', 15_000, () => paths.length > atKill + UNDER_WAY);
       stopped = true;
       await all;
       // A lost or duplicated request would leave a gap, and out-of-order responses would not be sorted.

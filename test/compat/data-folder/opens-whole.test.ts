@@ -78,7 +78,7 @@ test.each(RELEASES.flatMap(({ commit }) => [[commit, 'alone.br', 1] as const, [c
     await cluster.killAll();
     await start(cluster);
     const last = await connectAs(cluster, SUPERUSER_AUTH);
-    await until('what was due is gone', REAPED_MS, async () =>
+    await until('expired znodes are removed', REAPED_MS, async () =>
       (await Promise.all(REAPED.map((path) => last.exists(path)))).every((stat) => stat === null),
     );
     const gone = [...REAPED, ...state.sessions.flatMap(({ ephemerals }) => ephemerals)];

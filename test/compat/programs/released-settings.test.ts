@@ -67,7 +67,7 @@ function fileOf(flag: string): string | undefined {
 /** Returns every flag in the released `--help`, with a test value. Numeric flags get their default plus one. */
 function settingsOf({ readConfiguration }: Replica): readonly Setting[] {
   const help = readConfiguration(['--help'], {}, 'host', '1');
-  if (help.type !== 'text') throw new Error('no help');
+  if (help.type !== 'text') throw new Error('--help returned no text');
   const text = help.text.replace(/\n {10,}/g, ' ');
   return [...text.matchAll(/^ {2}--([a-z0-9-]+)( <[^>]+>)? +(.*)$/gm)]
     .map(([, flag = '', placeholder, description = '']) => ({

@@ -81,7 +81,7 @@ const CHUNK_BYTES = 700;
 function expectSame(released: object, today: object, place: object): void {
   if (JSON.stringify(released) === JSON.stringify(today)) return;
   expect({ ...today, ...place }).toEqual({ ...released, ...place });
-  throw new Error(`the same values in another order: ${JSON.stringify(released)} and ${JSON.stringify(today)}`);
+  throw new Error(`same values in a different order: ${JSON.stringify(released)} and ${JSON.stringify(today)}`);
 }
 
 function textOf({ chunks, ...rest }: Snapshot): object {

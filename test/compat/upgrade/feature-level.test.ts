@@ -41,7 +41,7 @@ test.each(RELEASES)(
       await cluster.stopReplica(3);
       cluster.startReplica(3, released);
       if (isOutdated) {
-        await until('the released version has ended', ENDED_MS, () => !cluster.isRunning(3));
+        await until('the released replica exits', ENDED_MS, () => !cluster.isRunning(3));
         // The released program writes this message, so its wording is fixed.
         expect(cluster.saidBy(3)).toMatch(new RegExp(`(format version|feature level) ${FEATURE_LEVEL_NEWEST}, which this \\w+ does not`));
       } else await cluster.waitReady([3]);

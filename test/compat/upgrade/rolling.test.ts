@@ -35,7 +35,7 @@ test.each(RELEASES)(
           cluster.startReplica(id, program);
           await cluster.waitReady([id]);
           const before = load.acknowledged.size;
-          await until('writes go on', WRITTEN_MS, () => load.acknowledged.size >= before + WRITES_BETWEEN);
+          await until('writes continue', WRITTEN_MS, () => load.acknowledged.size >= before + WRITES_BETWEEN);
           await client.setData('/session', Buffer.from(`${id} ${program}`));
           if (held === null) continue;
           const { token } = held;

@@ -49,8 +49,8 @@ function readPages(folder: string): number[] {
   return places
     .map((text, place) => {
       const [first, last] = [text.subarray(0, 8), text.subarray(-8)].map((part) => (part[0] === 0 ? 0 : Number(part.toString())));
-      if (first === undefined || first !== last) throw new Error(`place ${place} begins with ${first} and ends with ${last}`);
-      if (first !== 0 && first % 4 !== place) throw new Error(`${first} at place ${place}`);
+      if (first === undefined || first !== last) throw new Error(`slot ${place} begins with ${first} and ends with ${last}`);
+      if (first !== 0 && first % 4 !== place) throw new Error(`record ${first} is in the wrong slot ${place}`);
       return first;
     })
     .sort((a, b) => a - b);
@@ -81,7 +81,7 @@ async function read(folder: string): Promise<Found> {
   return { keys, unsynced, slot: Number(readFileSync(join(folder, 'slots')).subarray(0, 8).toString()), pages: readPages(folder) };
 }
 
-onThisMachine('what the preloaded library leaves of a disk', () => {
+onThisMachine('the fsync shim', () => {
   test('acknowledged synced writes survive a kill and a power loss', async () => {
     const folder = join(root, 'synced');
     const said = await run(folder, 300);
