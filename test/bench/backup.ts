@@ -27,7 +27,7 @@ const SUPERUSER = `super:${createHash('sha1').update(PASSWORD).digest('base64')}
 const LOAD = workload('write', DATA_BYTES, 0, { sessions: 30, outstanding: 10 });
 const GROVE = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
 
-/** Saving and restoring a large tree while clients write without pause: how long it takes, and what they feel. */
+/** Measures the duration of saving and restoring a large tree, and the impact on clients that keep writing. */
 export const backupSuite: Suite = {
   summary: 'a backup of 1,000,000 znodes, and both ways to restore it, while clients write: seconds, size, what they feel',
   targets: ['grove'],
@@ -82,7 +82,7 @@ interface Felt {
   readonly longestGapMs: number;
 }
 
-/** Clients write from before the work begins until it is done. */
+/** Runs a write load for the duration of `work`. */
 async function feltDuring(target: RunningTarget, generator: GeneratorOptions, work: () => Promise<void>): Promise<Felt> {
   let isDone = false;
   const startMs = performance.now();
@@ -103,7 +103,7 @@ async function feltDuring(target: RunningTarget, generator: GeneratorOptions, wo
   return { seconds: (endMs - startMs) / 1_000, throughput: (operations * 1_000) / durationMs, p99Ms, longestGapMs };
 }
 
-/** Three new replicas, the first with the backup: until all serve. */
+/** Recovers the backup into a new three-replica cluster and waits until it is ready. */
 async function recoverBeside(file: string): Promise<void> {
   const fresh = await GroveCluster.make({ name: 'bench-recovered' });
   try {
@@ -122,7 +122,7 @@ interface Usage {
   readonly residentBytes: number;
 }
 
-/** Runs the command, and looks at what it takes. */
+/** Runs a CLI command and measures its CPU and memory use. */
 function grove(args: readonly string[], endpoints: readonly string[]): Promise<Usage> {
   return new Promise((resolve, reject) => {
     const env = { ...process.env, GROVE_ENDPOINTS: endpoints.join(','), GROVE_AUTH: `digest:${PASSWORD}` };

@@ -1,6 +1,6 @@
 import { TIMELINE, shown, type Row } from './report';
 
-/** What is drawn of each suite; all else stands in the table. */
+/** The metrics to chart. The others appear only in the table. */
 const DRAWN = new Set([
   'throughput',
   'latency p50',
@@ -29,7 +29,7 @@ const BAR_WIDTH = 380;
 const LINE = 15;
 const TIMELINE_HEIGHT = 140;
 
-/** A page of bars, longest in its workload = full width, with whiskers from smallest to largest; and a line for each timeline. */
+/** Renders an SVG with bars (scaled per workload, with min-max whiskers) and a line chart per timeline. */
 export function chart(rows: readonly Row[]): string {
   const page = new Page();
   for (const suite of distinct(rows.map((row) => row.suite))) {
@@ -132,7 +132,7 @@ function colourOf(target: string): string {
   return COLOURS[target] ?? '#777';
 }
 
-/** Coordinates with a tenth of a pixel. */
+/** Rounds a coordinate to a tenth of a pixel. */
 function n(value: number): string {
   return String(Math.round(value * 10) / 10);
 }

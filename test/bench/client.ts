@@ -8,7 +8,7 @@ import { workload } from './workloads';
 
 const SECONDS = 3;
 const ROUNDS = 3;
-/** A just-in-time compiler needs it, Java's most. */
+/** JIT warm-up time, mainly for the JVM. */
 const WARM_UP_MS = 4_000;
 const SHAPE = { sessions: 30, outstanding: 100 };
 const WORKLOADS = [workload('read', 100, 1, SHAPE), workload('90/10', 100, 0.9, SHAPE), workload('write', 100, 0, SHAPE)];
@@ -16,14 +16,14 @@ const WORKLOADS = [workload('read', 100, 1, SHAPE), workload('90/10', 100, 0.9, 
 interface MeasuredClient {
   readonly name: string;
   readonly protocol: Protocol;
-  /** How to get it; null where it is there. */
+  /** Returns installation instructions, or null if the client is installed. */
   readonly missing: () => string | null;
 }
 
 const present = (): null => null;
 const missingJava = (): string | null => (spawnSync('javac', ['-version']).status === 0 ? null : 'apt-get install default-jdk-headless');
 
-/** By the cluster that they speak to. */
+/** The clients for each target. */
 const CLIENTS: Readonly<Record<'grove' | 'zookeeper', readonly MeasuredClient[]>> = {
   grove: [{ name: 'grove client', protocol: 'grove-client', missing: present }],
   zookeeper: [
@@ -32,7 +32,7 @@ const CLIENTS: Readonly<Record<'grove' | 'zookeeper', readonly MeasuredClient[]>
   ],
 };
 
-/** What a request costs the program that makes it, beside the load generator, which does no more than it must, against the same servers. */
+/** Measures client-side CPU per request, relative to the minimal load generator on the same servers. */
 export const clientSuite: Suite = {
   summary: 'what a request costs the client: the TypeScript client beside those of ZooKeeper and the raw load generator',
   targets: ['grove', 'zookeeper'],

@@ -28,7 +28,7 @@ export const TARGETS: Readonly<Record<TargetName, Target>> = {
 
 const SERVES_MS = 60_000;
 
-/** Those that this machine has; what is missing is said. */
+/** Returns the installed targets and reports the missing ones. */
 export function installed(names: readonly TargetName[], say: (line: string) => void): TargetName[] {
   return names.filter((name) => {
     const missing = TARGETS[name].missing();
@@ -44,7 +44,7 @@ export interface ClustersOptions {
   readonly start?: Omit<TargetOptions, 'folder'>;
 }
 
-/** The servers of each target while `work` runs; stopped, and their data removed, however it ends. */
+/** Runs `work` with a cluster per target, then always stops the servers and removes their data. */
 export async function withClusters<T>(options: ClustersOptions, work: (running: readonly RunningTarget[]) => Promise<T>): Promise<T> {
   const { say, signal } = options;
   const folder = newDataFolder('bench');
@@ -65,7 +65,7 @@ export async function withClusters<T>(options: ClustersOptions, work: (running: 
   }
 }
 
-/** Waits until every server serves. */
+/** Waits until every server is ready. */
 export async function allServe(target: RunningTarget): Promise<void> {
   for (const server of SERVERS) await until(`server ${server + 1} of ${target.name} serves`, SERVES_MS, () => target.serves(server));
   await target.leader();

@@ -9,13 +9,13 @@ import { GROVE_TARGETS, type RunningTarget } from './targets/target';
 import { QUICK_WORKLOADS, SIZES, WORKLOADS, workload, type Workload } from './workloads';
 
 const ROUNDS = 20;
-/** Long against the time in which full windows are answered, short against changes in the machine's speed. */
+/** Length of a time slice: long relative to request latency, short relative to changes in machine speed. */
 const TURN_MS = { underLoad: 200, alone: 50 };
 const WARM_UP = workload('warm-up', 100, 0.5, { sessions: 30, outstanding: 100 });
 
 /**
- * Differences of a few per cent between two kinds of Grove. On a shared machine one second differs from the next by 15 %, so the targets take
- * turns several times a second. Work that a target leaves for after its turn is seen in `server cpu`, which is counted throughout.
+ * Resolves differences of a few percent between Grove variants. Throughput on a shared machine varies by 15% from second to second, so the
+ * targets alternate several times per second. `server cpu` is counted throughout and so includes deferred work.
  */
 export const compareSuite: Suite = {
   summary: 'the workloads of throughput, each target over the first, in short turns; min and max bound a 95 % interval',

@@ -4,19 +4,18 @@ import { TestClient, create } from '../../packages/engine/src/testing/test-clust
 import { CountedCluster, type OperationCounts } from './operation-counts';
 
 /**
- * A guard against slow changes that needs no quiet machine: three engines in virtual time, their work counted. Numbers of
- * things are held exactly, bytes within a margin. A change that is meant to cost more, or less, writes its figures here:
- * that is the moment to think about it, and `npm run bench` tells what it means in time.
+ * Detects performance regressions without timing, by counting the work of three engines on virtual time. Counts must match exactly, and
+ * byte totals within a margin. If a change intentionally alters them, update the numbers here and check the effect with `npm run bench`.
  */
 const DATA_BYTES = 1024;
 const SET: Operation = { type: 'setData', path: '/guarded', data: new Uint8Array(DATA_BYTES).fill(7), version: -1 };
 const GET: Operation = { type: 'getData', path: '/guarded', watch: false };
 const GET_AND_WATCH: Operation = { type: 'getData', path: '/guarded', watch: true };
-/** The least of so many is held: what grows in steps (of 64 KiB, so a round is shorter), or a heartbeat in between, is in a few of them. */
+/** Tests use the minimum over this many rounds, because heartbeats and 64 KiB buffer growth inflate some rounds. */
 const ROUNDS = 6;
 const PIPELINED = 16;
 const READS = 32;
-/** Above it work was added; below the lower one the figure here is out of date and guards nothing. */
+/** Exceeding the upper margin is a regression. Falling below the lower one means that the expected value is outdated. */
 const BYTES_MORE = 1.02;
 const BYTES_LESS = 0.9;
 
@@ -26,7 +25,7 @@ function world(at: Place, watchers = 0) {
   const cluster = new CountedCluster(3);
   cluster.start();
   cluster.untilReady();
-  // Values of changes are kept in the time of the longest session timeout, and then where a watch wants them.
+  // Run past the maximum session timeout. After that, values are retained only if a watch requests them.
   cluster.clock.run(41_000);
   const leader = cluster.leader?.id ?? 0;
   const replica = at === 'leader' ? leader : (leader % 3) + 1;
@@ -37,7 +36,7 @@ function world(at: Place, watchers = 0) {
     watcher.do(GET_AND_WATCH);
     return watcher;
   });
-  // What grows at the beginning has grown, as far as no watch is used up.
+  // Warm up the buffers, unless that would consume the watches.
   if (watchers === 0) for (let n = 0; n < 50; n++) client.do(SET);
   cluster.clock.run(100);
   const settle = (): void => {
@@ -47,7 +46,7 @@ function world(at: Place, watchers = 0) {
   return { cluster, client, watching, settle };
 }
 
-/** Counts of one write, with nothing else under way. */
+/** Counts one write on an otherwise idle cluster. */
 function singleWrite(at: Place): OperationCounts {
   const { cluster, client, settle } = world(at);
   return least(() =>
@@ -58,7 +57,7 @@ function singleWrite(at: Place): OperationCounts {
   );
 }
 
-/** The same where a watch of another znode wants values of changes. */
+/** Counts one write while a watch on another znode requests values. */
 function singleWriteWithValues(): OperationCounts {
   const { cluster, client, settle } = world('leader');
   client.do({ type: 'addWatch', path: '/else', mode: 'persistent', withData: true, withPreviousData: true });
@@ -71,7 +70,7 @@ function singleWriteWithValues(): OperationCounts {
   );
 }
 
-/** Counts of `PIPELINED` writes at the leader, each sent when the one before is answered. */
+/** Counts `PIPELINED` sequential writes on the leader. */
 function consecutiveWrites(watched: boolean): OperationCounts {
   const { cluster, client, settle } = world('leader');
   const leader = cluster.leader?.id ?? 0;
@@ -80,7 +79,7 @@ function consecutiveWrites(watched: boolean): OperationCounts {
       new TestClient(cluster).open(follower).do({ type: 'getData', path: '/', watch: true });
     }
   }
-  // Session reports tell the leader who waits for commits.
+  // Session reports tell the leader which followers are waiting for commits.
   cluster.clock.run(1_000);
   return least(() => {
     const counts = cluster.count(() => {
@@ -91,7 +90,7 @@ function consecutiveWrites(watched: boolean): OperationCounts {
   });
 }
 
-/** Counts of `PIPELINED` writes that come in one frame: of all of them. */
+/** Counts `PIPELINED` writes sent in one frame, in total. */
 function pipelinedWrites(at: Place): OperationCounts {
   const { cluster, client, settle } = world(at);
   return least(() => {
@@ -117,7 +116,7 @@ function reads(at: Place, linearizable: boolean): OperationCounts {
   });
 }
 
-/** Of each count by itself. */
+/** Returns the minimum of each count over all rounds. */
 function least(round: () => OperationCounts): OperationCounts {
   const counts = round();
   for (let n = 1; n < ROUNDS; n++) {
@@ -135,11 +134,12 @@ function expectBytes(counts: OperationCounts, expected: Partial<ByteCounts>): vo
     const now = found[name] ?? Number.NaN;
     return [name, now <= bytes * BYTES_MORE && now >= bytes * BYTES_LESS ? now : bytes];
   });
-  // Where one is out of its margin, all are shown as they are now.
+  // Compare all values at once, so that a failure shows the current numbers.
   expect(found).toEqual(Object.fromEntries(near));
 }
 
-// The witness comes a little later, for all writes until then, and so does the store with what the journal has. What journal and store are given is copied once more by the disk in memory, and a long block once by its checksum.
+// The tail marker and the store are written later, in batches. The in-memory disk copies journal and store writes once more, and
+// checksumming copies a long block once.
 describe('what a write of 1 KiB costs three replicas', () => {
   test('alone, at the leader: two appends, two acknowledgements, two words of the commit, one fsync each, two ends of a turn', () => {
     const counts = singleWrite('leader');
@@ -186,7 +186,7 @@ describe('what a write of 1 KiB costs three replicas', () => {
       for (let n = 0; n < PIPELINED; n++) client.do(SET);
       cluster.clock.run(100);
     });
-    // The follower that no quorum needs syncs several together.
+    // The follower that is not needed for quorum batches its syncs.
     expect(counts.fsyncs).toBe(2 * PIPELINED + 3);
     expect(counts.batches).toBeLessThanOrEqual(3 * 3);
     expect(counts.rows).toBeGreaterThanOrEqual(3 * PIPELINED);
@@ -196,7 +196,7 @@ describe('what a write of 1 KiB costs three replicas', () => {
     const unwatched = consecutiveWrites(false);
     const watched = consecutiveWrites(true);
     expect([unwatched.messages, watched.messages]).toEqual([2 * PIPELINED + 4, 4 * PIPELINED]);
-    // The follower whose acknowledgement commits hears at once; that of the other one comes when the next write is on its way to it.
+    // The follower that completes the quorum is notified immediately. The other learns of the commit from the next append.
     expect([unwatched.controlMessages, watched.controlMessages]).toEqual([0, PIPELINED]);
   });
 

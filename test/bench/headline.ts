@@ -22,7 +22,7 @@ function metricOf(workload: string): string {
   return workload.includes(' 1x1 ') ? 'latency p50' : 'throughput';
 }
 
-/** A line for each workload, a column for each target. */
+/** Formats one row per workload and one column per target. */
 export function headlineTable(all: readonly Row[]): string {
   const rows = all.filter(({ workload, metric }) => metric === metricOf(workload));
   const targets = [...new Set(rows.map(({ target }) => target))];

@@ -14,7 +14,7 @@ async function main(): Promise<void> {
     process.stdout.write(options);
     return;
   }
-  // A file that cannot be merged into is found before an hour was spent.
+  // Validate the output file before starting a long run.
   if (options.json !== undefined) readRowsOrUsage(options.json);
   const context = contextOf(options);
   for (const [name, suite] of options.suites) {
@@ -26,7 +26,7 @@ async function main(): Promise<void> {
   }
 }
 
-/** After each suite: a later one that fails takes nothing away. */
+/** Saves the results after each suite, so that a later failure does not lose them. */
 function keep(rows: readonly Row[], { json, svg }: BenchOptions): void {
   const all = json === undefined ? rows : mergeRows(json, rows);
   if (svg !== undefined) writeFileSync(svg, chart(all));
@@ -36,7 +36,7 @@ function contextOf(options: BenchOptions): SuiteContext {
   const broken = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.on(signal, () => {
-      // Told twice: at once. What runs is then killed by the reaper; its data stays behind.
+      // On a second signal, exit immediately. The reaper kills the servers, but their data remains.
       if (broken.signal.aborted) process.exit(EXIT_FAILED);
       broken.abort(new Error('broken off'));
     });

@@ -6,28 +6,27 @@ import type { Figures } from './suite';
 import { SERVERS, type RunningTarget } from './targets/target';
 import { ZNODES, znodePaths, type Workload } from './workloads';
 
-/** Elections while something is measured at the leader or at a follower make it worthless; it is measured again so often. */
+/** An election invalidates a measurement that targets the leader or a follower. This is the maximum number of attempts. */
 const ATTEMPTS = 3;
 
 export interface MeasureOptions {
   readonly warmUpMs: number;
   readonly measureMs: number;
-  /** How it is called; the target's own where absent. */
+  /** Defaults to the target's own protocol. */
   readonly protocol?: Protocol;
 }
 
-/** What one measurement of one target found. */
 export interface Measurement {
   readonly load: LoadResult;
-  /** CPU of the three servers while it was measured. */
+  /** Total server CPU time during the measurement. */
   readonly serverCpuMs: number;
-  /** Of their main threads alone. */
+  /** CPU time of the servers' main threads. */
   readonly loopCpuMs: number;
-  /** Of the largest server. */
+  /** Resident memory of the largest server. */
   readonly residentBytes: number;
 }
 
-/** Creates what the workloads work on. */
+/** Creates the znodes that the workloads use. */
 export async function prepare(target: RunningTarget, dataBytes: number, generator: GeneratorOptions): Promise<void> {
   const { parent } = znodePaths(dataBytes);
   const { protocol, endpoints, entry } = target;
@@ -86,7 +85,7 @@ async function measureOnce(
   return { load, loopCpuMs, serverCpuMs: cpuAfterMs - cpuBeforeMs, residentBytes: Math.max(...residentBytesOf(target)) };
 }
 
-/** Notes what every load suite shows. */
+/** Records the metrics common to all load suites. */
 export function noteMeasurement(
   figures: Figures,
   workload: string,
@@ -104,7 +103,7 @@ export function noteMeasurement(
   note('resident memory', 'MiB', residentBytes / 2 ** 20);
 }
 
-/** Of each server that runs. */
+/** Returns the resident memory of each running server. */
 export function residentBytesOf(target: RunningTarget): number[] {
   return target.pids.map((pid) => processUsage(pid)?.residentBytes ?? 0);
 }

@@ -2,30 +2,30 @@ import { roots } from 'protobufjs/minimal';
 import { TestCluster, type TestReplica } from '../../packages/engine/src/testing/test-cluster';
 
 /**
- * What three engines did in a piece of virtual time, counted. Unlike a time it is equal on every machine, so a test can
- * hold it: work that is added to the hot path shows as a count.
+ * Counts of the work done by three engines on virtual time. Unlike timings, the counts are deterministic, so tests can detect work added to
+ * the hot path.
  */
 export interface OperationCounts {
-  /** Between replicas, on the channel of the log. */
+  /** Peer messages on the log channel. */
   messages: number;
   messageBytes: number;
-  /** Between replicas, on the channel of heartbeats, votes and news of commits. */
+  /** Peer messages on the control channel: heartbeats, votes and commit notifications. */
   controlMessages: number;
-  /** Batches to the stores, and what they hold; each synced one is an fsync, as each write to the journal is. */
+  /** Batches written to the stores. Each synced batch and each journal write counts as an fsync. */
   batches: number;
   fsyncs: number;
   journalBytes: number;
   rows: number;
   rowBytes: number;
   witnessWrites: number;
-  /** Ends of a turn that were asked for (setImmediate in a real replica). */
+  /** Callbacks deferred to the end of an event loop iteration (setImmediate in a real replica). */
   deferred: number;
-  /** Bytes of buffers made, and copied from one into another. */
+  /** Buffer bytes allocated and copied. */
   allocatedBytes: number;
   copiedBytes: number;
-  /** Views of buffers: an object each. */
+  /** Buffer views created. */
   views: number;
-  /** Messages decoded or encoded by the generic protobuf code, which the hot path goes without. */
+  /** Messages handled by the generic protobuf code, which the hot path avoids. */
   genericMessages: number;
 }
 
@@ -48,7 +48,7 @@ const NOTHING: OperationCounts = {
 
 type Bytes = typeof Uint8Array;
 
-/** A cluster in virtual time whose ports and buffers are counted while `count` runs. */
+/** A cluster on virtual time that counts I/O and buffer operations while `count` runs. */
 export class CountedCluster extends TestCluster {
   private counts: OperationCounts = { ...NOTHING };
 
@@ -110,7 +110,7 @@ export class CountedCluster extends TestCluster {
   }
 }
 
-/** Replaces the byte arrays' constructor, and the copying methods of what holds bytes, by ones that count. Answers how to undo it: they are inherited. */
+/** Instruments the Uint8Array constructor and the typed arrays' copy methods. Returns a function that restores them. */
 function countBuffers(counts: OperationCounts): () => void {
   const original = globalThis.Uint8Array;
   const undo = [countCopies(original, counts), countCopies(globalThis.Int32Array, counts)];

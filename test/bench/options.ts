@@ -29,9 +29,9 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   tree: treeSuite,
 };
 
-/** Grove by ZooKeeper's wire protocol is measured where it is asked for. */
+/** Other targets run only if requested. */
 const DEFAULT_TARGETS: readonly TargetName[] = ['grove', 'zookeeper', 'etcd'];
-/** Each of the same length of line below it in --help. */
+/** Width of the suite name column in --help. */
 const NAME_WIDTH = Math.max(...Object.keys(SUITES).map((name) => name.length));
 
 const HELP = `npm run bench -- [options]
@@ -64,7 +64,7 @@ ${WORKLOADS.map(({ name }) => `  ${name}`).join('\n')}
 Figures move with the machine: read ratios of one run, not numbers of two.
 `;
 
-/** A mistake in the options; its message is one line. */
+/** An invalid option. The message is a single line. */
 export class UsageError extends Error {}
 
 export interface BenchOptions {
@@ -80,7 +80,7 @@ export interface BenchOptions {
   readonly profileFolder: string | undefined;
 }
 
-/** Reads a command line. Text: what --help prints. @throws UsageError */
+/** Parses the command line. Returns the help text for --help. @throws UsageError */
 export function readOptions(args: readonly string[]): BenchOptions | string {
   const values = parse(args);
   if (values.help) return HELP;

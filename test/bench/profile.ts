@@ -1,6 +1,6 @@
 /**
- * `node test/dist/bench/profile.js DIR|FILE…`: where the time of V8 CPU profiles went (`npm run bench -- --profile DIR`), a
- * table of functions by their own time for each profile.
+ * `node test/dist/bench/profile.js DIR|FILE…` prints functions by self time for each V8 CPU profile written by `npm run bench -- --profile
+ * DIR`.
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -13,14 +13,14 @@ interface CpuProfile {
     readonly callFrame: { readonly functionName: string; readonly url: string; readonly lineNumber: number };
   }[];
   readonly samples: readonly number[];
-  /** Microseconds since the sample before. */
+  /** Microseconds since the previous sample. */
   readonly timeDeltas: readonly number[];
 }
 
 const ROWS = 40;
 const IDLE = new Set(['(idle)', '(root)']);
 
-/** Share of each function's own time in all busy time, largest first. */
+/** Returns each function's self time as a share of non-idle time, largest first. */
 function ownTimes(profile: CpuProfile): { readonly name: string; readonly share: number }[] {
   const names = new Map(profile.nodes.map(({ id, callFrame }) => [id, nameOf(callFrame)]));
   const times = new Map<string, number>();

@@ -14,15 +14,15 @@ import { commandInHub, Namespaces, namespacesMissing, standsInHub } from './targ
 import { SERVERS, type RunningTarget } from './targets/target';
 
 const ROUNDS = 20;
-/** A peer's round can take half a minute, and moves less. */
+/** Other systems get fewer rounds: each can take 30 s, and their results vary less. */
 const PEER_ROUNDS = 5;
 const QUICK_ROUNDS = 2;
-/** One every 5 ms, which bounds how exact a time is; more would load a starved machine, and then the load is what is measured. */
+/** One write every 5 ms, which sets the time resolution. A higher rate would distort the result on a busy machine. */
 const WRITES_PER_SECOND = 200;
 const DATA_BYTES = 100;
 const BEFORE_MS = 1_500;
 const AFTER_MS = 500;
-/** Who has not recovered by then counts with so much. */
+/** Recovery times are capped at this value. */
 const RECOVERY_MS_MAX = 30_000;
 const TIMELINE_FROM_MS = -1_000;
 const TIMELINE_TO_MS = 3_000;
@@ -46,7 +46,7 @@ const DISK: Fault = {
 };
 const PARTITION = 'leader cut off';
 
-/** The time from losing the leader until a survivor accepts a write that was sent after that, and what was accepted around it. */
+/** Measures the time from leader failure until a newly sent write succeeds, and the write rate around the failure. */
 export const recoverySuite: Suite = {
   summary: 'the leader is killed, stopped, cut off, or its disk hangs: time to the next accepted write (20 rounds, peers 5)',
   targets: ['grove', 'baseline', 'zookeeper', 'etcd'],
@@ -83,7 +83,7 @@ async function partitionSuite(context: SuiteContext, generator: GeneratorOptions
   }
 }
 
-/** Runs this script again in a network namespace of its own, where it may build what it wants. */
+/** Reruns this script in a private network namespace. */
 async function partitionInHub(context: SuiteContext): Promise<Row[]> {
   const missing = namespacesMissing();
   if (missing !== null) {
@@ -145,7 +145,7 @@ async function faultsInTurn(
           await oneRound(fault, target, figures, generator);
         } catch (error) {
           context.signal.throwIfAborted();
-          // What state its servers are in is not known: no further round.
+          // The servers are in an unknown state, so skip the remaining rounds.
           able = able.filter((one) => one !== target);
           context.failed(`${fault.name}  ${target.name}: FAILED: ${error instanceof Error ? error.message : String(error)}`);
         }
@@ -173,7 +173,7 @@ async function oneRound(fault: Fault, target: RunningTarget, figures: Figures, g
     inForceMs = nowOfMachineMs();
     say('next');
     await Promise.race([recovery, pause(RECOVERY_MS_MAX)]);
-    // To the end of the line that is drawn.
+    // Continue until the end of the charted timeline.
     await pause(Math.max(AFTER_MS, faultMs + TIMELINE_TO_MS + STEP_MS - nowOfMachineMs()));
     say('stop');
   };
@@ -198,7 +198,10 @@ async function oneRound(fault: Fault, target: RunningTarget, figures: Figures, g
   note(figures, fault, target, accepted, faultMs, inForceMs);
 }
 
-/** A command that cuts a server off takes some milliseconds: a write that was sent while it ran says nothing. Time counts from its begin. */
+/**
+ * Records one round. Injecting a fault takes a few milliseconds: writes sent during that time are ignored, but recovery is timed from its
+ * start.
+ */
 function note(
   figures: Figures,
   { name }: Fault,
@@ -209,7 +212,7 @@ function note(
 ): void {
   const after = accepted.filter(({ sentMs }) => sentMs > inForceMs).map(({ answeredMs }) => answeredMs - faultMs);
   figures.tell(name, target.name, 'time to the next accepted write', 'ms', Math.min(RECOVERY_MS_MAX, ...after));
-  // The first write may pass and the next ones stand still.
+  // Writes can stall again after the first one succeeds.
   const answers = [0, ...after.sort((a, b) => a - b)];
   const gaps = answers.slice(1).map((ms, n) => ms - (answers[n] ?? 0));
   figures.note(name, target.name, 'longest time without an accepted write', 'ms', gaps.length === 0 ? RECOVERY_MS_MAX : Math.max(...gaps));

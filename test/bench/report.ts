@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 
-/** One measured thing, over all rounds: a line of the JSON file. */
+/** One metric aggregated over all rounds, as stored in the JSON file. */
 export interface Row {
   readonly suite: string;
   readonly workload: string;
@@ -12,12 +12,12 @@ export interface Row {
   readonly max: number;
 }
 
-/** Metrics that are a line over time: drawn, not tabled. The number in the name is the step's start in milliseconds. */
+/** Prefix of timeline metrics, which appear only in the chart. It is followed by the start of the interval in milliseconds. */
 export const TIMELINE = 'accepted at ';
 
 /**
- * Writes the rows as one JSON array, a row a line. What the file holds of other suites stays; of the same suites it is
- * replaced, since figures of two runs do not belong beside each other. Answers what the file holds now.
+ * Merges the rows into a JSON file and returns its new contents. Existing rows of the same suites are replaced, because results from
+ * different runs are not comparable.
  */
 export function mergeRows(file: string, rows: readonly Row[]): Row[] {
   const suites = new Set(rows.map(({ suite }) => suite));
@@ -27,7 +27,7 @@ export function mergeRows(file: string, rows: readonly Row[]): Row[] {
   return all;
 }
 
-/** @throws Error where the file is there and holds no rows. */
+/** @throws Error if the file exists but is not an array of rows. */
 export function readRows(file: string): Row[] {
   if (!existsSync(file)) return [];
   let rows: unknown;
@@ -40,7 +40,7 @@ export function readRows(file: string): Row[] {
   return rows as Row[];
 }
 
-/** The rows as a table with aligned columns; timelines are left to the chart. */
+/** Formats the rows as an aligned table, without timelines. */
 export function table(allRows: readonly Row[]): string {
   const rows = allRows.filter(({ metric }) => !metric.startsWith(TIMELINE));
   const head = ['workload', 'target', 'metric', 'median', 'min', 'max', 'unit'];
@@ -54,14 +54,14 @@ export function table(allRows: readonly Row[]): string {
       .trimEnd();
   const body: string[] = [];
   lines.forEach((line, n) => {
-    // One block for each workload.
+    // Separate workloads with a blank line.
     if (n > 0 && rows[n]?.workload !== rows[n - 1]?.workload) body.push('');
     body.push(format(line));
   });
   return [format(head), widths.map((width) => '-'.repeat(width)).join('  '), ...body].join('\n');
 }
 
-/** A number with three digits or so. */
+/** Formats a number with about three significant digits. */
 export function shown(value: number): string {
   const digits = Math.abs(value) >= 100 ? 0 : Math.abs(value) >= 10 ? 1 : 2;
   return value.toLocaleString('en-US', { minimumFractionDigits: digits, maximumFractionDigits: digits });

@@ -12,7 +12,7 @@ const DATA_BYTES = 100;
 const PER_PARENT = 1_000;
 const SNAPSHOT_EVERY = 100_000;
 const QUICK_SNAPSHOT_EVERY = 20_000;
-/** A window of Grove's gauge of the event loop's lag ends with the first reading that comes so much after the last window's end. */
+/** Grove's event loop lag gauge starts a new window at the first scrape after this interval. */
 const LAG_WINDOW_MS = 5_100;
 const LAG_POLL_MS = 1_000;
 const WRITE_MS = 8_000;
@@ -43,7 +43,7 @@ const PARTS: readonly (readonly [string, Part])[] = [
   [SESSIONS_PART, sessions],
 ];
 
-/** What much of something costs: znodes, sessions, watches, watchers of one znode, children of one parent. */
+/** Measures the cost of many znodes, sessions, watches, watchers of one znode and children of one parent. */
 export const scaleSuite: Suite = {
   summary: '100,000 and 1,000,000 znodes, 10,000 sessions, 100,000 watches, one change to 10,000 watchers, 100,000 children',
   targets: ['grove', 'baseline', 'zookeeper', 'etcd'],
@@ -54,11 +54,11 @@ export const scaleSuite: Suite = {
     if (!PARTS.some(([part]) => part.includes(context.only))) throw new RangeError(`no part's name contains "${context.only}"`);
     for (let round = 0; round < rounds; round++) {
       figures.round = round;
-      // One target after the other, each with the machine's memory to itself.
+      // Run one target at a time, so that each has all of the machine's memory.
       for (const name of context.targets) {
         const snapshotEvery = context.quick ? QUICK_SNAPSHOT_EVERY : SNAPSHOT_EVERY;
         const alone = { ...context, targets: [name], start: { snapshotEvery } };
-        // Each part on servers of its own, so that one that fails takes nothing from the others.
+        // Use a new cluster per part, so that a failure does not affect the others.
         for (const [part, measurePart] of PARTS) {
           if (!part.includes(context.only)) continue;
           if (name === 'etcd' && part === SESSIONS_PART) {
@@ -95,7 +95,7 @@ async function znodes(target: RunningTarget, figures: Figures, context: SuiteCon
     );
     tell('create', 'op/s', ((count - from) * 1000) / filled.durationMs);
     from = count;
-    // Garbage of the creation is collected as the next seconds go by; what stays is what the znodes cost.
+    // Let garbage collection run before measuring memory.
     await pause(context.quick ? 0 : LAG_WINDOW_MS);
     tell('memory per znode', 'B', (largest(target) - emptyBytes) / count);
     tell('resident memory', 'MiB', largest(target) / 2 ** 20);
@@ -117,7 +117,7 @@ async function znodes(target: RunningTarget, figures: Figures, context: SuiteCon
 
 type Tell = (metric: string, unit: string, value: number) => void;
 
-/** Writes until a snapshot was taken during them. */
+/** Writes until a snapshot has been taken under load. */
 async function writesAndSnapshot(target: RunningTarget, tell: Tell, context: SuiteContext, generator: GeneratorOptions): Promise<void> {
   let gapMs = 0;
   let stallMs: number | null = null;
@@ -141,10 +141,10 @@ function noteStall(tell: Tell, when: string, gapMs: number, stallMs: number | nu
   if (stallMs !== null) tell(`longest stall of an event loop ${when}`, 'ms', stallMs);
 }
 
-/** The worst stall of the servers' event loops during `work`, as far as they tell; null where they tell nothing. */
+/** Runs `work` and also returns the longest event loop stall that the servers report, or null if they report none. */
 async function withStalls<T>(target: RunningTarget, work: () => Promise<T>): Promise<readonly [T, number | null]> {
   if ((await target.loopStallMs()) === null) return [await work(), null];
-  // The window that is open holds what was before; from the reading that ends it, all is of this work.
+  // Wait out the current window, which includes earlier activity.
   await pause(LAG_WINDOW_MS);
   await target.loopStallMs();
   const beganMs = performance.now();
@@ -157,7 +157,7 @@ async function withStalls<T>(target: RunningTarget, work: () => Promise<T>): Pro
   const watching = (async () => {
     while (working) {
       await pause(LAG_POLL_MS);
-      // A server that does not answer in time says nothing; the next reading of the same window does.
+      // Ignore a timeout: the next scrape covers the same window.
       await look().catch(() => undefined);
     }
   })();
@@ -235,7 +235,7 @@ function largest(target: RunningTarget): number {
   return Math.max(...residentBytesOf(target));
 }
 
-/** Sessions and watches are spread over the servers. */
+/** Returns the total resident memory, because sessions and watches are spread across the servers. */
 function total(target: RunningTarget): number {
   return residentBytesOf(target).reduce((sum, bytes) => sum + bytes, 0);
 }

@@ -1,11 +1,11 @@
-/** Median, smallest and largest of some rounds. */
+/** Median, minimum and maximum over several rounds. */
 export interface Spread {
   readonly median: number;
   readonly min: number;
   readonly max: number;
 }
 
-/** @throws RangeError where there are no values. */
+/** @throws RangeError if `values` is empty. */
 export function spread(values: readonly number[]): Spread {
   const sorted = [...values].sort((a, b) => a - b);
   const min = sorted[0];
@@ -18,7 +18,7 @@ export function spread(values: readonly number[]): Spread {
   return { median: (lower + upper) / 2, min, max };
 }
 
-/** Of values that were taken in pairs: the ratio of their sums as `median`, and two standard errors to each side as `min` and `max`. */
+/** Returns the ratio of the sums of paired samples as `median`, with `min` and `max` two standard errors away. */
 export function ratioOfSums(values: readonly number[], bases: readonly number[]): Spread {
   const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);
   const ratio = sum(values) / sum(bases);

@@ -12,14 +12,14 @@ import { workload } from './workloads';
 const MINUTES = 10;
 const QUICK_MINUTES = 0.6;
 const WARM_UP_MS = 5_000;
-/** So that a target takes one every quarter of a minute or so, not one in ten minutes. */
+/** Triggers a snapshot about every 15 seconds. */
 const SNAPSHOT_EVERY = 200_000;
 const PROBE_EVERY_MS = 50;
 const PROBE_BYTES = 4_096;
 const STEPS_PER_SECOND = 1_000 / STEP_MS;
 const LOAD = workload('write', 100, 0, { sessions: 30, outstanding: 100 });
 
-/** Full load for minutes: what the worst seconds are, and whether the disk or an election made them so. */
+/** Runs at full load for minutes and reports the slowest seconds, with disk latency and elections as possible causes. */
 export const steadySuite: Suite = {
   summary: 'minutes of writes with snapshots: the worst seconds against the median, elections, a raw fdatasync probe beside',
   targets: ['grove', 'zookeeper', 'etcd'],
@@ -65,7 +65,7 @@ export const steadySuite: Suite = {
   },
 };
 
-/** Appends 4 KiB and syncs, now and then: what the same disk does for a program that does nothing else. */
+/** Periodically appends and syncs 4 KiB to measure raw disk latency. */
 class DiskProbe {
   private readonly found: number[] = [];
   private stopped = false;
@@ -99,7 +99,7 @@ class DiskProbe {
   }
 }
 
-/** Whole seconds alone; the last may be cut off. */
+/** Sums the steps into seconds, dropping a final partial second. */
 function secondsOf(steps: readonly number[]): number[] {
   const seconds: number[] = [];
   for (let at = 0; at + STEPS_PER_SECOND <= steps.length; at += STEPS_PER_SECOND) {
@@ -112,7 +112,7 @@ function sorted(values: readonly number[]): number[] {
   return [...values].sort((a, b) => a - b);
 }
 
-/** Of values in ascending order. */
+/** `values` must be sorted in ascending order. */
 function quantile(values: readonly number[], share: number): number {
   return values[Math.min(values.length - 1, Math.floor(values.length * share))] ?? 0;
 }

@@ -4,47 +4,47 @@ import { shown } from './report';
 import { spread } from './statistics';
 import type { TargetName } from './targets/target';
 
-/** What a suite is told. Everything has been checked. */
+/** The validated options and services passed to a suite. */
 export interface SuiteContext {
   readonly targets: readonly TargetName[];
-  /** Measurements of each thing; undefined: the suite's own number. */
+  /** Measurements per workload, or undefined for the suite's default. */
   readonly rounds: number | undefined;
-  /** Length of one measurement; undefined: the suite's own. */
+  /** Duration of one measurement, or undefined for the suite's default. */
   readonly seconds: number | undefined;
-  /** Of the suite `steady`. */
+  /** Duration of the `steady` suite. */
   readonly minutes: number | undefined;
-  /** Under three minutes: fewer workloads, rounds and znodes. */
+  /** Use fewer workloads, rounds and znodes to finish within three minutes. */
   readonly quick: boolean;
-  /** Only workloads whose name contains it. */
+  /** Run only workloads whose name contains this text. */
   readonly only: string;
   readonly profileFolder: string | undefined;
-  /** Progress, a line at a time. */
+  /** Prints a line of progress. */
   readonly say: (line: string) => void;
-  /** Broken off: no further measurement, all is ended and removed. */
+  /** Aborted on interrupt. The suite must then stop and clean up. */
   readonly signal: AbortSignal;
-  /** A part could not be measured: it is said, the others go on, and the run ends with exit code 1. */
+  /** Reports a failed measurement. The run continues, but exits with code 1. */
   readonly failed: (line: string) => void;
-  /** How to start generators; builds the one for unary calls where a target needs it. */
+  /** Returns the generator options, building the unary generator if a target needs it. */
   generator(): GeneratorOptions;
 }
 
 export interface Suite {
   /** One line for --help. */
   readonly summary: string;
-  /** Of each target; those left out by the suite and why stand in its summary or are said. */
+  /** The targets that the suite supports. */
   readonly targets: readonly TargetName[];
   run(context: SuiteContext): Promise<Row[]>;
-  /** How its rows are printed, if not one to a line. */
+  /** Overrides the default table format. */
   readonly table?: (rows: readonly Row[]) => string;
 }
 
-/** Gathers the values of a suite's metrics over its rounds, in the order in which they first came. */
+/** Collects a suite's metric values across rounds, in order of first appearance. */
 export class Figures {
   private readonly values = new Map<
     string,
     { readonly row: Omit<Row, 'median' | 'min' | 'max'>; readonly values: number[]; readonly rounds: number[] }
   >();
-  /** What is noted now belongs to it: ratios are taken within one round. */
+  /** The current round. Ratios are computed within a round. */
   round = 0;
 
   constructor(
@@ -63,27 +63,27 @@ export class Figures {
     }
   }
 
-  /** Notes it and says it. */
+  /** Records a value and prints it as progress. */
   tell(workload: string, target: string, metric: string, unit: string, value: number): void {
     this.note(workload, target, metric, unit, value);
     this.say(`${workload}  ${target}: ${metric} ${shown(value)} ${unit}`);
   }
 
-  /** The rows, and for each metric named in `ratios` each other target's against the base's of the same round. */
+  /** Returns the rows, plus per-round ratios to the `base` target for each metric in `ratios`. */
   rows(ratios: readonly string[] = [], base = 'zookeeper'): Row[] {
     const all = [...this.values.values()];
     const rows = all.map(({ row, values }) => ({ ...row, ...spread(values) }));
     for (const { row, values, rounds } of all) {
       if (!ratios.includes(row.metric) || row.target === base) continue;
       const other = this.values.get([row.workload, base, row.metric].join('|'));
-      // A round in which one of the two failed has no ratio.
+      // Skip rounds in which either target failed.
       const quotients = values.flatMap((value, n) => {
         const divisor = other?.values[other.rounds.indexOf(rounds[n] ?? -1)];
         return divisor === undefined ? [] : [value / divisor];
       });
       if (quotients.length > 0) rows.push({ ...row, metric: `${row.metric} / ${base}`, unit: 'x', ...spread(quotients) });
     }
-    // One block for each workload, in the order in which they were measured.
+    // Group by workload, in measurement order.
     const order = [...new Set(rows.map(({ workload }) => workload))];
     return order.flatMap((workload) => rows.filter((row) => row.workload === workload));
   }

@@ -10,15 +10,15 @@ const SECONDS = 5;
 const QUICK_SECONDS = 1.5;
 const ROUNDS = 3;
 const WARM_UP_SHARE = 0.4;
-/** Three JVMs on two cores compile for many seconds. */
+/** JIT compilation of three JVMs takes many seconds on two cores. */
 const WARM_UP_MS = 30_000;
 const QUICK_WARM_UP_MS = 4_000;
-/** Ratios are taken against the first of these that is measured. */
+/** Ratios are relative to the first of these targets that is measured. */
 const BASES = ['zookeeper', 'zookeeper-tls', 'zookeeper-five', 'baseline', 'grove'] as const;
 
 /**
- * The same work against three servers of each target, in turn (A B C C B A …) for each workload, so that what the machine
- * does meanwhile meets all of them alike. All targets stay up for the whole run: a JVM is measured warm.
+ * Runs each workload against each target in the order A B C C B A, so that background noise affects all equally. All targets stay up
+ * throughout, which keeps the JVMs warm.
  */
 export const throughputSuite: Suite = {
   summary: 'three replicas under load beside their peers: throughput, latency, CPU, memory',
@@ -33,7 +33,7 @@ export const throughputSuite: Suite = {
     ),
 };
 
-/** Plain unary calls: what an application pays that does not keep a session's stream. Both by the same generator. */
+/** Measures unary calls without a session stream, using the same generator for both targets. */
 export const unarySuite: Suite = {
   summary: 'plain unary calls, without the stream (ZooKeeper has none and is left out)',
   targets: ['grove', 'etcd'],
@@ -90,7 +90,7 @@ function measureInTurn(
     const figures = new Figures(suite, say);
     for (const one of workloads) {
       for (let round = 1; round <= rounds; round++) {
-        // What one target leaves behind, dirty pages above all, must not always meet the same other one.
+        // Alternate the order, so that one target's dirty pages do not always affect the same successor.
         for (const target of round % 2 === 1 ? running : [...running].reverse()) {
           figures.round = round;
           try {
@@ -113,7 +113,7 @@ function inShort({ operations, durationMs, p50Ms, cpuMs }: LoadResult): string {
   return `${perSecond} op/s, p50 ${p50Ms.toFixed(2)} ms, generator ${((cpuMs * 100) / durationMs).toFixed(0)} % of a core`;
 }
 
-/** Reads and writes alike, so that a just-in-time compiler has seen both before the first figure is taken. */
+/** Mixes reads and writes, so that the JIT compiles both paths before measuring. */
 function warmUpOf(workloads: readonly Workload[]): Workload {
   return { name: 'warm-up', dataBytes: workloads[0]?.dataBytes ?? 0, readShare: 0.5, sessions: 30, outstanding: 100 };
 }

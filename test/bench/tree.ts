@@ -5,8 +5,8 @@ import type { EntryView, Origin, Outcome, SnapshotCursor } from '@grove/tree';
 import { Figures, type Suite, type SuiteContext } from './suite';
 
 /**
- * The state machine alone, on one thread: how fast it applies, and how long it keeps the event loop from turning while a
- * million znodes are built up from empty, written at random and taken into a snapshot.
+ * Benchmarks the state machine on one thread: apply throughput, and event loop stalls while a million znodes are created, written at random
+ * and snapshotted.
  */
 
 const ROUNDS = 3;
@@ -18,12 +18,12 @@ const DATA_BYTES = 100;
 const SMALL_TREE_ZNODES = 1000;
 const OPERATIONS_PER_TURN = 200;
 const SNAPSHOT_CHUNK_BYTES = 64 * 1024;
-/** A session's writes that wait for their acknowledgement, as with a client that pipelines. */
+/** Unacknowledged writes per session, as with a pipelining client. */
 const UNACKNOWLEDGED = 100;
 const FORGET_SHARE = 4;
 const LIMITS = { maxDataBytes: 1024 * 1024 - 1, maxMultiParts: 10_000, historyMaxBytes: 64 * 1024 * 1024 };
 
-/** Applies writes of one session, encoded in place: nothing is allocated per write. */
+/** Applies one session's writes, encoded in place without allocation. */
 class Writer {
   readonly tree = new Tree(LIMITS);
   private readonly origin: Origin = { replica: 1, epoch: 1, number: 0 };
@@ -90,7 +90,7 @@ class Writer {
       at += DATA_BYTES;
     }
     const length = at - 4;
-    // The length as a varint of two bytes, whatever it is.
+    // Always encode the length as a two-byte varint.
     buffer[2] = (length & 0x7f) | 0x80;
     buffer[3] = length >>> 7;
     this.sequence += 1;
@@ -109,7 +109,7 @@ class Writer {
   }
 }
 
-/** Equal numbers on every run. */
+/** A deterministic pseudorandom sequence. */
 class Sequence {
   private state = 0x2545f491;
 
@@ -119,14 +119,14 @@ class Sequence {
   }
 }
 
-/** The longest time between two turns of the event loop, and the most CPU time that all threads of the process used in one. */
+/** The longest event loop iteration, in wall-clock time and in process CPU time. */
 interface Turns {
   readonly longestMs: number;
-  /** Where the first is long and this is not, other processes had the processor. */
+  /** If this is much lower than `longestMs`, other processes were using the CPU. */
   readonly longestCpuMs: number;
 }
 
-/** Runs `turn` (false: done) once in each turn of the event loop. */
+/** Calls `turn` once per event loop iteration until it returns false. */
 async function measureTurns(turn: () => boolean): Promise<Turns> {
   let longestMs = 0;
   let longestCpuMs = 0;
@@ -155,15 +155,13 @@ async function operationsPerSecond(measureMs: number, limit: number, operate: (n
   return (done * 1000) / (performance.now() - began);
 }
 
-/** What its parts are told. */
 interface TreeOptions {
-  /** Znodes of the large tree. */
+  /** Number of znodes in the large tree. */
   readonly znodes: number;
   /** Length of each throughput measurement. */
   readonly measureMs: number;
 }
 
-/** The state machine alone, in this process. */
 export const treeSuite: Suite = {
   summary: 'the state machine alone: a million znodes, with the longest stall of the event loop',
   targets: ['grove'],
@@ -208,7 +206,7 @@ async function largeTree(options: TreeOptions, note: Note): Promise<void> {
   const name = `${znodes.toLocaleString('en-US')} znodes of 100 B`;
   const writer = new Writer();
 
-  // Of four creations one is taken back at once or later, so that freed rows and blocks are used again.
+  // Delete one in four znodes, to exercise the reuse of freed storage.
   const began = performance.now();
   let operations = 0;
   let created = 0;
@@ -246,7 +244,7 @@ async function largeTree(options: TreeOptions, note: Note): Promise<void> {
   await snapshotUnderWrites(writer, write, name, note);
 }
 
-/** Each turn writes and takes one chunk; the chunks are loaded afterwards, which proves them. */
+/** Writes and takes one snapshot chunk per event loop iteration, then loads the chunks to verify them. */
 async function snapshotUnderWrites(writer: Writer, write: () => void, name: string, note: Note): Promise<void> {
   const began = performance.now();
   let cursor: SnapshotCursor | undefined;

@@ -27,7 +27,7 @@ export const workersSuite: Suite = {
   },
 };
 
-/** `targets`: by their number of workers. */
+/** `targets` is indexed by number of workers. */
 async function inTurn(targets: readonly RunningTarget[], figures: Figures, context: SuiteContext): Promise<void> {
   const generator = context.generator();
   const measureMs = (context.seconds ?? SECONDS) * 1000;

@@ -1,14 +1,14 @@
-/** One kind of load; closed loop: a session sends the next request when an answer has freed its place. */
+/** A closed-loop workload: a session sends a new request for each response. */
 export interface Workload {
   readonly name: string;
   /** Bytes of each znode's data. */
   readonly dataBytes: number;
-  /** Share of reads, 0 to 1; the others set a znode's data. */
+  /** Fraction of requests that are reads, from 0 to 1. The rest are setData. */
   readonly readShare: number;
   readonly sessions: number;
-  /** Requests of one session under way at any time. */
+  /** Outstanding requests per session. */
   readonly outstanding: number;
-  /** Where the sessions are; all servers in turn where absent. */
+  /** The server that sessions connect to. Defaults to all servers, round-robin. */
   readonly at?: 'leader' | 'follower';
 }
 
@@ -23,7 +23,7 @@ const MIXES = [
   { label: 'write', readShare: 0 },
 ] as const;
 
-/** Many sessions with deep pipelines show what an operation costs; one request at a time shows how long it takes. */
+/** Many deep pipelines measure throughput. A single outstanding request measures latency. */
 const SHAPES: readonly Pick<Workload, 'sessions' | 'outstanding' | 'at'>[] = [
   { sessions: 30, outstanding: 100 },
   { sessions: 300, outstanding: 10 },
@@ -35,7 +35,7 @@ export const WORKLOADS: readonly Workload[] = SHAPES.flatMap((shape) =>
   SIZES.flatMap((dataBytes) => MIXES.map(({ label, readShare }) => workload(label, dataBytes, readShare, shape))),
 );
 
-/** What --quick measures: six throughputs, and one write alone. */
+/** The workloads for --quick: six for throughput and one for write latency. */
 export const QUICK_WORKLOADS: readonly Workload[] = WORKLOADS.filter(
   ({ sessions, dataBytes, readShare }) => sessions === 30 || (sessions === 1 && dataBytes === 100 && readShare === 0),
 );
@@ -51,7 +51,7 @@ export function workload(
   return { name: `${label} ${size} ${shape.sessions}x${shape.outstanding}${where}`, dataBytes, readShare, ...shape };
 }
 
-/** The znodes of one size of data: a parent and ZNODES children. */
+/** Returns the parent and its ZNODES children for a data size. */
 export function znodePaths(dataBytes: number): { readonly parent: string; readonly paths: readonly string[] } {
   const parent = `/bench-${dataBytes}`;
   return { parent, paths: Array.from({ length: ZNODES }, (_, n) => `${parent}/n${String(n).padStart(4, '0')}`) };

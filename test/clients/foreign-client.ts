@@ -1,15 +1,15 @@
 import type { GroveCluster } from '../cluster/grove-cluster';
 
-/** A client that was written elsewhere, with a program that says what it promises. */
+/** A third-party client, with a program that checks its guarantees. */
 export interface ForeignClient {
   readonly name: string;
-  /** Needs seconds, and little or nothing that is fetched: `npm test` runs it too. */
+  /** Whether it is fast enough for `npm test`: it runs in seconds and downloads little or nothing. */
   readonly quick: boolean;
-  /** Runs against servers of its own, and not against the endpoints that it is given. */
+  /** Whether it starts its own servers and ignores the given endpoints. */
   readonly startsServers?: boolean;
   /**
-   * Makes it ready; what this machine lacks where it cannot be, else how it is run: the lines `ok …` that it said, or an Error. A client may
-   * kill replicas of `cluster`, and start them again.
+   * Prepares the client. Returns the missing prerequisite, or a `run` function that resolves to the program's `ok …` lines. `run` may kill
+   * and restart replicas of `cluster`.
    */
   prepare():
     { readonly missing: string } | { readonly run: (endpoints: readonly string[], cluster?: GroveCluster) => Promise<readonly string[]> };

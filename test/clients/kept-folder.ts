@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { repositoryRoot } from '../cluster/repository';
 import { wordsOf } from './python-environment';
 
-/** A folder under `.grove/` that is filled once for the files it is made from. */
+/** Returns a directory under `.grove/` that is built once per version of its source files. */
 export function keptFolder(
   name: string,
   from: readonly string[],
@@ -24,7 +24,7 @@ export function keptFolder(
   return { folder };
 }
 
-/** Null where the command went well, else what it said. */
+/** Runs a command. Returns null on success, or an error message with its output. */
 export function made(file: string, args: readonly string[], cwd?: string, env: Readonly<Record<string, string>> = {}): string | null {
   const done = spawnSync(file, args, { encoding: 'utf8', env: { ...process.env, ...env }, ...(cwd === undefined ? {} : { cwd }) });
   return done.status === 0 ? null : `"${file} ${args.join(' ')}" failed: ${wordsOf(done)}`;

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { repositoryRoot } from '../cluster/repository';
 
 /**
- * A Python with what a requirements file names, in a virtual environment of its own that is made once and kept under `.grove/`; what
- * is missing, where this machine has no Python or cannot reach a package index.
+ * Returns a Python interpreter with the given requirements, in a virtual environment cached under `.grove/`. Returns the missing
+ * prerequisite if Python or the package index is unavailable.
  */
 export function pythonWith(requirements: string): { readonly python: string } | { readonly missing: string } {
   const version = createHash('sha256').update(readFileSync(requirements)).digest('hex').slice(0, 12);
@@ -28,7 +28,7 @@ export function pythonWith(requirements: string): { readonly python: string } | 
   return { python };
 }
 
-/** All that a program said. */
+/** Returns a process's spawn error, stdout and stderr as one string. */
 export function wordsOf(done: SpawnSyncReturns<string>): string {
   return `${done.error?.message ?? ''}${done.stdout}${done.stderr}`.trim();
 }

@@ -2,10 +2,10 @@ import { setTimeout as passed } from 'node:timers/promises';
 import type { AlternateJob, JobReport } from './job';
 import { openLoad, type Load } from './run';
 
-/** For each place: another workload makes V8 compile again. */
+/** Warm-up per destination. A new workload makes V8 recompile. */
 const WARM_UP_MS = 2_000;
 
-/** Loads one place at a time, in the order A B B A, so that every change in the machine's speed meets all alike. */
+/** Loads one destination at a time in the order A B B A, so that changes in machine speed affect all equally. */
 export function alternate(job: AlternateJob, report: (news: JobReport) => void): Promise<JobReport> {
   return new Promise((resolve, reject) => {
     const work = async (): Promise<JobReport> => {

@@ -8,7 +8,7 @@ const PACKAGES = join(repositoryRoot, 'packages');
 
 let built: Promise<string> | null = null;
 
-/** The load generator in one file, as programs are that people install: otherwise every call from one module to another goes through an object of exports. */
+/** Bundles the load generator into one file, which avoids the overhead of calls through CommonJS export objects. */
 export function builtGenerator(): Promise<string> {
   built ??= bundle(join(__dirname, 'generator-in-one.js'));
   return built;

@@ -6,7 +6,7 @@ import { repositoryRoot } from '../../cluster/repository';
 const SOURCE = join(repositoryRoot, 'test', 'bench', 'load', 'unary-generator');
 const PROGRAM = join(repositoryRoot, '.grove', 'bench', 'unary-generator');
 
-/** Builds the Go program, a minute the first time. Null, and said, where it cannot: then Node makes the calls. */
+/** Builds the Go generator. On failure, logs the reason and returns null, and the Node generator is used instead. */
 export function buildUnaryGenerator(say: (line: string) => void): string | null {
   if (spawnSync('go', ['version']).status !== 0) return leftOut(say, 'no go on the PATH: apt-get install golang-go');
   say('unary generator: building (go build; a minute the first time)');

@@ -1,7 +1,4 @@
-/**
- * Gathers one frame. Each frame gets a buffer of its own, as large as the last one was: the transport keeps a
- * frame for as long as it likes.
- */
+/** Builds one frame at a time. Each frame gets a new buffer, sized like the previous one, because the transport may retain it. */
 export class BytesWriter {
   private buffer = Buffer.allocUnsafe(4096);
   private end = 0;
@@ -26,7 +23,7 @@ export class BytesWriter {
     this.end = this.buffer.writeInt32BE(value, this.end);
   }
 
-  /** A base-128 varint of a safe integer that is not negative. */
+  /** Writes a non-negative safe integer as a varint. */
   varint(value: number): void {
     this.reserve(8);
     let rest = value;
@@ -37,7 +34,7 @@ export class BytesWriter {
     this.buffer[this.end++] = rest;
   }
 
-  /** Hands over what gathered and starts anew. */
+  /** Returns the frame and starts a new one. */
   take(): Buffer {
     const frame = this.buffer.subarray(0, this.end);
     this.buffer = Buffer.allocUnsafe(Math.max(4096, this.end + 256));
@@ -53,7 +50,7 @@ export class BytesWriter {
   }
 }
 
-/** The number of bytes of a varint. */
+/** Returns the encoded size of a varint, in bytes. */
 export function varintLength(value: number): number {
   let length = 1;
   for (let rest = value; rest > 0x7f; rest = Math.floor(rest / 0x80)) length++;

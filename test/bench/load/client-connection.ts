@@ -3,7 +3,7 @@ import type { Connect, ConnectionEvents, LoadConnection, ZnodeSet } from './conn
 
 const SESSION_TIMEOUT_MS = 30_000;
 
-/** A session of packages/client, used as programs use it: a promise for each request. */
+/** A packages/client session, used as an application would: one promise per request. */
 export const connectGroveClient: Connect = async (endpoint, znodes, events) =>
   new ClientConnection(await connect({ endpoints: [endpoint], sessionTimeoutMs: SESSION_TIMEOUT_MS }), znodes, events);
 
@@ -11,7 +11,7 @@ class ClientConnection implements LoadConnection {
   private answers = 0;
   private failures = 0;
   private readonly answered = (): void => {
-    // Behind the continuations of all answers that came together.
+    // Report once, after the continuations of all responses in this batch.
     if (this.answers === 0) queueMicrotask(this.tell);
     this.answers += 1;
   };
@@ -48,7 +48,7 @@ class ClientConnection implements LoadConnection {
     this.client.getChildren(path).then(this.answered, this.failed);
   }
 
-  /** The client sends by itself. */
+  /** The client flushes automatically. */
   flush(): void {
     return undefined;
   }

@@ -2,42 +2,41 @@ import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { Entry } from './job';
 
-/** The znodes that a load works on, known before, so that requests can be encoded ahead. */
+/** The znodes of a workload, fixed in advance so that requests can be pre-encoded. */
 export interface ZnodeSet {
   readonly paths: readonly string[];
   readonly data: Buffer;
 }
 
-/** What a connection tells. Answers come in the order of the requests, so their number says which they are. */
+/** Connection callbacks. Responses arrive in request order, so a count identifies them. */
 export interface ConnectionEvents {
-  /** Some requests were answered, `failures` of them with an error; called once per piece of network input. */
+  /** Called once per chunk of network input, with the number of responses and how many of them are errors. */
   onAnswers(count: number, failures: number): void;
-  /** The connection ended by itself. */
+  /** Called if the connection closes unexpectedly. */
   onLost(error: Error): void;
-  /** Some watches fired. */
+  /** Called with the number of watch events received. */
   onWatchEvents?(count: number): void;
 }
 
 /**
- * One session with one server, as lean as its protocol allows. Requests gather until `flush`, which sends them as one
- * piece: the same for every target, so that what differs is the server and its protocol. A znode that is there already
- * (create) or is not there (watch) is no failure.
+ * A minimal session with one server. For every target, requests are buffered until `flush` and sent together. Creating an existing znode or
+ * watching a missing one is not a failure.
  */
 export interface LoadConnection {
   create(path: string, data: Buffer): void;
   /** Reads the data of the n-th znode of the set. */
   read(znode: number): void;
-  /** Sets the data of the n-th znode of the set, whatever its version. */
+  /** Unconditionally sets the data of the n-th znode of the set. */
   write(znode: number): void;
   /** Lists the names of a znode's children. */
   list(path: string): void;
-  /** Asks whether a znode exists and leaves a watch on it that fires once. Absent: the protocol has none. */
+  /** Sets a one-shot exists watch. Undefined if the protocol has none. */
   readonly watch?: (path: string) => void;
-  /** Keeps the session alive; is not answered as a request. Absent: there is no session. */
+  /** Keeps the session alive; does not count as a request. Undefined if the protocol has no sessions. */
   readonly ping?: () => void;
   flush(): void;
   close(): Promise<void>;
-  /** Lets go of the connection at once, whatever is under way. */
+  /** Closes the connection immediately, abandoning requests in flight. */
   drop(): void;
 }
 

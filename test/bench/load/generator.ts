@@ -1,6 +1,6 @@
 /**
- * The load generator: a process of its own, so that its work neither hides in nor disturbs the servers' figures. It
- * takes one Job over IPC, reports, and ends.
+ * The load generator. It runs in a separate process, so that its CPU use is measured separately. It receives one Job over IPC, reports the
+ * result and exits.
  */
 import { alternate } from './alternate';
 import { fill } from './fill';
@@ -13,7 +13,7 @@ import { watchers } from './watchers';
 process.once('message', (job: Job) => {
   work(job).then(finish, (error: unknown) => finish({ type: 'failed', reason: error instanceof Error ? error.message : String(error) }));
 });
-// The bench is gone: nobody wants the figures. Ctrl-C is its business: it ends this process when it has ended the servers.
+// Exit with the parent. Ignore Ctrl-C: the parent stops this process during its own cleanup.
 process.once('disconnect', () => process.exit(1));
 process.on('SIGINT', () => undefined);
 
@@ -42,7 +42,7 @@ function work(job: Job): Promise<JobReport> {
   }
 }
 
-/** Resolves at the bench's next word, which must be this one. */
+/** Waits for the parent's next command, which must be `word`. */
 function heard(word: Word): Promise<void> {
   return new Promise((resolve, reject) => {
     process.once('message', (said: Word) => {

@@ -3,8 +3,8 @@ import { BytesWriter, varintLength } from './bytes-writer';
 import { dial, type Connect, type ConnectionEvents, type LoadConnection, type ZnodeSet } from './connection';
 
 /**
- * grove.v1's session stream, written and read by hand: a load generator must cost less than what it measures. Only
- * what the load uses is here; tags are (field number << 3 | wire type) of proto/grove/v1/coordination.proto.
+ * A minimal hand-written codec for the grove.v1 session stream, so that the generator is cheaper than the server. Tags are (field number <<
+ * 3 | wire type), from proto/grove/v1/coordination.proto.
  */
 const VARINT = 0;
 const BYTES = 2;
@@ -33,14 +33,14 @@ const ITEM_EVENT = tag(3, BYTES);
 const ITEM_ENDED = tag(6, BYTES);
 const CODE_TAG = tag(3, VARINT);
 
-/** As packages/client has it. */
+/** Matches packages/client. */
 const RECEIVE_WINDOW_BYTES = 4 * 1024 * 1024;
 const MESSAGE_BYTES_MAX = 2 ** 31 - 1;
 const DAY_MS = 86_400_000;
 
 /**
- * Opens a Grove session on a connection of its own, as separate client processes would have. Frames go by the repository's own HTTP/2, as ZooKeeper's packets go by a bare
- * socket: with grpc-js here, half of what the machine did at reads of 1 KiB was the generator's work.
+ * Opens a Grove session on its own connection. Uses Grove's HTTP/2 implementation, because grpc-js consumed half of the machine's CPU on 1
+ * KiB reads.
  */
 export const connectGrove: Connect = (endpoint, znodes, events, entry) =>
   new Promise((resolve, reject) => {
@@ -83,7 +83,7 @@ export const connectGrove: Connect = (endpoint, znodes, events, entry) =>
     );
   });
 
-/** A server makes no calls. */
+/** Servers never initiate calls. */
 const strangerCall: CallEvents = {
   onHeaders: () => undefined,
   onMessage: () => undefined,
@@ -97,7 +97,7 @@ class GroveConnection implements LoadConnection {
   private readonly writes: readonly Buffer[];
   private id = 0;
   private sequence = 0;
-  /** Sequence numbers of the requests that wait for their answers, oldest first from `pendingHead`; 0 for reads. */
+  /** Sequence numbers of outstanding requests, oldest first from `pendingHead`. Reads use 0. */
   private pending: number[] = [];
   private pendingHead = 0;
   private acknowledged = 0;
@@ -115,7 +115,7 @@ class GroveConnection implements LoadConnection {
   ) {
     ({ reads: this.reads, writes: this.writes } = requestsOf(znodes));
     this.call = http2.call(SESSION_METHOD, endpoint, 'http', {
-      // The stream's end says why, where it is not the connection's.
+      // The trailers carry the error, unless the connection itself failed.
       onHeaders: (headers) => {
         const status = headers.get('grpc-status') ?? '0';
         if (status !== '0') this.onEnd(new Error(`Grove ended the stream: ${status} ${headers.get('grpc-message') ?? ''}`));
@@ -229,7 +229,7 @@ class GroveConnection implements LoadConnection {
   private acknowledge(): void {
     const sequence = this.pending[this.pendingHead++] ?? 0;
     if (sequence > 0) this.acknowledged = sequence;
-    // The queue is cut where half of it is behind: rarely, and never long.
+    // Compact the queue once half of it is consumed.
     if (this.pendingHead > 1024 && this.pendingHead * 2 > this.pending.length) {
       this.pending = this.pending.slice(this.pendingHead);
       this.pendingHead = 0;
@@ -264,7 +264,7 @@ function requestsOf(znodes: ZnodeSet): Requests {
   return made;
 }
 
-/** Reads the little that a load needs of a SessionResponse. */
+/** Decodes only the SessionResponse fields that the generator needs. */
 class FrameReader {
   at = 0;
 
@@ -286,12 +286,12 @@ class FrameReader {
     }
   }
 
-  /** The code of the Answer that starts here; its fields come in the order of their numbers, the result after the code. */
+  /** Returns the code of the Answer at the current position. Assumes that fields are in ascending order. */
   answerCode(end: number): number {
     while (this.at < end) {
       const field = this.varint();
       if (field === CODE_TAG) {
-        // A negative enum takes ten bytes: 64 bits in two's complement, of which the low 32 say all.
+        // A negative enum is a ten-byte two's complement varint. Only the low 32 bits matter.
         const start = this.at;
         const value = this.varint();
         return this.at - start < 10 ? value : this.negativeInt32(start);

@@ -1,39 +1,39 @@
 import type { Workload } from '../workloads';
 
-/** `grove-unary`: Grove by plain unary calls instead of its session stream. The last three: by clients that programs use. */
+/** `grove-unary` uses unary calls instead of the session stream. The last three use real client libraries. */
 export type Protocol =
   'grove' | 'grove-unary' | 'grove-zookeeper' | 'zookeeper' | 'etcd' | 'grove-client' | 'zookeeper-java' | 'zookeeper-node';
 
-/** What a connection needs to be let in. */
+/** Credentials and TLS settings for a connection. */
 export interface Entry {
   /** `user:password`. */
   readonly password?: string;
-  /** The servers speak TLS; their authority, in PEM. */
+  /** The CA certificate in PEM format. Enables TLS. */
   readonly ca?: string;
 }
 
-/** Where a generator works. */
+/** The servers that a generator connects to. */
 export interface Place {
   readonly protocol: Protocol;
-  /** host:port; sessions are spread over them in turn. */
+  /** host:port. Sessions are assigned round-robin. */
   readonly endpoints: readonly string[];
   readonly entry?: Entry | undefined;
 }
 
-/** Creates znodes that are not there yet. */
+/** Creates missing znodes. */
 export interface FillJob extends Place {
   readonly type: 'fill';
-  /** The znode (made too) below which they are. */
+  /** The parent of all the znodes, which is created too. */
   readonly root: string;
-  /** The numbers of the znodes: from this one up to before that one. */
+  /** The range of znode numbers: `from` inclusive, `to` exclusive. */
   readonly from: number;
   readonly to: number;
-  /** Children of one parent below the root; 0: all of them are the root's own. */
+  /** Children per intermediate parent. 0 puts all znodes directly below the root. */
   readonly perParent: number;
   readonly dataBytes: number;
 }
 
-/** Keeps windows of requests full for a while and measures. */
+/** Runs and measures a closed-loop workload. */
 export interface RunJob extends Place {
   readonly type: 'run';
   readonly workload: Workload;
@@ -41,41 +41,40 @@ export interface RunJob extends Place {
   readonly measureMs: number;
 }
 
-/** The same load on its own place and on others, in short turns. */
+/** Runs the same workload against several destinations in alternating time slices. */
 export interface AlternateJob extends Place {
   readonly type: 'alternate';
   readonly others: readonly Place[];
   readonly workload: Workload;
   readonly turnMs: number;
-  /** In each every place has two turns. */
+  /** Each round gives every destination two time slices. */
   readonly rounds: number;
 }
 
-/** Writes at an even rate, whatever becomes of the servers. The word `next` says that a fault is there, `stop` ends it. */
+/** Writes at a constant rate regardless of server state. The command `next` marks the start of a fault, and `stop` ends the job. */
 export interface ProbeJob extends Place {
   readonly type: 'probe';
   readonly dataBytes: number;
   readonly writesPerSecond: number;
 }
 
-/** Opens sessions and sets watches, a step at each word `next` of the bench. */
+/** Opens sessions and sets watches, advancing one step per `next` command. */
 export interface WatchersJob extends Place {
   readonly type: 'watchers';
   readonly sessions: number;
-  /** Watches on znodes of their own, over all sessions. */
+  /** Total number of watches on distinct znodes, across all sessions. */
   readonly watches: number;
-  /** How often the one znode that all watch is changed. */
+  /** Number of changes to the znode that all sessions watch. */
   readonly changes: number;
 }
 
-/** Lists the children of a znode, one call after the other. */
+/** Lists the children of a znode, one request at a time. */
 export interface ListJob extends Place {
   readonly type: 'list';
   readonly path: string;
   readonly calls: number;
 }
 
-/** What a generator process is told to do. */
 export type Job = FillJob | RunJob | AlternateJob | ProbeJob | WatchersJob | ListJob;
 
 export interface LoadResult {
@@ -85,33 +84,33 @@ export interface LoadResult {
   readonly p50Ms: number;
   readonly p99Ms: number;
   readonly p999Ms: number;
-  /** The longest time in which nothing was answered at all. */
+  /** The longest interval without any response. */
   readonly longestGapMs: number;
-  /** Answers in each step of STEP_MS. */
+  /** Responses per interval of STEP_MS. */
   readonly steps: readonly number[];
   /** CPU that the generator used. */
   readonly cpuMs: number;
 }
 
-/** Of `LoadResult.steps` and of the timeline around a failure. */
+/** Resolution of `LoadResult.steps` and of the failover timeline. */
 export const STEP_MS = 100;
 
-/** One write of a probe, by the machine's monotonic clock. */
+/** One probe write, timed with the machine's monotonic clock. */
 export interface ProbedWrite {
   readonly sentMs: number;
   readonly answeredMs: number;
 }
 
-/** What it says back: the edges of the measured window, so that the servers' CPU is read at the same moments. */
+/** Messages from the generator. They mark the start and end of the measurement, so that server CPU is sampled at the same moments. */
 export type JobReport =
   | { readonly type: 'done' }
   | { readonly type: 'filled'; readonly durationMs: number; readonly longestGapMs: number }
   | { readonly type: 'measuring' }
   | { readonly type: 'measured'; readonly result: LoadResult }
-  /** By round and place. */
+  /** Indexed by round, then destination. */
   | { readonly type: 'alternated'; readonly rounds: readonly (readonly { readonly operations: number; readonly ms: number }[])[] }
   | { readonly type: 'probing' }
-  /** A write that was sent after the word `next` was accepted. */
+  /** A write sent after the `next` command succeeded. */
   | { readonly type: 'recovered' }
   | { readonly type: 'probed'; readonly accepted: readonly ProbedWrite[] }
   | { readonly type: 'step'; readonly name: WatchersStep; readonly values: readonly number[] }
@@ -119,10 +118,10 @@ export type JobReport =
   | { readonly type: 'failed'; readonly reason: string };
 
 /**
- * `sessions`: all are open. `fan-out`: one change was told to all; values: events, and milliseconds to the first and to the
- * last event. `watches`: the watches on own znodes are set.
+ * `sessions`: all sessions are open. `fan-out`: all sessions received one change; the values are the event count and the milliseconds to
+ * the first and last event. `watches`: the watches on distinct znodes are set.
  */
 export type WatchersStep = 'sessions' | 'fan-out' | 'watches';
 
-/** What a bench says to a generator at work: go on with the next step, or end. */
+/** A command to a running generator: advance to the next step, or stop. */
 export type Word = 'next' | 'stop';

@@ -2,7 +2,7 @@ const BUCKETS_PER_DOUBLING = 32;
 const SMALLEST_MS = 0.01;
 const BUCKETS = 32 * BUCKETS_PER_DOUBLING;
 
-/** Counts durations in buckets that grow by 2.2 % each; no allocation per count. */
+/** An allocation-free histogram whose buckets grow by 2.2% each. */
 export class LatencyHistogram {
   private readonly counts = new Uint32Array(BUCKETS);
   private total = 0;
@@ -19,7 +19,7 @@ export class LatencyHistogram {
     this.total = 0;
   }
 
-  /** The duration in milliseconds that the given share of all counted ones does not pass; 0 where none was counted. */
+  /** Returns the given quantile in milliseconds, or 0 if the histogram is empty. */
   quantileMs(share: number): number {
     let left = this.total * share;
     for (let bucket = 0; bucket < BUCKETS; bucket++) {

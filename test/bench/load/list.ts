@@ -1,7 +1,7 @@
 import type { JobReport, ListJob } from './job';
 import { connectTo } from './protocols';
 
-/** Lists a znode's children, one call after the other. */
+/** Lists a znode's children, one request at a time. */
 export async function list(job: ListJob): Promise<JobReport> {
   const callsMs: number[] = [];
   let answered: (failures: number) => void = () => undefined;

@@ -1,16 +1,16 @@
 import { STEP_MS } from './job';
 import { LatencyHistogram } from './latency-histogram';
 
-/** What all sessions of a generator count together, from `begin` on. */
+/** Counters shared by all sessions of a generator, reset by `begin`. */
 export class LoadCounters {
   readonly latency = new LatencyHistogram();
   answered = 0;
   failed = 0;
-  /** The longest time in which nothing was answered. */
+  /** The longest interval without any response. */
   longestGapMs = 0;
   readonly steps: number[] = [];
   beganMs = performance.now();
-  /** When the last answers came. */
+  /** Time of the latest response. */
   lastMs = this.beganMs;
 
   begin(nowMs: number): void {

@@ -7,10 +7,10 @@ export interface LoadMix {
   readonly znodes: number;
 }
 
-/** Keeps one connection's window of requests full: every answer is replaced in the same turn, all in one flush. */
+/** Keeps a connection's request window full: each batch of responses is immediately replaced by new requests in one flush. */
 export class LoadSession implements ConnectionEvents {
   private connection: LoadConnection | null = null;
-  /** When each request under way was sent; answers come in order, so it is a ring. */
+  /** Ring buffer of send times for outstanding requests. Responses arrive in order. */
   private readonly sentAtMs: Float64Array;
   private oldest = 0;
   private running = false;
@@ -31,7 +31,7 @@ export class LoadSession implements ConnectionEvents {
     this.fill(this.mix.outstanding, performance.now());
   }
 
-  /** Sends nothing more. */
+  /** Stops sending requests. */
   stop(): void {
     this.running = false;
   }
@@ -69,7 +69,7 @@ export class LoadSession implements ConnectionEvents {
     connection.flush();
   }
 
-  /** Uniform in [0, 1): xorshift, so that every target gets the same requests. */
+  /** Returns a value in [0, 1) from a seeded xorshift, so that every target gets the same requests. */
   private random(): number {
     this.seed ^= this.seed << 13;
     this.seed ^= this.seed >>> 17;

@@ -6,13 +6,10 @@ import { connectTo } from './protocols';
 const TICK_MS = 2;
 const RECONNECT_MS = 10;
 const FLOWS_MS_MAX = 60_000;
-/** Beyond this nothing more is sent on a connection until something is answered. */
+/** Maximum outstanding writes per connection. */
 const UNDER_WAY_MAX = 20_000;
 
-/**
- * Writes at an even rate through every endpoint, an open loop: what servers do does not change what they are asked. A
- * connection that is lost is made again at once, as its client would.
- */
+/** Writes to every endpoint at a constant rate (open loop). Lost connections are reopened immediately. */
 export async function probe(job: ProbeJob, report: (news: JobReport) => void, heard: (word: Word) => Promise<void>): Promise<JobReport> {
   const accepted = new Accepted(report);
   const probes = job.endpoints.map((endpoint) => new EndpointProbe({ ...job, endpoints: [endpoint] }, accepted));
@@ -21,10 +18,10 @@ export async function probe(job: ProbeJob, report: (news: JobReport) => void, he
   const perMs = job.writesPerSecond / probes.length / 1000;
   const timer = setInterval(() => {
     const elapsedMs = nowOfMachineMs() - beganMs;
-    // In turn, not all endpoints at the same moment.
+    // Stagger the endpoints.
     probes.forEach((one, n) => one.sendUpTo(Math.floor(elapsedMs * perMs + n / probes.length)));
   }, TICK_MS);
-  // First calls are slow (a connection, code that is not compiled yet): what comes before is no measure of anything.
+  // Wait out connection setup and JIT compilation before measuring.
   while (!probes.every((one) => one.flows)) {
     if (nowOfMachineMs() - beganMs > FLOWS_MS_MAX) throw new Error('no write was accepted before the fault');
     await new Promise((resolve) => setTimeout(resolve, TICK_MS));
@@ -40,7 +37,7 @@ export async function probe(job: ProbeJob, report: (news: JobReport) => void, he
 
 class Accepted {
   readonly writes: ProbedWrite[] = [];
-  /** What was sent before tells nothing of who leads now. */
+  /** Writes sent before this time do not count as recovery. */
   faultMs = Infinity;
   private recovered = false;
 
@@ -56,11 +53,11 @@ class Accepted {
 
 class EndpointProbe {
   private connection: LoadConnection | null = null;
-  /** When the writes under way were sent, of this connection. */
+  /** Send times of this connection's outstanding writes. */
   private sentMs: number[] = [];
   private ended = false;
   private sent = 0;
-  /** One of its writes was accepted. */
+  /** Whether any write has succeeded. */
   flows = false;
   private readonly unary: boolean;
   private readonly znodes: ZnodeSet;
@@ -73,7 +70,7 @@ class EndpointProbe {
     this.unary = job.protocol === 'etcd' || job.protocol === 'grove-unary';
   }
 
-  /** Resolves when it stands; goes on trying. */
+  /** Connects, retrying until it succeeds. */
   async connect(): Promise<void> {
     while (!this.ended) {
       try {
@@ -85,7 +82,7 @@ class EndpointProbe {
     }
   }
 
-  /** So many writes since the beginning are due. */
+  /** Sends writes until the total reaches `due`. */
   sendUpTo(due: number): void {
     for (; this.sent < due; this.sent++) {
       if (this.unary) this.call();
@@ -117,7 +114,7 @@ class EndpointProbe {
         onAnswers: (count: number, failures: number): void => {
           const answeredMs = nowOfMachineMs();
           const answered = sentMs.splice(0, count);
-          // Which of a piece of input has failed is not told: none of them counts.
+          // The callback does not identify which writes failed, so discard the whole batch.
           if (failures === 0) for (const sent of answered) this.accept(sent, answeredMs);
         },
         onLost: (error: Error): void => {
@@ -142,7 +139,7 @@ class EndpointProbe {
     });
   }
 
-  /** A call has a lane of its own; one that fails or hangs keeps nobody else. */
+  /** Makes each unary call on its own lane, so that a hung call does not block others. */
   private call(): void {
     const sentMs = nowOfMachineMs();
     const events = {

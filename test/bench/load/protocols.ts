@@ -6,7 +6,7 @@ import { connectEtcd, connectGroveUnary } from './unary-connection';
 import { connectZooKeeper } from './zookeeper-connection';
 import { connectZooKeeperNode } from './zookeeper-node-connection';
 
-/** Java's client has a generator of its own. */
+/** The Java client has a separate generator. */
 const CONNECT: Readonly<Record<Exclude<Protocol, 'zookeeper-java'>, Connect>> = {
   grove: connectGrove,
   'grove-unary': connectGroveUnary,
@@ -19,7 +19,7 @@ const CONNECT: Readonly<Record<Exclude<Protocol, 'zookeeper-java'>, Connect>> = 
 
 const isUnary = (protocol: Protocol): boolean => protocol === 'etcd' || protocol === 'grove-unary';
 
-/** Opens the n-th session of a load: on the endpoints in turn. */
+/** Opens the n-th session, assigning endpoints round-robin. */
 export function connectTo(
   { protocol, endpoints, entry }: Place,
   n: number,
@@ -32,7 +32,7 @@ export function connectTo(
   return CONNECT[protocol](endpoint, znodes, events, entry);
 }
 
-/** Unary calls have no order: each place of the window is a lane of its own. */
+/** Unary calls are unordered, so each slot of the request window gets its own lane. */
 export function lanesOf(
   protocol: Protocol,
   sessions: number,

@@ -7,11 +7,11 @@ import { connectTo, lanesOf } from './protocols';
 
 const DRAIN_MS = 10_000;
 
-/** The sessions of one workload at one place. */
+/** The sessions of one workload against one destination. */
 export interface Load {
   readonly counters: LoadCounters;
   readonly start: () => void;
-  /** Sends nothing more, and waits for what is under way. */
+  /** Stops sending and waits for outstanding requests. */
   readonly drain: () => Promise<void>;
   readonly close: () => Promise<unknown>;
 }
@@ -37,7 +37,7 @@ export async function openLoad(place: Place, workload: Workload, fail: (error: E
   };
 }
 
-/** Keeps every session's window of requests full; measures between warm-up and end. */
+/** Runs a closed-loop workload and measures it after the warm-up. */
 export async function run(job: RunJob, report: (news: JobReport) => void): Promise<JobReport> {
   let fail: (error: Error) => void = () => undefined;
   const broken = new Promise<never>((_, reject) => (fail = reject));

@@ -9,16 +9,15 @@ import type { Job, JobReport, RunJob, Word } from './job';
 import { builtGenerator } from './build-generator';
 import { UNARY_METHODS } from './unary-methods';
 
-/** How generators are started. */
 export interface GeneratorOptions {
-  /** The built Go program for unary calls; null: Node makes them. */
+  /** Path of the Go generator for unary calls, or null to use the Node generator. */
   readonly unaryGenerator: string | null;
   readonly profileFolder?: string | undefined;
-  /** Broken off: the generator is ended. */
+  /** Aborting kills the generator. */
   readonly signal: AbortSignal;
 }
 
-/** Runs one job in a generator process and waits for the process's end. `onReport` may say words to it. */
+/** Runs a job in a generator process and waits for it to exit. `onReport` can send it commands. */
 export async function runJob(
   job: Job,
   options: GeneratorOptions,
@@ -44,7 +43,7 @@ export async function runJob(
     const onAbort = (): void => void child.kill('SIGKILL');
     signal.addEventListener('abort', onAbort, { once: true });
     child.once('error', reject);
-    // `close`: all that it said has been read.
+    // `close` fires after all output has been read.
     child.once('close', (code) => {
       if (pid !== undefined) forgotten(pid);
       signal.removeEventListener('abort', onAbort);
@@ -56,7 +55,7 @@ export async function runJob(
   });
 }
 
-/** A job in one go: what it reported last but `done`. */
+/** Runs a job and returns its last report of the given type. */
 export async function resultOf<T extends JobReport['type']>(
   type: T,
   job: Job,
@@ -97,7 +96,7 @@ function startGo(program: string, job: Job, onReport: (report: JobReport, child:
   return child;
 }
 
-/** From its source: Java compiles it at each start, before anything is measured. */
+/** Runs the Java generator from source. Compilation finishes before the measurement starts. */
 function startJava(
   { endpoints, workload, warmUpMs, measureMs }: RunJob,
   onReport: (report: JobReport, child: ChildProcess) => void,

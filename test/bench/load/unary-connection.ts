@@ -4,19 +4,19 @@ import type { Connect, LoadConnection } from './connection';
 import { UNARY_METHODS, type UnaryMethods } from './unary-methods';
 
 /**
- * Plain unary calls. A LoadConnection promises answers in order, calls promise none, so the generator gives each call under
- * way a connection (a lane) of its own; all lanes of one endpoint share one TCP connection, as clients of such an API do.
+ * Unary calls. A LoadConnection must respond in order, so each concurrent call uses its own LoadConnection (a lane). All lanes to an
+ * endpoint share one TCP connection.
  */
 const identity = (bytes: Buffer): Buffer => bytes;
 
-/** An unanswered call ends by then: a server that is stopped answers nothing. */
+/** Call deadline, needed because a paused server never responds. */
 const CALL_MS = 60_000;
 const ALREADY_EXISTS = 6;
 
 export const connectEtcd = connectUnary(UNARY_METHODS.etcd);
 export const connectGroveUnary = connectUnary(UNARY_METHODS['grove-unary']);
 
-/** Opens lanes: one call at a time. */
+/** Opens lanes, each of which makes one call at a time. */
 function connectUnary(methods: UnaryMethods): Connect {
   return (endpoint, znodes, events, entry) => {
     const client = clientOf(endpoint, entry?.ca);
@@ -65,7 +65,7 @@ function clientOf(endpoint: string, ca: string | undefined): Client {
   return client;
 }
 
-/** Both protocols have the key or path in field 1 and the data in field 2; `after` is what else the request holds. */
+/** Encodes a request. Both protocols use field 1 for the key or path and field 2 for the data. `after` holds any remaining fields. */
 function fields(key: Buffer, data: Buffer | null, after: readonly number[]): Buffer {
   const out = new BytesWriter();
   out.byte(0x0a);

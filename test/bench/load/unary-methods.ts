@@ -1,6 +1,6 @@
 import { BytesWriter } from './bytes-writer';
 
-/** The unary calls that a load makes, and the fields behind key and data that make them equal in meaning. */
+/** A target's unary methods, and the extra request fields that make their semantics comparable. */
 export interface UnaryMethods {
   readonly create: string;
   readonly afterCreate: readonly number[];
@@ -23,7 +23,7 @@ export const UNARY_METHODS: Readonly<Record<'etcd' | 'grove-unary', UnaryMethods
     afterRead: SERIALIZABLE,
     write: '/etcdserverpb.KV/Put',
     list: '/etcdserverpb.KV/Range',
-    // From `path/` to before `path0`: all keys below it; '0' is the character after '/'.
+    // The range [`path/`, `path0`) covers all descendants, because '0' follows '/'.
     listRequest: (path) => message([`${path}/`, `${path}0`], [...SERIALIZABLE, ...KEYS_ONLY]),
   },
   'grove-unary': {
@@ -37,7 +37,7 @@ export const UNARY_METHODS: Readonly<Record<'etcd' | 'grove-unary', UnaryMethods
   },
 };
 
-/** Texts as fields 1, 2 …, then `after`. */
+/** Encodes the strings as fields 1, 2, …, followed by `after`. */
 function message(texts: readonly string[], after: readonly number[]): Buffer {
   const out = new BytesWriter();
   texts.forEach((text, n) => {

@@ -2,17 +2,14 @@ import type { ConnectionEvents, LoadConnection } from './connection';
 import type { JobReport, WatchersJob } from './job';
 import { connectTo } from './protocols';
 
-/** Sessions that are being opened at a time. */
+/** Number of sessions to open concurrently. */
 const OPENING = 50;
 const PING_EVERY_MS = 8_000;
 const WATCHES_PER_FRAME = 200;
 /** The znode that all sessions watch. */
 const WATCHED = '/fan-out/n0000';
 
-/**
- * Sessions that do nothing but watch, as most do in a real cluster. After each step it reports and waits for the bench,
- * which looks at the servers' memory meanwhile.
- */
+/** Runs sessions that only watch. After each step it reports and waits, so that the parent can measure server memory. */
 export async function watchers(job: WatchersJob, report: (news: JobReport) => void, next: () => Promise<void>): Promise<JobReport> {
   const crowd = new Crowd(job);
   const pings = setInterval(() => crowd.ping(), PING_EVERY_MS);
@@ -77,7 +74,7 @@ class Crowd {
     await Promise.all(Array.from({ length: OPENING }, openSome));
   }
 
-  /** Resolves when every server has answered that the watches stand. */
+  /** Resolves after the servers have confirmed all watches. */
   async watchAll(pathsOf: (session: number) => readonly string[]): Promise<void> {
     for (let at = 0; at < this.connections.length; at += WATCHES_PER_FRAME) {
       await this.settling(() => {
@@ -92,7 +89,7 @@ class Crowd {
     }
   }
 
-  /** One change; answers the number of events, and milliseconds from the write to the first and to the last of them. */
+  /** Makes one change. Returns the event count and the milliseconds from the write to the first and last event. */
   async change(): Promise<number[]> {
     const sentMs = performance.now();
     await this.settling(() => {
@@ -106,7 +103,7 @@ class Crowd {
 
   ping(): void {
     for (const connection of [...this.connections, this.writer]) {
-      // While they open, some are not there yet.
+      // Sessions that are still opening have no connection yet.
       connection?.ping?.();
       connection?.flush();
     }

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { BytesWriter } from './bytes-writer';
 import { dial, type Connect, type ConnectionEvents, type LoadConnection, type ZnodeSet } from './connection';
 
-/** ZooKeeper's wire format (jute): big-endian, each packet behind its length. */
+/** ZooKeeper's wire format (jute) is big-endian, with length-prefixed packets. */
 const OP_CREATE = 1;
 const OP_EXISTS = 3;
 const OP_GET_DATA = 4;
@@ -17,7 +17,7 @@ const NODEEXISTS = -110;
 const XID_EVENT = -1;
 const XID_PING = -2;
 const SESSION_TIMEOUT_MS = 30_000;
-/** Of a reply: xid int32, zxid int64, error int32. */
+/** A reply header is xid int32, zxid int64, error int32. */
 const ERROR_OFFSET = 12;
 
 /** Opens a ZooKeeper session. */
@@ -40,7 +40,7 @@ class ZooKeeperConnection implements LoadConnection {
   private xid = 0;
   private started = false;
   private closing: (() => void) | null = null;
-  /** A packet that the last piece of input cut off. */
+  /** An incomplete packet left over from the previous chunk. */
   private rest: Buffer | null = null;
 
   constructor(
@@ -187,7 +187,7 @@ function packetBody(type: number, fill: (body: BytesWriter) => void): Buffer {
   return body.take();
 }
 
-/** A path, and whether a watch is left on it. */
+/** Encodes a request with a path and a watch flag. */
 function withFlag(type: number, path: string, watch: 0 | 1): Buffer {
   return packetBody(type, (body) => {
     string(body, path);

@@ -1,12 +1,12 @@
 import { createRequire } from 'node:module';
 import type { Connect, ConnectionEvents, LoadConnection, ZnodeSet } from './connection';
 
-/** The most used client of ZooKeeper for Node that needs no compiler. It is not among this repository's dependencies. */
+/** A popular pure-JavaScript ZooKeeper client. It is not a dependency of this repository. */
 const PACKAGE = 'node-zookeeper-client';
 
 type Answered = (error: Error | null) => void;
 
-/** What is used of it. */
+/** The subset of the client's API that the generator uses. */
 interface ZooKeeperClient {
   once(event: 'connected', listener: () => void): void;
   connect(): void;
@@ -19,7 +19,7 @@ interface ZooKeeperClient {
 
 const load = createRequire(__filename);
 
-/** What is missing for it; null where nothing is. */
+/** Returns the install command, or null if the client is installed. */
 export function missingNodeClient(): string | null {
   try {
     load.resolve(PACKAGE);
@@ -29,7 +29,7 @@ export function missingNodeClient(): string | null {
   }
 }
 
-/** A session of ZooKeeper's client for Node. */
+/** Opens a session with node-zookeeper-client. */
 export const connectZooKeeperNode: Connect = (endpoint, znodes, events) =>
   new Promise((resolve) => {
     const { createClient } = load(PACKAGE) as { readonly createClient: (endpoint: string, options: object) => ZooKeeperClient };
@@ -65,7 +65,7 @@ class NodeClientConnection implements LoadConnection {
     this.client.getChildren(path, this.answered);
   }
 
-  /** The client sends by itself. */
+  /** The client flushes automatically. */
   flush(): void {
     return undefined;
   }

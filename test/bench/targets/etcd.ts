@@ -12,7 +12,7 @@ import { SERVERS, hostOf, type Target, type TlsFiles } from './target';
 const BINARY = process.env['GROVE_BENCH_ETCD'] ?? 'etcd';
 const START_MS = 30_000;
 const ASK_MS = 2_000;
-/** The default's 2 GB would be full before the end of a long run. */
+/** A long run would exceed the default quota of 2 GB. */
 const QUOTA_BYTES = 8 * 2 ** 30;
 
 interface EtcdStatus {
@@ -21,7 +21,7 @@ interface EtcdStatus {
   readonly raftTerm?: string;
 }
 
-/** etcd with its defaults but for the quota and compaction; reads are serializable (local), as ZooKeeper's and Grove's are. */
+/** etcd with default settings, except for quota and compaction. Reads are serializable (local), as in ZooKeeper and Grove. */
 export const etcd: Target = {
   name: 'etcd',
 
@@ -47,7 +47,7 @@ export const etcd: Target = {
         ...['--listen-client-urls', urlOf(server, 0), '--advertise-client-urls', urlOf(server, 0)],
         ...['--listen-peer-urls', urlOf(server, 1), '--initial-advertise-peer-urls', urlOf(server, 1)],
         ...['--initial-cluster', members, '--initial-cluster-state', 'new', '--log-level', 'warn'],
-        // It keeps every version of every key; the others keep one. A bound far above what a run reads, far below what it writes.
+        // etcd keeps every revision, unlike the other targets, so enable compaction.
         ...['--auto-compaction-mode', 'revision', '--auto-compaction-retention', '10000'],
         ...['--quota-backend-bytes', String(QUOTA_BYTES)],
         ...snapshots,
@@ -95,7 +95,7 @@ export const etcd: Target = {
       kill: (server) => servers.kill(server),
       restart: (server) => servers.restart(server),
       signal: (server, signal) => servers.signal(server, signal),
-      // Go makes kernel calls by itself: a preloaded library is not asked.
+      // Go makes system calls directly, bypassing the preloaded library.
       hangDisk: null,
       stop: () => servers.stop(),
     };

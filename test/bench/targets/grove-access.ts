@@ -7,7 +7,7 @@ import type { Target } from './target';
 
 const RULES = 1_000;
 
-/** A closed cluster with the audit log on. The load logs in as one user; a tenth of the rules name single znodes of the load. */
+/** Grove with required authentication and the audit log. The load uses one user, and a tenth of the access rules match its znodes. */
 export const groveAccess: Target = {
   ...grove,
   name: 'grove-access',

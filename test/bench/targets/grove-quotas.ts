@@ -7,7 +7,10 @@ import type { Target } from './target';
 
 const TEAMS = 100;
 
-/** Each znode of the load has one of 100 lists, whose last entry lets the load in, and lies below a quota; 100 more quotas lie elsewhere. */
+/**
+ * Grove with ACLs and quotas. Each znode is under a quota and has one of 100 ACLs, whose last entry grants access. Another 100 quotas apply
+ * to other paths.
+ */
 export const groveQuotas: Target = {
   ...grove,
   name: 'grove-quotas',

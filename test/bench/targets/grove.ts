@@ -13,13 +13,13 @@ const TURN_METER = join(repositoryRoot, 'test', 'dist', 'bench', 'targets', 'tur
 /** Grove with its defaults. */
 export const grove: Target = groveBy('grove');
 
-/** The same, with ZooKeeper's clients on its ZooKeeper port. */
+/** Grove accessed through its ZooKeeper protocol port. */
 export const groveZooKeeper: Target = groveBy('grove-zookeeper');
 
 const BASELINE_CHECKOUT = process.env['GROVE_BENCH_BASELINE'] ?? '';
 const BASELINE_PROGRAM = resolve(BASELINE_CHECKOUT, relative(repositoryRoot, REPLICA_PROGRAM));
 
-/** Another version of Grove, to see what a change costs or gains. */
+/** Another checkout of Grove, for measuring the effect of a change. */
 export const baseline: Target = {
   ...groveBy('baseline', BASELINE_PROGRAM),
   missing: () =>
@@ -95,7 +95,7 @@ function groveBy(name: TargetName, program = REPLICA_PROGRAM): Target {
         restart: (server) => cluster.startReplica(server + 1),
         signal: (server, signal) => (signal === 'SIGSTOP' ? cluster.pause(server + 1) : cluster.resume(server + 1)),
         hangDisk: shim === undefined ? null : (server, hangs) => hangDisk(cluster.dataFolder(server + 1), hangs),
-        // The graceful way, so that a profile is written.
+        // Use a graceful shutdown, so that CPU profiles are written.
         stop: async () => {
           for (const id of cluster.ids) if (cluster.isRunning(id)) cluster.resume(id);
           await Promise.allSettled(cluster.ids.filter((id) => cluster.isRunning(id)).map((id) => cluster.stopReplica(id)));

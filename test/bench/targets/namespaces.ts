@@ -6,10 +6,10 @@ const HUB_ADDRESS = '10.213.7.254';
 const addressOf = (server: number): string => `10.213.7.${server + 1}`;
 const portOf = (server: number): string => `hub${server}`;
 
-/** Set in a process that was started in a hub of its own (`inHub`). */
+/** Set in a process that runs in the hub, the private network namespace that holds the bridge. */
 const IN_HUB = 'GROVE_BENCH_HUB';
 
-/** Why this process cannot make network namespaces; null where it can. */
+/** Returns why this process cannot create network namespaces, or null if it can. */
 export function namespacesMissing(): string | null {
   if (process.getuid?.() !== 0) return 'network namespaces are made by root alone';
   for (const [command, packageName] of [
@@ -23,20 +23,20 @@ export function namespacesMissing(): string | null {
   return tried.status === 0 ? null : `no network namespaces here: ${tried.stderr.trim()}`;
 }
 
-/** Whether this process stands in a hub already. */
+/** Whether this process runs in the hub namespace. */
 export function standsInHub(): boolean {
   return process.env[IN_HUB] === '1';
 }
 
-/** The command that runs this very script, with these arguments, in a network namespace of its own, so that the machine's network stays untouched. */
+/** Returns a command that reruns this script in a private network namespace, leaving the host network untouched. */
 export function commandInHub(args: readonly string[]): { readonly file: string; readonly args: string[]; readonly env: NodeJS.ProcessEnv } {
   const [script = ''] = process.argv.slice(1);
   return { file: 'unshare', args: ['--net', process.execPath, script, ...args], env: { ...process.env, [IN_HUB]: '1' } };
 }
 
 /**
- * A network namespace for each server, joined by a bridge in the namespace that this process stands in, which is where
- * clients are. A server that is cut off loses its packets, without a reset and without losing its carrier.
+ * One network namespace per server, bridged in this process's namespace, where the clients run. A partitioned server's packets are dropped
+ * without a TCP reset or loss of carrier.
  */
 export class Namespaces {
   readonly hosts: readonly Host[];
@@ -57,7 +57,7 @@ export class Namespaces {
     const holders: ChildProcess[] = [];
     try {
       for (const server of SERVERS) {
-        // It says a word when the namespace is there, and lives for as long as its standard input.
+        // The holder prints a line once the namespace exists, then runs until standard input closes.
         const holder = spawn('unshare', ['--net', 'sh', '-c', 'ip link set lo up && echo here && exec cat'], {
           stdio: ['pipe', 'pipe', 'inherit'],
         });

@@ -2,7 +2,7 @@ import { ServerProcess, type ServerCommand } from '../../cluster/server-process'
 
 const STOP_MS = 15_000;
 
-/** The three processes of a peer, each started by the same command again after it was killed. */
+/** The server processes of a third-party target. A killed server restarts with its original command. */
 export class ServerSet {
   private readonly processes: ServerProcess[];
 
@@ -32,7 +32,7 @@ export class ServerSet {
     this.at(server).signal(signal);
   }
 
-  /** A server that does not end by itself in time is killed; how it ended matters to nobody here. */
+  /** Stops all servers, killing any that do not exit in time. Exit codes are ignored. */
   async stop(): Promise<void> {
     for (const server of this.processes) server.signal('SIGCONT');
     await Promise.allSettled(this.processes.map((server) => server.stop('SIGTERM', STOP_MS)));
@@ -49,7 +49,7 @@ export class ServerSet {
   }
 }
 
-/** A command behind what its host wants before it. */
+/** Prefixes a command with the host's launcher. */
 export function launched(launcher: readonly string[], file: string, args: readonly string[]): Pick<ServerCommand, 'file' | 'args'> {
   const [first, ...rest] = launcher;
   return first === undefined ? { file, args } : { file: first, args: [...rest, file, ...args] };

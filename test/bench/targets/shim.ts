@@ -1,9 +1,9 @@
 import { clearFault, setFault, shimEnvironment, shimFiles } from '../../cluster/power-loss';
 
-/** The environment that makes a server's disk hang on demand; nothing where there is no library. */
+/** Returns the environment that lets a server's disk hang on demand, or an empty one if there is no library. */
 export function shimOf(library: string | undefined, dataFolder: string): Readonly<Record<string, string>> {
   if (library === undefined) return {};
-  // What was synced is of no interest here, and recording it would cost something.
+  // Leave out sync recording, which would add overhead.
   const { LD_PRELOAD = '', GROVE_SHIM_FAULT = '' } = shimEnvironment(library, shimFiles(dataFolder));
   return { LD_PRELOAD, GROVE_SHIM_FAULT };
 }

@@ -4,46 +4,46 @@ export const GROVE_TARGETS = ['grove', 'baseline', 'grove-access', 'grove-quotas
 export const TARGET_NAMES = [...GROVE_TARGETS, 'zookeeper', 'zookeeper-tls', 'zookeeper-five', 'etcd', 'etcd-tls', 'etcd-five'] as const;
 export type TargetName = (typeof TARGET_NAMES)[number];
 
-/** A cluster on one machine, data on the same disk as every other target's, fsync on. Servers are numbered from 0. */
+/** A local cluster with fsync enabled. All targets use the same disk. Servers are numbered from 0. */
 export interface RunningTarget {
   readonly name: TargetName;
   readonly protocol: Protocol;
-  /** Where clients connect, host:port, one for each server. */
+  /** The client host:port of each server. */
   readonly endpoints: readonly string[];
   readonly entry?: Entry;
-  /** Process ids of the servers that run. */
+  /** Process IDs of the running servers. */
   readonly pids: readonly number[];
   pidOf(server: number): number;
-  /** The server that leads. Waits until there is one. */
+  /** Waits for a leader and returns its number. */
   leader(): Promise<number>;
-  /** The term, epoch: it grows with each election. */
+  /** Returns the term or epoch, which increases with each election. */
   term(): Promise<number>;
-  /** Whether a server answers and belongs to a cluster that has a leader. */
+  /** Whether the server responds and has a leader. */
   serves(server: number): Promise<boolean>;
   /** Snapshots that the servers have taken so far. */
   snapshots(): Promise<number>;
-  /** The longest time in the last seconds that a server's event loop did not turn, of the worst server; null: has none, or tells nothing. */
+  /** Returns the longest recent event loop stall on any server, or null if the target does not report it. */
   loopStallMs(): Promise<number | null>;
-  /** Begins to note the CPU time of long turns of the event loops; the answer tells them, in ms. Absent: it has none. */
+  /** Starts recording the CPU time of long event loop iterations. The returned function reports them, in ms. Undefined if unsupported. */
   readonly watchTurns?: () => () => number[];
   /** kill -9. */
   kill(server: number): Promise<void>;
-  /** Starts a server that was killed; `serves` tells when it is back. */
+  /** Restarts a killed server. Poll `serves` for readiness. */
   restart(server: number): void;
   signal(server: number, signal: 'SIGSTOP' | 'SIGCONT'): void;
-  /** Every sync of the server hangs, until told otherwise. Null: it cannot be made to. */
+  /** Blocks or unblocks the server's disk syncs. Null if unsupported. */
   readonly hangDisk: ((server: number, hangs: boolean) => void) | null;
   stop(): Promise<void>;
 }
 
-/** Where one server listens and how it is started there. */
+/** A server's listen address and launcher. */
 export interface Host {
   readonly address: string;
-  /** What stands before the server's command, e.g. to enter a network namespace. */
+  /** Command prefix, for example to enter a network namespace. */
   readonly launcher: readonly string[];
 }
 
-/** A certificate that is its own authority, its key, and both in one file. */
+/** A self-signed certificate, its key, and a file that contains both. */
 export interface TlsFiles {
   readonly cert: string;
   readonly key: string;
@@ -51,27 +51,27 @@ export interface TlsFiles {
 }
 
 export interface TargetOptions {
-  /** An empty folder for the data and the logs of all its servers. */
+  /** An empty directory for the servers' data and logs. */
   readonly folder: string;
-  /** Where V8 profiles of the servers go (Grove alone); undefined for none. */
+  /** Output directory for the servers' V8 profiles (Grove only). */
   readonly profileFolder?: string | undefined;
-  /** Three of them; all on loopback where absent. */
+  /** One host per server. Defaults to loopback. */
   readonly hosts?: readonly Host[];
-  /** The library that makes syncs hang on demand; preloaded where given. */
+  /** A library to preload that makes syncs hang on demand. */
   readonly shim?: string;
-  /** A snapshot after about so many writes; the target's own default where absent. */
+  /** Approximate number of writes between snapshots. Defaults to the target's setting. */
   readonly snapshotEvery?: number;
-  /** Three where absent. */
+  /** Defaults to 3. */
   readonly servers?: number;
   /** TLS for clients and between the servers. */
   readonly tls?: TlsFiles;
-  /** More flags of Grove's replicas. */
+  /** Additional flags for Grove replicas. */
   readonly flags?: Readonly<Record<string, string>>;
 }
 
 export interface Target {
   readonly name: TargetName;
-  /** What is missing on this machine and how to get it; null where nothing is. */
+  /** Returns installation instructions, or null if the target is installed. */
   missing(): string | null;
   start(options: TargetOptions): Promise<RunningTarget>;
 }

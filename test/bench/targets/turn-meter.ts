@@ -1,6 +1,6 @@
 /**
- * Preloaded into a replica: appends to the file in BENCH_TURNS_FILE the CPU time, in ms, of each long turn of its event loop. Linux alone.
- * Waiting for a core does not count. A timer of 1 ms ends each reading, so a reading may include up to 1 ms of short turns before.
+ * Preloaded into a replica (Linux only). Appends the CPU time of each long event loop iteration, in ms, to BENCH_TURNS_FILE. Time spent
+ * waiting for a CPU is excluded. A 1 ms timer takes the readings, so each may include up to 1 ms of earlier iterations.
  */
 import { appendFileSync, closeSync, openSync, readSync } from 'node:fs';
 import { isMainThread } from 'node:worker_threads';
@@ -12,7 +12,7 @@ function watchTurns(file: string): () => void {
   const text = Buffer.alloc(64);
   let beforeMs = Infinity;
   const timer = setInterval(() => {
-    // Makes the kernel bring this thread's count up to date.
+    // Makes the kernel update this thread's CPU statistics.
     process.cpuUsage();
     const usedMs = Number.parseInt(text.toString('latin1', 0, readSync(statistics, text, 0, text.length, 0)), 10) / 1e6;
     if (usedMs - beforeMs >= NOTED_MS_MIN) appendFileSync(file, `${(usedMs - beforeMs).toFixed(2)}\n`);
@@ -25,7 +25,7 @@ function watchTurns(file: string): () => void {
 }
 
 const file = process.env['BENCH_TURNS_FILE'];
-// The signal switches it on and off: the timer would slow down all other measurements.
+// A signal toggles the meter, because its timer would slow down other measurements.
 if (file !== undefined && isMainThread) {
   let stop: (() => void) | null = null;
   process.on('SIGUSR2', () => {

@@ -12,8 +12,8 @@ const START_MS = 60_000;
 const ZXIDS_PER_EPOCH = 2 ** 32;
 
 /**
- * ZooKeeper with its own defaults (forceSync among them), but: no bound on connections from one address, no
- * admin server, and the heap of zkServer.sh, which Debian's service leaves to the JVM.
+ * ZooKeeper with default settings, including forceSync, except for no per-address connection limit, no admin server, and the heap size from
+ * zkServer.sh.
  */
 export const zookeeper: Target = {
   name: 'zookeeper',
@@ -85,7 +85,7 @@ export const zookeeper: Target = {
           const leads = (await answers()).findIndex((answer) => answer.includes('Mode: leader'));
           return leads < 0 ? undefined : { leads };
         }).then(({ leads }) => leads),
-      // The upper half of a zxid is the leader's epoch; a follower shows the last one that it has seen.
+      // The upper 32 bits of a zxid are the leader's epoch. A follower reports the last one that it saw.
       term: async () =>
         Math.max(...(await answers()).map((answer) => Math.floor(Number(/Zxid: (0x[0-9a-f]+)/.exec(answer)?.[1] ?? 0) / ZXIDS_PER_EPOCH))),
       serves,

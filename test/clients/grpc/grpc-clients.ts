@@ -16,8 +16,8 @@ const H2SPEC = 'github.com/summerwind/h2spec/cmd/h2spec@v2.2.1+incompatible';
 const CALLS_MIN = 20_000;
 
 /**
- * Cases of gRPC's interoperability tests that both clients have. Left out on purpose are those of features that Grove's services have no use for: metadata of a service's own (custom_metadata),
- * answers that are compressed or say whether a request was (server_compressed_*, client_compressed_* with a probe), and Google's credentials, balancers and load reports.
+ * The gRPC interoperability cases that both clients support. Features that Grove does not use are omitted: custom_metadata,
+ * server_compressed_*, client_compressed_* with a probe, and Google's credentials, balancers and load reports.
  */
 const cases = [
   'empty_unary',
@@ -37,7 +37,7 @@ const cases = [
 
 type Prepared = ReturnType<ForeignClient['prepare']>;
 
-/** gRPC's own clients and a test of HTTP/2, each against servers that it starts itself. */
+/** The official gRPC clients and an HTTP/2 conformance test. Each starts its own servers. */
 export const grpcClients: readonly ForeignClient[] = [
   { name: 'h2spec', quick: true, startsServers: true, prepare: h2spec },
   { name: "gRPC's interoperability, Go", quick: true, startsServers: true, prepare: interopGo },
@@ -68,7 +68,7 @@ function h2spec(): Prepared {
   };
 }
 
-/** Of a report as JUnit writes it. */
+/** Parses a JUnit XML report. */
 function resultsOf(report: string): { readonly title: string; readonly hasFailed: boolean }[] {
   const found = report.matchAll(/<testcase package="([^"]*)" classname="([^"]*)"[^>]*>(\s*<(?:error|failure))?/g);
   return [...found].map(([, section = '', title = '', failure]) => ({
@@ -77,7 +77,7 @@ function resultsOf(report: string): { readonly title: string; readonly hasFailed
   }));
 }
 
-/** A program of the module in `go/`. */
+/** Builds a program from the module in `go/`. */
 function goProgram(name: string): ReturnType<typeof keptFolder> {
   const source = join(HERE, 'go');
   const files = [join(source, 'go.mod'), ...readdirSync(join(source, name)).map((file) => join(source, name, file))];
@@ -97,7 +97,7 @@ function interopJava(): Prepared {
   const kept = keptFolder('grpc-java-interop', [pom], (folder) => made('mvn', [...fetch, `-DoutputDirectory=${folder}`]));
   if ('missing' in kept) return { missing: `${kept.missing} (apt-get install maven)` };
   const client = ['-XX:TieredStopAtLevel=1', '-cp', join(kept.folder, '*'), 'io.grpc.testing.integration.TestServiceClient'];
-  // A request in gzip as well, which the other client does not send.
+  // Only the Java client can send a gzip-compressed request.
   const all = [...cases, 'client_compressed_unary_noprobe'];
   const args = (port: number, name: string): string[] => [
     ...client,
@@ -132,7 +132,7 @@ function restartsPython(): Prepared {
   return 'missing' in found ? found : { run: () => restarts(found.python, [join(HERE, 'python', 'restarts.py')]) };
 }
 
-/** Every replica is stopped and started again while a client calls them all: no call fails. */
+/** Restarts every replica under client load and checks that no call fails. */
 async function restarts(file: string, args: readonly string[]): Promise<readonly string[]> {
   const cluster = await GroveCluster.start({ name: 'restarts' });
   const client = spawn(file, [...args, String(CALLS_MIN), cluster.endpoints().join(',')], { stdio: ['pipe', 'pipe', 'inherit'] });
@@ -142,7 +142,7 @@ async function restarts(file: string, args: readonly string[]): Promise<readonly
   const ended = once(client, 'close');
   let isKept = true;
   try {
-    // Its first word comes when its first calls were answered.
+    // The client prints its first line after its first calls succeed.
     await Promise.race([once(client.stdout, 'data'), ended]);
     for (const id of cluster.ids) {
       await cluster.stopReplica(id);

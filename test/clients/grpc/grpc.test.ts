@@ -1,6 +1,6 @@
 import { grpcClients } from './grpc-clients';
 
-/** Those that need seconds, where this machine has what they are made with; `npm run clients` runs the others too. */
+/** Runs the quick clients whose toolchains are installed. `npm run clients` runs all of them. */
 describe("gRPC's own clients and h2spec", () => {
   for (const { name, prepare } of grpcClients.filter(({ quick }) => quick)) {
     const found = prepare();

@@ -1,4 +1,4 @@
-/** Cases of h2spec that a replica does not pass on purpose, by section and title, with the reason. */
+/** h2spec cases that a replica intentionally fails, by section and title, with the reason. */
 export const refused: ReadonlyMap<string, string> = new Map([
   [
     'http2/4.2: Sends a large size HEADERS frame that exceeds the SETTINGS_MAX_FRAME_SIZE',

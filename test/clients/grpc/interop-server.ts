@@ -3,31 +3,28 @@ import { singleRequest, type Call, type Method } from '@grove/replica/dist/grpc/
 import { ByteReader, ByteWriter } from '@grove/wire';
 
 const SERVICE = '/grpc.testing.TestService/';
-/** Above the largest message of the cases. */
+/** Larger than any message in the test cases. */
 const MESSAGE_BYTES_MAX = 4 * 1024 * 1024;
 
-/** A response that a request asks for. */
+/** The parameters of a requested response. */
 interface Wanted {
   readonly bytes: number;
   readonly afterMs: number;
 }
 
-/** What the cases say in a SimpleRequest, a StreamingInputCallRequest or a StreamingOutputCallRequest, whose fields have the same numbers where both have them. */
+/** The relevant fields of a SimpleRequest, StreamingInputCallRequest or StreamingOutputCallRequest. */
 interface TestRequest {
-  /** Of the payload that it carries. */
+  /** Size of the request's payload. */
   readonly payloadBytes: number;
-  /** Null: the call goes on. */
+  /** The status to end the call with, or null to continue. */
   readonly status: { readonly code: number; readonly details: string } | null;
   readonly wanted: readonly Wanted[];
 }
 
-/** Field numbers of messages.proto of gRPC's interoperability tests. */
+/** Field numbers from messages.proto in gRPC's interoperability tests. */
 const Field = { size: 2, parameters: 2, payload: 3, status: 7 } as const;
 
-/**
- * The service that gRPC's interoperability clients call, served by the layers that serve Grove's clients. It answers as the descriptions of the cases say; what their messages hold
- * beside sizes and statuses is not looked at.
- */
+/** Serves gRPC's interoperability test service on Grove's gRPC stack. Only the sizes and statuses in requests are interpreted. */
 export async function startInteropServer(): Promise<{ readonly port: number; stop(): Promise<void> }> {
   const server = new GrpcServer(
     {
@@ -79,7 +76,7 @@ function answerSimple(call: Call, { status, wanted }: TestRequest): void {
 const sumOfPayloads: Method = (call) => {
   let bytes = 0;
   return {
-    // Its payload is the first field.
+    // The payload is field 1 in this message.
     onMessage: (message) => (bytes += read(message, 1).payloadBytes),
     onEnd: () => {
       const writer = new ByteWriter();
@@ -99,7 +96,7 @@ const answerAsTheyCome: Method = (call) => {
   };
 };
 
-/** Responses of one stream, one behind the other. */
+/** Sends the responses of one stream in order. */
 class Answers {
   private readonly waiting: Wanted[] = [];
   private timer: NodeJS.Timeout | null = null;
@@ -139,7 +136,7 @@ class Answers {
   }
 }
 
-/** A response whose first field is a payload of so many bytes. */
+/** Encodes a response whose field 1 is a payload of the given size. */
 function payload(bytes: number): Uint8Array {
   const writer = new ByteWriter();
   const start = writer.beginMessage(1);
@@ -148,7 +145,7 @@ function payload(bytes: number): Uint8Array {
   return writer.take();
 }
 
-/** In a SimpleRequest field 2 is the size of the response, in a StreamingOutputCallRequest one message for each response. */
+/** Field 2 is the response size in a SimpleRequest, and repeated response parameters in a StreamingOutputCallRequest. */
 function read(message: Uint8Array, payloadField: number = Field.payload): TestRequest {
   const reader = new ByteReader(message);
   const wanted: Wanted[] = [];

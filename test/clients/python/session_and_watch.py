@@ -91,7 +91,7 @@ def session_with_ephemeral(stubs, root):
     path = f"{root}/ephemeral"
     made = first.Create(grove.CreateRequest(path=path, kind=grove.NODE_KIND_EPHEMERAL, call=call), timeout=CALL_SECONDS)
     expect(made.stat.owner_session_id, session.session_id, "owner of the ephemeral znode")
-    # By another replica: the session is the cluster's, not a connection's.
+    # Sessions belong to the cluster, so any replica can renew them.
     alive = second.KeepAlive(
         grove.KeepAliveRequest(session_id=session.session_id, session_secret=session.session_secret), timeout=CALL_SECONDS
     )
@@ -152,7 +152,7 @@ def watch_a_subtree(stubs, root):
     base = f"{root}/watched"
     writer.Create(grove.CreateRequest(path=base), timeout=CALL_SECONDS)
     responses = queue.Queue()
-    # The base itself was created by another replica just before: a watch that starts after it has no event of it.
+    # Wait until this replica has the base znode, so that the watch does not report its creation.
     settled = writer.Sync(grove.SyncRequest(path="/"), timeout=CALL_SECONDS).zxid
     watcher.GetData(grove.GetDataRequest(path=base, call=grove.CallOptions(min_zxid=settled)), timeout=CALL_SECONDS)
     stream, _ = watch(watcher, base, responses)

@@ -5,7 +5,7 @@ import { pause, until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 import { languages, type Programs } from './programs';
 
-/** A program leaves a replica that hangs after ten; the rest is for a busy machine. */
+/** The programs fail over from a hung replica after 10 s. The rest is slack for a busy machine. */
 const CURRENT_WITHIN_MS = 15_000;
 
 const found = languages();
@@ -21,7 +21,7 @@ run(`configuration that is always current, from generated stubs (${found.map(([n
       const write = async (times: number): Promise<void> => {
         for (let at = 0; at < times; at += 1) {
           written += 1;
-          // Both at once: who sees them apart saw a state that never was.
+          // Update both atomically, so that differing values reveal an inconsistent read.
           const data = String(written);
           await client.multi(['color', 'size'].map((name) => ({ type: 'setData' as const, path: `/config/${name}`, data, version: null })));
           await pause(5);

@@ -3,13 +3,13 @@ import { connect, createServer, type AddressInfo, type Server, type Socket } fro
 
 const LIFE_MS = { least: 30, most: 600 };
 
-/** A proxy before each replica that cuts every connection after a short while, in the middle of whatever it carries. */
+/** One proxy per replica that drops each connection after a short time, even in mid-message. */
 export class CuttingProxies {
   cuts = 0;
   private readonly servers: Server[] = [];
   private readonly sockets = new Set<Socket>();
 
-  /** Answers where to call instead. */
+  /** Starts a proxy for each endpoint and returns the proxy addresses. */
   async before(endpoints: readonly string[]): Promise<string[]> {
     const proxies: string[] = [];
     for (const endpoint of endpoints) {

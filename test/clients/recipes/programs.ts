@@ -11,7 +11,7 @@ const PROTO_FILES = ['grove/v1/coordination.proto', 'grove/v1/recipe.proto'];
 const GENERATORS = ['google.golang.org/protobuf/cmd/protoc-gen-go@v1.36.12', 'google.golang.org/grpc/cmd/protoc-gen-go-grpc@v1.6.0'];
 const GO_PACKAGE = 'grove/recipes/grove';
 
-/** How a program of this folder is started; its own arguments come behind. */
+/** The command that starts an example program, without the program's own arguments. */
 export interface Runnable {
   readonly file: string;
   readonly args: readonly string[];
@@ -20,7 +20,7 @@ export interface Runnable {
 
 export type Programs = Readonly<Record<'lockWorker' | 'service' | 'config', Runnable>>;
 
-/** The programs in Python, with stubs made from `proto/` alone. */
+/** Prepares the Python programs, with stubs generated from `proto/`. */
 function pythonPrograms(): Programs | { readonly missing: string } {
   const found = pythonWith(join(HERE, '..', 'python', 'requirements.txt'));
   if ('missing' in found) return found;
@@ -36,7 +36,7 @@ function pythonPrograms(): Programs | { readonly missing: string } {
   return { lockWorker: program('lock_worker.py'), service: program('service.py'), config: program('config.py') };
 }
 
-/** The languages whose tools are here, with their programs; tells of the others. */
+/** Returns the programs for each language whose toolchain is installed, and reports the others. */
 export function languages(): [string, Programs][] {
   const found: [string, Programs][] = [];
   for (const [name, programs] of [
@@ -49,13 +49,13 @@ export function languages(): [string, Programs][] {
   return found;
 }
 
-/** A worker at the same lock that knows nothing of it: kazoo, of ZooKeeper. */
+/** Returns a worker that contends for the same lock with kazoo's ZooKeeper recipe. */
 export function kazooWorker(): Runnable | { readonly missing: string } {
   const found = pythonWith(join(HERE, '..', 'zookeeper', 'requirements.txt'));
   return 'missing' in found ? found : { file: found.python, args: [join(HERE, 'python', 'kazoo_worker.py')], env: {} };
 }
 
-/** The same with Curator's InterProcessMutex. */
+/** Returns a worker that contends for the same lock with Curator's InterProcessMutex. */
 export function curatorWorker(): Runnable | { readonly missing: string } {
   const found = fetchedZooKeeper();
   if ('missing' in found) return found;
@@ -68,7 +68,7 @@ export function curatorWorker(): Runnable | { readonly missing: string } {
   return { file: 'java', args: ['-XX:TieredStopAtLevel=1', '-cp', classPath, 'CuratorWorker'], env: {} };
 }
 
-/** The same in Go; the protocol's compiler is the one that comes with Python's packages. */
+/** Builds the Go programs, using the protoc from the Python environment. */
 function goPrograms(): Programs | { readonly missing: string } {
   const found = pythonWith(join(HERE, '..', 'python', 'requirements.txt'));
   if ('missing' in found) return found;

@@ -10,15 +10,15 @@ const SECTIONS = 200;
 const WORK_MS = 5;
 const END_MS = 120_000;
 const STOPS = 3;
-/** Calls end after 1.5 s: one that gives the lock up, and one that waits for it, may both be at the replica that hangs. */
+/** Calls time out after 1.5 s. A release and the next acquire may both hit the hung replica. */
 const STALL_MS = 3_000;
-/** For what a busy machine adds. */
+/** Slack for a busy machine. */
 const SLACK_MS = 500;
 
 const found = languages();
 const run = found.length === 0 ? describe.skip : describe;
 
-/** Two workers of each language at one lock. */
+/** Starts two workers per language on the same lock. */
 function startAll(sections: Sections, endpoints: readonly string[]): void {
   for (const [, { lockWorker }] of [...found, ...found]) sections.start(lockWorker, endpoints, '/locks/shared', WORK_MS);
 }
@@ -111,7 +111,7 @@ run(`a lock of 25 lines from generated stubs (${found.map(([name]) => name).join
       for (let stops = 0; stops < STOPS; stops += 1) {
         const holder = await sections.stopHolder();
         const before = sections.entered;
-        // The next one enters when the place has expired.
+        // The next worker enters after the lock node expires.
         await until('the next holder', 20_000, () => sections.entered > before + 3);
         holder.kill('SIGCONT');
         await pause(500);

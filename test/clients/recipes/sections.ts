@@ -4,24 +4,24 @@ import type { Runnable } from './programs';
 
 interface Worker {
   readonly child: ChildProcess;
-  /** The token by which it is in its section, as it believes. */
+  /** The fencing token with which the worker believes it holds the lock, or null. */
   token: number | null;
 }
 
 /**
- * What the lock protects: workers say when they enter, write and leave, and go on when they were answered, so that the order in which it is told here is the one in which it
- * happened.
+ * The resource that the lock protects. Workers report each enter, write and leave, and wait for a reply, so the order recorded here is the
+ * real order.
  */
 export class Sections {
   entered = 0;
-  /** The longest time in which nobody entered, from the first on. */
+  /** The longest interval between two entries. */
   longestGapMs = 0;
-  /** Writes with an older token than one seen before. */
+  /** Writes rejected for a stale fencing token. */
   refused = 0;
-  /** Sections whose holder saw in time that it had lost the lock. */
+  /** Critical sections whose holder detected in time that it had lost the lock. */
   late = 0;
   readonly faults: string[] = [];
-  /** Nobody is stopped, so that no two may be inside at once. */
+  /** Whether to require strict mutual exclusion, which holds if no worker is paused. */
   isStrict = true;
   private readonly workers: Worker[] = [];
   private newestToken = 0;
@@ -52,7 +52,7 @@ export class Sections {
     });
   }
 
-  /** Stops the next one that enters, before it has done anything there. */
+  /** Pauses the next worker that enters, before it writes. */
   stopHolder(): Promise<ChildProcess> {
     return new Promise((resolve) => {
       this.stopped = (child) => {
@@ -63,7 +63,7 @@ export class Sections {
     });
   }
 
-  /** Resolves when all have ended; a worker that does not end in time is killed, and named. */
+  /** Waits for all workers to exit. On timeout, kills them and records a failure. */
   async end(timeoutMs: number): Promise<void> {
     const timer = setTimeout(() => {
       this.faults.push(`${this.entered} of ${this.wanted} sections in ${timeoutMs} ms`);
@@ -93,7 +93,7 @@ export class Sections {
     this.entered += 1;
     if (this.newestToken !== 0) this.longestGapMs = Math.max(this.longestGapMs, nowMs - this.enteredMs);
     this.enteredMs = nowMs;
-    // Places are in the order of their tokens, and so are turns.
+    // The lock is granted in fencing token order.
     if (token <= this.newestToken) this.faults.push(`${token} enters behind ${this.newestToken}`);
     this.newestToken = token;
     const inside = this.workers.filter((each) => each.token !== null);

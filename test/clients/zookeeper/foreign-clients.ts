@@ -12,7 +12,7 @@ import { withSaslCluster } from './sasl-cluster';
 import { shellSession } from './shell-session';
 
 const HERE = join(repositoryRoot, 'test', 'clients', 'zookeeper');
-/** A JVM that lives for seconds. */
+/** Reduces startup time for short-lived JVMs. */
 const SHORT_LIVED = '-XX:TieredStopAtLevel=1';
 
 export const foreignClients: readonly ForeignClient[] = [
@@ -100,7 +100,7 @@ function kafka(isSecured: boolean): ReturnType<ForeignClient['prepare']> {
   return { run: (endpoints, cluster) => kafkaMessages(`${classes.folder}:${found.classPath}`, endpoints, cluster ?? null) };
 }
 
-/** A Java program's classes. */
+/** Compiles a Java program and returns its class directory. */
 function compiled(name: string, source: string, classPath: string): ReturnType<typeof keptFolder> {
   const classes = keptFolder(name, [source], (folder) => made('javac', ['-nowarn', '-d', folder, '-cp', classPath, source]));
   return 'missing' in classes ? { missing: `${classes.missing} (apt-get install default-jdk-headless)` } : classes;

@@ -226,7 +226,8 @@ def reconnects(zk):
         lone._connection._socket.shutdown(socket.SHUT_RDWR)
         until("connected again", lambda: KazooState.CONNECTED in states)
         assert KazooState.LOST not in states and lone.client_id == before, states
-        # Lost once more while kazoo reads the children again, it marks the watch as set when it is not (as with ZooKeeper).
+        # If the connection drops again while kazoo rereads the children, kazoo wrongly marks the
+        # watch as set (also with ZooKeeper).
         until("the children's watch again", lambda: children._watch_established)
     assert current(zk).exists("/r").ephemeralOwner == before[0]
     zk.set("/r", b"1")
@@ -237,13 +238,13 @@ def reconnects(zk):
 
 def missed_while_away(zk):
     """A change made while the connection is down is seen when it is back."""
-    lone = client(timeout=10.0, servers=sys.argv[1])  # One server: a list that was begun is tried to its end.
+    lone = client(timeout=10.0, servers=sys.argv[1])  # One server, because kazoo tries its whole host list.
     zk.create("/m", b"0")
     data, lists = [], []
     current(lone).DataWatch("/m", lambda value, stat: data.append(value))
     lone.ChildrenWatch("/m", lambda names: lists.append(list(names)))
     hosts_of = lone.hosts
-    lone.hosts = [("127.0.0.1", 1)]  # Nobody listens there: away until told otherwise.
+    lone.hosts = [("127.0.0.1", 1)]  # A closed port keeps the client disconnected.
     lone._connection._socket.shutdown(socket.SHUT_RDWR)
     until("away", lambda: not lone.connected)
     zk.set("/m", b"1")
@@ -373,7 +374,7 @@ def queues(zk):
     assert locking.get(WAIT) == b"a"
     assert other.get(WAIT) == b"b"
     assert locking.consume() is True
-    done(two)  # Its lock is ephemeral: the entry is free again.
+    done(two)  # The ephemeral lock is deleted, which frees the entry.
     assert locking.get(WAIT) == b"b"
     assert locking.consume() is True
     assert locking.get(0.1) is None
@@ -498,7 +499,7 @@ def partitioner(zk):
 def words(zk):
     """Four-letter words, which kazoo's command() asks by."""
     assert zk.command(b"ruok") == "imok"
-    assert len(zk.server_version()) == 3  # Each server's own.
+    assert len(zk.server_version()) == 3  # The value differs between servers.
 
 
 CHECKS = [
@@ -528,7 +529,7 @@ CHECKS = [
 ]
 
 if __name__ == "__main__":
-    # A check that hangs ends with what every thread is at, not with silence.
+    # Dump all thread stacks if a check hangs.
     import faulthandler
 
     faulthandler.dump_traceback_later(90, exit=True)

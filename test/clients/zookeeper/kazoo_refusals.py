@@ -21,7 +21,7 @@ for name in ("within", "above", "further above"):
     client.create(root + "/" + name, b"x")
 print("ok a hard quota warns and does not refuse")
 
-# The second is longer than a Java client can read.
+# The second value exceeds what a Java client can read.
 for data in (b"x" * 1_048_487, b"x" * 1_048_488):
     try:
         client.set(root + "/within", data)

@@ -4,7 +4,7 @@ from types import ModuleType, SimpleNamespace
 
 import pytest
 
-# The module that starts ZooKeeper, and needs libraries for Java's key stores.
+# Stub out the module that starts ZooKeeper, which needs Java keystore libraries.
 launcher = ModuleType("kazoo.testing.common")
 launcher.ZookeeperCluster = None
 sys.modules[launcher.__name__] = launcher

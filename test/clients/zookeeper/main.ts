@@ -6,7 +6,6 @@ import { ZooKeeperServer } from '../../cluster/zookeeper-server';
 import { grpcClients } from '../grpc/grpc-clients';
 import { foreignClients } from './foreign-clients';
 
-/** All rows. */
 const clients = [...foreignClients, ...grpcClients];
 
 const HELP = `npm run clients -- [options]
@@ -23,7 +22,7 @@ and left out. The exit code is 0 where all that ran hold, 1 otherwise, 2 for a w
 
 interface Servers {
   readonly endpoints: readonly string[];
-  /** Where they are replicas of Grove that were started here. */
+  /** Set if the servers are Grove replicas started by this run. */
   readonly cluster?: GroveCluster;
   stop(failed: boolean): Promise<void>;
 }
@@ -43,7 +42,7 @@ async function main(): Promise<number> {
     console.log(HELP);
     return 0;
   }
-  // What starts servers of its own has nothing to say of others.
+  // Clients that start their own servers cannot test external ones.
   const isElsewhere = values.zookeeper || values.endpoint !== undefined;
   const fitting = clients.filter(({ startsServers }) => !isElsewhere || startsServers !== true);
   const chosen = fitting.filter(({ name }) => values.only === undefined || values.only === name);

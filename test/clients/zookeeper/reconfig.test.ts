@@ -7,7 +7,7 @@ import { withCluster } from '../../cluster/with-cluster';
 import { installedZooKeeper } from '../../cluster/zookeeper-jars';
 import { runProgram } from './run-program';
 
-/** Changes of the members as ZooKeeper's own clients ask for them. */
+/** Tests membership changes through the reconfig API of ZooKeeper clients. */
 const PASSWORD = 'super:secret';
 const python = ['/usr/bin/python3', 'python3'].find((file) => spawnSync(file, ['-c', 'import kazoo']).status === 0);
 const shell = installedZooKeeper();
@@ -39,7 +39,7 @@ async function byKazoo(python: string, cluster: GroveCluster): Promise<void> {
   expect({ code, oks: said.split('\n').filter((line) => line.startsWith('ok ')).length, said }).toMatchObject({ code: 0, oks: 4 });
 }
 
-/** What it says of the members, without the version; each list that it tells. */
+/** Runs the commands in the ZooKeeper CLI and returns its output. */
 async function typed(classPath: string, endpoint: string, commands: readonly string[]): Promise<string> {
   const main = ['org.apache.zookeeper.ZooKeeperMain', '-server', endpoint, '-waitforconnection'];
   const args = ['-XX:TieredStopAtLevel=1', '-cp', classPath, ...main];
@@ -61,7 +61,6 @@ async function byShell(classPath: string, cluster: GroveCluster): Promise<void> 
   expect(members).toHaveLength(4);
   expect(members).toContain(listed);
   const [, version = ''] = /^version=([0-9a-f]+)/m.exec(list) ?? [];
-  // As it was told, in one line.
   const removed = await typed(classPath, endpoint, [
     `addauth digest ${PASSWORD}`,
     `reconfig -members ${members.join(',')}`,
@@ -70,7 +69,7 @@ async function byShell(classPath: string, cluster: GroveCluster): Promise<void> 
   ]);
   const [, same = '', after = ''] = removed.split('Committed new configuration:');
   expect(same.split('\n').filter((line) => line.startsWith('server.'))).toEqual(members);
-  // By the answer, and by `config`.
+  // The members are printed twice: by the reconfig response and by `config`.
   const left = members.filter((line) => !line.startsWith('server.9='));
   expect(after.split('\n').filter((line) => line.startsWith('server.'))).toEqual([...left, ...left]);
 }
@@ -92,7 +91,7 @@ describe("changes of the members by ZooKeeper's own clients", () => {
       await withCluster(
         { name: 'reconfig', replicas: SPARE, founders: 3, zooKeeper: true, flags: { 'superuser-digest': superuser }, env },
         async (cluster) => {
-          // One after another: the second of two at once is told to wait.
+          // Run sequentially, because concurrent membership changes are rejected.
           for (const { run } of runnable) await run(cluster);
         },
       );

@@ -6,18 +6,18 @@ export interface Program {
   readonly file: string;
   readonly args: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
-  /** What it reads. */
+  /** Standard input. */
   readonly input?: string;
 }
 
 export interface ProgramEnd {
-  /** Null where a signal ended it. */
+  /** The exit code, or null if a signal killed the process. */
   readonly code: number | null;
-  /** All that it said, standard output and standard error as they came. */
+  /** Standard output and standard error, interleaved. */
   readonly said: string;
 }
 
-/** Runs a program to its end; one that does not end by itself is killed. */
+/** Runs a program to completion, and kills it on timeout. */
 export function runProgram({ file, args, env, input }: Program): Promise<ProgramEnd> {
   return new Promise((resolve) => {
     const child = spawn(file, args, {
@@ -33,7 +33,7 @@ export function runProgram({ file, args, env, input }: Program): Promise<Program
     }
     child.once('error', (error) => resolve({ code: null, said: `${said}${error.message}` }));
     child.once('close', (code) => resolve({ code, said }));
-    // One that ends before it has read everything says why itself.
+    // Ignore EPIPE: a program that exits early reports its own error.
     child.stdin.on('error', () => undefined);
     child.stdin.end(input ?? '');
   });

@@ -6,7 +6,10 @@ import { superuser } from '../../cluster/superuser';
 /** The user that kazoo's tests expect. */
 export const SASL_USER = { name: 'jaasuser', password: 'jaas_password' };
 
-/** Runs `work` on replicas that know this user. With a path they are closed, and the user has that subtree alone. */
+/**
+ * Runs `work` on a cluster that has the SASL user. If `path` is set, anonymous access is disabled and the user can access only that
+ * subtree.
+ */
 export async function withSaslCluster<T>(path: string | null, work: (cluster: GroveCluster, root: GroveClient) => Promise<T>): Promise<T> {
   const cluster = await GroveCluster.start({ name: 'sasl', zooKeeper: true, flags: { ...superuser.flags, 'four-letter-words': '*' } });
   const root = await connect({ endpoints: cluster.endpoints(), auth: superuser.auth });

@@ -1,6 +1,6 @@
 import { runProgram } from './run-program';
 
-/** Commands of ZooKeeper's own command line, each with what it must say, as far as that is the same every time. */
+/** ZooKeeper CLI commands and the deterministic parts of their expected output. */
 const COMMANDS: readonly (readonly [command: string, ...says: readonly RegExp[]])[] = [
   ['create ROOT', /^Created ROOT$/],
   ['create ROOT/n one', /^Created ROOT\/n$/],
@@ -58,10 +58,10 @@ const COMMANDS: readonly (readonly [command: string, ...says: readonly RegExp[]]
   ['quit'],
 ];
 
-/** What its watches must have told, in this order. */
+/** The expected watch events, in order. */
 const EVENTS = ['NodeDataChanged ROOT/n', 'NodeCreated ROOT/seen', 'NodeDataChanged ROOT/seen'];
 
-/** Types the commands into ZooKeeper's command line; the lines `ok …`, or an Error that says where it went wrong. */
+/** Runs the commands in the ZooKeeper CLI. Returns the `ok …` lines, or throws at the first mismatch. */
 export async function shellSession(classPath: string, endpoint: string): Promise<string[]> {
   const root = `/shell-${process.pid}-${Date.now().toString(36)}`;
   const named = (text: string): string => text.replaceAll('ROOT', root).replaceAll('SERVER', endpoint);

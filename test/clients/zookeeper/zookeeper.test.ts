@@ -1,7 +1,7 @@
 import { withCluster } from '../../cluster/with-cluster';
 import { foreignClients } from './foreign-clients';
 
-/** Those that this machine has; `npm run clients` fetches and runs the others too. */
+/** Runs the clients that are installed. `npm run clients` downloads and runs the rest. */
 describe("ZooKeeper's own clients, unchanged, against Grove", () => {
   const ready = foreignClients.filter(({ quick }) => quick).map(({ name, prepare }) => ({ name, found: prepare() }));
   for (const { name, found } of ready) if ('missing' in found) test.skip(`${name} (${found.missing})`, () => undefined);

@@ -1,6 +1,6 @@
-// The load generator for plain unary calls: the same jobs and reports as ../generator.ts, in the language of etcd's own
-// client, on the gRPC library below that client. Requests are encoded by hand, as the other generators' are; answers are
-// not decoded. One line of JSON on standard input is the job, lines of JSON on standard output are the reports.
+// The load generator for unary calls. It has the same jobs and reports as ../generator.ts, but uses
+// grpc-go, like etcd's client. Requests are encoded by hand and responses are not decoded. It reads
+// the job as a JSON line on standard input and writes reports as JSON lines.
 package main
 
 import (
@@ -57,7 +57,7 @@ const (
 	fillOutstanding = 200
 	stepMs          = 100
 	callTimeout     = 60 * time.Second
-	// Buckets of the histogram grow by 2.2 % each, as latency-histogram.ts has them.
+	// Histogram buckets grow by 2.2% each, as in latency-histogram.ts.
 	bucketsPerDoubling = 32
 	smallestMs         = 0.01
 	bucketCount        = 32 * bucketsPerDoubling
@@ -75,7 +75,7 @@ func (rawCodec) Unmarshal(data []byte, value any) error {
 	return nil
 }
 
-// counters are what all calls count together, from begin on.
+// counters are shared by all calls and reset by begin.
 type counters struct {
 	began     atomic.Int64
 	last      atomic.Int64
@@ -162,7 +162,7 @@ func report(news map[string]any) {
 	fmt.Println(string(line))
 }
 
-// connect opens one connection for each session, on the endpoints in turn.
+// connect opens one connection per session, assigning endpoints round-robin.
 func connect(work job, sessions int) ([]*grpc.ClientConn, error) {
 	transport := insecure.NewCredentials()
 	if roots := x509.NewCertPool(); roots.AppendCertsFromPEM([]byte(work.Entry.Ca)) {

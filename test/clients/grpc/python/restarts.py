@@ -49,7 +49,7 @@ def main():
     paths = [f"/python-{worker}" for worker in range(OUTSTANDING)]
     for path in paths:
         methods["Create"](request(path, "0"), timeout=30, wait_for_ready=True)
-    # A local read may be behind a write by way of another replica: the calls begin when all replicas, which take turns, have the last znode.
+    # Local reads can be stale, so wait until every replica has the last znode.
     seen = 0
     while seen < 2 * len(endpoints.split(",")):
         try:

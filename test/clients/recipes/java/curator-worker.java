@@ -21,7 +21,7 @@ final class CuratorWorker {
         while ("go".equals(say("wants"))) {
             InterProcessMutex lock = new InterProcessMutex(client, args[1]);
             lock.acquire();
-            // The first of all who queue is who holds.
+            // The first participant holds the lock.
             String first = lock.getParticipantNodes().iterator().next();
             long token = client.checkExists().forPath(first).getCzxid();
             say("enters " + token);

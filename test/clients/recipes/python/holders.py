@@ -11,7 +11,8 @@ def holders(stubs, path, limit=0):
     """Yields the whole list: at once, after each change, and every few seconds. `limit`: the first ones alone; 0 for all."""
     for stub in cycle(stubs):
         try:
-            # A replica that hangs is left after so long; the next one begins with the list of now.
+            # The timeout fails over from a hung replica. The next stream starts with the current
+            # list.
             for answer in stub.FollowHolders(
                 FollowHoldersRequest(path=path, limit=limit), timeout=10
             ):

@@ -15,7 +15,7 @@ endpoints, path, work_ms = sys.argv[1], sys.argv[2], int(sys.argv[3])
 client = KazooClient(hosts=endpoints)
 client.start()
 while say("wants") == "go":
-    # By the pattern it counts the places of RecipeService, and Curator's.
+    # The extra pattern makes kazoo recognize the lock nodes of RecipeService and Curator.
     lock = client.Lock(path, extra_lock_patterns=("lock-",))
     with lock:
         token = client.exists(f"{path}/{lock.node}").czxid

@@ -24,7 +24,7 @@ def lead():
     while True:
         with lock(stubs, "/service/leader", data=name) as (held, token):
             while held():
-                sleep(0.1)  # lead
+                sleep(0.1)  # do the leader's work here
 
 
 name = sys.argv[2].encode()
@@ -35,4 +35,4 @@ Thread(target=report, args=("instances", "/service/instances"), daemon=True).sta
 Thread(target=report, args=("leader", "/service/leader", 1), daemon=True).start()
 Thread(target=lead, daemon=True).start()
 with lock(stubs, "/service/instances", kind=HOLD_KIND_INSTANCE, data=name):
-    sys.stdin.read()  # until the test has enough
+    sys.stdin.read()  # run until standard input closes

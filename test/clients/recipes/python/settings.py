@@ -18,7 +18,8 @@ def settings(stubs, path):
     for stub in cycle(stubs):
         watch = WatchRequest(path=path, recursive=True, call=seen)
         try:
-            # A replica that hangs is left after so long; the next one begins with the state of now.
+            # The timeout fails over from a hung replica. The next stream starts with the current
+            # state.
             for news in stub.Watch(watch, timeout=10):
                 seen.min_zxid = max(seen.min_zxid, news.zxid)
                 request = GetChildrenRequest(path=path, with_data=True, call=seen)

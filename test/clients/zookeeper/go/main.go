@@ -1,4 +1,5 @@
-// go-zookeeper against the servers given: recipes HOST:PORT,... Each check that holds is a line "ok ...".
+// Tests go-zookeeper against the given servers. Usage: recipes HOST:PORT,... Prints "ok ..." for
+// each check that passes.
 package main
 
 import (
@@ -57,7 +58,7 @@ func fails(wanted error, err error) {
 	holds(errors.Is(err, wanted), "wanted ", wanted, ", got ", err)
 }
 
-// What another session was answered is there for this one too: servers may be behind one another, as ZooKeeper's may.
+// current syncs the session, so that it sees writes that other sessions have completed.
 func current(conn *zk.Conn) *zk.Conn {
 	_, err := conn.Sync("/")
 	check(err)

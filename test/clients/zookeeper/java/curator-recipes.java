@@ -88,7 +88,7 @@ final class CuratorRecipes {
         doubleBarrier(one, two);
         nodes(one, two);
         transaction(one);
-        // The namespace itself stays where a container of a recipe is not swept yet.
+        // The namespace znode remains if a recipe's container has not been cleaned up yet.
         one.delete().deletingChildrenIfNeeded().forPath("/");
         one.close();
         two.close();
@@ -160,7 +160,7 @@ final class CuratorRecipes {
         second.start();
         until("both take part", () -> second.getParticipants().size() == 2);
         check(!second.hasLeadership() && second.getLeader().getId().equals("one"), "the leader");
-        // The leader's session ends without giving up the latch.
+        // Close the leader's session without releasing the latch.
         one.getZookeeperClient().getZooKeeper().close();
         check(second.await(WAIT_SECONDS, TimeUnit.SECONDS), "no new leader");
         second.close();
@@ -243,7 +243,7 @@ final class CuratorRecipes {
             }
         }
         DistributedAtomicLong number = new DistributedAtomicLong(one, "/number", new ExponentialBackoffRetry(10, 5));
-        // A read alone may be of a server that is behind.
+        // Use a write, because a plain read could be stale.
         AtomicValue<Long> all = number.increment();
         check(all.succeeded() && all.postValue() == 21, all.postValue());
         SharedCount first = new SharedCount(one, "/shared", 7);

@@ -133,11 +133,11 @@ final class JavaClient {
         zk.create("/e", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
         Stat stat = current(other).exists("/e", false);
         check(stat.getEphemeralOwner() == zk.getSessionId(), stat);
-        // This client leaves the chroot before what getEphemerals answers.
+        // This client does not strip the chroot from getEphemerals results.
         check(zk.getEphemerals().equals(List.of(root + "/e")), zk.getEphemerals());
         check(other.getEphemerals().isEmpty(), "ephemerals of another");
         fails(KeeperException.Code.NOCHILDRENFOREPHEMERALS, () -> zk.create("/e/x", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
-        // What keeps a znode is told to clients for ephemerals alone.
+        // ephemeralOwner is reported only for ephemeral znodes.
         Stat container = new Stat();
         zk.create("/box", null, Ids.OPEN_ACL_UNSAFE, CreateMode.CONTAINER, container);
         check(container.getEphemeralOwner() == 0 && container.equals(zk.exists("/box", false)), container);
@@ -193,7 +193,7 @@ final class JavaClient {
     }
 
     private static void transactions(ZooKeeper zk) throws Exception {
-        // This client leaves the chroot before the paths of a multi's answers.
+        // This client does not strip the chroot from the paths in multi results.
         List<OpResult> results = zk.multi(List.of(
             Op.create("/t", bytes("1"), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT),
             Op.check("/t", 0),
@@ -239,7 +239,7 @@ final class JavaClient {
         Session short1 = new Session(root);
         long id = short1.zk.getSessionId();
         short1.zk.create("/short", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
-        // Taken over by another connection that knows its password.
+        // Another connection takes over the session with its password.
         CountDownLatch connected = new CountDownLatch(1);
         ZooKeeper again = new ZooKeeper(hosts + root, 10_000, event -> {
             if (event.getState() == KeeperState.SyncConnected) connected.countDown();

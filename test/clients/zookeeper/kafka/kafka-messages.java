@@ -47,7 +47,7 @@ final class KafkaMessages {
             consumer.subscribe(List.of(TOPIC));
             long endNanos = Long.MAX_VALUE;
             boolean isSent = false;
-            // One more look behind the last message: what comes twice comes late.
+            // Keep polling after the last message to catch late duplicates.
             for (int quiet = 0; quiet < 3 && failures.isEmpty(); ) {
                 var records = consumer.poll(Duration.ofMillis(500));
                 records.forEach(record -> timesRead[Integer.parseInt(record.value())]++);

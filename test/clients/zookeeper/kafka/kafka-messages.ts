@@ -11,17 +11,17 @@ export const KAFKA_FOLDER = join(repositoryRoot, 'test', 'clients', 'zookeeper',
 
 const BROKERS = 2;
 const MESSAGES = 10_000;
-/** The messages are sent over so long, and the leaders killed meanwhile. */
+/** Duration of the producer run, during which leaders are killed. */
 const SENDING_SECONDS = 40;
 const LEADERS_KILLED = 3;
-/** After a kill, and after the replica is back. */
+/** Pause after each kill and each restart. */
 const PAUSE_MS = 4_000;
 const STOP_MS = 30_000;
 const SMALL_JVM = ['-Xmx384m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
 
 /**
- * Two brokers of Kafka that keep their state in these servers, and messages through them. Where the servers are replicas of Grove,
- * `cluster`, their leader is killed meanwhile, and started again, three times.
+ * Sends messages through two Kafka brokers that store their metadata in the given servers. If `cluster` is set, its leader is killed and
+ * restarted three times during the run.
  */
 export async function kafkaMessages(
   classPath: string,
@@ -51,7 +51,7 @@ export async function kafkaMessages(
   }
 }
 
-/** The same with SASL DIGEST-MD5 and `zookeeper.set.acl=true`, on replicas that serve no anonymous callers. */
+/** Runs the Kafka test with SASL DIGEST-MD5 and `zookeeper.set.acl=true`, on replicas that reject anonymous clients. */
 export function securedKafkaMessages(classPath: string): Promise<readonly string[]> {
   return withSaslCluster('/kafka', async (cluster, root) => {
     const oks = await kafkaMessages(classPath, cluster.zooKeeperEndpoints(), cluster, true);
@@ -98,11 +98,11 @@ async function stopped(brokers: readonly ServerProcess[]): Promise<void> {
   await Promise.all(brokers.filter(({ endState }) => endState === null).map((broker) => broker.stop('SIGKILL', STOP_MS)));
 }
 
-/** Answers how many. */
+/** Kills and restarts the leader repeatedly. Returns the number of kills. */
 async function killLeaders(cluster: GroveCluster, isOver: () => boolean): Promise<number> {
   let killed = 0;
   const pause = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
-  // The first one dies while the brokers start.
+  // The first kill happens while the brokers are starting.
   for (; killed < LEADERS_KILLED && !isOver(); killed++) {
     await pause();
     const leader = await cluster.leader();

@@ -1,6 +1,8 @@
-/** node-zookeeper-client against the servers given: `node recipes.cjs HOST:PORT,…`, with the package on NODE_PATH. Lines `ok …`. */
+/**
+ * Tests node-zookeeper-client, which must be on NODE_PATH. Usage: `node recipes.cjs HOST:PORT,…`. Prints `ok …` for each check that passes.
+ */
 const assert = require('node:assert/strict');
-/** Fetched for the run; no dependency of the repository. */
+/** Installed on demand; not a dependency of the repository. */
 const PACKAGE = 'node-zookeeper-client';
 const zookeeper = require(PACKAGE);
 
@@ -21,7 +23,7 @@ function connected(chroot) {
   });
 }
 
-/** A call of the client as a promise of its results, the error as what it rejects with. */
+/** Calls a client method and returns a promise of its results. */
 function ask(client, method, ...args) {
   return new Promise((resolve, reject) => {
     client[method](...args, (error, ...results) => (error ? reject(error) : resolve(results)));
@@ -40,17 +42,14 @@ function event() {
   return { seen, watcher: (what) => tell(what) };
 }
 
-/** Not the client's own removeRecursive, which stops below the first level. */
+/** Deletes recursively. The client's removeRecursive handles only one level. */
 async function remove(client, path) {
   const [children] = await ask(client, 'getChildren', path);
   for (const child of children) await remove(client, `${path}/${child}`);
   await ask(client, 'remove', path, -1);
 }
 
-/**
- * What another session was answered is there for this one too: servers may be behind one another, as ZooKeeper's may. This client has no
- * sync; a write of its own does the same.
- */
+/** Makes this session see writes that other sessions have completed. The client has no sync, so a write is used instead. */
 async function current(client, path) {
   await ask(client, 'setData', path, Buffer.alloc(0));
   return client;

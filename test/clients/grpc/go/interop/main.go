@@ -1,4 +1,5 @@
-// Runs the interoperability cases of grpc-go's own package against one server, each by its name, and says "ok" behind each. A case that fails ends the program.
+// Runs the named grpc-go interoperability cases against one server. Prints "ok" after each and
+// exits at the first failure.
 package main
 
 import (

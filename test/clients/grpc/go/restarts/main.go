@@ -1,5 +1,6 @@
-// Calls Grove by grpc-go alone: round robin over all replicas, 100 calls outstanding, half of them writes, no retries and no waiting for a connection. It
-// calls until its standard input ends and so many calls were made, then says how many there were and how many failed, by status.
+// Calls Grove with plain grpc-go: round-robin over all replicas, 100 calls in flight, 50% writes,
+// no retries and no wait-for-ready. Runs until standard input closes and the minimum number of
+// calls is reached, then prints the call count and the failures by status.
 package main
 
 import (
@@ -27,7 +28,7 @@ const (
 	outstanding = 100
 )
 
-// Messages stay bytes.
+// raw is a codec that passes bytes through.
 type raw struct{}
 
 func (raw) Name() string                     { return "proto" }
@@ -37,7 +38,7 @@ func (raw) Unmarshal(bytes []byte, message any) error {
 	return nil
 }
 
-// Fields 1 and 2 of a request: the path and the data.
+// request encodes the path as field 1 and the data as field 2.
 func request(path, data string) *[]byte {
 	bytes := protowire.AppendString(protowire.AppendTag(nil, 1, protowire.BytesType), path)
 	if data != "" {
@@ -85,7 +86,7 @@ func main() {
 			panic(err)
 		}
 	}
-	// A local read may be behind a write by way of another replica: the calls begin when all replicas, which take turns, have the last znode.
+	// Local reads can be stale, so wait until every replica has the last znode.
 	for seen := 0; seen < 2*len(addresses); seen++ {
 		if call("GetData", request(pathOf(outstanding-1), ""), grpc.WaitForReady(true)) != nil {
 			seen = -1

@@ -1,4 +1,4 @@
-// Package holders tells who holds below a path: the instances of a service, or who leads.
+// Package holders lists the holders of a path, such as service instances or the leader.
 package holders
 
 import (
@@ -9,11 +9,12 @@ import (
 	"grove/recipes/grove"
 )
 
-// Of yields the whole list: at once, after each change, and every few seconds. `limit`: the first ones alone; 0 for all.
+// Of yields the full list immediately, on each change, and every few seconds. limit caps its
+// length; 0 means no limit.
 func Of(replicas []grove.RecipeServiceClient, path string, limit int32) iter.Seq[[]*grove.Holder] {
 	return func(yield func([]*grove.Holder) bool) {
 		for next := 0; ; next++ {
-			// A replica that hangs is left after so long; the next one begins with the list of now.
+			// The timeout fails over from a hung replica. The next stream starts with the current list.
 			ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 			stream, err := replicas[next%len(replicas)].FollowHolders(ctx, &grove.FollowHoldersRequest{Path: path, Limit: limit})
 			for err == nil {

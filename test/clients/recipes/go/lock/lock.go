@@ -1,4 +1,4 @@
-// Package lock is a lock from the generated stubs alone: a place that is renewed while it is held.
+// Package lock implements a distributed lock with only the generated gRPC stubs.
 package lock
 
 import (
@@ -13,8 +13,9 @@ import (
 	"grove/recipes/grove"
 )
 
-// With waits for the lock and runs work, which asks held before each step and lets what it changes refuse older tokens. With an error it never ran.
-// `kind`: 0 for a lock that one holds at a time; `data`: what others see of the holder.
+// With acquires the lock and runs work, which should check held before each step and pass the
+// fencing token to whatever it modifies.
+// On error, work did not run. kind 0 is an exclusive lock; data is visible to other clients.
 func With(replicas []grove.RecipeServiceClient, path string, kind grove.HoldKind, data []byte, work func(held func() bool, token int64)) (err error) {
 	place, done, start, until := &grove.HoldRequest{Path: path, Id: rand.Text(), Kind: kind, Data: data}, make(chan bool), time.Now(), new(atomic.Int64)
 	held := func() bool { return int64(time.Since(start)) < until.Load() }
@@ -35,7 +36,7 @@ func With(replicas []grove.RecipeServiceClient, path string, kind grove.HoldKind
 			place.Token, next = answer.Token, 20 // renew it five times a second
 			go func() { work(held, place.Token); done <- true }()
 		} else if place.Token == 0 && answer.GetState() == grove.HoldState_HOLD_STATE_LOST {
-			place.Id = rand.Text() // queue anew
+			place.Id = rand.Text() // rejoin the queue
 		}
 	}
 	return nil

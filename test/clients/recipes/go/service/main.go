@@ -1,4 +1,5 @@
-// An instance of a service that names itself to the others, and leads them while it can. Prints the instances and the leader whenever they change.
+// A service instance that registers itself and runs for leader. Prints the instances and the leader
+// whenever they change.
 package main
 
 import (
@@ -46,13 +47,13 @@ func main() {
 		for {
 			check(lock.With(replicas, "/service/leader", 0, name, func(held func() bool, token int64) {
 				for held() {
-					time.Sleep(100 * time.Millisecond) // lead
+					time.Sleep(100 * time.Millisecond) // do the leader's work here
 				}
 			}))
 		}
 	}()
 	check(lock.With(replicas, "/service/instances", grove.HoldKind_HOLD_KIND_INSTANCE, name, func(func() bool, int64) {
-		io.Copy(io.Discard, os.Stdin) // until the test has enough
+		io.Copy(io.Discard, os.Stdin) // run until standard input closes
 	}))
 }
 

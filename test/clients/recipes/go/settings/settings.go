@@ -1,4 +1,4 @@
-// Package settings is configuration that is always current: the data of the znodes below a path.
+// Package settings follows live configuration stored in the children of a znode.
 package settings
 
 import (
@@ -12,8 +12,9 @@ import (
 	"grove/recipes/grove"
 )
 
-// Of yields names and data: at once, after each change, and every few seconds; never an older state than before. While `path` does not exist, the last one
-// counts. It ends with an error that stays, as a missing right is.
+// Of yields names and data immediately, on each change, and every few seconds, never going back in
+// time. While path does not exist, the last state remains valid. It stops on a permanent error,
+// such as a missing permission.
 func Of(replicas []grove.CoordinationServiceClient, path string) iter.Seq2[map[string]string, error] {
 	return func(yield func(map[string]string, error) bool) {
 		seen := &grove.CallOptions{}
@@ -30,9 +31,9 @@ func Of(replicas []grove.CoordinationServiceClient, path string) iter.Seq2[map[s
 	}
 }
 
-// follow returns nil when nobody wants more.
+// follow returns nil if the consumer stops iterating.
 func follow(replica grove.CoordinationServiceClient, path string, seen *grove.CallOptions, yield func(map[string]string, error) bool) error {
-	// A replica that hangs is left after so long; the next one begins with the state of now.
+	// The timeout fails over from a hung replica. The next stream starts with the current state.
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
 	stream, err := replica.Watch(ctx, &grove.WatchRequest{Path: path, Recursive: true, Call: seen})
