@@ -29,7 +29,7 @@ const GROVE = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
 
 /** Measures the duration of saving and restoring a large tree, and the impact on clients that keep writing. */
 export const backupSuite: Suite = {
-  summary: 'a backup of 1,000,000 znodes, and both ways to restore it, while clients write: seconds, size, what they feel',
+  summary: 'back up and restore 1,000,000 znodes under write load: duration, size and client impact',
   targets: ['grove'],
   async run(context) {
     const figures = new Figures('backup', context.say);
@@ -109,7 +109,7 @@ async function recoverBeside(file: string): Promise<void> {
   try {
     rmSync(fresh.dataFolder(1), { recursive: true, force: true });
     const { code, said } = await recover(fresh, 1, '--from', file);
-    if (code !== 0) throw new Error(`recover ended with ${code}: ${said}`);
+    if (code !== 0) throw new Error(`recover exited with ${code}: ${said}`);
     fresh.startAll();
     await fresh.waitReady(undefined, 120_000);
   } finally {
@@ -138,7 +138,7 @@ function grove(args: readonly string[], endpoints: readonly string[]): Promise<U
     child.once('close', (code) => {
       clearInterval(timer);
       if (code === 0) resolve(usage);
-      else reject(new Error(`grove ${args.slice(0, 2).join(' ')} ended with ${code}: ${said}`));
+      else reject(new Error(`grove ${args.slice(0, 2).join(' ')} exited with ${code}: ${said}`));
     });
   });
 }

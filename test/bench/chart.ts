@@ -97,7 +97,7 @@ class Page {
         colourOf(target),
       );
       this.rectangle(10, this.y + at * LINE, 10, 10, colourOf(target));
-      this.text(26, this.y + at * LINE + 9, `${target} (most: ${shown(Math.max(...points.map((row) => row.median)))})`);
+      this.text(26, this.y + at * LINE + 9, `${target} (max: ${shown(Math.max(...points.map((row) => row.median)))})`);
     });
     this.y = bottom + LINE * 2;
   }

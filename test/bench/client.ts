@@ -34,7 +34,7 @@ const CLIENTS: Readonly<Record<'grove' | 'zookeeper', readonly MeasuredClient[]>
 
 /** Measures client-side CPU per request, relative to the minimal load generator on the same servers. */
 export const clientSuite: Suite = {
-  summary: 'what a request costs the client: the TypeScript client beside those of ZooKeeper and the raw load generator',
+  summary: 'client CPU per request: the TypeScript client, ZooKeeper clients and the raw load generator',
   targets: ['grove', 'zookeeper'],
   run: (context) => {
     const { say } = context;
@@ -49,7 +49,7 @@ export const clientSuite: Suite = {
         const clients = target.name === 'grove' || target.name === 'zookeeper' ? CLIENTS[target.name] : [];
         const found = clients.filter(({ name, missing }) => {
           const how = missing();
-          if (how !== null) say(`${name}: LEFT OUT: ${how}`);
+          if (how !== null) say(`${name}: SKIPPED: ${how}`);
           return how === null;
         });
         return [{ target, clients: found }];

@@ -32,7 +32,7 @@ const SERVES_MS = 60_000;
 export function installed(names: readonly TargetName[], say: (line: string) => void): TargetName[] {
   return names.filter((name) => {
     const missing = TARGETS[name].missing();
-    if (missing !== null) say(`${name}: LEFT OUT: ${missing}`);
+    if (missing !== null) say(`${name}: SKIPPED: ${missing}`);
     return missing === null;
   });
 }

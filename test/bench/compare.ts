@@ -18,13 +18,13 @@ const WARM_UP = workload('warm-up', 100, 0.5, { sessions: 30, outstanding: 100 }
  * targets alternate several times per second. `server cpu` is counted throughout and so includes deferred work.
  */
 export const compareSuite: Suite = {
-  summary: 'the workloads of throughput, each target over the first, in short turns; min and max bound a 95 % interval',
+  summary: 'throughput relative to the first target, in alternating time slices; min and max bound a 95% interval',
   targets: GROVE_TARGETS,
   run(context) {
     const workloads = (context.quick ? QUICK_WORKLOADS : WORKLOADS).filter(({ name }) => name.includes(context.only));
     if (workloads.length === 0) throw new RangeError(`no workload's name contains "${context.only}"`);
     return withClusters({ ...context, start: { profileFolder: context.profileFolder } }, async (running) => {
-      if (running.length < 2) throw new RangeError('the suite compare needs two targets, for example --targets grove,grove-access');
+      if (running.length < 2) throw new RangeError('the compare suite needs two targets, for example --targets grove,grove-access');
       for (const target of running) {
         for (const dataBytes of SIZES) await prepare(target, dataBytes, context.generator());
         await measure(WARM_UP, target, { warmUpMs: 0, measureMs: 4_000 }, context.generator());

@@ -22,7 +22,7 @@ export const growthSuite: Suite = {
         for (const to of context.quick ? QUICK_ZNODES : ZNODES) {
           const workload = `${to.toLocaleString('en-US')} znodes of 100 B`;
           if (target === undefined || freemem() < to * NEEDED_BYTES_PER_ZNODE)
-            return context.say(`${workload}: LEFT OUT: too little free memory`);
+            return context.say(`${workload}: SKIPPED: not enough free memory`);
           context.say(`${workload}  ${name}: creating them`);
           const { protocol, endpoints } = target;
           const job = { type: 'fill', protocol, endpoints, root: '/fill', perParent: 1_000, dataBytes: 100, from, to } as const;

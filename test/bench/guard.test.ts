@@ -140,8 +140,8 @@ function expectBytes(counts: OperationCounts, expected: Partial<ByteCounts>): vo
 
 // The tail marker and the store are written later, in batches. The in-memory disk copies journal and store writes once more, and
 // checksumming copies a long block once.
-describe('what a write of 1 KiB costs three replicas', () => {
-  test('alone, at the leader: two appends, two acknowledgements, two words of the commit, one fsync each, two ends of a turn', () => {
+describe('cost of a 1 KiB write on three replicas', () => {
+  test('a single write on the leader: two appends, two acknowledgements, two commit notifications, one fsync per replica, two deferred callbacks', () => {
     const counts = singleWrite('leader');
     expect(counts).toMatchObject({
       messages: 4,
@@ -157,13 +157,13 @@ describe('what a write of 1 KiB costs three replicas', () => {
     expectBytes(counts, { messageBytes: 2326, allocatedBytes: 5678, copiedBytes: 29_547 });
   });
 
-  test('alone, where a watch wants values of changes: the new and the old data are copied once more on each replica', () => {
+  test('a single write with a watch that requests values: each replica also copies the new and old data', () => {
     const { copiedBytes } = singleWriteWithValues();
     expect(copiedBytes - singleWrite('leader').copiedBytes).toBeGreaterThan(5 * DATA_BYTES);
     expectBytes(singleWriteWithValues(), { allocatedBytes: 5678, copiedBytes: 38_763, messageBytes: 2326 });
   });
 
-  test('alone, at a follower: the forward more, nothing else', () => {
+  test('a single write on a follower adds only the forwarding', () => {
     const counts = singleWrite('follower');
     expect(counts).toMatchObject({
       messages: 5,
@@ -179,7 +179,7 @@ describe('what a write of 1 KiB costs three replicas', () => {
     expectBytes(counts, { messageBytes: 3413, allocatedBytes: 6778, copiedBytes: 30_626 });
   });
 
-  test('one behind the other: their blocks go from the journal to the store some 20 ms later, together and unsynced', () => {
+  test('sequential writes move from the journal to the store in unsynced batches after about 20 ms', () => {
     const { cluster, client } = world('leader');
     cluster.clock.run(100);
     const counts = cluster.count(() => {
@@ -192,7 +192,7 @@ describe('what a write of 1 KiB costs three replicas', () => {
     expect(counts.rows).toBeGreaterThanOrEqual(3 * PIPELINED);
   });
 
-  test('one behind the other: word of a commit goes by itself where somebody watches, and with the next append where nobody does', () => {
+  test('sequential writes: commit notifications are sent separately only if there are watchers', () => {
     const unwatched = consecutiveWrites(false);
     const watched = consecutiveWrites(true);
     expect([unwatched.messages, watched.messages]).toEqual([2 * PIPELINED + 4, 4 * PIPELINED]);
@@ -200,7 +200,7 @@ describe('what a write of 1 KiB costs three replicas', () => {
     expect([unwatched.controlMessages, watched.controlMessages]).toEqual([0, PIPELINED]);
   });
 
-  test('many in one frame at the leader: one block, one fsync each', () => {
+  test('many writes in one frame on the leader: one block and one fsync per replica', () => {
     const counts = pipelinedWrites('leader');
     expect(counts).toMatchObject({
       messages: 4,
@@ -215,7 +215,7 @@ describe('what a write of 1 KiB costs three replicas', () => {
     expectBytes(counts, { messageBytes: 34_252, rowBytes: 51_270, allocatedBytes: 137_277, copiedBytes: 259_808 });
   });
 
-  test('many in one frame at a follower: the same behind its forward', () => {
+  test('many writes in one frame on a follower add only the forwarding', () => {
     const counts = pipelinedWrites('follower');
     expect(counts).toMatchObject({
       messages: 5,
@@ -231,14 +231,14 @@ describe('what a write of 1 KiB costs three replicas', () => {
   });
 });
 
-describe('what reads cost', () => {
-  test.each(['leader', 'follower'] as const)('local ones at the %s: no message, no batch, one end of a turn for a whole frame', (at) => {
+describe('cost of reads', () => {
+  test.each(['leader', 'follower'] as const)('local reads on the %s: no messages, no batches and one deferred callback per frame', (at) => {
     const counts = reads(at, false);
     expect(counts).toMatchObject({ messages: 0, controlMessages: 0, batches: 0, fsyncs: 0, deferred: 1, genericMessages: 0 });
     expectBytes(counts, { messageBytes: 0, rowBytes: 0, allocatedBytes: 34_784, copiedBytes: 101_536 });
   });
 
-  test('linearizable ones at a follower: one question for a whole frame, no batch', () => {
+  test('linearizable reads on a follower: one leader round trip per frame and no batches', () => {
     const counts = reads('follower', true);
     expect(counts).toMatchObject({ messages: 0, batches: 0, fsyncs: 0, genericMessages: 0 });
     expect(counts.controlMessages).toBeLessThanOrEqual(6);
@@ -246,7 +246,7 @@ describe('what reads cost', () => {
   });
 });
 
-test('one change to 100 watchers makes no message and no fsync more than a change that nobody watches', () => {
+test('notifying 100 watchers adds no peer messages or fsyncs', () => {
   const { cluster, client, watching, settle } = world('leader', 100);
   const counts = cluster.count(() => {
     client.do(SET);
@@ -256,7 +256,7 @@ test('one change to 100 watchers makes no message and no fsync more than a chang
   expect(counts).toMatchObject({ messages: 4, batches: 0, fsyncs: 3, deferred: 2, genericMessages: 0 });
 });
 
-test('the counters count: buffers made, copied and looked into, and are gone afterwards', () => {
+test('the instrumentation counts allocations, copies and views, and is removed afterwards', () => {
   const cluster = new CountedCluster(1);
   const constructorBefore = globalThis.Uint8Array;
   const counts = cluster.count(() => {

@@ -1,11 +1,11 @@
 import { headlineSuite, headlineTable } from './headline';
 import { readOptions } from './options';
 
-test('--quick alone chooses the headline', () => {
+test('--quick defaults to the headline suite', () => {
   expect(readOptions(['--quick'])).toMatchObject({ suites: [['headline', headlineSuite]] });
 });
 
-test('the headline shows throughput under load, latency of a lone write, and a dash for what was not measured', () => {
+test('the headline table shows throughput, single-write latency, and a dash for missing results', () => {
   const row = (workload: string, target: string, metric: string, median: number) => ({
     ...{ suite: 'headline', workload, target, metric, median, min: 0, max: 0 },
     unit: metric === 'throughput' ? 'op/s' : 'ms',

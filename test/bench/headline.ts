@@ -6,7 +6,7 @@ import { throughputSuite } from './throughput';
 const KILLED = 'leader kill -9';
 
 export const headlineSuite: Suite = {
-  summary: 'one small table: six throughputs, one write alone, and the time that a killed leader costs',
+  summary: 'summary table: six throughput workloads, single-write latency and leader failover time',
   targets: ['grove', 'zookeeper', 'etcd'],
   async run(context) {
     const brief = { ...context, quick: true, rounds: context.rounds ?? 1 };

@@ -19,7 +19,7 @@ async function main(): Promise<void> {
   const context = contextOf(options);
   for (const [name, suite] of options.suites) {
     const targets = options.targets.filter((target) => suite.targets.includes(target));
-    if (targets.length === 0) throw new UsageError(`--targets: the suite ${name} is of ${suite.targets.join(', ')} alone`);
+    if (targets.length === 0) throw new UsageError(`--targets: the ${name} suite supports only ${suite.targets.join(', ')}`);
     const rows = await suite.run({ ...context, targets });
     process.stdout.write(`${(suite.table ?? table)(rows)}\n`);
     keep(rows, options);
@@ -38,7 +38,7 @@ function contextOf(options: BenchOptions): SuiteContext {
     process.on(signal, () => {
       // On a second signal, exit immediately. The reaper kills the servers, but their data remains.
       if (broken.signal.aborted) process.exit(EXIT_FAILED);
-      broken.abort(new Error('broken off'));
+      broken.abort(new Error('interrupted'));
     });
   }
   const { signal } = broken;

@@ -81,7 +81,7 @@ async function measureOnce(
   });
   if (load === undefined) throw new Error(`${target.name}, ${workload.name}: the generator reported nothing`);
   if (load.failures > 0) throw new Error(`${target.name}, ${workload.name}: ${load.failures} of ${load.operations} requests failed`);
-  if (load.operations === 0) throw new Error(`${target.name}, ${workload.name}: nothing was answered`);
+  if (load.operations === 0) throw new Error(`${target.name}, ${workload.name}: no responses were received`);
   return { load, loopCpuMs, serverCpuMs: cpuAfterMs - cpuBeforeMs, residentBytes: Math.max(...residentBytesOf(target)) };
 }
 

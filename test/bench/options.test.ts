@@ -13,7 +13,7 @@ describe('the command line of the benchmark', () => {
     [['--seconds', 'Infinity'], '--seconds: "Infinity" is no positive number'],
     [['--frob'], "Unknown option '--frob'"],
     [['quick'], 'Unexpected argument'],
-  ])('%j is a mistake, told in one line', (args, message) => {
+  ])('rejects %j with a one-line error', (args, message) => {
     let told: unknown;
     try {
       readOptions(args);
@@ -25,7 +25,7 @@ describe('the command line of the benchmark', () => {
     expect(String(told)).not.toContain('\n');
   });
 
-  test('without options it compares throughput with all peers; several suites run one after the other', () => {
+  test('defaults to all three systems and accepts several suites', () => {
     expect(readOptions([])).toMatchObject({ targets: ['grove', 'zookeeper', 'etcd'], only: '', quick: false, rounds: undefined });
     expect(readOptions(['--suite', 'unary,tree'])).toMatchObject({
       suites: [

@@ -36,32 +36,32 @@ const NAME_WIDTH = Math.max(...Object.keys(SUITES).map((name) => name.length));
 
 const HELP = `npm run bench -- [options]
 
-  --suite A,B        one or several, one after the other (default: throughput; with --quick: headline):
+  --suite A,B        suites to run, in order (default: throughput; with --quick: headline):
 ${Object.entries(SUITES)
   .map(([name, { summary }]) => `                       ${name.padEnd(NAME_WIDTH)}  ${summary}`)
   .join('\n')}
-  --targets A,B      of ${TARGET_NAMES.join(', ')}
+  --targets A,B      any of ${TARGET_NAMES.join(', ')}
                      (default: ${DEFAULT_TARGETS.join(', ')});
-                     grove-zookeeper is Grove by ZooKeeper's wire protocol, baseline the checkout in GROVE_BENCH_BASELINE,
-                     grove-access has 1,000 rules and the audit log, grove-quotas lists and quotas,
-                     -tls has TLS on all connections, -five has five servers;
-                     one that is not installed is left out, and it is said how to install it
-  --rounds N         measurements of each thing and target, in turn (default: the suite's own)
-  --seconds S        length of one measurement (throughput, unary: default 5; tree: 2), after a warm-up of 0.4 of it
-  --minutes M        of the suite steady, for each target (default 10)
+                     grove-zookeeper uses ZooKeeper's wire protocol, baseline is the checkout in GROVE_BENCH_BASELINE,
+                     grove-access has 1,000 rules and the audit log, grove-quotas has ACLs and quotas,
+                     -tls uses TLS on all connections, -five has five servers;
+                     targets that are not installed are skipped, with installation instructions
+  --rounds N         measurements per workload and target (default depends on the suite)
+  --seconds S        duration of a measurement (throughput, unary: default 5; tree: 2), after a warm-up of 0.4 * S
+  --minutes M        duration of the steady suite per target (default 10)
   --only TEXT        only workloads (throughput, unary), faults (recovery) or parts (scale: znodes, children, sessions and
                      watches) whose name contains TEXT
-  --quick            each suite in less than three minutes: fewer workloads, rounds, znodes; for a look, not for figures
-  --json FILE        write the rows {suite, workload, target, metric, unit, median, min, max}; a file that is there keeps
-                     the rows of other suites
-  --svg FILE         draw them; with --json all that the file then holds
+  --quick            run each suite in under three minutes, with less precise results
+  --json FILE        write rows of {suite, workload, target, metric, unit, median, min, max}; existing rows of other
+                     suites are kept
+  --svg FILE         write a chart; with --json, of all rows in that file
   --profile DIR      throughput, unary: write V8 CPU profiles of Grove's replicas and of the generator
   --help
 
-The table goes to standard output, progress to standard error. Exit codes: 0 done, 1 failed or broken off, 2 a mistake in the options.
-Workloads of throughput:
+The table goes to standard output, progress to standard error. Exit codes: 0 success, 1 failed or interrupted, 2 usage error.
+Workloads of the throughput suite:
 ${WORKLOADS.map(({ name }) => `  ${name}`).join('\n')}
-Figures move with the machine: read ratios of one run, not numbers of two.
+Results depend on the machine. Compare ratios within a run, not absolute numbers across runs.
 `;
 
 /** An invalid option. The message is a single line. */
@@ -85,16 +85,16 @@ export function readOptions(args: readonly string[]): BenchOptions | string {
   const values = parse(args);
   if (values.help) return HELP;
   const rounds = optionalNumber('rounds', values.rounds);
-  if (rounds !== undefined && !Number.isInteger(rounds)) throw new UsageError(`--rounds: "${values.rounds}" is no whole number`);
+  if (rounds !== undefined && !Number.isInteger(rounds)) throw new UsageError(`--rounds: "${values.rounds}" is not an integer`);
   return {
     suites: (values.suite ?? (values.quick ? 'headline' : 'throughput')).split(',').map((name) => {
       const suite = Object.hasOwn(SUITES, name) ? SUITES[name] : undefined;
-      if (suite === undefined) throw new UsageError(`--suite: "${name}" is none of ${Object.keys(SUITES).join(', ')}`);
+      if (suite === undefined) throw new UsageError(`--suite: "${name}" is not one of ${Object.keys(SUITES).join(', ')}`);
       return [name, suite] as const;
     }),
     targets: values.targets.split(',').map((name) => {
       const target = TARGET_NAMES.find((known) => known === name);
-      if (target === undefined) throw new UsageError(`--targets: "${name}" is none of ${TARGET_NAMES.join(', ')}`);
+      if (target === undefined) throw new UsageError(`--targets: "${name}" is not one of ${TARGET_NAMES.join(', ')}`);
       return target;
     }),
     rounds,
@@ -134,6 +134,6 @@ function parse(args: readonly string[]) {
 function optionalNumber(option: string, value: string | undefined): number | undefined {
   if (value === undefined) return undefined;
   const number = Number(value);
-  if (!(number > 0) || !Number.isFinite(number)) throw new UsageError(`--${option}: "${value}" is no positive number`);
+  if (!(number > 0) || !Number.isFinite(number)) throw new UsageError(`--${option}: "${value}" is not a positive number`);
   return number;
 }

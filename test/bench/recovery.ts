@@ -48,7 +48,7 @@ const PARTITION = 'leader cut off';
 
 /** Measures the time from leader failure until a newly sent write succeeds, and the write rate around the failure. */
 export const recoverySuite: Suite = {
-  summary: 'the leader is killed, stopped, cut off, or its disk hangs: time to the next accepted write (20 rounds, peers 5)',
+  summary: 'failover time after the leader is killed, paused or partitioned, or its disk hangs (20 rounds; 5 for other systems)',
   targets: ['grove', 'baseline', 'zookeeper', 'etcd'],
   async run(context) {
     const generator = { unaryGenerator: null, signal: context.signal };
@@ -57,7 +57,7 @@ export const recoverySuite: Suite = {
     const rows: Row[] = [];
     if (chosen.length > 0) rows.push(...(await localSuite(chosen, context, generator)));
     if (PARTITION.includes(context.only)) rows.push(...(await partitionInHub(context)));
-    if (rows.length === 0) throw new RangeError(`nothing to measure of "${context.only}"`);
+    if (rows.length === 0) throw new RangeError(`no fault matches "${context.only}"`);
     return rows;
   },
 };
@@ -87,7 +87,7 @@ async function partitionSuite(context: SuiteContext, generator: GeneratorOptions
 async function partitionInHub(context: SuiteContext): Promise<Row[]> {
   const missing = namespacesMissing();
   if (missing !== null) {
-    context.say(`${PARTITION}: LEFT OUT: ${missing}`);
+    context.say(`${PARTITION}: SKIPPED: ${missing}`);
     return [];
   }
   const folder = mkdtempSync(join(tmpdir(), 'grove-bench-'));
@@ -107,7 +107,7 @@ async function partitionInHub(context: SuiteContext): Promise<Row[]> {
     });
     context.signal.removeEventListener('abort', onAbort);
     context.signal.throwIfAborted();
-    if (code !== 0) throw new Error('the part in network namespaces failed');
+    if (code !== 0) throw new Error('the partition benchmark failed in its network namespace');
     return readRows(json);
   } finally {
     rmSync(folder, { recursive: true, force: true });
@@ -134,8 +134,8 @@ async function faultsInTurn(
     let able = running.filter((target) => fault !== DISK || target.hangDisk !== null);
     for (const target of running) {
       if (able.includes(target)) continue;
-      const why = target.name === 'etcd' ? 'Go makes its kernel calls itself, past a preloaded library' : 'the library could not be built';
-      context.say(`${fault.name}  ${target.name}: LEFT OUT: ${why}`);
+      const why = target.name === 'etcd' ? 'Go makes system calls directly, bypassing the preloaded library' : 'the library could not be built';
+      context.say(`${fault.name}  ${target.name}: SKIPPED: ${why}`);
     }
     for (let round = 1; round <= Math.max(0, ...able.map(roundsOf)); round++) {
       figures.round = round;

@@ -15,7 +15,7 @@ const row = (suite: string, target: string, metric: string, median: number): Row
   max: median * 2,
 });
 
-describe('the rows of a benchmark', () => {
+describe('benchmark result rows', () => {
   const folder = mkdtempSync(join(tmpdir(), 'grove-rows-'));
   const file = join(folder, 'rows.json');
   afterAll(() => rmSync(folder, { recursive: true }));
@@ -28,12 +28,12 @@ describe('the rows of a benchmark', () => {
     expect(readRows(file)).toEqual([recovery, now]);
   });
 
-  test('a file that holds something else is not overwritten', () => {
+  test('does not overwrite a file with other contents', () => {
     writeFileSync(file, '{"mine": 1}');
     expect(() => mergeRows(file, [])).toThrow('holds no rows');
   });
 
-  test('a timeline is drawn and not tabled, and what is drawn is escaped', () => {
+  test('timelines appear only in the chart, and chart text is escaped', () => {
     const rows = [
       row('recovery', 'grove', 'throughput', 1000),
       row('recovery', 'grove', `${TIMELINE}-100`, 5),

@@ -36,7 +36,7 @@ export function readRows(file: string): Row[] {
   } catch {
     rows = null;
   }
-  if (!Array.isArray(rows)) throw new Error(`${file} is there and holds no rows of a benchmark`);
+  if (!Array.isArray(rows)) throw new Error(`${file} exists but contains no benchmark rows`);
   return rows as Row[];
 }
 

@@ -62,7 +62,7 @@ export const scaleSuite: Suite = {
         for (const [part, measurePart] of PARTS) {
           if (!part.includes(context.only)) continue;
           if (name === 'etcd' && part === SESSIONS_PART) {
-            context.say(`${part}  etcd: LEFT OUT: it has no sessions; a watch there is a part of a stream`);
+            context.say(`${part}  etcd: SKIPPED: etcd has no sessions, and its watches belong to streams`);
             continue;
           }
           try {

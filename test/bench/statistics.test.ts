@@ -8,7 +8,7 @@ test('the median of an even number of rounds lies between the middle two', () =>
   expect(() => spread([])).toThrow(RangeError);
 });
 
-test('quantiles of the histogram are right within the width of a bucket', () => {
+test('histogram quantiles are accurate to one bucket', () => {
   const histogram = new LatencyHistogram();
   for (let n = 1; n <= 1000; n++) histogram.count(n / 10);
   for (const [share, wantedMs] of [
@@ -22,7 +22,7 @@ test('quantiles of the histogram are right within the width of a bucket', () => 
   expect(histogram.quantileMs(0.5)).toBe(0);
 });
 
-test('durations beyond both ends of the histogram are counted at its ends', () => {
+test('the histogram clamps out-of-range durations', () => {
   const histogram = new LatencyHistogram();
   histogram.count(0);
   expect(histogram.quantileMs(1)).toBeLessThan(0.011);

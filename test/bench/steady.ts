@@ -21,7 +21,7 @@ const LOAD = workload('write', 100, 0, { sessions: 30, outstanding: 100 });
 
 /** Runs at full load for minutes and reports the slowest seconds, with disk latency and elections as possible causes. */
 export const steadySuite: Suite = {
-  summary: 'minutes of writes with snapshots: the worst seconds against the median, elections, a raw fdatasync probe beside',
+  summary: 'sustained writes with snapshots: slowest seconds relative to the median, elections and raw fdatasync latency',
   targets: ['grove', 'zookeeper', 'etcd'],
   run(context) {
     const generator = context.generator();

@@ -1,7 +1,7 @@
 import { Figures } from './suite';
 
-describe('the figures of a suite', () => {
-  test('ratios are taken within a round, and a round that one of the two has missed has none', () => {
+describe('suite results', () => {
+  test('computes ratios per round and skips rounds that lack either value', () => {
     const figures = new Figures('throughput', () => undefined);
     const rounds: readonly (readonly [number | null, number | null])[] = [
       [100, 50],

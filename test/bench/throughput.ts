@@ -21,7 +21,7 @@ const BASES = ['zookeeper', 'zookeeper-tls', 'zookeeper-five', 'baseline', 'grov
  * throughout, which keeps the JVMs warm.
  */
 export const throughputSuite: Suite = {
-  summary: 'three replicas under load beside their peers: throughput, latency, CPU, memory',
+  summary: 'three replicas under load, compared with other systems: throughput, latency, CPU and memory',
   targets: TARGET_NAMES,
   run: (context) =>
     measureInTurn(
@@ -35,7 +35,7 @@ export const throughputSuite: Suite = {
 
 /** Measures unary calls without a session stream, using the same generator for both targets. */
 export const unarySuite: Suite = {
-  summary: 'plain unary calls, without the stream (ZooKeeper has none and is left out)',
+  summary: 'unary calls without the session stream (not applicable to ZooKeeper)',
   targets: ['grove', 'etcd'],
   run: (context) =>
     measureInTurn(

@@ -98,7 +98,7 @@ class Writer {
     entry.acknowledgedSequence = Math.max(0, this.sequence - UNACKNOWLEDGED);
     entry.operationEnd = at;
     this.apply();
-    if (this.outcome.code !== 0) throw new Error(`write ${field} of ${number} answered ${this.outcome.code}`);
+    if (this.outcome.code !== 0) throw new Error(`write ${field} of ${number} returned ${this.outcome.code}`);
   }
 
   private apply(): void {

@@ -15,7 +15,7 @@ const SHAPES = [
 const READS = SIZES.flatMap((dataBytes) => SHAPES.map((shape) => workload('read', dataBytes, 1, shape)));
 
 export const workersSuite: Suite = {
-  summary: 'reads at one replica without and with a client worker: CPU of its event loop for each',
+  summary: 'event loop CPU per read on one replica, with and without a client worker',
   targets: ['grove', 'grove-tls'],
   async run(context) {
     const figures = new Figures('workers', context.say);

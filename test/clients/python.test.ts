@@ -9,7 +9,7 @@ const HERE = join(repositoryRoot, 'test', 'clients', 'python');
 const REQUIREMENTS = join(HERE, 'requirements.txt');
 const PROTO = join(repositoryRoot, 'proto');
 
-describe('a client of another language, generated from proto/ alone', () => {
+describe('a Python client generated from proto/', () => {
   const found = pythonWith(REQUIREMENTS);
   const python = 'python' in found ? found.python : '';
   if ('missing' in found) process.stderr.write(`left out: the client generated for Python; ${found.missing}\n`);

@@ -16,6 +16,6 @@ export function buildUnaryGenerator(say: (line: string) => void): string | null 
 }
 
 function leftOut(say: (line: string) => void, why: string): null {
-  say(`unary generator: ${why}; Node makes the unary calls, and is soon the slower part`);
+  say(`unary generator: ${why}; using the Node generator, which may be the bottleneck`);
   return null;
 }

@@ -47,7 +47,7 @@ function heard(word: Word): Promise<void> {
   return new Promise((resolve, reject) => {
     process.once('message', (said: Word) => {
       if (said === word) resolve();
-      else reject(new Error(`the bench said ${said} instead of ${word}`));
+      else reject(new Error(`received command ${said}, expected ${word}`));
     });
   });
 }

@@ -65,7 +65,7 @@ export const connectGrove: Connect = (endpoint, znodes, events, entry) =>
         keepaliveMs: DAY_MS,
         keepaliveTimeoutMs: DAY_MS,
       },
-      { onCall: () => strangerCall, onClosed: (reason) => connection.onEnd(new Error(`the connection to ${endpoint} is gone: ${reason}`)) },
+      { onCall: () => strangerCall, onClosed: (reason) => connection.onEnd(new Error(`the connection to ${endpoint} closed: ${reason}`)) },
     );
     const connection: GroveConnection = new GroveConnection(
       http2,
@@ -122,7 +122,7 @@ class GroveConnection implements LoadConnection {
       },
       onMessage: (frame) => this.onFrame(frame),
       onEnd: () => this.onEnd(new Error('Grove ended the stream')),
-      onLost: () => this.onEnd(new Error('Grove broke the stream off')),
+      onLost: () => this.onEnd(new Error('Grove reset the stream')),
     });
     this.call.sendMessage(message(1, varintField(1, SESSION_TIMEOUT_MS)));
   }
@@ -279,7 +279,7 @@ class FrameReader {
     let scale = 1;
     for (;;) {
       const byte = this.frame[this.at++];
-      if (byte === undefined) throw new RangeError('a server frame ends within a number');
+      if (byte === undefined) throw new RangeError('truncated varint in a server frame');
       value += (byte & 0x7f) * scale;
       if (byte < 0x80) return value;
       scale *= 0x80;

@@ -28,7 +28,7 @@ export function connectTo(
 ): Promise<LoadConnection> {
   const endpoint = endpoints[n % endpoints.length];
   if (endpoint === undefined) throw new Error('no endpoints');
-  if (protocol === 'zookeeper-java') throw new Error('it does no more than run');
+  if (protocol === 'zookeeper-java') throw new Error('the Java generator supports only run jobs');
   return CONNECT[protocol](endpoint, znodes, events, entry);
 }
 

@@ -47,9 +47,9 @@ export async function runJob(
     child.once('close', (code) => {
       if (pid !== undefined) forgotten(pid);
       signal.removeEventListener('abort', onAbort);
-      if (signal.aborted) reject(signal.reason instanceof Error ? signal.reason : new Error('broken off'));
+      if (signal.aborted) reject(signal.reason instanceof Error ? signal.reason : new Error('interrupted'));
       else if (failure !== null || code !== 0)
-        reject(new Error(`load on ${job.protocol}: ${failure ?? `the generator ended with ${code}`}`));
+        reject(new Error(`load on ${job.protocol}: ${failure ?? `the generator exited with ${code}`}`));
       else resolve();
     });
   });

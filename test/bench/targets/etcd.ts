@@ -80,7 +80,7 @@ export const etcd: Target = {
       },
       pidOf: (server) => servers.pidOf(server),
       leader: () =>
-        until('one etcd leads', START_MS, async () => {
+        until('etcd elects a leader', START_MS, async () => {
           const leads = (await statuses()).findIndex((status) => status?.leader !== undefined && status.leader === status.header.member_id);
           return leads < 0 ? undefined : { leads };
         }).then(({ leads }) => leads),

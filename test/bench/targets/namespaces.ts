@@ -11,7 +11,7 @@ const IN_HUB = 'GROVE_BENCH_HUB';
 
 /** Returns why this process cannot create network namespaces, or null if it can. */
 export function namespacesMissing(): string | null {
-  if (process.getuid?.() !== 0) return 'network namespaces are made by root alone';
+  if (process.getuid?.() !== 0) return 'creating network namespaces requires root';
   for (const [command, packageName] of [
     ['ip', 'iproute2'],
     ['nsenter', 'util-linux'],
@@ -49,7 +49,7 @@ export class Namespaces {
   }
 
   static async make(): Promise<Namespaces> {
-    if (!standsInHub()) throw new Error('namespaces are made in a hub alone');
+    if (!standsInHub()) throw new Error('server namespaces can be created only inside the hub namespace');
     ip('link', 'set', 'lo', 'up');
     ip('link', 'add', 'hub', 'type', 'bridge');
     ip('address', 'add', `${HUB_ADDRESS}/24`, 'dev', 'hub');

@@ -81,7 +81,7 @@ export const zookeeper: Target = {
       },
       pidOf: (server) => servers.pidOf(server),
       leader: () =>
-        until('one ZooKeeper leads', START_MS, async () => {
+        until('ZooKeeper elects a leader', START_MS, async () => {
           const leads = (await answers()).findIndex((answer) => answer.includes('Mode: leader'));
           return leads < 0 ? undefined : { leads };
         }).then(({ leads }) => leads),

@@ -60,9 +60,9 @@ function h2spec(): Prepared {
       await cluster.close();
       const failed = results.filter(({ hasFailed }) => hasFailed).map(({ title }) => title);
       const unknown = failed.filter((title) => !refused.has(title));
-      if (results.length < 100 || unknown.length > 0) throw new Error(`not in ${list}:\n${unknown.join('\n')}\n${said.slice(-2_000)}`);
+      if (results.length < 100 || unknown.length > 0) throw new Error(`failures not listed in ${list}:\n${unknown.join('\n')}\n${said.slice(-2_000)}`);
       const passed = [...refused.keys()].filter((title) => !failed.includes(title));
-      if (passed.length > 0) throw new Error(`in ${list}, and they pass:\n${passed.join('\n')}`);
+      if (passed.length > 0) throw new Error(`cases listed in ${list} now pass:\n${passed.join('\n')}`);
       return [`ok ${results.length - failed.length} cases`, ...failed.map((title) => `refused ${title}: ${refused.get(title) ?? ''}`)];
     },
   };
@@ -114,7 +114,7 @@ async function interop(programs: (port: number) => readonly Program[]): Promise<
   try {
     for (const program of programs(server.port)) {
       const { code, said } = await runProgram(program);
-      if (code !== 0) throw new Error(`${program.args.at(-1) ?? ''} ended with ${code}:\n${said}`);
+      if (code !== 0) throw new Error(`${program.args.at(-1) ?? ''} exited with ${code}:\n${said}`);
     }
   } finally {
     await server.stop();

@@ -1,7 +1,7 @@
 import { grpcClients } from './grpc-clients';
 
 /** Runs the quick clients whose toolchains are installed. `npm run clients` runs all of them. */
-describe("gRPC's own clients and h2spec", () => {
+describe('official gRPC clients and h2spec', () => {
   for (const { name, prepare } of grpcClients.filter(({ quick }) => quick)) {
     const found = prepare();
     if ('missing' in found) {

@@ -43,7 +43,7 @@ export function languages(): [string, Programs][] {
     ['Python', pythonPrograms()],
     ['Go', goPrograms()],
   ] as const) {
-    if ('missing' in programs) process.stderr.write(`left out: the programs in ${name}; ${programs.missing}\n`);
+    if ('missing' in programs) process.stderr.write(`skipping the ${name} programs: ${programs.missing}\n`);
     else found.push([name, programs]);
   }
   return found;

@@ -24,7 +24,7 @@ function startAll(sections: Sections, endpoints: readonly string[]): void {
 }
 
 run(`a lock of 25 lines from generated stubs (${found.map(([name]) => name).join(', ')})`, () => {
-  test('is right while replicas are killed', async () => {
+  test('keeps mutual exclusion while replicas are killed', async () => {
     await withCluster({ name: 'lock-killed' }, async (cluster) => {
       const sections = new Sections(SECTIONS);
       cluster.closed.addEventListener('abort', () => sections.kill());
@@ -43,7 +43,7 @@ run(`a lock of 25 lines from generated stubs (${found.map(([name]) => name).join
     });
   }, 180_000);
 
-  test('stands still for 3 s at most where a replica hangs', async () => {
+  test('stalls for at most 3 s if a replica hangs', async () => {
     await withCluster({ name: 'lock-hangs' }, async (cluster) => {
       const sections = new Sections(SECTIONS);
       cluster.closed.addEventListener('abort', () => sections.kill());
@@ -63,7 +63,7 @@ run(`a lock of 25 lines from generated stubs (${found.map(([name]) => name).join
     });
   }, 180_000);
 
-  test('is right where every connection is cut after 30 to 600 ms', async () => {
+  test('keeps mutual exclusion if every connection is dropped after 30 to 600 ms', async () => {
     await withCluster({ name: 'lock-cut' }, async (cluster) => {
       const proxies = new CuttingProxies();
       const sections = new Sections(SECTIONS);
@@ -101,7 +101,7 @@ run(`a lock of 25 lines from generated stubs (${found.map(([name]) => name).join
     240_000,
   );
 
-  test('is lost by a holder that is stopped for long, who sees it before its next step', async () => {
+  test('is lost by a paused holder, which detects the loss before its next step', async () => {
     await withCluster({ name: 'lock-stopped', flags: { 'session-timeout-default-ms': 4_000 } }, async (cluster) => {
       const sections = new Sections(60);
       sections.isStrict = false;
@@ -124,7 +124,7 @@ run(`a lock of 25 lines from generated stubs (${found.map(([name]) => name).join
 });
 
 run('instances of a service and their leader', () => {
-  test('each hears of all others, whatever they are written in, and of who leads', async () => {
+  test('instances in every language discover each other and the leader', async () => {
     await withCluster({ name: 'service', flags: { 'session-timeout-default-ms': 4_000 } }, async (cluster) => {
       const heard = new Map<string, Map<string, string>>();
       const faults: string[] = [];

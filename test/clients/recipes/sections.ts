@@ -84,7 +84,7 @@ export class Sections {
     else if (word === 'works') {
       if (token < this.newestWritten) this.refused += 1;
       this.newestWritten = Math.max(this.newestWritten, token);
-      if (this.isStrict && token !== this.newestToken) this.faults.push(`a write by ${token}, and ${this.newestToken} is inside`);
+      if (this.isStrict && token !== this.newestToken) this.faults.push(`write with token ${token} while token ${this.newestToken} holds the lock`);
     }
   }
 
@@ -94,10 +94,10 @@ export class Sections {
     if (this.newestToken !== 0) this.longestGapMs = Math.max(this.longestGapMs, nowMs - this.enteredMs);
     this.enteredMs = nowMs;
     // The lock is granted in fencing token order.
-    if (token <= this.newestToken) this.faults.push(`${token} enters behind ${this.newestToken}`);
+    if (token <= this.newestToken) this.faults.push(`token ${token} entered after token ${this.newestToken}`);
     this.newestToken = token;
     const inside = this.workers.filter((each) => each.token !== null);
-    if (this.isStrict && inside.length > 0) this.faults.push(`${token} enters while ${inside.map((each) => each.token).join()} is inside`);
+    if (this.isStrict && inside.length > 0) this.faults.push(`token ${token} entered while ${inside.map((each) => each.token).join()} held the lock`);
     worker.token = token;
   }
 }

@@ -133,7 +133,7 @@ function runs(program: (endpoints: readonly string[]) => Program): ReturnType<Fo
     run: async (endpoints) => {
       const { code, said } = await runProgram(program(endpoints));
       const oks = said.split('\n').filter((line) => line.startsWith('ok '));
-      if (code !== 0 || oks.length === 0) throw new Error(`it ended with ${code}:\n${said}`);
+      if (code !== 0 || oks.length === 0) throw new Error(`the client exited with ${code}:\n${said}`);
       return oks;
     },
   };

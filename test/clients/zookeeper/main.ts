@@ -10,15 +10,15 @@ const clients = [...foreignClients, ...grpcClients];
 
 const HELP = `npm run clients -- [options]
 
-Runs clients that were written elsewhere against Grove: those of ZooKeeper, with the promises of their recipes, and gRPC's own.
+Tests Grove with third-party clients: ZooKeeper clients and their recipes, and the official gRPC clients.
 
-  --only NAME        one client: ${clients.map(({ name }) => `'${name}'`).join(', ')}
-  --endpoint H:P,…   against these servers instead
-  --zookeeper        against a real ZooKeeper of this machine instead: what fails there is the program's fault
-  --help             this text
+  --only NAME        run one client: ${clients.map(({ name }) => `'${name}'`).join(', ')}
+  --endpoint H:P,…   use these servers instead of starting replicas
+  --zookeeper        use a local ZooKeeper, to validate the test programs
+  --help             show this help
 
-What the clients need is fetched once from their languages' registries and kept under .grove/; a client that cannot be had is named
-and left out. The exit code is 0 where all that ran hold, 1 otherwise, 2 for a wrong option.`;
+Dependencies are downloaded once and cached under .grove/. Unavailable clients are reported and skipped.
+Exit codes: 0 all clients that ran passed, 1 failure, 2 usage error.`;
 
 interface Servers {
   readonly endpoints: readonly string[];
@@ -46,14 +46,14 @@ async function main(): Promise<number> {
   const isElsewhere = values.zookeeper || values.endpoint !== undefined;
   const fitting = clients.filter(({ startsServers }) => !isElsewhere || startsServers !== true);
   const chosen = fitting.filter(({ name }) => values.only === undefined || values.only === name);
-  if (chosen.length === 0) throw new Error(`no client '${values.only}'`);
+  if (chosen.length === 0) throw new Error(`unknown client '${values.only}'`);
   const servers = chosen.every(({ startsServers }) => startsServers === true) ? noServers : await serversOf(values);
   let [held, failed, leftOut] = [0, 0, 0];
   for (const client of chosen) {
     const ready = client.prepare();
     if ('missing' in ready) {
       leftOut += 1;
-      console.log(`── ${client.name}: left out: ${ready.missing}`);
+      console.log(`── ${client.name}: skipped: ${ready.missing}`);
       continue;
     }
     const startedAt = performance.now();
@@ -67,7 +67,7 @@ async function main(): Promise<number> {
     }
   }
   await servers.stop(failed > 0);
-  console.log(`${held} clients hold, ${failed} failed, ${leftOut} left out`);
+  console.log(`${held} clients passed, ${failed} failed, ${leftOut} skipped`);
   return failed === 0 ? 0 : 1;
 }
 

@@ -74,7 +74,7 @@ async function byShell(classPath: string, cluster: GroveCluster): Promise<void> 
   expect(after.split('\n').filter((line) => line.startsWith('server.'))).toEqual([...left, ...left]);
 }
 
-describe("changes of the members by ZooKeeper's own clients", () => {
+describe('membership changes from ZooKeeper clients', () => {
   const clients: [string, ((cluster: GroveCluster) => Promise<void>) | string][] = [
     ['kazoo', python === undefined ? 'no Python with kazoo' : (cluster) => byKazoo(python, cluster)],
     ["ZooKeeper's command line", 'missing' in shell ? shell.missing : (cluster) => byShell(shell.classPath, cluster)],

@@ -83,11 +83,11 @@ export async function shellSession(classPath: string, endpoint: string): Promise
     for (const pattern of says) {
       const wanted = new RegExp(named(pattern.source));
       const found = lines.findIndex((line, at) => at >= from && wanted.test(line));
-      if (found < 0) throw new Error(`'${named(command)}' did not say ${wanted}; all that was said:\n${said}`);
+      if (found < 0) throw new Error(`'${named(command)}' did not print ${wanted}; full output:\n${said}`);
       from = found + 1;
     }
   }
   if (JSON.stringify(events) !== JSON.stringify(EVENTS.map(named)))
-    throw new Error(`events: ${events.join(', ')}; all that was said:\n${said}`);
+    throw new Error(`events: ${events.join(', ')}; full output:\n${said}`);
   return [`ok ${COMMANDS.length} commands, ${EVENTS.length} events`];
 }

@@ -2,7 +2,7 @@ import { withCluster } from '../../cluster/with-cluster';
 import { foreignClients } from './foreign-clients';
 
 /** Runs the clients that are installed. `npm run clients` downloads and runs the rest. */
-describe("ZooKeeper's own clients, unchanged, against Grove", () => {
+describe('unmodified ZooKeeper clients against Grove', () => {
   const ready = foreignClients.filter(({ quick }) => quick).map(({ name, prepare }) => ({ name, found: prepare() }));
   for (const { name, found } of ready) if ('missing' in found) test.skip(`${name} (${found.missing})`, () => undefined);
   const runnable = ready.flatMap(({ name, found }) => ('missing' in found ? [] : [{ name, run: found.run }]));

@@ -41,11 +41,11 @@ export async function kafkaMessages(
     const { code, said } = await program.finally(() => (isOver = true));
     const killed = await killing;
     const oks = said.split('\n').filter((line) => line.startsWith('ok '));
-    if (code !== 0) throw new Error(`it ended with ${code}; the brokers' logs are in ${folder}\n${said}`);
-    if (cluster !== null && killed < LEADERS_KILLED) throw new Error(`the messages were through after ${killed} leaders were killed`);
+    if (code !== 0) throw new Error(`the client exited with ${code}; broker logs are in ${folder}\n${said}`);
+    if (cluster !== null && killed < LEADERS_KILLED) throw new Error(`the run finished after only ${killed} leaders were killed`);
     await stopped(brokers);
     rmSync(folder, { recursive: true, force: true });
-    return cluster === null ? oks : [...oks, `ok ${killed} leaders of Grove killed meanwhile`];
+    return cluster === null ? oks : [...oks, `ok ${killed} Grove leaders killed during the run`];
   } finally {
     await stopped(brokers);
   }
@@ -57,8 +57,8 @@ export function securedKafkaMessages(classPath: string): Promise<readonly string
     const oks = await kafkaMessages(classPath, cluster.zooKeeperEndpoints(), cluster, true);
     const { acl } = await root.getAcl('/kafka/brokers/topics');
     const list = acl.map(({ rights, identity }) => `${identity.scheme}:${identity.id}:${rights}`).join();
-    if (list !== `sasl:${SASL_USER.name}:31,world:anyone:1`) throw new Error(`Kafka's znodes have the list ${list}`);
-    return [...oks, `ok its znodes have the list ${list}`];
+    if (list !== `sasl:${SASL_USER.name}:31,world:anyone:1`) throw new Error(`Kafka's znodes have the unexpected ACL ${list}`);
+    return [...oks, `ok Kafka's znodes have the ACL ${list}`];
   });
 }
 

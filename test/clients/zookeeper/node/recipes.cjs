@@ -104,7 +104,7 @@ async function main() {
   two.close();
   assert.equal((await gone.seen).getName(), 'NODE_DELETED');
   assert.equal((await listed.seen).getName(), 'NODE_CHILDREN_CHANGED');
-  ok('watches, an ephemeral that goes with its session');
+  ok('watches, ephemeral deletion on session close');
 
   await ask(one, 'create', '/t', Buffer.from('0'));
   const results = await ask(one.transaction().create('/t/a').check('/t', 0).setData('/t', Buffer.from('1')).remove('/t/a'), 'commit');
@@ -120,7 +120,7 @@ async function main() {
   assert.equal(acl[0].id.scheme, 'digest');
   await ask(one, 'setACL', '/mine', [new ACL(Permission.READ, Id.ANYONE_ID_UNSAFE)], 0);
   assert.equal((await ask(await current(maker, root), 'getData', `${root}/mine`))[0].toString(), 'x');
-  ok('identities, access lists');
+  ok('authentication, ACLs');
 
   const session = one.getSessionId().toString('hex');
   await ask(one, 'create', '/held', null, CreateMode.EPHEMERAL);
@@ -129,7 +129,7 @@ async function main() {
   await back;
   assert.equal(one.getSessionId().toString('hex'), session);
   assert.notEqual((await ask(await current(maker, root), 'exists', `${root}/held`))[0], null);
-  ok('a lost connection costs no session');
+  ok('the session survives a lost connection');
 
   const released = event();
   await ask(maker, 'exists', `${root}/held`, released.watcher);
