@@ -1,6 +1,6 @@
-"""What kazoo's own recipes promise, against the servers given: kazoo_recipes.py HOST:PORT [HOST:PORT ...].
+"""Tests kazoo's recipes. Usage: kazoo_recipes.py HOST:PORT [HOST:PORT ...].
 
-Each check that holds is a line "ok ..."; the first that does not ends the program.
+Prints "ok ..." for each check that passes and exits at the first failure.
 """
 import logging
 import os
@@ -47,7 +47,7 @@ def done(made):
 
 
 def current(reader):
-    """What another session was answered is there for this one too: servers may be behind one another, as ZooKeeper's may."""
+    """Syncs the session, so that it sees writes that other sessions have completed."""
     reader.sync("/")
     return reader
 
@@ -237,7 +237,7 @@ def reconnects(zk):
 
 
 def missed_while_away(zk):
-    """A change made while the connection is down is seen when it is back."""
+    """A change made while disconnected is seen after reconnecting."""
     lone = client(timeout=10.0, servers=sys.argv[1])  # One server, because kazoo tries its whole host list.
     zk.create("/m", b"0")
     data, lists = [], []
@@ -257,7 +257,7 @@ def missed_while_away(zk):
 
 
 def session_of_another(zk):
-    """An ended session is told as ended to who brings its id and password."""
+    """Reattaching to a closed session reports that it has expired."""
     first = client()
     identity = first.client_id
     done(first)
@@ -497,7 +497,7 @@ def partitioner(zk):
 
 
 def words(zk):
-    """Four-letter words, which kazoo's command() asks by."""
+    """Four-letter words, sent with kazoo's command()."""
     assert zk.command(b"ruok") == "imok"
     assert len(zk.server_version()) == 3  # The value differs between servers.
 

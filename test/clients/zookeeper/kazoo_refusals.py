@@ -1,6 +1,6 @@
-"""An old client lives through what newer servers refuse: kazoo_refusals.py HOST:PORT [HOST:PORT ...].
+"""Checks that an old kazoo survives rejected requests. Usage: kazoo_refusals.py HOST:PORT [HOST:PORT ...].
 
-Releases before 2.11 know no code of ZooKeeper 3.6 and later: an answer with one ends the thread of their connection for good.
+In releases before 2.11, an error code from ZooKeeper 3.6 or later permanently kills the connection thread.
 """
 import sys
 import uuid

@@ -10,10 +10,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
 
-/**
- * The load of `run.ts` by ZooKeeper's own client, with its asynchronous calls: each answer is replaced at once.
- * Arguments: endpoints, sessions, requests in flight of each, share of reads, bytes of data, milliseconds of warm-up and of measuring, then the paths.
- */
+/** Runs the workload of `run.ts` with the asynchronous API of ZooKeeper's Java client.
+ * Arguments: endpoints, sessions, requests in flight per session, read fraction, data bytes, warm-up ms, measurement ms, paths. */
 public final class ZooKeeperLoad {
   private static final int SESSION_TIMEOUT_MS = 30_000;
   private static final int LATENCIES_MAX = 1_000_000;

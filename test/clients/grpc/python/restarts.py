@@ -1,4 +1,4 @@
-"""Calls Grove by grpcio alone, as go/restarts/main.go does: round robin, 100 calls outstanding, half of them writes, no retries, no waiting for a connection."""
+"""Calls Grove with plain grpcio, like go/restarts/main.go: round-robin, 100 calls in flight, 50% writes, no retries, no wait-for-ready."""
 
 import collections
 import json
@@ -12,7 +12,7 @@ OUTSTANDING = 100
 
 
 def request(path, data=""):
-    """Fields 1 and 2 of a request, both shorter than 128 bytes: the path and the data."""
+    """Encodes the path as field 1 and the data as field 2. Each must be shorter than 128 bytes."""
     fields = ((1, path.encode()), (2, data.encode()))
     return b"".join(bytes((number << 3 | 2, len(value))) + value for number, value in fields if value)
 

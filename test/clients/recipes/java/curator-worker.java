@@ -6,7 +6,7 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.ExponentialBackoffRetry;
 
-/** Takes the same lock by Curator's recipe, over ZooKeeper's protocol, and tells the test as lock_worker.py does. */
+/** Contends for the lock with Curator over the ZooKeeper protocol. Reports to the test like lock_worker.py. */
 final class CuratorWorker {
     private static final BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
 

@@ -1,4 +1,4 @@
-"""Who holds below a path: the instances of a service, or who leads."""
+"""Lists the holders of a path, such as service instances or the leader."""
 
 from itertools import cycle
 from time import sleep
@@ -8,7 +8,7 @@ from grove.v1.recipe_pb2 import FollowHoldersRequest
 
 
 def holders(stubs, path, limit=0):
-    """Yields the whole list: at once, after each change, and every few seconds. `limit`: the first ones alone; 0 for all."""
+    """Yields the full list immediately, on each change, and every few seconds. `limit` caps its length; 0 means no limit."""
     for stub in cycle(stubs):
         try:
             # The timeout fails over from a hung replica. The next stream starts with the current

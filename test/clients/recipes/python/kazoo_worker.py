@@ -1,4 +1,4 @@
-"""Takes the same lock by kazoo's recipe, over ZooKeeper's protocol, and tells the test as lock_worker.py does."""
+"""Contends for the lock with kazoo over the ZooKeeper protocol. Reports to the test like lock_worker.py."""
 
 import sys
 import time

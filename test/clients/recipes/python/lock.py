@@ -1,9 +1,9 @@
-"""A lock from the generated stubs alone: a place that is renewed while it is held.
+"""A distributed lock that uses only the generated gRPC stubs. It is renewed while held.
 
 with lock(stubs, "/locks/report") as (held, token):
-    ...  # ask held() before each step, and let what you change refuse older tokens
+    ...  # check held() before each step, and pass the fencing token to whatever you modify
 
-`stubs`: a RecipeServiceStub for each replica. `how`: more fields of HoldRequest, as `kind` and `data`.
+`stubs`: one RecipeServiceStub per replica. `how`: additional HoldRequest fields, such as `kind` and `data`.
 """
 
 from contextlib import contextmanager
@@ -33,7 +33,7 @@ def lock(stubs, path, **how):
             try:
                 answer = next(stubs).Hold(place, timeout=1.5)
                 until, place.token = sent + answer.valid_ms / 1000, answer.token
-                place.id = place.id if answer.token else uuid4().hex  # lost: queue anew
+                place.id = place.id if answer.token else uuid4().hex  # lost: requeue
             except RpcError as error:
                 if error.code() in FINAL:
                     raise

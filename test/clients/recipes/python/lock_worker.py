@@ -1,4 +1,4 @@
-"""Takes the lock again and again. Tells the test of each section on standard output, and goes on when the test has answered."""
+"""Acquires the lock repeatedly. Reports each critical section on standard output and waits for the test's reply."""
 
 import sys
 import time

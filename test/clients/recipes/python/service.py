@@ -1,4 +1,4 @@
-"""An instance of a service that names itself to the others, and leads them while it can. Prints the instances and the leader whenever they change."""
+"""A service instance that registers itself and runs for leader. Prints the instances and the leader whenever they change."""
 
 import sys
 from threading import Thread

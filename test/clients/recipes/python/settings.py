@@ -1,4 +1,4 @@
-"""Configuration that is always current: the data of the znodes below a path."""
+"""Follows live configuration stored in the children of a znode."""
 
 from itertools import cycle
 from time import sleep
@@ -10,9 +10,9 @@ FINAL = (StatusCode.INVALID_ARGUMENT, StatusCode.PERMISSION_DENIED)
 
 
 def settings(stubs, path):
-    """Yields {name: data}: at once, after each change, and every few seconds; never an older state than before. While `path` does not exist, the last one counts.
+    """Yields {name: data} immediately, on each change, and every few seconds, never going back in time. While `path` does not exist, the last state remains valid.
 
-    `stubs`: a CoordinationServiceStub for each replica.
+    `stubs`: one CoordinationServiceStub per replica.
     """
     seen = CallOptions()
     for stub in cycle(stubs):

@@ -32,7 +32,7 @@ import org.apache.curator.framework.recipes.shared.SharedCount;
 import org.apache.curator.retry.ExponentialBackoffRetry;
 import org.apache.zookeeper.CreateMode;
 
-/** Curator's recipes against the servers given: CuratorRecipes HOST:PORT[,HOST:PORT...]. Lines "ok ..." as in JavaClient. */
+/** Tests Curator's recipes. Usage: CuratorRecipes HOST:PORT[,HOST:PORT...]. Prints "ok ..." for each check that passes. */
 final class CuratorRecipes {
     private static final long WAIT_SECONDS = 20;
     private static String hosts;

@@ -22,16 +22,13 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
 
-/**
- * ZooKeeper's own Java client against the servers given: JavaClient HOST:PORT[,HOST:PORT...]. Each check that holds is a
- * line "ok ..."; the first that does not ends the program.
- */
+/** Tests ZooKeeper's Java client. Usage: JavaClient HOST:PORT[,HOST:PORT...]. Prints "ok ..." per check and exits at the first failure. */
 final class JavaClient {
     private static final long WAIT_SECONDS = 20;
     private static String hosts;
     private static String root;
 
-    /** A session whose events are kept. */
+    /** A session that records its events. */
     static final class Session implements Watcher {
         final BlockingQueue<WatchedEvent> events = new LinkedBlockingQueue<>();
         final CountDownLatch connected = new CountDownLatch(1);
@@ -73,7 +70,7 @@ final class JavaClient {
         throw new AssertionError("no error, wanted " + code);
     }
 
-    /** What another session was answered is there for this one too: servers may be behind one another, as ZooKeeper's may. */
+    /** Syncs the session, so that it sees writes that other sessions have completed. */
     static ZooKeeper current(ZooKeeper zk) throws Exception {
         CountDownLatch synced = new CountDownLatch(1);
         zk.sync("/", (rc, path, context) -> synced.countDown(), null);

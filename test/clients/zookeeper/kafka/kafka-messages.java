@@ -13,14 +13,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/**
- * KafkaMessages HOST:PORT[,HOST:PORT...] COUNT SECONDS: sends so many messages over so many seconds by a producer as Kafka makes it by default,
- * and reads them meanwhile by such a consumer. Each must be read exactly once. Each check that holds is a line "ok ...".
- */
+/** Produces COUNT messages over SECONDS seconds and checks that each is consumed exactly once, with default client settings.
+ * Usage: KafkaMessages HOST:PORT[,HOST:PORT...] COUNT SECONDS. Prints "ok ..." for each check that passes. */
 final class KafkaMessages {
     private static final String TOPIC = "messages";
     private static final int PARTITIONS = 4;
-    /** For what is still to be read when all is sent. */
+    /** Time allowed for consuming the remaining messages after the last send. */
     private static final long REST_SECONDS = 60;
 
     public static void main(String[] args) throws Exception {
