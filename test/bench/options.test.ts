@@ -4,13 +4,13 @@ describe('the command line of the benchmark', () => {
   test.each([
     [
       ['--suite', 'speed'],
-      '--suite: "speed" is none of headline, throughput, compare, recovery, scale, growth, workers, steady, unary, client, backup, tree',
+      '--suite: "speed" is not one of headline, throughput, compare, recovery, scale, growth, workers, steady, unary, client, backup, tree',
     ],
-    [['--suite', 'toString'], '--suite: "toString" is none of'],
-    [['--targets', 'grove,consul'], '--targets: "consul" is none of grove, '],
-    [['--rounds', '1.5'], '--rounds: "1.5" is no whole number'],
-    [['--minutes=-1'], '--minutes: "-1" is no positive number'],
-    [['--seconds', 'Infinity'], '--seconds: "Infinity" is no positive number'],
+    [['--suite', 'toString'], '--suite: "toString" is not one of'],
+    [['--targets', 'grove,consul'], '--targets: "consul" is not one of grove, '],
+    [['--rounds', '1.5'], '--rounds: "1.5" is not an integer'],
+    [['--minutes=-1'], '--minutes: "-1" is not a positive number'],
+    [['--seconds', 'Infinity'], '--seconds: "Infinity" is not a positive number'],
     [['--frob'], "Unknown option '--frob'"],
     [['quick'], 'Unexpected argument'],
   ])('rejects %j with a one-line error', (args, message) => {

@@ -30,7 +30,7 @@ describe('benchmark result rows', () => {
 
   test('does not overwrite a file with other contents', () => {
     writeFileSync(file, '{"mine": 1}');
-    expect(() => mergeRows(file, [])).toThrow('holds no rows');
+    expect(() => mergeRows(file, [])).toThrow('contains no benchmark rows');
   });
 
   test('timelines appear only in the chart, and chart text is escaped', () => {

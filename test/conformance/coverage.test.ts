@@ -98,7 +98,7 @@ const given: Partial<Record<OperationType, readonly Code[]>> = {
 
 /** Pairs that cannot occur, with the reason. */
 const unreachable: Partial<Record<Code, readonly (readonly [why: string, of: Applies])[]>> = {
-  RUNTIMEINCONSISTENCY: [['stands at the parts of a failed multi behind the one that failed, never for a whole operation', () => true]],
+  RUNTIMEINCONSISTENCY: [['reported only for sub-operations after the one that failed', () => true]],
   DATAINCONSISTENCY: [['kept for ZooKeeper’s numbering: damage ends the process or is repaired from peers', () => true]],
   REQUESTTIMEOUT: [['kept for ZooKeeper’s numbering', () => true]],
   NEWCONFIGNOQUORUM: [['belongs to changes of membership', () => true]],
@@ -109,11 +109,11 @@ const unreachable: Partial<Record<Code, readonly (readonly [why: string, of: App
   UNIMPLEMENTED: [['every replica knows it: situations.test.ts has an operation of a later version', () => true]],
   OUTCOMEUNKNOWN: [
     ['a close that is sent again finds no session', oneOf('close')],
-    ['a read has no outcome to be unknown', (operation) => !isWrite(operation)],
+    ['reads have no side effects', (operation) => !isWrite(operation)],
   ],
   OPERATIONTIMEOUT: [
-    ['a stream ends with its replica’s loss of the leader', (_, way) => way === 'stream'],
-    ['a write is done, or its outcome is unknown', isWrite],
+    ['a stream closes if its replica loses the leader', (_, way) => way === 'stream'],
+    ['a write either completes or returns OUTCOMEUNKNOWN', isWrite],
   ],
   SESSIONMOVED: [['a unary call names the session, not one of its connections', (_, way) => way === 'unary']],
   GAP: [
@@ -122,32 +122,32 @@ const unreachable: Partial<Record<Code, readonly (readonly [why: string, of: App
   ],
   THROTTLEDOP: [
     [
-      'a read waits for nobody’s writes, and no unary call has a session’s queue',
+      'unary reads are not queued behind writes',
       (operation, way) => way === 'unary' && !isWrite(operation),
     ],
   ],
   AUTHFAILED: [['on a stream addAuth alone proves anything', (operation, way) => way === 'stream' && operation !== 'addAuth']],
   MARSHALLINGERROR: [
-    ['the path of sync is not looked at', oneOf('sync')],
+    ['sync ignores its path', oneOf('sync')],
     ['has no content', oneOf('close')],
   ],
   NOTREADONLY: [
     ['a unary call to a replica without a quorum waits for one: OUTCOMEUNKNOWN or OPERATIONTIMEOUT', (_, way) => way === 'unary'],
   ],
   NOAUTH: [
-    ['asks for no right: parts have a code each', oneOf('multiRead')],
+    ['permissions are checked per sub-operation', oneOf('multiRead')],
     ['is about the caller', oneOf('whoAmI', 'getEphemerals', 'addAuth', 'close')],
-    ['tells nothing of a znode', oneOf('sync')],
-    ['READ is asked when an event is delivered', oneOf('addWatch', 'removeWatches', 'setWatches', 'checkWatches')],
+    ['reveals nothing about a znode', oneOf('sync')],
+    ['READ is checked when an event is delivered', oneOf('addWatch', 'removeWatches', 'setWatches', 'checkWatches')],
   ],
   COMPACTED: [['goes back to no earlier state', (operation) => operation !== 'setWatches']],
   LISTTOOLONG: [
     [
-      'answers no list, or one whose entries are counted where they are added',
+      'returns no list, or a list whose size is limited on insertion',
       (operation) => !['getChildren', 'getEphemerals', 'listQuotas', 'multiRead', 'multi'].includes(operation),
     ],
-    ['a part’s code, not the whole’s', oneOf('multiRead')],
-    ['what the reads of a multi answer is DATATOOLARGE above its bound', oneOf('multi')],
+    ['reported per sub-operation', oneOf('multiRead')],
+    ['oversized multi reads return DATATOOLARGE', oneOf('multi')],
   ],
   BADARGUMENTS: [['has no content', oneOf('close')]],
   DATATOOLARGE: [

@@ -33,7 +33,7 @@ async function loaded(cluster: GroveCluster): Promise<WriteLoad> {
 }
 
 withPromtool(
-  'a leader that hangs is told after a minute, and after five that one is missing (needs promtool)',
+  'a hung leader fires an alert after one minute, and a missing-replica alert after five (needs promtool)',
   async () => {
     await withCluster({ name: 'alerts-hang' }, async (cluster) => {
       const load = await loaded(cluster);
@@ -68,7 +68,7 @@ withPromtool(
 );
 
 withPromtool(
-  'nothing is told of a rolling restart in which each replica is back within a minute (needs promtool)',
+  'a rolling restart fires no alert if each replica is back within a minute (needs promtool)',
   async () => {
     await withCluster({ name: 'alerts-restart' }, async (cluster) => {
       const load = await loaded(cluster);

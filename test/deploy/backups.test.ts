@@ -58,7 +58,7 @@ describe('the nightly backup', () => {
       terminal,
     );
     rmSync(folder, { recursive: true });
-    expect({ code, last: lines.pop() }).toEqual({ code: 1, last: expect.stringContaining('no replica gave a snapshot') as string });
+    expect({ code, last: lines.pop() }).toEqual({ code: 1, last: expect.stringContaining('no replica delivered a snapshot') as string });
   });
 
   it('connects to all pods as the configured superuser, using valid settings', () => {

@@ -53,7 +53,7 @@ test('the dashboard uses only exported metrics and the selected data source', ()
 });
 
 withPrometheus(
-  'every query of the dashboard is answered with figures by a Prometheus that scrapes a cluster under load (needs prometheus)',
+  'every dashboard query returns data for a cluster under load (needs prometheus)',
   async () => {
     await withCluster({ name: 'dashboard' }, async (cluster) => {
       const targets = cluster.ids.map((id) => new URL(cluster.httpUrl(id, '/')).host);

@@ -44,13 +44,13 @@ describe.each(hasIpv6 ? ['127.0.0.1', '::1'] : ['127.0.0.1'])('the replica count
   });
 
   it.each<[ApiManner, string]>([
-    ['hangs', 'nothing came within'],
-    ['breaks', 'does not answer'],
+    ['hangs', 'timed out after'],
+    ['breaks', 'is unreachable'],
     ['forbids', 'access.yaml'],
-    ['fails', 'answers 500: etcdserver'],
-    ['garbage', 'does not send the StatefulSet grove'],
-    ['another kind', 'does not send the StatefulSet grove'],
-    ['no replicas', 'does not send the StatefulSet grove'],
+    ['fails', 'returned 500: etcdserver'],
+    ['garbage', 'is not the StatefulSet grove'],
+    ['another kind', 'is not the StatefulSet grove'],
+    ['no replicas', 'is not the StatefulSet grove'],
   ])(
     'is unknown if the API server behavior is "%s"',
     async (manner, words) => {
@@ -64,7 +64,7 @@ describe.each(hasIpv6 ? ['127.0.0.1', '::1'] : ['127.0.0.1'])('the replica count
 
   it('is unknown without a service account or with an untrusted server certificate', async () => {
     writeFileSync(join(api.accountDir, 'ca.crt'), 'none');
-    expect(await counter.ask()).toMatchObject({ type: 'unknown', problem: expect.stringContaining('does not answer') as string });
+    expect(await counter.ask()).toMatchObject({ type: 'unknown', problem: expect.stringContaining('is unreachable') as string });
     rmSync(join(api.accountDir, 'token'));
     expect(await counter.ask()).toMatchObject({
       type: 'unknown',

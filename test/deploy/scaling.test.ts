@@ -93,7 +93,7 @@ describe('kubectl scale', () => {
       api.manner = manner;
       const { requests } = api;
       if (manner === 'breaks') continue;
-      await until(`the leader has asked, ${manner}`, WITHIN_MS, () => api.requests > requests + 1);
+      await until(`the leader has polled the API, ${manner}`, WITHIN_MS, () => api.requests > requests + 1);
     }
     await voters(3);
     // A restart needs no API.
@@ -102,13 +102,13 @@ describe('kubectl scale', () => {
     await set.waitReady(0);
     // Any pod may be the leader.
     const saying = (words: string): number | undefined => [0, 1, 2].find((ordinal) => set.log(ordinal).includes(words));
-    const leader = await until('it is said', WITHIN_MS, () => {
-      const found = saying('does not follow kubectl scale');
+    const leader = await until('the problem is logged', WITHIN_MS, () => {
+      const found = saying('ignores kubectl scale');
       return found === undefined ? null : { ordinal: found };
     });
     api.manner = 'answers';
-    await until('that it is over is said too', WITHIN_MS, () => saying('answers again') !== undefined);
-    expect(set.log(leader.ordinal).split('does not follow kubectl scale')).toHaveLength(2);
+    await until('the recovery is logged', WITHIN_MS, () => saying('is reachable again') !== undefined);
+    expect(set.log(leader.ordinal).split('ignores kubectl scale')).toHaveLength(2);
     await voters(3);
   }, 60_000);
 

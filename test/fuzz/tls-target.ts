@@ -54,7 +54,7 @@ export const tlsTarget: Target = {
             `the error reveals file contents: ${message}`,
           );
           // The certificate and CA bundle were accepted; only the key does not match.
-          if (message.includes('is not the key of')) createSecureContext({ ca: spoilt === 'ca' ? Buffer.from(input) : good.ca });
+          if (message.includes('does not match the certificate')) createSecureContext({ ca: spoilt === 'ca' ? Buffer.from(input) : good.ca });
         }
       },
       finish: () => rmSync(folder, { recursive: true }),
