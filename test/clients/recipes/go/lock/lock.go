@@ -13,9 +13,8 @@ import (
 	"grove/recipes/grove"
 )
 
-// With acquires the lock and runs work, which should check held before each step and pass the
-// fencing token to whatever it modifies.
-// On error, work did not run. kind 0 is an exclusive lock; data is visible to other clients.
+// With runs work under the lock, unless it returns an error. work should check held before each step and pass on the fencing token.
+// kind 0 is an exclusive lock; data is visible to other clients.
 func With(replicas []grove.RecipeServiceClient, path string, kind grove.HoldKind, data []byte, work func(held func() bool, token int64)) (err error) {
 	place, done, start, until := &grove.HoldRequest{Path: path, Id: rand.Text(), Kind: kind, Data: data}, make(chan bool), time.Now(), new(atomic.Int64)
 	held := func() bool { return int64(time.Since(start)) < until.Load() }
