@@ -1,7 +1,16 @@
 import { type History, type Outcome } from '../history';
 import type { Report } from '../report';
 
-/** Rule "stamps": one zxid has one time, and times do not go back in zxid order, whatever the clocks of the replicas say. */
+/**
+ * Returns how often timestamps may step back. From feature level 4, cluster time follows the clocks of a majority, so it can step back
+ * after a majority's clocks jump, and again after they are corrected. A minority's clocks must have no such effect.
+ */
+function allowedSteps({ lines }: History): number {
+  const replicas = lines.find((line) => line.type === 'run')?.replicas ?? 1;
+  return lines.filter((line) => line.type === 'note' && 2 * (line.text.match(/\d+ by -?\d+ min/g)?.length ?? 0) > replicas).length;
+}
+
+/** Rule "stamps": each zxid has one timestamp, and timestamps do not decrease in zxid order unless a majority's clocks jumped. */
 export function checkStamps(history: History, report: Report): void {
   const times = new Map<number, number>();
   const note = (zxid: number, timeMs: number): void => {
@@ -21,8 +30,10 @@ export function checkStamps(history: History, report: Report): void {
   };
   for (const { answer } of history.calls) if (answer?.code === 0) noteAll(answer.outcome);
   let last = { zxid: 0, timeMs: 0 };
+  let stepsLeft = allowedSteps(history);
   for (const [zxid, timeMs] of [...times].sort(([a], [b]) => a - b)) {
-    if (timeMs < last.timeMs) report('stamps', `zxid ${zxid} has the time ${timeMs}, ${last.zxid} before it ${last.timeMs}`);
+    if (timeMs < last.timeMs && --stepsLeft < 0)
+      report('stamps', `zxid ${zxid} has the time ${timeMs}, ${last.zxid} before it ${last.timeMs}`);
     last = { zxid, timeMs };
   }
 }
