@@ -96,6 +96,7 @@ export class WritePath implements LogEvents, ApplyEvents {
         undurableBlocks: () => this.consensus.raft.undurableBlocks,
         unappliedBytes: () => this.apply.heldBytes,
         hasUncommitted: () => this.consensus.raft.commitIndex < this.consensus.raft.lastIndex,
+        appliedNumber: (origin, epoch) => this.tree.lastOriginNumber(origin, epoch),
         propose: (count, body) => {
           this.consensus.step({ type: 'propose', count, body });
         },

@@ -194,3 +194,18 @@ test('S59 ten thousand entries in groups of their own are taken back, sent and a
   expect(answered).toEqual(Array.from({ length: COUNT / 2 }, (_, at) => String(2 * at)));
   expect([made.pendingBytes, made.pendingCount]).toEqual([0, 0]);
 });
+
+test('repeated reports of the same gap cause one resend', () => {
+  const sent: Uint8Array[] = [];
+  const { made } = forwarder(sent, []);
+  const owner = { onApplied: () => undefined, onOutcomeUnknown: () => undefined };
+  for (let id = 0; id < 3; id += 1) made.addWithdrawable(owner, id, entry, bytes, 'owner');
+  made.flush(0);
+  sent.length = 0;
+  made.resendFrom(2, 1);
+  made.resendFrom(2, 1);
+  expect(numbers(sent)).toEqual([
+    [2, 1],
+    [3, 1],
+  ]);
+});

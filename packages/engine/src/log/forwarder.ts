@@ -76,6 +76,8 @@ export class Forwarder {
   /** Where in `sent` those end that went to the present leader, and their bytes from `sentHead` on. */
   private onTheWayEnd = 0;
   private onTheWayBytes = 0;
+  /** The number from which groups were last resent at the leader's request; 0 after a full resend. */
+  private resentFrom = 0;
   private lastProgressMs = 0;
   /** Entries that their owners may take back, or did, and that were not applied: each is a group of its own. */
   withdrawablePending = 0;
@@ -246,6 +248,7 @@ export class Forwarder {
 
   /** Sends again what was not applied, as far as the window goes: to a new leader, or after a gap. */
   resend(nowMs: number): void {
+    this.resentFrom = 0;
     this.lastProgressMs = nowMs;
     this.onTheWayEnd = this.sentHead;
     this.onTheWayBytes = 0;
@@ -254,6 +257,9 @@ export class Forwarder {
 
   /** The leader lacks what comes before: again from this number. */
   resendFrom(number: number, nowMs: number): void {
+    // The leader reports a gap for every group after it. Resending for each report would multiply the traffic in every round trip.
+    if (number === this.resentFrom) return;
+    this.resentFrom = number;
     this.lastProgressMs = nowMs;
     this.onTheWayEnd = this.placeOf(number);
     this.onTheWayBytes = 0;

@@ -18,6 +18,7 @@ interface State {
   undurable: number;
   uncommitted: boolean;
   unapplied: number;
+  appliedNumber: number;
   leads: boolean;
   /** The followers commit without this disk. */
   diskHangs: boolean;
@@ -25,13 +26,14 @@ interface State {
 
 function proposer(blockBytesMax = 1_000_000, waitingBytesMax = 1_000_000): { made: Proposer; blocks: number[]; state: State } {
   const blocks: number[] = [];
-  const state = { undurable: 0, uncommitted: false, unapplied: 0, leads: true, diskHangs: false };
+  const state = { undurable: 0, uncommitted: false, unapplied: 0, appliedNumber: 0, leads: true, diskHangs: false };
   const made = new Proposer(
     {
       canPropose: () => state.leads,
       undurableBlocks: () => state.undurable,
       hasUncommitted: () => state.uncommitted || (state.undurable > 0 && !state.diskHangs),
       unappliedBytes: () => state.unapplied,
+      appliedNumber: () => state.appliedNumber,
       propose: (count) => {
         blocks.push(count);
         state.undurable += 1;
@@ -144,4 +146,13 @@ test('no block is made while too much of the log waits to be applied', () => {
   state.unapplied = 999;
   made.pump();
   expect(blocks).toEqual([1]);
+});
+
+test('accepts a group after a gap whose entries an earlier leader committed', () => {
+  const { made, state } = proposer();
+  made.add(group(1, 1, 21, 2));
+  expect(made.add(group(1, 1, 24, 3))).toEqual({ taken: false, expected: 23 });
+  state.appliedNumber = 23;
+  expect(made.add(group(1, 1, 24, 3))).toEqual({ taken: true });
+  expect(made.add(group(1, 1, 28, 1))).toEqual({ taken: false, expected: 27 });
 });

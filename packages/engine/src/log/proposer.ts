@@ -13,6 +13,8 @@ export interface ProposalTarget {
   /** The end of the log is not known to be on the disks of a majority. */
   hasUncommitted(): boolean;
   propose(count: number, body: Uint8Array): void;
+  /** Returns the number of the last applied entry of an origin in this epoch. */
+  appliedNumber(origin: ReplicaId, epoch: number): number;
 }
 
 interface WaitingGroup {
@@ -86,7 +88,7 @@ export class Proposer {
       this.expected.set(header.originReplica, { epoch: header.originEpoch, number: next });
     } else if (header.originEpoch < expected.epoch || (header.originEpoch === expected.epoch && next <= expected.number)) {
       return TAKEN;
-    } else if (header.originEpoch === expected.epoch && header.firstNumber > expected.number) {
+    } else if (header.originEpoch === expected.epoch && header.firstNumber > expected.number && !this.followsApplied(header)) {
       return { taken: false, expected: expected.number };
     } else {
       expected.epoch = header.originEpoch;
@@ -95,6 +97,19 @@ export class Proposer {
     this.waiting.push({ bytes: group, count: header.count });
     this.waitingBytes += group.length;
     return TAKEN;
+  }
+
+  /** An origin does not resend entries that an earlier leader committed, so a gap that only these entries leave is not a loss. */
+  private followsApplied({
+    originReplica,
+    originEpoch,
+    firstNumber,
+  }: {
+    originReplica: ReplicaId;
+    originEpoch: number;
+    firstNumber: number;
+  }): boolean {
+    return firstNumber <= this.target.appliedNumber(originReplica, originEpoch) + 1;
   }
 
   /**
