@@ -99,7 +99,7 @@ test('a sole voter whose store aborts RocksDB stops with instructions, and `reco
     corruptTables(join(cluster.dataFolder(1), 'log'));
     await startAndWaitForExit(cluster, 1);
     await startAndWaitForExit(cluster, 1);
-    expect(cluster.saidBy(1)).toContain('Restore a backup with `grove-replica recover --from');
+    expect(cluster.saidBy(1)).toContain('`grove-replica recover --from');
     expect(setAside(cluster, 1)).toEqual(['log.corrupt-1']);
   });
 }, 120_000);

@@ -60,3 +60,17 @@ test('once honours timeoutMs while the cluster is down', async () => {
   await replica.stop();
   await expect(grove.once('/o', () => 1, { timeoutMs: 50 })).rejects.toThrow(WaitTimeoutError);
 });
+
+test.each([
+  ['the recipes', (recipes: Recipes) => recipes.close()],
+  ['their client', (recipes: Recipes) => recipes.client.close()],
+])('closing %s ends a hold before the next holder can be admitted', async (_name, close) => {
+  const recipes = await connectRecipes({ endpoints: replica.endpoints });
+  const hold = await recipes.lock('/closing');
+  const onAbort = jest.fn();
+  hold.signal.addEventListener('abort', onAbort);
+  const closed = close(recipes);
+  const callsBeforeResponse = onAbort.mock.calls.length;
+  await closed;
+  expect(callsBeforeResponse).toBe(1);
+});

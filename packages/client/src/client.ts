@@ -117,6 +117,9 @@ const takeSettlers = (resolve: (value: never) => void, reject: (error: Error) =>
  * each is done once however often the connection is lost. They reject with a GroveError.
  */
 export class GroveClient {
+  private readonly closeRequest = new AbortController();
+  /** Aborted as soon as `close` is called, before the cluster deletes the session's ephemeral znodes. */
+  readonly closing: AbortSignal = this.closeRequest.signal;
   /** What streams outside of the session have to prove again. */
   private readonly proven: Auth[] = [];
   private stopRenewal: (() => void) | null = null;
@@ -454,6 +457,7 @@ export class GroveClient {
 
   /** Ends the session: its ephemerals are deleted. Where no replica answers in `timeoutMs` the session is left to expire. */
   close(timeoutMs = 5_000): Promise<void> {
+    this.closeRequest.abort();
     return new Promise((resolve) => {
       const timer = setTimeout(() => this.core.abandon(), Math.min(timeoutMs, TIMER_MS_MAX));
       this.core.close(() => {

@@ -34,8 +34,14 @@ export class Hold implements AsyncDisposable {
   ) {
     this.signal = this.lookedAt(this.controller.signal);
     // A program may pass it to many things at once.
-    setMaxListeners(0, this.signal);
-    this.stopListening = client.onState(() => this.look());
+    setMaxListeners(0, this.signal, client.closing);
+    const check = (): void => this.look();
+    const removeStateListener = client.onState(check);
+    client.closing.addEventListener('abort', check);
+    this.stopListening = () => {
+      removeStateListener();
+      client.closing.removeEventListener('abort', check);
+    };
     this.look();
     void this.watchDeletion();
   }
@@ -78,7 +84,8 @@ export class Hold implements AsyncDisposable {
   private look(): void {
     if (this.isLost) return;
     const { state } = this.client;
-    if (isOver(state)) this.lose('session over');
+    // The cluster admits the next holder before it responds to a close.
+    if (isOver(state) || this.client.closing.aborted) this.lose('session over');
     else if (state !== 'CONNECTED' && state !== 'CONNECTING') this.lose('in doubt');
   }
 

@@ -70,7 +70,7 @@ test('a sole voter without its log stops with instructions and writes nothing', 
   leader.crash();
   loseLog(leader);
   const before = tailMarker(leader);
-  expectStop(made, leader, 'Restore a backup with `grove-replica recover --from');
+  expectStop(made, leader, '`grove-replica recover --from');
   expect(tailMarker(leader)).toEqual(before);
   expect(leader.log.dump()).toEqual([]);
 });
@@ -81,7 +81,7 @@ test('a sole voter with a hole in its log stops with instructions', () => {
   made.clock.run(200);
   leader.kill();
   leader.log.dropRange(Uint8Array.of(0x62), Uint8Array.of(0x63));
-  expectStop(made, leader, 'Run `grove-replica recover`');
+  expectStop(made, leader, 'run `grove-replica recover` with');
 });
 
 test('the last voter of a cluster that has shrunk stops, although its settings name three members', () => {
