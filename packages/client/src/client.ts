@@ -123,6 +123,9 @@ const takeSettlers = (resolve: (value: never) => void, reject: (error: Error) =>
  * operation can fail with BADARGUMENTS, THROTTLEDOP, SESSIONEXPIRED or CONNECTIONLOSS, and a write with OUTCOMEUNKNOWN.
  */
 export class GroveClient {
+  private readonly closeRequest = new AbortController();
+  /** Aborted as soon as `close` is called, before the cluster deletes the session's ephemeral znodes. */
+  readonly closing: AbortSignal = this.closeRequest.signal;
   /** Accepted credentials. Watch streams have no session and must authenticate with them again. */
   private readonly proven: Auth[] = [];
   private stopRenewal: (() => void) | null = null;
@@ -521,6 +524,7 @@ export class GroveClient {
    * to expire. Never rejects.
    */
   close(timeoutMs = 5_000): Promise<void> {
+    this.closeRequest.abort();
     return new Promise((resolve) => {
       const timer = setTimeout(() => this.core.abandon(), Math.min(timeoutMs, TIMER_MS_MAX));
       this.core.close(() => {

@@ -77,6 +77,8 @@ export class Forwarder {
   /** The end of the groups in `sent` that were sent to the current leader, and their size from `sentHead` on. */
   private onTheWayEnd = 0;
   private onTheWayBytes = 0;
+  /** The number from which groups were last resent at the leader's request; 0 after a full resend. */
+  private resentFrom = 0;
   private lastProgressMs = 0;
   /** Number of unapplied entries that their owners may withdraw or have withdrawn. Each is its own group. */
   withdrawablePending = 0;
@@ -251,6 +253,7 @@ export class Forwarder {
 
   /** Resends unapplied groups, up to the window size, after a leader change or a gap. */
   resend(nowMs: number): void {
+    this.resentFrom = 0;
     this.lastProgressMs = nowMs;
     this.onTheWayEnd = this.sentHead;
     this.onTheWayBytes = 0;
@@ -259,6 +262,9 @@ export class Forwarder {
 
   /** Resends from the entry number that the leader expects next. */
   resendFrom(number: number, nowMs: number): void {
+    // The leader reports a gap for every group after it. Resending for each report would multiply the traffic in every round trip.
+    if (number === this.resentFrom) return;
+    this.resentFrom = number;
     this.lastProgressMs = nowMs;
     this.onTheWayEnd = this.placeOf(number);
     this.onTheWayBytes = 0;
