@@ -4,13 +4,13 @@ import { dirname } from 'node:path';
 import { pipeline } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { connect, createPolicy, digestIdentity, newUser, openAcl, readOnlyAcl, type GroveClient } from '@grove/client';
-import { TestAuthority, filesOf } from '../../services/replica/src/testing/certificates.testkit';
+import { TestAuthority, writeTempFiles } from '../../services/replica/src/testing/certificates.testkit';
 import { TestSigner } from '../../services/replica/src/testing/signer.testkit';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { superuser } from '../cluster/superuser';
 import { pause } from '../cluster/until';
-import { areas, expected, rules, table, visibleAreas, type Standing } from './matrix';
-import { ways, type Proof } from './ways-in';
+import { areas, expected, rules, table, visibleAreas, type CallerKind } from './matrix';
+import { ways, type TestCredential } from './ways-in';
 
 jest.setTimeout(60_000);
 
@@ -18,9 +18,9 @@ const authority = new TestAuthority('CN=root');
 const own = authority.issue('CN=grove');
 const oidc = new TestSigner('https://login.example');
 const kubernetes = new TestSigner('https://kubernetes.default.svc');
-const bearer = (credential: string): Proof => ({ scheme: 'bearer', credential });
+const bearer = (credential: string): TestCredential => ({ scheme: 'bearer', credential });
 
-const callers: readonly { name: string; standing: Standing; proof?: Proof; certificate?: typeof own }[] = [
+const callers: readonly { name: string; standing: CallerKind; proof?: TestCredential; certificate?: typeof own }[] = [
   { name: 'a password', standing: 'team', proof: { scheme: 'password', credential: 'ann:of ann' } },
   { name: 'SASL', standing: 'team', proof: { scheme: 'sasl', credential: 'ann:of ann' } },
   { name: "a token's subject", standing: 'team', proof: bearer(oidc.token({ sub: 'bo' })) },
@@ -46,7 +46,7 @@ const members = [
   `digest:${digestIdentity('flo', 'of flo').id}`,
 ];
 
-const files = filesOf({ cert: own.cert, key: own.key, 'ca.crt': authority.cert, token: 'of-the-pod\n', keys: oidc.keySet });
+const files = writeTempFiles({ cert: own.cert, key: own.key, 'ca.crt': authority.cert, token: 'of-the-pod\n', keys: oidc.keySet });
 const servers: Server[] = [];
 let cluster: GroveCluster;
 let root: GroveClient;

@@ -1,5 +1,5 @@
 import { rightNames, type AccessRule } from '@grove/wire';
-import type { Verb } from './ways-in';
+import type { OperationName } from './ways-in';
 
 /** The expected result of each operation under each access rule. Derived from docs/operations/access-control.md, not from the code. */
 
@@ -22,7 +22,7 @@ const [OK, NO, MISS, DUP] = ['OK', 'NOAUTH', 'NONODE', 'NODEEXISTS'];
 
 /** Each row holds an operation, whether its znode exists, and the result for a team member in each area. */
 // prettier-ignore
-export const table: readonly (readonly [Verb, boolean, ...string[]])[] = [
+export const table: readonly (readonly [OperationName, boolean, ...string[]])[] = [
   //                     none read  write create delete admin all   noWrite denied listed
   ['exists',      true,  NO,  OK,   NO,   NO,    NO,    NO,   OK,   OK,     NO,    OK],
   ['exists',      false, NO,  MISS, NO,   NO,    NO,    NO,   MISS, MISS,   NO,    MISS],
@@ -52,9 +52,9 @@ export const visibleAreas = ['all', 'listed', 'noWrite', 'read'];
  * `anonymous`: gets NOAUTH in a session (which may still authenticate) and AUTHFAILED in unary calls.
  * `refused`: presents an invalid credential.
  */
-export type Standing = 'team' | 'admin' | 'stranger' | 'anonymous' | 'refused';
+export type CallerKind = 'team' | 'admin' | 'stranger' | 'anonymous' | 'refused';
 
-export function expected(standing: Standing, hasSession: boolean, row: readonly string[]): readonly string[] {
+export function expected(standing: CallerKind, hasSession: boolean, row: readonly string[]): readonly string[] {
   if (standing === 'team') return row;
   const isRefused = standing === 'refused' || (standing === 'anonymous' && !hasSession);
   return row.map(() => (standing === 'admin' ? (row[areas.indexOf('all')] ?? '') : isRefused ? 'AUTHFAILED' : NO));

@@ -5,14 +5,14 @@ import { GroveCluster } from '../cluster/grove-cluster';
 import { grove } from '../cluster/grove-command';
 import { superuser } from '../cluster/superuser';
 import { until } from '../cluster/until';
-import { fourLetters } from '../cluster/zookeeper-server';
-import { post, type Proof } from './ways-in';
+import { sendFourLetterWord } from '../cluster/zookeeper-server';
+import { post, type TestCredential } from './ways-in';
 
 /** Follows the steps of docs/operations/access-control.md with the CLI. The tests share one cluster and depend on their order. */
 
 jest.setTimeout(60_000);
 
-const app: Proof = { scheme: 'password', credential: 'app:pass word' };
+const app: TestCredential = { scheme: 'password', credential: 'app:pass word' };
 let cluster: GroveCluster;
 let adminPassword = '';
 
@@ -23,7 +23,7 @@ async function admin(...args: string[]): Promise<string> {
   if (code !== 0) throw new Error(err);
   return out;
 }
-const call = (method: string, request: object, proof?: Proof) => post(cluster.endpoint(1), method, request, proof);
+const call = (method: string, request: object, proof?: TestCredential) => post(cluster.endpoint(1), method, request, proof);
 const auditText = (): string => readFileSync(join(cluster.dataFolder(1), 'audit.log'), 'utf8');
 const auditLines = (): Record<string, unknown>[] =>
   auditText()
@@ -85,7 +85,7 @@ test('after access close, only policy rules grant access', async () => {
 });
 
 test('unauthenticated endpoints reveal no znode paths', async () => {
-  const words = ['dump', 'wchc', 'wchp', 'cons', 'mntr'].map((word) => fourLetters(cluster.zooKeeperEndpoints()[0] ?? '', word));
+  const words = ['dump', 'wchc', 'wchp', 'cons', 'mntr'].map((word) => sendFourLetterWord(cluster.zooKeeperEndpoints()[0] ?? '', word));
   const pages = ['/metrics', '/status', '/readyz?verbose'].map(async (page) => (await fetch(cluster.httpUrl(1, page))).text());
   expect((await Promise.all([...words, ...pages])).join()).not.toContain('billing');
 });
@@ -129,7 +129,7 @@ test('the audit log records denials and each acknowledged write once, even after
   expect(lines).toContainEqual(expect.objectContaining({ ...common, operation: 'getData', result: 'NOAUTH', path: '/billing/keys/k' }));
   expect(lines).toContainEqual(expect.objectContaining({ identity: [], operation: 'login app', result: 'AUTHFAILED' }));
   const secrets = ['secret', 'pass word', 'guess', adminPassword, superuser.flags['superuser-digest']];
-  expect(secrets.filter((secret) => (auditText() + cluster.saidBy(1)).includes(secret))).toEqual([]);
+  expect(secrets.filter((secret) => (auditText() + cluster.readLog(1)).includes(secret))).toEqual([]);
 });
 
 test('changing a password invalidates the old one immediately, and removing a user disconnects its sessions', async () => {

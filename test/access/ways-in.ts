@@ -6,7 +6,7 @@ import { CallError, UnaryClient } from '../cluster/unary-client';
 
 /** Adapters that run the same operations over each client protocol. */
 
-export type Verb =
+export type OperationName =
   | 'exists'
   | 'getData'
   | 'getChildren'
@@ -20,14 +20,14 @@ export type Verb =
   | 'delete'
   | 'setAcl';
 
-export interface Proof {
+export interface TestCredential {
   readonly scheme: 'password' | 'bearer' | 'digest' | 'sasl';
   readonly credential: string;
 }
 
-export interface Way {
+export interface ProtocolClient {
   /** Returns `OK` or the error name. */
-  do(verb: Verb, path: string): Promise<string>;
+  do(verb: OperationName, path: string): Promise<string>;
   /** Returns the children, and the child count from the parent's Stat. */
   list(path: string): Promise<readonly [readonly string[], number]>;
   close(): unknown;
@@ -35,7 +35,7 @@ export interface Way {
 
 export const ways = { unary, stream, zookeeper, json };
 
-const refusing = (name: string): Way => ({
+const refusing = (name: string): ProtocolClient => ({
   do: () => Promise.resolve(name),
   list: () => Promise.reject(new Error(name)),
   close: () => undefined,
@@ -47,7 +47,7 @@ function nameOf(error: unknown): string {
   throw error;
 }
 
-function callOf(verb: Verb, path: string): readonly [string, object] {
+function toCall(verb: OperationName, path: string): readonly [string, object] {
   const calls = {
     exists: ['Exists', { path }],
     getData: ['GetData', { path }],
@@ -65,16 +65,16 @@ function callOf(verb: Verb, path: string): readonly [string, object] {
   return calls[verb];
 }
 
-export function headerOf(proof?: Proof): string | undefined {
+export function authorizationHeader(proof?: TestCredential): string | undefined {
   if (proof === undefined || proof.scheme === 'digest') return undefined;
   return proof.scheme === 'bearer' ? `Bearer ${proof.credential}` : `Basic ${btoa(proof.credential)}`;
 }
 
-function byCalls(send: (method: string, request: object) => Promise<unknown>, close: () => void, proof?: Proof): Way {
+function unaryAdapter(send: (method: string, request: object) => Promise<unknown>, close: () => void, proof?: TestCredential): ProtocolClient {
   const call = { credentials: proof?.scheme === 'digest' ? [{ scheme: 'digest', credential: btoa(proof.credential) }] : [] };
   return {
     do: (verb, path) => {
-      const [method, request] = callOf(verb, path);
+      const [method, request] = toCall(verb, path);
       return send(method, { ...request, call }).then(() => 'OK', nameOf);
     },
     list: async (path) => {
@@ -85,10 +85,10 @@ function byCalls(send: (method: string, request: object) => Promise<unknown>, cl
   };
 }
 
-function unary(endpoint: string, proof?: Proof): Promise<Way> {
-  const client = new UnaryClient(endpoint, headerOf(proof));
+function unary(endpoint: string, proof?: TestCredential): Promise<ProtocolClient> {
+  const client = new UnaryClient(endpoint, authorizationHeader(proof));
   return Promise.resolve(
-    byCalls(
+    unaryAdapter(
       (method, request) => client.call(method, request),
       () => client.close(),
       proof,
@@ -97,8 +97,8 @@ function unary(endpoint: string, proof?: Proof): Promise<Way> {
 }
 
 /** Makes one JSON call. `method` must include the service name unless that is CoordinationService. @throws CallError */
-export async function post(endpoint: string, method: string, request: object, proof?: Proof): Promise<unknown> {
-  const authorization = headerOf(proof);
+export async function post(endpoint: string, method: string, request: object, proof?: TestCredential): Promise<unknown> {
+  const authorization = authorizationHeader(proof);
   const response = await fetch(`http://${endpoint}/grove.v1.${method.includes('/') ? '' : 'CoordinationService/'}${method}`, {
     method: 'POST',
     headers: { 'content-type': 'application/json', ...(authorization !== undefined && { authorization }) },
@@ -109,9 +109,9 @@ export async function post(endpoint: string, method: string, request: object, pr
   return answer;
 }
 
-function json(endpoint: string, proof?: Proof): Promise<Way> {
+function json(endpoint: string, proof?: TestCredential): Promise<ProtocolClient> {
   return Promise.resolve(
-    byCalls(
+    unaryAdapter(
       (method, request) => post(endpoint, method, request, proof),
       () => undefined,
       proof,
@@ -119,10 +119,10 @@ function json(endpoint: string, proof?: Proof): Promise<Way> {
   );
 }
 
-async function stream(endpoint: string, proof?: Proof): Promise<Way> {
+async function stream(endpoint: string, proof?: TestCredential): Promise<ProtocolClient> {
   const client = await connect({ endpoints: [endpoint], auth: proof === undefined ? [] : [proof] }).catch(nameOf);
   if (typeof client === 'string') return refusing(client);
-  const calls: Record<Verb, (path: string) => Promise<unknown>> = {
+  const calls: Record<OperationName, (path: string) => Promise<unknown>> = {
     exists: (path) => client.exists(path),
     getData: (path) => client.getData(path),
     getChildren: (path) => client.getChildren(path),
@@ -143,13 +143,13 @@ async function stream(endpoint: string, proof?: Proof): Promise<Way> {
   };
 }
 
-async function zookeeper(endpoint: string, proof?: Proof): Promise<Way> {
+async function zookeeper(endpoint: string, proof?: TestCredential): Promise<ProtocolClient> {
   const [host = '', port] = endpoint.split(':');
   const connection = await ZooKeeperConnection.open({ host, port: Number(port), openTimeoutMs: 10_000, lastZxidSeen: 0 });
   const refusal = proof === undefined ? 0 : await logIn(connection, proof);
   if (refusal !== 0) return refusing(errorName(refusal));
   const acl = [{ rights: 31, scheme: 'world', id: 'anyone' }];
-  const requestsOf = (path: string): Record<Verb, ZooKeeperRequest> => ({
+  const requestsOf = (path: string): Record<OperationName, ZooKeeperRequest> => ({
     exists: { type: 'exists', path, watch: false },
     getData: { type: 'getData', path, watch: false },
     getChildren: { type: 'getChildren2', path, watch: false },
@@ -178,7 +178,7 @@ async function zookeeper(endpoint: string, proof?: Proof): Promise<Way> {
   };
 }
 
-async function logIn(connection: ZooKeeperConnection, { scheme, credential }: Proof): Promise<number> {
+async function logIn(connection: ZooKeeperConnection, { scheme, credential }: TestCredential): Promise<number> {
   if (scheme !== 'sasl') return (await connection.request({ type: 'auth', scheme, proof: Buffer.from(credential) })).error;
   const [user, password] = credential.split(':');
   const { result } = await connection.request({ type: 'sasl', token: new Uint8Array(0) });

@@ -4,7 +4,7 @@ import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { recover } from '../cluster/recover-command';
-import { newDataFolder, repositoryRoot } from '../cluster/repository';
+import { newDataDirectory, repositoryRoot } from '../cluster/repository';
 import { processUsage } from '../cluster/server-process';
 import { pause } from '../cluster/until';
 import { withClusters } from './clusters';
@@ -37,7 +37,7 @@ export const backupSuite: Suite = {
     const znodes = context.quick ? QUICK_ZNODES : ZNODES;
     const tell = (workload: string, metric: string, unit: string, value: number): void =>
       figures.tell(workload, 'grove', metric, unit, value);
-    const folder = newDataFolder('bench-backup');
+    const folder = newDataDirectory('bench-backup');
     const file = join(folder, 'saved.backup');
     try {
       await withClusters({ ...context, targets: ['grove'], start: { flags: { 'superuser-digest': SUPERUSER } } }, async ([target]) => {
@@ -48,7 +48,7 @@ export const backupSuite: Suite = {
         await resultOf('filled', { type: 'fill', ...place, from: 0, to: znodes }, generator);
 
         const during = async (name: string, work: () => Promise<void>): Promise<void> => {
-          const felt = await feltDuring(target, generator, work);
+          const felt = await measureClientImpact(target, generator, work);
           tell(name, 'time', 's', felt.seconds);
           tell(name, 'writes of the clients meanwhile', 'op/s', felt.throughput);
           tell(name, 'their p99, worst window', 'ms', felt.p99Ms);
@@ -75,7 +75,7 @@ export const backupSuite: Suite = {
   },
 };
 
-interface Felt {
+interface ClientImpact {
   readonly seconds: number;
   readonly throughput: number;
   readonly p99Ms: number;
@@ -83,7 +83,7 @@ interface Felt {
 }
 
 /** Runs a write load for the duration of `work`. */
-async function feltDuring(target: RunningTarget, generator: GeneratorOptions, work: () => Promise<void>): Promise<Felt> {
+async function measureClientImpact(target: RunningTarget, generator: GeneratorOptions, work: () => Promise<void>): Promise<ClientImpact> {
   let isDone = false;
   const startMs = performance.now();
   let endMs = startMs;

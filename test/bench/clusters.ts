@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { newDataFolder } from '../cluster/repository';
+import { newDataDirectory } from '../cluster/repository';
 import { until } from '../cluster/until';
 import { etcd } from './targets/etcd';
 import { baseline, grove, groveZooKeeper } from './targets/grove';
@@ -47,7 +47,7 @@ export interface ClustersOptions {
 /** Runs `work` with a cluster per target, then always stops the servers and removes their data. */
 export async function withClusters<T>(options: ClustersOptions, work: (running: readonly RunningTarget[]) => Promise<T>): Promise<T> {
   const { say, signal } = options;
-  const folder = newDataFolder('bench');
+  const folder = newDataDirectory('bench');
   const running: RunningTarget[] = [];
   try {
     for (const name of installed(options.targets, say)) {

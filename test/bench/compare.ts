@@ -1,5 +1,5 @@
 import { withClusters } from './clusters';
-import type { Place } from './load/job';
+import type { Destination } from './load/job';
 import { runJob } from './load/start-generator';
 import { cpuOf, endpointsOf, measure, prepare } from './measure';
 import { shown, type Row } from './report';
@@ -38,7 +38,7 @@ export const compareSuite: Suite = {
 
 async function compare(one: Workload, running: readonly RunningTarget[], context: SuiteContext): Promise<Row[]> {
   const [first, ...others] = await Promise.all(
-    running.map(async (target): Promise<Place> => ({
+    running.map(async (target): Promise<Destination> => ({
       protocol: target.protocol,
       entry: target.entry,
       endpoints: endpointsOf(one, target, await target.leader()),

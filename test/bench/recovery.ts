@@ -10,7 +10,7 @@ import { nowOfMachineMs } from './load/machine-clock';
 import { resultOf, runJob, type GeneratorOptions } from './load/start-generator';
 import { readRows, TIMELINE, type Row } from './report';
 import { Figures, type Suite, type SuiteContext } from './suite';
-import { commandInHub, Namespaces, namespacesMissing, standsInHub } from './targets/namespaces';
+import { commandInHub, Namespaces, namespacesMissing, isInHub } from './targets/namespaces';
 import { SERVERS, type RunningTarget } from './targets/target';
 
 const ROUNDS = 20;
@@ -52,7 +52,7 @@ export const recoverySuite: Suite = {
   targets: ['grove', 'baseline', 'zookeeper', 'etcd'],
   async run(context) {
     const generator = { unaryGenerator: null, signal: context.signal };
-    if (standsInHub()) return await partitionSuite(context, generator);
+    if (isInHub()) return await partitionSuite(context, generator);
     const chosen = [KILL, STOP, DISK].filter(({ name }) => name.includes(context.only));
     const rows: Row[] = [];
     if (chosen.length > 0) rows.push(...(await localSuite(chosen, context, generator)));

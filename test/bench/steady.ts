@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
-import { newDataFolder } from '../cluster/repository';
+import { newDataDirectory } from '../cluster/repository';
 import { pause } from '../cluster/until';
 import { withClusters } from './clusters';
 import { STEP_MS } from './load/job';
@@ -69,7 +69,7 @@ export const steadySuite: Suite = {
 class DiskProbe {
   private readonly found: number[] = [];
   private stopped = false;
-  private readonly folder = mkdtempSync(join(newDataFolder('bench-disk'), 'probe-'));
+  private readonly folder = mkdtempSync(join(newDataDirectory('bench-disk'), 'probe-'));
   private readonly ended = this.work();
 
   /** In milliseconds, ascending. */

@@ -120,14 +120,14 @@ class Sequence {
 }
 
 /** The longest event loop iteration, in wall-clock time and in process CPU time. */
-interface Turns {
+interface LoopStalls {
   readonly longestMs: number;
   /** If this is much lower than `longestMs`, other processes were using the CPU. */
   readonly longestCpuMs: number;
 }
 
 /** Calls `turn` once per event loop iteration until it returns false. */
-async function measureTurns(turn: () => boolean): Promise<Turns> {
+async function measureLoopStalls(turn: () => boolean): Promise<LoopStalls> {
   let longestMs = 0;
   let longestCpuMs = 0;
   let before = performance.now();
@@ -148,7 +148,7 @@ async function measureTurns(turn: () => boolean): Promise<Turns> {
 async function operationsPerSecond(measureMs: number, limit: number, operate: (n: number) => void): Promise<number> {
   const began = performance.now();
   let done = 0;
-  await measureTurns(() => {
+  await measureLoopStalls(() => {
     for (let i = 0; i < OPERATIONS_PER_TURN && done < limit; i += 1) operate(done++);
     return done < limit && performance.now() - began < measureMs;
   });
@@ -180,7 +180,7 @@ export const treeSuite: Suite = {
 
 type Note = (workload: string, metric: string, unit: string, value: number) => void;
 
-function noteTurns(workload: string, turns: Turns, note: Note): void {
+function recordLoopStalls(workload: string, turns: LoopStalls, note: Note): void {
   note(workload, 'longest stall', 'ms', turns.longestMs);
   note(workload, 'longest turn, CPU', 'ms', turns.longestCpuMs);
 }
@@ -210,7 +210,7 @@ async function largeTree(options: TreeOptions, note: Note): Promise<void> {
   const began = performance.now();
   let operations = 0;
   let created = 0;
-  const built = await measureTurns(() => {
+  const built = await measureLoopStalls(() => {
     for (let i = 0; i < OPERATIONS_PER_TURN && created < znodes; i += 1) {
       writer.create(created++);
       operations += 1;
@@ -222,7 +222,7 @@ async function largeTree(options: TreeOptions, note: Note): Promise<void> {
     }
     return created < znodes;
   });
-  noteTurns(`build ${name}`, built, note);
+  recordLoopStalls(`build ${name}`, built, note);
   note(`build ${name}`, 'throughput', 'op/s', (operations * 1000) / (performance.now() - began));
 
   const random = new Sequence();
@@ -231,12 +231,12 @@ async function largeTree(options: TreeOptions, note: Note): Promise<void> {
   };
   const writesBegan = performance.now();
   let writes = 0;
-  const written = await measureTurns(() => {
+  const written = await measureLoopStalls(() => {
     write();
     writes += OPERATIONS_PER_TURN;
     return performance.now() - writesBegan < options.measureMs;
   });
-  noteTurns(`random writes to ${name}`, written, note);
+  recordLoopStalls(`random writes to ${name}`, written, note);
   note(`random writes to ${name}`, 'throughput', 'op/s', (writes * 1000) / (performance.now() - writesBegan));
 
   note(name, 'resident memory', 'MB', process.memoryUsage.rss() / 1e6);
@@ -251,7 +251,7 @@ async function snapshotUnderWrites(writer: Writer, write: () => void, name: stri
   let copiedAside = 0;
   let bytes = 0;
   const chunks: Uint8Array[] = [];
-  const taken = await measureTurns(() => {
+  const taken = await measureLoopStalls(() => {
     cursor ??= writer.tree.beginSnapshot();
     write();
     copiedAside = Math.max(copiedAside, cursor.copiedAsideBytes);
@@ -261,14 +261,14 @@ async function snapshotUnderWrites(writer: Writer, write: () => void, name: stri
     chunks.push(chunk);
     return true;
   });
-  noteTurns(`snapshot under writes of ${name}`, taken, note);
+  recordLoopStalls(`snapshot under writes of ${name}`, taken, note);
   note(`snapshot under writes of ${name}`, 'duration', 'ms', performance.now() - began);
   note(`snapshot under writes of ${name}`, 'size', 'MB', bytes / 1e6);
   note(`snapshot under writes of ${name}`, 'copied aside, most', 'MB', copiedAside / 1e6);
   if (cursor === undefined) return;
   const loader = new SnapshotLoader(LIMITS);
   const loadBegan = performance.now();
-  const loaded = await measureTurns(() => {
+  const loaded = await measureLoopStalls(() => {
     for (const chunk of chunks.splice(0, 4)) loader.add(chunk);
     return chunks.length > 0;
   });

@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { chromium, type Browser } from 'playwright-core';
 
 const { GROVE_BROWSER: chosen } = process.env;
-const places = chosen === undefined ? ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'] : [chosen];
-const program = places.find((place) => existsSync(place));
+const candidatePaths = chosen === undefined ? ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'] : [chosen];
+const program = candidatePaths.find((place) => existsSync(place));
 
 /** Runs the tests if Chromium is installed. Otherwise skips them with a note, or fails if GROVE_BROWSER_REQUIRED is 1. */
 export function describeInBrowser(name: string, tests: () => void): void {

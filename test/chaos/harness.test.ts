@@ -7,7 +7,7 @@ import { forgetSynced, losePower, shimFiles } from '../cluster/power-loss';
 import { SeededRandom } from '../simulation/random';
 import { buildClockShim, clockFile, moveClock } from './clock-shim';
 import { flip } from './nemeses/corrupted';
-import { hasGivenWay } from './nemeses/full-disk';
+import { handledFullDisk } from './nemeses/full-disk';
 import { Recorder } from './recorder';
 
 /** Tests the parts of the harness whose failure would silently weaken a chaos run. */
@@ -26,7 +26,7 @@ test.each([
   ['rejects writes but is still the leader', true, true, 'leader', false],
   ['has not noticed', true, false, 'follower', false],
 ] as const)('detects whether a replica has reacted to a full disk: %s', async (_, isRunning, diskLow, role, expected) => {
-  expect(await hasGivenWay({ isRunning: () => isRunning, status: () => Promise.resolve({ diskLow, role }) }, 1)).toBe(expected);
+  expect(await handledFullDisk({ isRunning: () => isRunning, status: () => Promise.resolve({ diskLow, role }) }, 1)).toBe(expected);
 });
 
 test('corruption changes exactly one byte of a data file', () => {

@@ -7,7 +7,7 @@ const ISOLATED = 'GROVE_CHAOS_ISOLATED';
  * `unshare` flags to try, in order. With private network and mount namespaces, bridges, links and mounts disappear when the last process
  * exits, even if it is killed.
  */
-const WAYS = [
+const UNSHARE_FLAGS = [
   ['--net', '--mount'],
   ['--user', '--map-root-user', '--net', '--mount'],
 ] as const;
@@ -26,9 +26,9 @@ export function isolationMissing(): string | null {
 export async function runIsolated(): Promise<number | null> {
   if (process.env[ISOLATED] !== undefined) return null;
   const probe = 'ip link set lo up && ip link add probe type bridge && command -v nsenter';
-  const way = WAYS.find((each) => spawnSync('unshare', [...each, 'sh', '-c', probe], { stdio: 'ignore' }).status === 0);
-  if (way === undefined) return null;
-  const child = spawn('unshare', [...way, process.execPath, ...process.argv.slice(1)], {
+  const flags = UNSHARE_FLAGS.find((each) => spawnSync('unshare', [...each, 'sh', '-c', probe], { stdio: 'ignore' }).status === 0);
+  if (flags === undefined) return null;
+  const child = spawn('unshare', [...flags, process.execPath, ...process.argv.slice(1)], {
     stdio: 'inherit',
     env: { ...process.env, [ISOLATED]: '1' },
   });

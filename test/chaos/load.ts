@@ -1,6 +1,6 @@
 import { pause } from '../cluster/until';
 import type { SeededRandom } from '../simulation/random';
-import { RecordedClient, type User } from './recorded-client';
+import { RecordedClient, type WorkloadClient } from './recorded-client';
 import type { Recorder } from './recorder';
 import { UnaryCaller } from './unary-caller';
 import type { Workload } from './workload';
@@ -9,8 +9,8 @@ const SESSION_TIMEOUT_MS = 6_000;
 /** Number of concurrent steps per client. */
 const LANES = 2;
 /** Probability per step that the client closes its session, or abandons it without closing. */
-const CLOSES = 0.004;
-const DIES = 0.002;
+const CLOSE_PROBABILITY = 0.004;
+const CRASH_PROBABILITY = 0.002;
 const DRAIN_MS = 90_000;
 
 export interface LoadOptions {
@@ -28,7 +28,7 @@ export class Load {
   private readonly users: Promise<void>[] = [];
   /** Clients that were still waiting for responses at the end. */
   readonly stuck: number[] = [];
-  private readonly current = new Set<User>();
+  private readonly current = new Set<WorkloadClient>();
 
   constructor(private readonly options: LoadOptions) {
     for (const workload of options.workloads) {
@@ -68,12 +68,12 @@ export class Load {
         while (!this.stopping && !over && !client.hasEnded) {
           await pause(random.exponential(this.options.thinkMs));
           await workload.step(client, random);
-          if (random.chance(CLOSES + DIES)) over = true;
+          if (random.chance(CLOSE_PROBABILITY + CRASH_PROBABILITY)) over = true;
         }
       };
       const lanes = Array.from({ length: LANES }, lane);
       // A simulated client crash does not wait for responses.
-      if (random.chance(DIES / (CLOSES + DIES))) {
+      if (random.chance(CRASH_PROBABILITY / (CLOSE_PROBABILITY + CRASH_PROBABILITY))) {
         await Promise.race(lanes);
         if (over) client.abandon();
         await Promise.all(lanes);
@@ -83,7 +83,7 @@ export class Load {
     }
   }
 
-  private newUser({ by }: Workload, random: SeededRandom): User {
+  private newUser({ by }: Workload, random: SeededRandom): WorkloadClient {
     const { endpoints, recorder } = this.options;
     if (by === 'unary' || by === 'unarySession') {
       return new UnaryCaller(endpoints, by === 'unary' ? null : SESSION_TIMEOUT_MS, recorder, random.fork());
@@ -93,7 +93,7 @@ export class Load {
     return new RecordedClient([random.pick(endpoints)], SESSION_TIMEOUT_MS, recorder, { allowReadOnly: true });
   }
 
-  private async leave(client: User, isOver: boolean): Promise<void> {
+  private async leave(client: WorkloadClient, isOver: boolean): Promise<void> {
     if (client.hasEnded) return;
     // Every pending watch event must arrive before the response to this sync.
     await client.call({ type: 'sync', path: '/' });

@@ -1,6 +1,6 @@
 import { newUser, terminateSession } from '@grove/client';
 import { openChannel } from '@grove/client/dist/grpc-channel';
-import { ask } from '@grove/client/dist/unary';
+import { unaryCall } from '@grove/client/dist/unary';
 import { connectRecipes } from '@grove/recipes';
 import { decodeHoldResponse, encodeHoldRequest } from '@grove/wire';
 import { superuser } from '../cluster/superuser';
@@ -35,7 +35,7 @@ export async function runLockLoad(
     hold: async (replica, request) => {
       const channel = channels[replica];
       if (channel === undefined) throw new RangeError(`no replica at index ${replica}`);
-      return ask(channel, `replica ${replica + 1}`, HOLD, encodeHoldRequest(request), decodeHoldResponse, CALL_TIMEOUT_MS).catch(
+      return unaryCall(channel, `replica ${replica + 1}`, HOLD, encodeHoldRequest(request), decodeHoldResponse, CALL_TIMEOUT_MS).catch(
         () => null,
       );
     },

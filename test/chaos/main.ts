@@ -17,7 +17,7 @@ and checks the history (see checker/DESIGN.md). Each round uses a new cluster an
   --replicas N,…  cluster sizes, used in rotation (default 3,5)
   --seed S        seed of the first round (default: current time); determines the actions and their order, but not their timing
   --nemesis A,…   faults to inject (default: all):
-${NEMESES.map(({ name, does }) => `                    ${name.padEnd(10)} ${does}`).join('\n')}
+${NEMESES.map(({ name, description: does }) => `                    ${name.padEnd(10)} ${does}`).join('\n')}
   --workload A,…  workloads to run (default: all): ${WORKLOADS.map(({ name }) => name).join(', ')}
   --locks N       run the lock workload in every Nth round; 0 disables it (default 3, or 0 with --workload)
   --clients N     sessions per workload (default 2)
@@ -155,7 +155,7 @@ async function run(options: Options): Promise<number> {
       replicas: options.replicas[round % options.replicas.length] ?? 3,
       seconds,
       locks: options.lockRoundEvery > 0 && (round + 1) % options.lockRoundEvery === 0,
-      say: (text) => console.log(text),
+      log: (text) => console.log(text),
       stopped: stopping.signal,
     };
     console.log(`seed ${roundOptions.seed}: ${roundOptions.replicas} replicas, ${Math.round(seconds)} s`);

@@ -1,5 +1,5 @@
 import type { GroveCluster } from '../cluster/grove-cluster';
-import { Hopeless, until } from '../cluster/until';
+import { FatalProbeError, until } from '../cluster/until';
 import type { SeededRandom } from '../simulation/random';
 
 const REPAIRED_MS = 60_000;
@@ -19,7 +19,7 @@ export interface Network {
 }
 
 /** The environment that a nemesis acts on. */
-export interface World {
+export interface NemesisContext {
   readonly cluster: GroveCluster;
   readonly random: SeededRandom;
   readonly network: Network;
@@ -39,17 +39,17 @@ export interface World {
 export interface Nemesis {
   readonly name: string;
   /** Description shown in `--help`. */
-  readonly does: string;
+  readonly description: string;
   /** Maximum duration of the fault, if it needs more than the default of a few seconds. */
   readonly longestMs?: number;
   /** Returns the reason why this fault is unavailable, or null if it is available. */
-  missing(world: World): string | null;
+  unavailableReason(world: NemesisContext): string | null;
   /** Injects the fault and returns its description. `heal` reverts the fault and leaves all replicas running. */
-  strike(world: World): Promise<{ readonly what: string; readonly heal: () => Promise<void> }>;
+  inject(world: NemesisContext): Promise<{ readonly what: string; readonly heal: () => Promise<void> }>;
 }
 
 /** Returns the replica IDs in random order. */
-export function shuffled({ cluster, random }: World): number[] {
+export function shuffled({ cluster, random }: NemesisContext): number[] {
   const ids = [...cluster.ids];
   for (let left = ids.length - 1; left > 0; left--) {
     const other = random.below(left + 1);
@@ -61,7 +61,7 @@ export function shuffled({ cluster, random }: World): number[] {
 }
 
 /** Picks a random minority of the replicas. Half of the time, the leader comes first. */
-export async function minority(world: World): Promise<number[]> {
+export async function minority(world: NemesisContext): Promise<number[]> {
   const { cluster, random } = world;
   const most = Math.floor((cluster.ids.length - 1) / 2);
   const ids = shuffled(world);
@@ -71,24 +71,24 @@ export async function minority(world: World): Promise<number[]> {
 }
 
 /** Picks a random replica other than the leader. */
-export async function follower(world: World): Promise<number> {
+export async function follower(world: NemesisContext): Promise<number> {
   const leader = await world.cluster.leader();
   return shuffled(world).find((id) => id !== leader) ?? leader;
 }
 
 /** Waits until the replica is ready and is a voter again. */
-export async function waitVoting(world: World, id: number): Promise<void> {
+export async function waitVoting(world: NemesisContext, id: number): Promise<void> {
   const { cluster } = world;
   await until(`replica ${id} is a voter again; log: ${cluster.logFile(id)}`, REPAIRED_MS, async () => {
     startDamaged(world);
-    if (!cluster.isRunning(id)) throw new Hopeless(`replica ${id} has exited; log: ${cluster.logFile(id)}`);
+    if (!cluster.isRunning(id)) throw new FatalProbeError(`replica ${id} has exited; log: ${cluster.logFile(id)}`);
     const { ready, members } = await cluster.status(id);
     return ready && members.some((member) => member.id === id && member.voter);
   });
 }
 
 /** Waits until all replicas are ready. A replica that exits because of corruption is restarted a limited number of times. */
-export async function waitReady(world: World, timeoutMs: number): Promise<void> {
+export async function waitReady(world: NemesisContext, timeoutMs: number): Promise<void> {
   const { cluster, damaged } = world;
   for (let left = STARTS_MAX; ; left -= 1) {
     startDamaged(world);
@@ -101,11 +101,11 @@ export async function waitReady(world: World, timeoutMs: number): Promise<void> 
   }
 }
 
-function startDamaged({ cluster, damaged }: World): void {
+function startDamaged({ cluster, damaged }: NemesisContext): void {
   for (const id of damaged) if (!cluster.isRunning(id)) cluster.startReplica(id);
 }
 
 /** Starts all replicas that are not running. */
-export function startAgain({ cluster }: World): void {
+export function restartStopped({ cluster }: NemesisContext): void {
   for (const id of cluster.ids) if (!cluster.isRunning(id)) cluster.startReplica(id);
 }

@@ -21,7 +21,7 @@ test('the checker detects faults planted in real replicas', async () => {
     workloads: WORKLOADS.filter(({ name }) => ['register', 'set', 'watch'].includes(name)),
     clientsEach: 2,
     thinkMs: 15,
-    say: (text) => said.push(text),
+    log: (text) => said.push(text),
     stopped: new AbortController().signal,
     preloadsOf: (id) => (id === 1 ? [planted('lose-writes'), planted('drop-watch-events')] : [planted('lose-writes')]),
   });
@@ -43,7 +43,7 @@ test('a lock round detects a renewal that ignores a deleted lock node', async ()
     locks: true,
     clientsEach: 0,
     thinkMs: 0,
-    say: () => undefined,
+    log: () => undefined,
     stopped: new AbortController().signal,
     preloadsOf: () => [planted('renew-deleted-lock')],
   });

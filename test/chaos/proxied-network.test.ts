@@ -21,7 +21,7 @@ class Pair {
     await new Promise<void>((resolve) => echo.listen(0, '127.0.0.1', resolve));
     const { port } = echo.address() as AddressInfo;
     const network = new ProxiedNetwork();
-    await network.stretch(
+    await network.start(
       new Map([
         [1, { host: '127.0.0.1', port: 1 }],
         [2, { host: '127.0.0.1', port }],

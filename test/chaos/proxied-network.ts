@@ -29,7 +29,7 @@ export class ProxiedNetwork implements Network {
   private readonly routes = new Map<number, Record<string, number>>();
 
   /** Starts the proxies for the given peer addresses. Must be called before any replica starts. */
-  async stretch(peers: ReadonlyMap<number, Address>): Promise<void> {
+  async start(peers: ReadonlyMap<number, Address>): Promise<void> {
     for (const from of peers.keys()) {
       const routes: Record<string, number> = {};
       for (const [to, address] of peers) if (to !== from) routes[`${address.host}:${address.port}`] = await this.listen(from, to, address);

@@ -5,7 +5,7 @@ import { isWrite, type Operation, type OperationOf, type Outcome } from './check
 import { asBytes, asText, textOf } from './checker/text';
 import type { Recorder } from './recorder';
 
-export interface RecordedAnswer {
+export interface RecordedResponse {
   readonly code: number;
   readonly zxid: number;
   readonly outcome: Outcome;
@@ -25,7 +25,7 @@ export interface UnaryOptions extends Freshness {
 }
 
 /** A client whose calls and responses are recorded. */
-export interface User {
+export interface WorkloadClient {
   readonly number: number;
   readonly hasEnded: boolean;
   /** The highest zxid that the client has seen. */
@@ -33,7 +33,7 @@ export interface User {
   /** Resolves once the client's session, if it uses one, has opened or has failed permanently. */
   opened(): Promise<void>;
   data(): string;
-  call(operation: Operation, options?: UnaryOptions): Promise<RecordedAnswer>;
+  call(operation: Operation, options?: UnaryOptions): Promise<RecordedResponse>;
   close(): Promise<void>;
   /** Simulates a client crash: sends nothing more and leaves the session to expire. */
   abandon(): void;
@@ -43,7 +43,7 @@ export interface User {
  * A client library session that records each call, response, event and state change at the moment when the application would see it. It
  * uses the library's core, whose callbacks run in stream order. Promises would not preserve that order.
  */
-export class RecordedClient implements User {
+export class RecordedClient implements WorkloadClient {
   readonly number: number;
   private readonly core: SessionCore;
   private nextId = 1;
@@ -109,7 +109,7 @@ export class RecordedClient implements User {
     return `${this.number}-${this.unique++}`;
   }
 
-  call(operation: Operation, { linearizable = false, minZxid = 0 }: Freshness = {}): Promise<RecordedAnswer> {
+  call(operation: Operation, { linearizable = false, minZxid = 0 }: Freshness = {}): Promise<RecordedResponse> {
     const { recorder, core, number: client } = this;
     const id = this.nextId++;
     recorder.add({ type: 'call', client, id, operation, linearizable, minZxid, atMs: performance.now() });

@@ -1,18 +1,18 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
-import { forgotten, remembered } from '../cluster/reaper';
+import { unregisterProcess, registerProcess } from '../cluster/reaper';
 import { until } from '../cluster/until';
 import type { Network } from './nemesis';
 
 /** The IP address of all clients. */
 export const CLIENTS_ADDRESS = '10.213.8.254';
-const NOBODY = '02:00:00:00:00:ff';
+const UNUSED_MAC = '02:00:00:00:00:ff';
 const START_MS = 10_000;
 
 function address(id: number): string {
   return `10.213.8.${id}`;
 }
 
-function hardware(id: number): string {
+function macAddress(id: number): string {
   return `02:00:00:00:00:0${id}`;
 }
 
@@ -38,14 +38,14 @@ export class ReplicaNetwork implements Network {
       // This process keeps the namespace alive. It exits when its standard input closes at the end of the run.
       const holder = spawn('unshare', ['--net', 'sh', '-c', 'echo there; exec cat'], { stdio: ['pipe', 'pipe', 'inherit'] });
       holders.set(id, holder);
-      if (holder.pid !== undefined) remembered(holder.pid);
+      if (holder.pid !== undefined) registerProcess(holder.pid);
       let isThere = false;
       holder.stdout.once('data', () => (isThere = true));
       await until('a network namespace is created', START_MS, () => isThere);
     }
     const network = new ReplicaNetwork(holders);
     for (const id of ids) {
-      run('ip', 'link', 'add', `hub${id}`, 'type', 'veth', 'peer', 'name', 'eth0', 'netns', network.pid(id), 'address', hardware(id));
+      run('ip', 'link', 'add', `hub${id}`, 'type', 'veth', 'peer', 'name', 'eth0', 'netns', network.pid(id), 'address', macAddress(id));
       run('ip', 'link', 'set', `hub${id}`, 'master', 'hub', 'up');
       network.inside(id, 'ip', 'link', 'set', 'lo', 'up');
       network.inside(id, 'ip', 'address', 'add', `${address(id)}/24`, 'dev', 'eth0');
@@ -61,12 +61,12 @@ export class ReplicaNetwork implements Network {
   });
 
   cut(from: number, to: number): void {
-    this.neighbour(from, to, NOBODY);
+    this.neighbour(from, to, UNUSED_MAC);
   }
 
   heal(): void {
     for (const from of this.holders.keys()) {
-      for (const to of this.holders.keys()) if (from !== to) this.neighbour(from, to, hardware(to));
+      for (const to of this.holders.keys()) if (from !== to) this.neighbour(from, to, macAddress(to));
       spawnSync('nsenter', ['--target', this.pid(from), '--net', '--', 'tc', 'qdisc', 'del', 'dev', 'eth0', 'root'], { stdio: 'ignore' });
     }
   }
@@ -100,7 +100,7 @@ export class ReplicaNetwork implements Network {
         holder.once('exit', resolve);
         holder.stdin?.end();
       });
-      if (holder.pid !== undefined) forgotten(holder.pid);
+      if (holder.pid !== undefined) unregisterProcess(holder.pid);
     }
     spawnSync('ip', ['link', 'del', 'hub']);
     for (const id of this.holders.keys()) spawnSync('ip', ['link', 'del', `hub${id}`], { stdio: 'ignore' });

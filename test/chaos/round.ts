@@ -6,7 +6,7 @@ import { History, isWrite } from './checker/history';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { REPLICA_MODULES } from '../cluster/replica-program';
 import { buildShim, shimEnvironment, shimFiles } from '../cluster/power-loss';
-import { newDataFolder } from '../cluster/repository';
+import { newDataDirectory } from '../cluster/repository';
 import { superuser } from '../cluster/superuser';
 import { pause, until } from '../cluster/until';
 import { SeededRandom } from '../simulation/random';
@@ -14,7 +14,7 @@ import { buildClockShim, clockFile, moveClock } from './clock-shim';
 import { isolationMissing } from './isolation';
 import { Load } from './load';
 import { runLockLoad } from './lock-load';
-import { waitReady, type Nemesis, type World } from './nemesis';
+import { waitReady, type Nemesis, type NemesisContext } from './nemesis';
 import { Observer } from './observer';
 import { RecordedClient } from './recorded-client';
 import { Recorder } from './recorder';
@@ -52,7 +52,7 @@ export interface RoundOptions {
   readonly locks?: boolean;
   readonly clientsEach: number;
   readonly thinkMs: number;
-  readonly say: (text: string) => void;
+  readonly log: (text: string) => void;
   readonly stopped: AbortSignal;
   /**
    * Scripts to preload into a replica, used to plant faults when testing the harness itself. The replica then runs from unbundled modules.
@@ -77,7 +77,7 @@ export interface RoundResult {
 
 /** Runs one round: starts a cluster, applies load and faults, and checks the history. */
 export async function runRound(options: RoundOptions): Promise<RoundResult> {
-  const folder = newDataFolder(`chaos-${options.seed}`);
+  const folder = newDataDirectory(`chaos-${options.seed}`);
   const random = new SeededRandom(options.seed);
   const recorder = new Recorder(join(folder, 'history.jsonl'));
   const { replicas, seed } = options;
@@ -109,31 +109,31 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
     }),
   });
   if (network instanceof ProxiedNetwork) {
-    options.say(
+    options.log(
       '  network namespaces are unavailable: partitions and slow links use a proxy between replicas; client traffic is unaffected',
     );
-    await network.stretch(peersOf(cluster));
+    await network.start(peersOf(cluster));
   }
   const smallDisk = mountSmallDisk(cluster);
   for (const id of cluster.ids) if (clock !== null) moveClock(cluster.dataFolder(id), 0);
-  const world: World = { cluster, random, network, hasShim: shim !== null, hasClock: clock !== null, smallDisk, damaged: new Set() };
+  const world: NemesisContext = { cluster, random, network, hasShim: shim !== null, hasClock: clock !== null, smallDisk, damaged: new Set() };
   const violations: string[] = [];
   const faults = new Map<string, { times: number; ms: number }>();
   const missing = new Map<string, string>();
   let load: Load | null = null;
   let observer: Observer | null = null;
-  let brokeOff = false;
+  let aborted = false;
   let lockOperations = 0;
   try {
     cluster.startAll();
     await cluster.waitReady(cluster.ids, READY_MS);
     const injectFaults = async (violated = options.stopped): Promise<void> => {
-      await strikeInTurn(world, { ...options, stopped: AbortSignal.any([options.stopped, violated]) }, recorder, faults, missing);
+      await injectFaultsInSequence(world, { ...options, stopped: AbortSignal.any([options.stopped, violated]) }, recorder, faults, missing);
       await waitReady(world, READY_MS);
     };
     if (options.locks === true) {
       const result = await runLockLoad(cluster.endpoints(), random.fork(), injectFaults);
-      options.say(`  locks: ${result.summary}`);
+      options.log(`  locks: ${result.summary}`);
       violations.push(...result.violations);
       lockOperations = result.operations;
     } else {
@@ -150,7 +150,7 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
     }
     await recordDigests(cluster, recorder);
   } catch (error) {
-    brokeOff = true;
+    aborted = true;
     violations.push(`run aborted: ${error instanceof Error ? error.message : String(error)}`);
     load?.abandon();
     await observer?.stop();
@@ -163,10 +163,10 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
   const history = new History(recorder.lines);
   // Do not check an aborted run, because the rules would mistake its missing end for data loss. The round has already failed, and its
   // history is kept for `--check`.
-  if (!brokeOff && options.locks !== true) violations.push(...check(history).map(({ rule, message }) => `${rule}: ${message}`));
+  if (!aborted && options.locks !== true) violations.push(...check(history).map(({ rule, message }) => `${rule}: ${message}`));
   const answered = history.calls.filter(({ answer }) => answer !== null);
   if (violations.length === 0 && !options.stopped.aborted) rmSync(folder, { recursive: true, force: true });
-  else leaveBehind(folder, options, violations);
+  else keepFailureArtifacts(folder, options, violations);
   return {
     operations: answered.length + lockOperations,
     events: recorder.lines.filter(({ type }) => type === 'event' || type === 'change').length,
@@ -213,17 +213,17 @@ async function setUp(cluster: GroveCluster, recorder: Recorder, workloads: reado
   await client.close();
 }
 
-async function strikeInTurn(
-  world: World,
+async function injectFaultsInSequence(
+  world: NemesisContext,
   options: RoundOptions,
   recorder: Recorder,
   faults: Map<string, { times: number; ms: number }>,
   missing: Map<string, string>,
 ): Promise<void> {
   const { random } = world;
-  const { say, stopped } = options;
+  const { log: say, stopped } = options;
   const possible = options.nemeses.filter((nemesis) => {
-    const why = nemesis.missing(world);
+    const why = nemesis.unavailableReason(world);
     if (why !== null) missing.set(nemesis.name, why);
     return why === null;
   });
@@ -242,7 +242,7 @@ async function strikeInTurn(
       return;
     }
     const startMs = performance.now();
-    const { what, heal } = await nemesis.strike(world);
+    const { what, heal } = await nemesis.inject(world);
     recorder.note(what);
     say(`  ${what}`);
     await wait(random.between(500, nemesis.longestMs ?? STAYS_MS));
@@ -289,7 +289,7 @@ async function recordDigests(cluster: GroveCluster, recorder: Recorder): Promise
 }
 
 /** Keeps the history and the replicas' logs for debugging a failed round, and deletes the data directories. */
-function leaveBehind(folder: string, options: RoundOptions, violations: readonly string[]): void {
+function keepFailureArtifacts(folder: string, options: RoundOptions, violations: readonly string[]): void {
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
     if (entry.isDirectory()) rmSync(join(folder, entry.name), { recursive: true, force: true });
     else if (!entry.name.endsWith('.log') && !entry.name.endsWith('.jsonl')) rmSync(join(folder, entry.name), { force: true });

@@ -10,16 +10,16 @@ import type { SeededRandom } from '../simulation/random';
 import { digestOf } from './checker/credentials';
 import type { Operation, Outcome } from './checker/history';
 import { asBytes, asText, bytesOf, textOf } from './checker/text';
-import type { RecordedAnswer, UnaryOptions, User } from './recorded-client';
+import type { RecordedResponse, UnaryOptions, WorkloadClient } from './recorded-client';
 import type { Recorder } from './recorder';
 
 const ATTEMPT_MS = 3_000;
 const REQUEST_ID_BYTES = 16;
 const PAUSE_MS = 100;
 /** Probabilities that a completed call is retried with its request ID, and that a second attempt runs concurrently with the first. */
-const AGAIN = 0.25;
-const BESIDE = 0.2;
-const NEVER: RecordedAnswer = { code: ErrorCode.OUTCOMEUNKNOWN, zxid: 0, outcome: {} };
+const RETRY_PROBABILITY = 0.25;
+const CONCURRENT_ATTEMPT_PROBABILITY = 0.2;
+const NEVER: RecordedResponse = { code: ErrorCode.OUTCOMEUNKNOWN, zxid: 0, outcome: {} };
 /** Error codes which mean that the write was not applied. */
 const REFUSED: readonly number[] = [ErrorCode.THROTTLEDOP, ErrorCode.NOTREADONLY];
 /** Error codes which mean that the write may or may not have been applied. */
@@ -31,11 +31,11 @@ type UnaryOperation = Extract<Operation, { readonly type: UnaryKind }>;
  * A client that sends each call separately to a random replica, optionally within a session. Reads, and writes with a request ID, are
  * retried until a replica returns a definite result. Other writes are not retried, so their outcome may remain unknown.
  */
-export class UnaryCaller implements User {
+export class UnaryCaller implements WorkloadClient {
   readonly number: number;
   private readonly channels: readonly Client[];
   /** Plain gRPC clients, used to open, renew and close the session. */
-  private readonly foreign: readonly UnaryClient[];
+  private readonly unaryClients: readonly UnaryClient[];
   private session: SessionHandle | null = null;
   private nextId = 1;
   private unique = 1;
@@ -51,7 +51,7 @@ export class UnaryCaller implements User {
   ) {
     this.number = recorder.newClient();
     this.channels = endpoints.map((endpoint) => openChannel(endpoint, undefined));
-    this.foreign = sessionTimeoutMs === null ? [] : endpoints.map((endpoint) => new UnaryClient(endpoint));
+    this.unaryClients = sessionTimeoutMs === null ? [] : endpoints.map((endpoint) => new UnaryClient(endpoint));
   }
 
   get hasEnded(): boolean {
@@ -68,7 +68,7 @@ export class UnaryCaller implements User {
     for (; this.session === null && !this.isOver; await pause(PAUSE_MS)) {
       // If the response is lost, the orphaned session expires.
       const session = await this.random
-        .pick(this.foreign)
+        .pick(this.unaryClients)
         .openSession(sessionTimeoutMs)
         .catch(() => null);
       if (session === null || this.hasEnded) continue;
@@ -84,11 +84,11 @@ export class UnaryCaller implements User {
     return `${this.number}-${this.unique++}`;
   }
 
-  async call(operation: Operation, options: UnaryOptions = {}): Promise<RecordedAnswer> {
+  async call(operation: Operation, options: UnaryOptions = {}): Promise<RecordedResponse> {
     if (!isUnary(operation)) throw new Error(`${operation.type} is not a unary operation`);
     const requestId = isWrite(operation.type) && options.once === true ? textOf(randomBytes(REQUEST_ID_BYTES)) : null;
     const answer = await this.callWith(operation, options, requestId);
-    if (requestId !== null && answer !== NEVER && !this.isOver && this.random.chance(AGAIN))
+    if (requestId !== null && answer !== NEVER && !this.isOver && this.random.chance(RETRY_PROBABILITY))
       await this.callWith(operation, options, requestId);
     return answer;
   }
@@ -101,7 +101,7 @@ export class UnaryCaller implements User {
       this.recorder.add({ type: 'call', client, id, operation: { type: 'close' }, linearizable: false, minZxid: 0, unary: true, atMs });
       // If the close fails, the session has already ended or will expire.
       const closed = await this.random
-        .pick(this.foreign)
+        .pick(this.unaryClients)
         .closeSession(session)
         .catch(() => null);
       if (closed !== null)
@@ -119,18 +119,18 @@ export class UnaryCaller implements User {
     this.isOver = true;
     if (this.heartbeat !== null) clearInterval(this.heartbeat);
     this.recorder.add({ type: 'state', client: this.number, state, endpoint: null });
-    for (const channel of [...this.channels, ...this.foreign]) channel.close();
+    for (const channel of [...this.channels, ...this.unaryClients]) channel.close();
   }
 
   private keepAlive(session: SessionHandle): void {
     // Ignore failures, because a later attempt may reach another replica.
     this.random
-      .pick(this.foreign)
+      .pick(this.unaryClients)
       .keepAlive(session)
       .catch(() => undefined);
   }
 
-  private async callWith(operation: UnaryOperation, options: UnaryOptions, requestId: string | null): Promise<RecordedAnswer> {
+  private async callWith(operation: UnaryOperation, options: UnaryOptions, requestId: string | null): Promise<RecordedResponse> {
     const { recorder, random, number: client } = this;
     const { linearizable = false, minZxid = 0, as } = options;
     const id = this.nextId++;
@@ -158,7 +158,7 @@ export class UnaryCaller implements User {
     );
     const mayRepeat = requestId !== null || !isWrite(operation.type);
     let attempts = 0;
-    const untilAnswered = async (): Promise<RecordedAnswer | null> => {
+    const untilAnswered = async (): Promise<RecordedResponse | null> => {
       for (; !this.isOver; await pause(PAUSE_MS)) {
         attempts++;
         const answer = await send(random.pick(this.channels), operation.type, request);
@@ -168,7 +168,7 @@ export class UnaryCaller implements User {
       }
       return null;
     };
-    const isTwice = mayRepeat && random.chance(BESIDE);
+    const isTwice = mayRepeat && random.chance(CONCURRENT_ATTEMPT_PROBABILITY);
     const answer = await (isTwice ? Promise.race([untilAnswered(), untilAnswered()]) : untilAnswered());
     if (answer === null || this.hasEnded) return NEVER;
     if (answer.code === ErrorCode.SESSIONEXPIRED) {
@@ -187,7 +187,7 @@ function isUnary(operation: Operation): operation is UnaryOperation {
   return unaryKinds.some((kind) => kind === operation.type);
 }
 
-function send(channel: Client, kind: UnaryKind, request: Buffer): Promise<RecordedAnswer> {
+function send(channel: Client, kind: UnaryKind, request: Buffer): Promise<RecordedResponse> {
   const method = `/grove.v1.CoordinationService/${kind.charAt(0).toUpperCase()}${kind.slice(1)}`;
   const deadline = Date.now() + ATTEMPT_MS;
   return new Promise((resolve) => {

@@ -1,5 +1,5 @@
 import type { SeededRandom } from '../simulation/random';
-import type { User } from './recorded-client';
+import type { WorkloadClient } from './recorded-client';
 
 /**
  * A pattern of client activity. A step is one call or a few related calls.
@@ -13,16 +13,16 @@ export interface Workload {
   readonly root: string;
   /** The kind of client: a session (the default), a session that allows read-only mode, or unary calls without or with a session. */
   readonly by?: 'session' | 'readOnly' | 'unary' | 'unarySession';
-  readonly setUp?: (user: User) => Promise<void>;
+  readonly setUp?: (user: WorkloadClient) => Promise<void>;
   /** Runs once per client, before its first step. */
-  readonly begin?: (user: User) => Promise<void>;
-  readonly step: (user: User, random: SeededRandom) => Promise<void>;
+  readonly begin?: (user: WorkloadClient) => Promise<void>;
+  readonly step: (user: WorkloadClient, random: SeededRandom) => Promise<void>;
 }
 
 export const plain = { kind: 'persistent', sequential: false } as const;
 export const sequential = { kind: 'persistent', sequential: true } as const;
 
-export async function childrenOf(user: User, path: string, linearizable = false): Promise<readonly string[]> {
+export async function childrenOf(user: WorkloadClient, path: string, linearizable = false): Promise<readonly string[]> {
   const { outcome } = await user.call({ type: 'getChildren', path, watch: false }, { linearizable });
   return outcome.children ?? [];
 }

@@ -3,10 +3,10 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '../cluster/repository';
-import { wordsOf } from './python-environment';
+import { outputOf } from './python-environment';
 
 /** Returns a directory under `.grove/` that is built once per version of its source files. */
-export function keptFolder(
+export function cachedBuild(
   name: string,
   from: readonly string[],
   fill: (folder: string) => string | null,
@@ -25,7 +25,7 @@ export function keptFolder(
 }
 
 /** Runs a command. Returns null on success, or an error message with its output. */
-export function made(file: string, args: readonly string[], cwd?: string, env: Readonly<Record<string, string>> = {}): string | null {
+export function runBuildCommand(file: string, args: readonly string[], cwd?: string, env: Readonly<Record<string, string>> = {}): string | null {
   const done = spawnSync(file, args, { encoding: 'utf8', env: { ...process.env, ...env }, ...(cwd === undefined ? {} : { cwd }) });
-  return done.status === 0 ? null : `"${file} ${args.join(' ')}" failed: ${wordsOf(done)}`;
+  return done.status === 0 ? null : `"${file} ${args.join(' ')}" failed: ${outputOf(done)}`;
 }

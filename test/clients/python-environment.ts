@@ -22,13 +22,13 @@ export function pythonWith(requirements: string): { readonly python: string } | 
   ];
   for (const [file, args] of steps) {
     const done = spawnSync(file, args, { encoding: 'utf8' });
-    if (done.status !== 0) return { missing: `"${file} ${args.join(' ')}" failed:\n${wordsOf(done)}` };
+    if (done.status !== 0) return { missing: `"${file} ${args.join(' ')}" failed:\n${outputOf(done)}` };
   }
   writeFileSync(complete, '');
   return { python };
 }
 
 /** Returns a process's spawn error, stdout and stderr as one string. */
-export function wordsOf(done: SpawnSyncReturns<string>): string {
+export function outputOf(done: SpawnSyncReturns<string>): string {
   return `${done.error?.message ?? ''}${done.stdout}${done.stderr}`.trim();
 }

@@ -3,7 +3,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '../cluster/repository';
 import { withCluster } from '../cluster/with-cluster';
-import { pythonWith, wordsOf } from './python-environment';
+import { pythonWith, outputOf } from './python-environment';
 
 const HERE = join(repositoryRoot, 'test', 'clients', 'python');
 const REQUIREMENTS = join(HERE, 'requirements.txt');
@@ -35,7 +35,7 @@ describe('a Python client generated from proto/', () => {
           ],
           { encoding: 'utf8' },
         );
-        expect(wordsOf(generated)).toBe('');
+        expect(outputOf(generated)).toBe('');
         const client = spawnSync(python, [join(HERE, 'session_and_watch.py'), ...cluster.endpoints()], {
           encoding: 'utf8',
           env: { ...process.env, PYTHONPATH: stubs, PYTHONDONTWRITEBYTECODE: '1' },

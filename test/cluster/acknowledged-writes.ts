@@ -4,7 +4,7 @@ import { pause } from './until';
 const PAUSE_AFTER_FAILURE_MS = 20;
 /** Approximate number of bytes to read per call. */
 const READ_BYTES = 100_000;
-const BYTES_BESIDE_DATA = 200;
+const OVERHEAD_BYTES = 200;
 
 export interface WriteLoadOptions {
   readonly endpoints: readonly string[];
@@ -78,7 +78,7 @@ export async function missingWrites(endpoint: string, acknowledged: ReadonlyMap<
     const missing: string[] = [];
     const all = [...acknowledged];
     const largest = all.reduce((most, [, data]) => Math.max(most, data.length), 0);
-    const step = Math.ceil(READ_BYTES / (largest + BYTES_BESIDE_DATA));
+    const step = Math.ceil(READ_BYTES / (largest + OVERHEAD_BYTES));
     for (let at = 0; at < all.length; at += step) {
       const some = all.slice(at, at + step);
       const { results } = await client.call<{ results: { get_data?: { data: Buffer } }[] }>('MultiRead', {

@@ -1,7 +1,7 @@
 import { connect as dial, createServer, type Server, type Socket } from 'node:net';
 
 /** A TCP proxy in front of a replica's client port. Lets a test drop client connections without affecting the replica. */
-export class CutOff {
+export class FaultProxy {
   private readonly pairs = new Set<readonly [Socket, Socket]>();
   private refuses = false;
 
@@ -11,7 +11,7 @@ export class CutOff {
   ) {}
 
   /** Starts the proxy on a free port. */
-  static start(target: string): Promise<CutOff> {
+  static start(target: string): Promise<FaultProxy> {
     const [host = '', port = ''] = target.split(':');
     return new Promise((resolve, reject) => {
       const server = createServer();
@@ -22,7 +22,7 @@ export class CutOff {
           reject(new Error('the proxy has no port'));
           return;
         }
-        const relay = new CutOff(server, address.port);
+        const relay = new FaultProxy(server, address.port);
         server.on('connection', (client) => relay.accept(client, host, Number(port)));
         resolve(relay);
       });

@@ -2,9 +2,9 @@ import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from './ports';
 import { REPLICA_PROGRAM, whyNotRunnable } from './replica-program';
-import { newDataFolder } from './repository';
-import { ServerProcess, type ProcessEnd } from './server-process';
-import { Hopeless, until } from './until';
+import { newDataDirectory } from './repository';
+import { ServerProcess, type ExitStatus } from './server-process';
+import { FatalProbeError, until } from './until';
 
 const START_MS = 30_000;
 const STOP_MS = 20_000;
@@ -95,7 +95,7 @@ export class GroveCluster {
       zooKeeperPort: ports[4 * n + 3] ?? 0,
       process: null,
     }));
-    return new GroveCluster(options.folder ?? newDataFolder(options.name), members, options);
+    return new GroveCluster(options.folder ?? newDataDirectory(options.name), members, options);
   }
 
   /** Starts a cluster and waits until all replicas are ready. */
@@ -148,7 +148,7 @@ export class GroveCluster {
   }
 
   isRunning(id: number): boolean {
-    return this.member(id).process?.endState === null;
+    return this.member(id).process?.exitStatus === null;
   }
 
   pid(id: number): number {
@@ -202,7 +202,7 @@ export class GroveCluster {
   }
 
   /** Requests a graceful shutdown with SIGTERM and returns the exit status. */
-  stopReplica(id: number): Promise<ProcessEnd> {
+  stopReplica(id: number): Promise<ExitStatus> {
     return this.process(id).stop('SIGTERM', STOP_MS);
   }
 
@@ -226,8 +226,8 @@ export class GroveCluster {
     await Promise.all(
       ids.map((id) =>
         until(`replica ${id} is ready; log: ${this.logFile(id)}`, timeoutMs, async () => {
-          const end = this.member(id).process?.endState ?? null;
-          if (end !== null) throw new Hopeless(`replica ${id} exited: ${JSON.stringify(end)}\n${this.process(id).logTail()}`);
+          const end = this.member(id).process?.exitStatus ?? null;
+          if (end !== null) throw new FatalProbeError(`replica ${id} exited: ${JSON.stringify(end)}\n${this.process(id).logTail()}`);
           return (await fetch(this.httpUrl(id, '/readyz'), { signal: AbortSignal.timeout(STATUS_MS) })).ok;
         }),
       ),
@@ -266,7 +266,7 @@ export class GroveCluster {
       if (first === undefined) throw new Error('no replicas');
       const { digest, digestZxid } = first;
       if (!statuses.every((status) => status.digestZxid === digestZxid)) throw new Error(lastSeen);
-      if (!statuses.every((status) => status.digest === digest)) throw new Hopeless(`replicas differ: ${lastSeen}`);
+      if (!statuses.every((status) => status.digest === digest)) throw new FatalProbeError(`replicas differ: ${lastSeen}`);
       return { digest, digestZxid };
     });
   }
@@ -311,7 +311,7 @@ export class GroveCluster {
   }
 
   /** Returns the replica's complete log. */
-  saidBy(id: number): string {
+  readLog(id: number): string {
     return readFileSync(this.logFile(id), 'utf8');
   }
 

@@ -4,14 +4,14 @@ import { repositoryRoot } from './repository';
 
 const GROVE = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
 
-export interface Ran {
+export interface CommandResult {
   readonly code: number | null;
   readonly out: string;
   readonly err: string;
 }
 
 /** Runs the `grove` CLI and waits for it to exit. */
-export function grove(endpoints: readonly string[], ...args: readonly string[]): Promise<Ran> {
+export function grove(endpoints: readonly string[], ...args: readonly string[]): Promise<CommandResult> {
   const child = spawn(process.execPath, [GROVE, '--endpoints', endpoints.join(','), ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
   let out = '';
   let err = '';

@@ -23,7 +23,7 @@ export async function freePorts(count: number): Promise<number[]> {
   if (count >= BLOCK) throw new Error(`cannot reserve ${count} ports at once; the maximum is ${BLOCK - 1}`);
   for (;;) {
     if (next + count > end) {
-      end = await ownBlock();
+      end = await reserveBlock();
       next = end - BLOCK + 1;
     }
     const first = next;
@@ -35,7 +35,7 @@ export async function freePorts(count: number): Promise<number[]> {
 }
 
 /** Reserves an unowned port block and returns its last port. */
-async function ownBlock(): Promise<number> {
+async function reserveBlock(): Promise<number> {
   const start = Math.floor(Math.random() * BLOCKS);
   for (let block = 0; block < BLOCKS; block++) {
     const last = PORT_MIN + (((start + block) % BLOCKS) + 1) * BLOCK - 1;

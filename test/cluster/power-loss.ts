@@ -27,17 +27,17 @@ export interface ShimFiles {
 
 /** Compiles the library. If that is not possible on this machine, prints the reason to stderr and returns null. */
 export function buildShim(): string | null {
-  if (process.platform !== 'linux') return leftOut('Linux is required');
+  if (process.platform !== 'linux') return reportSkipped('Linux is required');
   mkdirSync(dirname(LIBRARY), { recursive: true });
   // Build under a temporary name. A replica of a concurrent run would silently ignore a partially written library.
   const made = `${LIBRARY}.${process.pid}`;
   const built = spawnSync('cc', ['-shared', '-fPIC', '-O2', '-Wall', '-Werror', '-o', made, SOURCE], { encoding: 'utf8' });
-  if (built.status !== 0) return leftOut(`the C compiler is missing or failed: ${built.error?.message ?? built.stderr}`);
+  if (built.status !== 0) return reportSkipped(`the C compiler is missing or failed: ${built.error?.message ?? built.stderr}`);
   renameSync(made, LIBRARY);
   return LIBRARY;
 }
 
-function leftOut(why: string): null {
+function reportSkipped(why: string): null {
   process.stderr.write(`skipping the power loss and disk failure tests: ${why}\n`);
   return null;
 }
@@ -79,7 +79,7 @@ export function removeFile({ record }: ShimFiles, file: string): void {
 }
 
 /** A file's length at its last sync, and the ranges overwritten since then, oldest first. */
-interface SafePart {
+interface SyncedState {
   length: number;
   overwritten: { readonly offset: number; readonly bytes: Buffer }[];
 }
@@ -89,12 +89,12 @@ interface SafePart {
  * overwrites. Returns the number of bytes lost.
  */
 export function losePower(dataFolder: string, { record }: ShimFiles): number {
-  const safe = safeParts(record);
+  const safe = readSyncedStates(record);
   let lost = 0;
   for (const file of filesIn(dataFolder)) {
     const { dev, ino, size } = statSync(file);
     const { length, overwritten } = safe.get(`${dev} ${ino}`) ?? { length: 0, overwritten: [] };
-    lost += putBack(file, overwritten);
+    lost += undoOverwrites(file, overwritten);
     if (length >= size) continue;
     truncateSync(file, length);
     lost += size - length;
@@ -103,7 +103,7 @@ export function losePower(dataFolder: string, { record }: ShimFiles): number {
 }
 
 /** Undoes overwrites newest first, because the oldest saved bytes are the synced ones. */
-function putBack(file: string, overwritten: SafePart['overwritten']): number {
+function undoOverwrites(file: string, overwritten: SyncedState['overwritten']): number {
   if (overwritten.length === 0) return 0;
   const descriptor = openSync(file, 'r+');
   let count = 0;
@@ -112,8 +112,8 @@ function putBack(file: string, overwritten: SafePart['overwritten']): number {
   return count;
 }
 
-function safeParts(record: string): Map<string, SafePart> {
-  const safe = new Map<string, SafePart>();
+function readSyncedStates(record: string): Map<string, SyncedState> {
+  const safe = new Map<string, SyncedState>();
   for (const line of readFileSync(record, 'utf8').split('\n')) {
     const [device, inode, number, bytes] = line.split(' ');
     if (device === undefined || inode === undefined || number === undefined) continue;
@@ -130,7 +130,7 @@ function safeParts(record: string): Map<string, SafePart> {
 }
 
 /** Records a synchronous write. Earlier overwrites inside its range must no longer be undone; those outside it still must. */
-function noteSynced(part: SafePart, from: number, to: number): void {
+function noteSynced(part: SyncedState, from: number, to: number): void {
   part.length = Math.max(part.length, to);
   part.overwritten = part.overwritten
     .flatMap(({ offset, bytes }) => [

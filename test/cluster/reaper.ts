@@ -23,16 +23,16 @@ const SCRIPT = `
 let reaper: ChildProcess | null = null;
 
 /** Registers a process to be killed when the test run ends. */
-export function remembered(pid: number): void {
-  tell(`+${pid}`);
+export function registerProcess(pid: number): void {
+  sendToReaper(`+${pid}`);
 }
 
 /** Unregisters a process that has exited, because its pid may be reused. */
-export function forgotten(pid: number): void {
-  tell(`-${pid}`);
+export function unregisterProcess(pid: number): void {
+  sendToReaper(`-${pid}`);
 }
 
-function tell(line: string): void {
+function sendToReaper(line: string): void {
   if (reaper === null) {
     reaper = spawn(process.execPath, ['-e', SCRIPT], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
     reaper.unref();

@@ -15,7 +15,7 @@ function findRoot(from: string): string {
  * Creates a directory for one run's data under the repository's `.grove/`. The system's temporary directory is avoided because it is often
  * in memory, where fsync has no effect.
  */
-export function newDataFolder(name: string): string {
+export function newDataDirectory(name: string): string {
   const parent = join(repositoryRoot, '.grove', 'test');
   mkdirSync(parent, { recursive: true });
   return mkdtempSync(join(parent, `${name}-`));

@@ -1,8 +1,8 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
-import { forgotten, remembered } from './reaper';
+import { unregisterProcess, registerProcess } from './reaper';
 
-export interface ProcessEnd {
+export interface ExitStatus {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
 }
@@ -20,9 +20,9 @@ export interface ServerCommand {
 
 /** A server under test, running as a child process. It is only ever signalled by pid. */
 export class ServerProcess {
-  readonly ended: Promise<ProcessEnd>;
+  readonly ended: Promise<ExitStatus>;
   private readonly child: ChildProcess;
-  private end: ProcessEnd | null = null;
+  private end: ExitStatus | null = null;
 
   constructor(private readonly command: ServerCommand) {
     const log = openSync(command.logFile, 'a');
@@ -33,11 +33,11 @@ export class ServerProcess {
     });
     closeSync(log);
     const { pid } = this.child;
-    if (pid !== undefined) remembered(pid);
+    if (pid !== undefined) registerProcess(pid);
     this.ended = new Promise((resolve, reject) => {
       this.child.once('error', reject);
       this.child.once('exit', (code, signal) => {
-        if (pid !== undefined) forgotten(pid);
+        if (pid !== undefined) unregisterProcess(pid);
         this.end = { code, signal };
         resolve(this.end);
       });
@@ -53,7 +53,7 @@ export class ServerProcess {
   }
 
   /** The exit status, or null while the process is running. */
-  get endState(): ProcessEnd | null {
+  get exitStatus(): ExitStatus | null {
     return this.end;
   }
 
@@ -62,7 +62,7 @@ export class ServerProcess {
   }
 
   /** Sends a signal and waits for the process to exit. After `graceMs`, kills it and throws. */
-  async stop(signal: NodeJS.Signals, graceMs: number): Promise<ProcessEnd> {
+  async stop(signal: NodeJS.Signals, graceMs: number): Promise<ExitStatus> {
     this.signal(signal);
     let killed = false;
     const timer = setTimeout(() => {

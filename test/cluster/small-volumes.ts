@@ -1,19 +1,19 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, rmSync, statfsSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { forgotten, remembered } from './reaper';
+import { unregisterProcess, registerProcess } from './reaper';
 import { until } from './until';
 
 const START_MS = 10_000;
 const PIECE = Buffer.alloc(256 * 1024);
 const FILLER = 'filler';
 /** Ways to create a mount namespace: as root, or as root of a user namespace. */
-const WAYS = [
+const NAMESPACE_METHODS = [
   { unshare: ['--mount'], enter: ['--mount'] },
   { unshare: ['--user', '--map-root-user', '--mount'], enter: ['--user', '--preserve-credentials', '--mount'] },
 ] as const;
 
-export type SmallVolumesWay = (typeof WAYS)[number];
+export type NamespaceMethod = (typeof NAMESPACE_METHODS)[number];
 
 /**
  * Mounts small tmpfs file systems that are visible only to processes started with `launcher`. The mounts are in a mount namespace that
@@ -30,24 +30,24 @@ export class SmallVolumes {
    * Returns a method of creating a mount namespace that works here, or null if mounting is not permitted or `unshare` or `nsenter` is
    * missing.
    */
-  static way(): SmallVolumesWay | null {
+  static detectMethod(): NamespaceMethod | null {
     const probe = 'mount -t tmpfs -o size=1m none /tmp && command -v nsenter';
-    return WAYS.find(({ unshare }) => spawnSync('unshare', [...unshare, 'sh', '-c', probe], { stdio: 'ignore' }).status === 0) ?? null;
+    return NAMESPACE_METHODS.find(({ unshare }) => spawnSync('unshare', [...unshare, 'sh', '-c', probe], { stdio: 'ignore' }).status === 0) ?? null;
   }
 
-  static async make(way: SmallVolumesWay, folders: readonly string[], bytes: number): Promise<SmallVolumes> {
+  static async make(detectMethod: NamespaceMethod, folders: readonly string[], bytes: number): Promise<SmallVolumes> {
     for (const folder of folders) mkdirSync(folder, { recursive: true });
     const script = 'for folder; do mount -t tmpfs -o size="$BYTES" none "$folder" || exit 1; done; echo there; exec cat';
-    const holder = spawn('unshare', [...way.unshare, 'sh', '-c', script, 'sh', ...folders], {
+    const holder = spawn('unshare', [...detectMethod.unshare, 'sh', '-c', script, 'sh', ...folders], {
       stdio: ['pipe', 'pipe', 'inherit'],
       env: { ...process.env, BYTES: String(bytes) },
     });
     if (holder.pid === undefined) throw new Error('unshare did not start');
-    remembered(holder.pid);
+    registerProcess(holder.pid);
     let isThere = false;
     holder.stdout.once('data', () => (isThere = true));
     await until('the small file systems are mounted', START_MS, () => isThere);
-    return new SmallVolumes(holder, holder.pid, way.enter);
+    return new SmallVolumes(holder, holder.pid, detectMethod.enter);
   }
 
   /** The command prefix for a process that should see the file systems. */
@@ -79,7 +79,7 @@ export class SmallVolumes {
       this.holder.stdin?.end();
       await ended;
     }
-    forgotten(this.holderPid);
+    unregisterProcess(this.holderPid);
   }
 
   private seen(folder: string): string {

@@ -6,13 +6,13 @@ import { until } from './until';
 const GROVE = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
 const SHOWN_MS = 20_000;
 
-export interface TypedOptions {
+export interface TerminalOptions {
   readonly environment?: Readonly<Record<string, string>>;
   readonly columns?: number;
 }
 
 /** An interactive program running in a pseudo-terminal. */
-export interface TypedCommand {
+export interface TerminalCommand {
   /** Returns all terminal output so far. */
   readonly screen: () => string;
   /** Types the keys, then waits for `shown` to appear after the previous match. Colours and cursor movements are ignored. */
@@ -25,7 +25,7 @@ export interface TypedCommand {
 export const keys = { tab: '\t', enter: '\r', up: '\x1b[A', left: '\x1b[D', ctrlC: '\x03', ctrlD: '\x04' } as const;
 
 /** Runs a command in a pseudo-terminal, using the Linux `script` utility. */
-export function typedCommand(command: string, { environment = {}, columns = 120 }: TypedOptions = {}): TypedCommand {
+export function runInTerminal(command: string, { environment = {}, columns = 120 }: TerminalOptions = {}): TerminalCommand {
   const child = spawn('script', ['--quiet', '--return', '--command', `stty cols ${columns} rows 40; exec ${command}`, '/dev/null'], {
     env: { ...process.env, TERM: 'xterm-256color', NO_COLOR: '', ...environment },
   });
@@ -38,7 +38,7 @@ export function typedCommand(command: string, { environment = {}, columns = 120 
     type: async (typed, shown) => {
       child.stdin.write(typed);
       await until(`${String(shown)} appears after typing ${JSON.stringify(typed)}`, SHOWN_MS, () => {
-        const more = textIn(screen).slice(seen);
+        const more = stripEscapes(screen).slice(seen);
         const found = typeof shown === 'string' ? more.indexOf(shown) : more.search(shown);
         if (found < 0) throw new Error(JSON.stringify(more));
         seen += found + (typeof shown === 'string' ? shown : (shown.exec(more)?.[0] ?? '')).length;
@@ -53,6 +53,6 @@ export function typedCommand(command: string, { environment = {}, columns = 120 
 /** The shell command that runs `grove`. */
 export const groveCommand = `'${process.execPath}' '${GROVE}'`;
 
-function textIn(screen: string): string {
+function stripEscapes(screen: string): string {
   return screen.replace(/\x1b\[[\d;?]*[A-Za-z]/g, '');
 }

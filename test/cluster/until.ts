@@ -1,7 +1,7 @@
 const POLL_MS = 20;
 
 /** Thrown by a probe to fail `until` immediately, because waiting longer cannot help. */
-export class Hopeless extends Error {}
+export class FatalProbeError extends Error {}
 
 /**
  * Polls `probe` every 20 ms until it returns a value other than undefined, null or false. If the probe throws, polling continues.
@@ -10,17 +10,17 @@ export class Hopeless extends Error {}
  */
 export async function until<T>(what: string, timeoutMs: number, probe: () => T | Promise<T>): Promise<NonNullable<T>> {
   const deadline = performance.now() + timeoutMs;
-  let lastWord: string;
+  let lastResult: string;
   for (;;) {
     try {
       const value = await probe();
       if (value !== undefined && value !== null && value !== false) return value;
-      lastWord = String(value);
+      lastResult = String(value);
     } catch (error) {
-      if (error instanceof Hopeless) throw error;
-      lastWord = error instanceof Error ? error.message : String(error);
+      if (error instanceof FatalProbeError) throw error;
+      lastResult = error instanceof Error ? error.message : String(error);
     }
-    if (performance.now() > deadline) throw new Error(`timed out after ${timeoutMs} ms waiting until: ${what} (last result: ${lastWord})`);
+    if (performance.now() > deadline) throw new Error(`timed out after ${timeoutMs} ms waiting until: ${what} (last result: ${lastResult})`);
     await pause(POLL_MS);
   }
 }

@@ -44,7 +44,7 @@ export class ZooKeeperServer {
     });
     const endpoint = `127.0.0.1:${port}`;
     try {
-      await until(`ZooKeeper is serving at ${endpoint}`, START_MS, async () => (await fourLetters(endpoint, 'srvr')).includes('Mode:'));
+      await until(`ZooKeeper is serving at ${endpoint}`, START_MS, async () => (await sendFourLetterWord(endpoint, 'srvr')).includes('Mode:'));
     } catch (error) {
       await server.stop('SIGKILL', STOP_MS);
       throw error;
@@ -54,7 +54,7 @@ export class ZooKeeperServer {
 
   /** Returns the version that the server reports, such as 3.8.0. */
   async version(): Promise<string> {
-    return /version: ([0-9.]+)/.exec(await fourLetters(this.endpoint, 'srvr'))?.[1] ?? '';
+    return /version: ([0-9.]+)/.exec(await sendFourLetterWord(this.endpoint, 'srvr'))?.[1] ?? '';
   }
 
   async stop(): Promise<void> {
@@ -63,7 +63,7 @@ export class ZooKeeperServer {
 }
 
 /** Sends a ZooKeeper four-letter command and returns the response. */
-export function fourLetters(endpoint: string, word: string): Promise<string> {
+export function sendFourLetterWord(endpoint: string, word: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const [host, port] = endpoint.split(':');
     const socket = connect({ host: host ?? '', port: Number(port), timeout: ASK_MS });

@@ -32,7 +32,7 @@ export function unpack(packed: Uint8Array): Files {
 }
 
 /** Reads all files under a directory. Empty directories are omitted. */
-export function readFolder(folder: string): Files {
+export function readDirectory(folder: string): Files {
   const files = new Map<string, Uint8Array>();
   for (const path of readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort()) {
     if (statSync(join(folder, path)).isFile()) files.set(path, readFileSync(join(folder, path)));
@@ -40,7 +40,7 @@ export function readFolder(folder: string): Files {
   return files;
 }
 
-export function writeFolder(files: Files, folder: string): void {
+export function writeDirectory(files: Files, folder: string): void {
   for (const [path, bytes] of files) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), bytes);

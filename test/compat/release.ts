@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type * as ClientPackage from '@grove/client';
 import type * as RecipesPackage from '@grove/recipes';
 import { repositoryRoot } from '../cluster/repository';
-import { unpack, writeFolder } from './pack';
+import { unpack, writeDirectory } from './pack';
 
 export interface Release {
   readonly commit: string;
@@ -39,7 +39,7 @@ export const ReleasedFile = {
 } as const;
 
 /** Returns the path of a recorded file of the release built from `commit`. */
-export function keptFile(commit: string, name: string): string {
+export function recordedFile(commit: string, name: string): string {
   return join(repositoryRoot, 'test', 'compat', commit, name);
 }
 
@@ -48,13 +48,13 @@ export function keptFile(commit: string, name: string): string {
  * load the RocksDB binding, the only library that is not bundled.
  */
 export function releasedProgram(commit: string, file: (typeof ReleasedFile)[keyof typeof ReleasedFile]): string {
-  const packed = readFileSync(keptFile(commit, 'programs.br'));
+  const packed = readFileSync(recordedFile(commit, 'programs.br'));
   const parent = join(repositoryRoot, '.grove', 'released');
   const folder = join(parent, `${commit}-${createHash('sha256').update(packed).digest('hex').slice(0, 12)}`);
   if (!existsSync(folder)) {
     mkdirSync(parent, { recursive: true });
     const unfinished = mkdtempSync(join(parent, 'unpacking-'));
-    writeFolder(unpack(packed), unfinished);
+    writeDirectory(unpack(packed), unfinished);
     try {
       renameSync(unfinished, folder);
     } catch (error) {

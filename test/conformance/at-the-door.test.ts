@@ -1,9 +1,9 @@
 import { encodeOperation, type Acl, type Operation, type OperationType } from '@grove/wire';
 import { QUOTA, TOO_LARGE, check, create, encoded, multi, remove, setData } from './cases';
 import type { Code } from './codes';
-import { furnish } from './furnished';
+import { createFixtureTree } from './furnished';
 import { samples, streamOnly, writes } from './samples';
-import { World, type Session } from './world';
+import { ConformanceHarness, type Session } from './world';
 
 /** Admission checks and stream-level errors, which apply to every operation. */
 const operations = Object.entries(samples) as [OperationType, Operation][];
@@ -24,11 +24,11 @@ const SYNC = encodeOperation({ type: 'sync', path: '/' });
 /** A zxid that no test cluster reaches. */
 const NEVER = 1_000_000_000;
 
-const worlds: World[] = [];
-function newWorld(...args: ConstructorParameters<typeof World>): World {
-  const world = new World(...args);
+const worlds: ConformanceHarness[] = [];
+function newWorld(...args: ConstructorParameters<typeof ConformanceHarness>): ConformanceHarness {
+  const world = new ConformanceHarness(...args);
   worlds.push(world);
-  furnish(world);
+  createFixtureTree(world);
   return world;
 }
 afterAll(() => {

@@ -4,11 +4,11 @@ import { OPEN, QUOTA, check, create, line, multi, read, remove, setData, type Ca
 const DAY_MS = 24 * 60 * 60_000;
 /** 2^40 − 1 ms: the largest TTL that fits in ZooKeeper's ephemeralOwner field. */
 const TTL_MS_MAX = 1_099_511_627_775;
-const LIST_OF_NOBODY = 'digest:nobody:Wb0H/Gk1p3gVtVRGD+EhYQ9PZ2c=';
+const UNUSED_DIGEST_IDENTITY = 'digest:nobody:Wb0H/Gk1p3gVtVRGD+EhYQ9PZ2c=';
 
 const acl = (scheme: string, id: string, rights = 31): Acl => ({ rights, identity: { scheme, id } });
 
-const INVALID_LISTS: readonly (readonly [string, readonly Acl[]])[] = [
+const INVALID_ACLS: readonly (readonly [string, readonly Acl[]])[] = [
   ['unknown scheme', [acl('ldap', 'user')]],
   ['empty scheme', [acl('', 'anyone')]],
   ['world with an id other than anyone', [acl('world', 'somebody')]],
@@ -26,7 +26,7 @@ const INVALID_LISTS: readonly (readonly [string, readonly Acl[]])[] = [
   ['auth scheme without authentication', [acl('auth', '')]],
 ];
 
-export const beyondCases: readonly Case[] = [
+export const extensionCases: readonly Case[] = [
   // Kinds of znodes.
   line(create('/$container', { kind: 'container' }), 'OK', 'a container'),
   line(create('/$ttl', { kind: 'ttl', ttlMs: DAY_MS }), 'OK', 'a TTL znode'),
@@ -39,12 +39,12 @@ export const beyondCases: readonly Case[] = [
   }),
 
   // Access control lists.
-  ...INVALID_LISTS.flatMap(([what, list]) => [
+  ...INVALID_ACLS.flatMap(([what, list]) => [
     line(create('/none/x', { acl: list }), 'INVALIDACL', `ACL: ${what}`, { before: ['NONODE'] }),
     line(multi(create('/none/x', { acl: list })), 'INVALIDACL', `ACL of a sub-operation: ${what}`, { before: ['NONODE'] }),
   ]),
   line(create('none/x', { acl: [acl('none', '')] }), 'BADARGUMENTS', 'path before ACL', { before: ['INVALIDACL'] }),
-  line(create('/$list', { acl: [acl('digest', LIST_OF_NOBODY.slice(7)), acl('ip', 'fe80::/10'), acl('x509', 'CN=x')] }), 'OK', 'a list'),
+  line(create('/$list', { acl: [acl('digest', UNUSED_DIGEST_IDENTITY.slice(7)), acl('ip', 'fe80::/10'), acl('x509', 'CN=x')] }), 'OK', 'a list'),
   line(create('/$sealed', { acl: [acl('world', 'anyone', 0)] }), 'OK', 'an ACL that grants nothing'),
 
   // With parents.
@@ -84,7 +84,7 @@ export const beyondCases: readonly Case[] = [
   line({ type: 'setAcl', path: '/leaf', acl: OPEN, aversion: 99 }, 'BADVERSION', 'another aversion'),
   line({ type: 'setAcl', path: '/none', acl: OPEN, aversion: 99 }, 'NONODE', 'existence before aversion', { before: ['BADVERSION'] }),
   line({ type: 'setAcl', path: '/none', acl: [], aversion: null }, 'INVALIDACL', 'empty ACL', { before: ['NONODE'] }),
-  ...INVALID_LISTS.map(([what, list]) =>
+  ...INVALID_ACLS.map(([what, list]) =>
     line({ type: 'setAcl', path: '/none', acl: list, aversion: null }, 'INVALIDACL', `ACL: ${what}`, { before: ['NONODE'] }),
   ),
   line({ type: 'setAcl', path: 'leaf', acl: [], aversion: null }, 'BADARGUMENTS', 'path before ACL', { before: ['INVALIDACL'] }),

@@ -1,16 +1,16 @@
 import { ErrorCode, encodeOperation, grpcStatusOf } from '@grove/wire';
-import { beyondCases } from './beyond-cases';
+import { extensionCases } from './beyond-cases';
 import { create, encoded, type Case } from './cases';
 import { codes, type Code } from './codes';
-import { furnish } from './furnished';
-import { World } from './world';
+import { createFixtureTree } from './furnished';
+import { ConformanceHarness } from './world';
 import { znodeCases } from './znode-cases';
 
-const table: readonly Case[] = [...znodeCases, ...beyondCases];
+const table: readonly Case[] = [...znodeCases, ...extensionCases];
 
 /** All cases share one cluster, so the last test detects any damage that they cause. */
-const world = new World();
-furnish(world);
+const world = new ConformanceHarness();
+createFixtureTree(world);
 // Fixtures for the cases that succeed.
 for (const way of ['s', 'u']) {
   for (const path of [`/${way}delete`, `/${way}set`, `/${way}tree`, `/${way}tree/child`]) world.unary(encodeOperation(create(path)));

@@ -1,5 +1,5 @@
 import { OperationField, type OperationType } from '@grove/wire';
-import { beyondCases } from './beyond-cases';
+import { extensionCases } from './beyond-cases';
 import { codes, type Code } from './codes';
 import { samples, streamOnly, writes } from './samples';
 import { znodeCases } from './znode-cases';
@@ -8,7 +8,7 @@ import { znodeCases } from './znode-cases';
  * Checks that every pair of operation and error is covered: by a table case, by a situation test (situations.test.ts), or by a reason here
  * why it cannot occur.
  */
-const table = [...znodeCases, ...beyondCases];
+const table = [...znodeCases, ...extensionCases];
 /** Stream writes that act on the session itself. Tested in at-the-door.test.ts. */
 const ofSession: readonly OperationType[] = ['addAuth', 'close'];
 const operations = [...(Object.keys(samples) as OperationType[]), ...ofSession];

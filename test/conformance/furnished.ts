@@ -1,11 +1,11 @@
 import { encodeOperation, type Operation } from '@grove/wire';
 import { QUOTA, create, remove, setData } from './cases';
-import type { Session, World } from './world';
+import type { Session, ConformanceHarness } from './world';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 /** Creates the fixture tree for the test cases. Returns the session that owns the ephemeral znodes. */
-export function furnish(world: World): Session {
+export function createFixtureTree(world: ConformanceHarness): Session {
   const owner = world.session();
   const operations: Operation[] = [
     // Has version 1 and a child, so version-0 checks and deletes fail.

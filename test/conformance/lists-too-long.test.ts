@@ -1,9 +1,9 @@
 import { encodeOperation, type Operation, type OperationResult } from '@grove/wire';
 import { create, multi, read } from './cases';
-import { World } from './world';
+import { ConformanceHarness } from './world';
 
 /** Responses that exceed the message size. A listing over 3 MiB requires paging; multi and multiRead have their own limits. */
-const world = new World();
+const world = new ConformanceHarness();
 const owner = world.session();
 /** Few names, each just below the path limit. */
 const LONG_NAME_BYTES = 16_000;

@@ -1,8 +1,8 @@
 import { encodeOperation, type Acl, type MultiPart, type Operation } from '@grove/wire';
 import { OPEN, QUOTA, TOO_LARGE, check, create, multi, read, remove, setData } from './cases';
 import type { Code } from './codes';
-import { furnish } from './furnished';
-import { World } from './world';
+import { createFixtureTree } from './furnished';
+import { ConformanceHarness } from './world';
 
 /**
  * Requests to which several errors apply must return the first in the specified order of checks. The caller is anonymous, and locked znodes
@@ -15,8 +15,8 @@ const WRONG_VERSION = 99;
 const TOO_MUCH = new Uint8Array(5);
 const NO_LIMITS = { countHard: -1, countSoft: -1, bytesHard: -1, bytesSoft: -1 };
 
-const world = new World();
-furnish(world);
+const world = new ConformanceHarness();
+createFixtureTree(world);
 const ann = world.session({ identities: [`x509:${ANN}`] });
 for (const operation of [
   create('/locked', { acl: locked }),

@@ -1,11 +1,11 @@
 import { decodeWatchResponse, encodeOperation, type Acl, type Operation } from '@grove/wire';
 import { OPEN, create, read, remove, setData } from './cases';
-import { World, type Session } from './world';
+import { ConformanceHarness, type Session } from './world';
 
 /** A znode event requires READ permission on the znode at the time of the change. A child event requires READ on the parent. */
 const ANN = 'CN=ann';
 const anns: readonly Acl[] = [{ rights: 31, identity: { scheme: 'x509', id: ANN } }];
-const world = new World(3);
+const world = new ConformanceHarness(3);
 const ann = world.session({ identities: [`x509:${ANN}`] }, 2);
 const SYNC = encodeOperation({ type: 'sync', path: '/' });
 

@@ -1,12 +1,12 @@
 import { encodeOperation, type Operation, type OperationType } from '@grove/wire';
 import { create, read } from './cases';
-import { furnish } from './furnished';
+import { createFixtureTree } from './furnished';
 import { samples, writes } from './samples';
-import { World } from './world';
+import { ConformanceHarness } from './world';
 
 /** A unary write that is retried with the same request ID is applied once and returns the original response. */
-const world = new World(3);
-furnish(world);
+const world = new ConformanceHarness(3);
+createFixtureTree(world);
 const written = Object.entries(samples).filter(([type]) => writes.includes(type as OperationType)) as [OperationType, Operation][];
 let ids = 0;
 function newId(): Uint8Array {

@@ -7,7 +7,7 @@ import {
   type WatchEvent,
 } from '@grove/wire';
 import { create, read, remove, setData } from './cases';
-import { World, type Session } from './world';
+import { ConformanceHarness, type Session } from './world';
 
 /** Tests watch events for automatic deletions, values in events, and resuming from before the retained history. */
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -30,7 +30,7 @@ interface Opened {
 }
 
 function openWatch(
-  world: World,
+  world: ConformanceHarness,
   replica: number,
   call: { path: string; startCursor?: Uint8Array; values?: boolean; minZxid?: number },
 ): Opened {
@@ -58,7 +58,7 @@ function openWatch(
 }
 
 describe('COMPACTED', () => {
-  const world = new World(3, { historyMaxBytes: 400 });
+  const world = new ConformanceHarness(3, { historyMaxBytes: 400 });
   const writer = world.session(undefined, 2);
   must(writer, create('/c'));
   const before = openWatch(world, 1, { path: '/', minZxid: writer.lastZxid }).cursor;
@@ -109,7 +109,7 @@ describe('COMPACTED', () => {
 });
 
 describe('values in events', () => {
-  const world = new World(3);
+  const world = new ConformanceHarness(3);
   const writer = world.session(undefined, 2);
   must(writer, create('/v'));
   const live = openWatch(world, 1, { path: '/v', values: true, minZxid: writer.lastZxid });
@@ -159,7 +159,7 @@ describe('values in events', () => {
   });
 
   test('values that are no longer retained are marked as absent', () => {
-    const small = new World(1, { valueHistoryMaxBytes: 4096 });
+    const small = new ConformanceHarness(1, { valueHistoryMaxBytes: 4096 });
     const session = small.session();
     must(session, create('/w'));
     const startCursor = openWatch(small, 1, { path: '/w', values: true }).cursor;
@@ -175,7 +175,7 @@ describe('values in events', () => {
   });
 
   describe('no watch has requested values within the maximum session timeout', () => {
-    const fresh = new World(3);
+    const fresh = new ConformanceHarness(3);
     fresh.cluster.clock.run(41_000);
     const session = fresh.session(undefined, 2);
     must(session, create('/x', { data: bytes('one') }));
@@ -235,7 +235,7 @@ describe('values in events', () => {
 
 describe('automatic deletions fire watches', () => {
   const REAP_MS = 1000;
-  const world = new World(3, { reapIntervalMs: REAP_MS });
+  const world = new ConformanceHarness(3, { reapIntervalMs: REAP_MS });
   const writer = world.session(undefined, 2, 40_000);
   let trees = 0;
 

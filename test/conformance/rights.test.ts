@@ -2,10 +2,10 @@ import { encodeOperation, type Acl, type Operation } from '@grove/wire';
 import { create, remove, setData } from './cases';
 import { nameOf, type Code } from './codes';
 import { callers, grants, rights, rules, type CallerKind, type Right, type Rule } from './rights-table';
-import { World, type Outcome, type Session } from './world';
+import { ConformanceHarness, type Outcome, type Session } from './world';
 
 const RIGHTS = Object.keys(rights) as Right[];
-const world = new World(1, {
+const world = new ConformanceHarness(1, {
   // base64(SHA-1("root:toor")), computed outside Grove.
   superuserDigest: 'root:lY9baEGwXmwZENqmbVGJ3Vd1oH0=',
   superuserX509: 'CN=root',

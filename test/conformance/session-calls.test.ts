@@ -2,7 +2,7 @@ import type { WatchCall } from '@grove/engine';
 import { decodeWatchResponse, encodeOperation } from '@grove/wire';
 import { create } from './cases';
 import { nameOf, type Code } from './codes';
-import { World, type Session } from './world';
+import { ConformanceHarness, type Session } from './world';
 
 /** Tests the errors of the session lifecycle calls, `Watch`, and the first frame of a stream. */
 type Answered = Code | number;
@@ -10,9 +10,9 @@ const NO_CURSOR_OF_OURS = Uint8Array.of(9, 9);
 /** A zxid that no test cluster reaches. */
 const NEVER = 1_000_000_000;
 
-const worlds: World[] = [];
-function newWorld(...args: ConstructorParameters<typeof World>): World {
-  const world = new World(...args);
+const worlds: ConformanceHarness[] = [];
+function newWorld(...args: ConstructorParameters<typeof ConformanceHarness>): ConformanceHarness {
+  const world = new ConformanceHarness(...args);
   worlds.push(world);
   return world;
 }
@@ -27,7 +27,7 @@ interface Result {
 }
 
 /** Waits for the response to a session call. */
-function answerOf(world: World, start: (done: (result: Result) => void) => void): { code: Answered; retryAfterMs: number } {
+function answerOf(world: ConformanceHarness, start: (done: (result: Result) => void) => void): { code: Answered; retryAfterMs: number } {
   const answered: { result: Result | null } = { result: null };
   start((result) => {
     answered.result = result;
@@ -39,26 +39,26 @@ function answerOf(world: World, start: (done: (result: Result) => void) => void)
 
 const NOT_ANSWERED: Result = { ok: false };
 const credentials = (session: Session) => ({ sessionId: session.id, sessionSecret: session.secret });
-const engineOf = (world: World, replica = 1) => {
+const engineOf = (world: ConformanceHarness, replica = 1) => {
   const { engine } = world.cluster.replica(replica);
   if (engine === null) throw new Error(`replica ${replica} is down`);
   return engine;
 };
-const open = (world: World, replica = 1) =>
+const open = (world: ConformanceHarness, replica = 1) =>
   answerOf(world, (done) => {
     engineOf(world, replica).openSession(10_000, done);
   });
-const keepAlive = (world: World, session: { sessionId: number; sessionSecret: Uint8Array }, replica = 1) =>
+const keepAlive = (world: ConformanceHarness, session: { sessionId: number; sessionSecret: Uint8Array }, replica = 1) =>
   answerOf(world, (done) => {
     engineOf(world, replica).keepAlive(session, done);
   });
-const close = (world: World, session: { sessionId: number; sessionSecret: Uint8Array }, replica = 1) =>
+const close = (world: ConformanceHarness, session: { sessionId: number; sessionSecret: Uint8Array }, replica = 1) =>
   answerOf(world, (done) => {
     engineOf(world, replica).closeSession(session, done);
   });
 
 /** Opens a Watch stream. Returns `OK`, or the code that closed it. */
-function watch(world: World, call: Partial<WatchCall>, replica = 1): Answered {
+function watch(world: ConformanceHarness, call: Partial<WatchCall>, replica = 1): Answered {
   const began: { code: Answered | null } = { code: null };
   engineOf(world, replica).openWatch(
     { path: '/', recursive: true, startCursor: new Uint8Array(0), types: [], minZxid: 0, ...call },
@@ -81,7 +81,7 @@ const calls = [
   ['CloseSession', close],
   [
     'Watch',
-    (world: World, session: { sessionId: number; sessionSecret: Uint8Array }) => ({ code: watch(world, session), retryAfterMs: 0 }),
+    (world: ConformanceHarness, session: { sessionId: number; sessionSecret: Uint8Array }) => ({ code: watch(world, session), retryAfterMs: 0 }),
   ],
 ] as const;
 

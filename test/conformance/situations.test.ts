@@ -1,8 +1,8 @@
 import { encodeOperation, type Operation, type OperationType } from '@grove/wire';
 import { create, encoded, remove } from './cases';
-import { furnish } from './furnished';
+import { createFixtureTree } from './furnished';
 import { samples, streamOnly, writes } from './samples';
-import { World, type Session } from './world';
+import { ConformanceHarness, type Session } from './world';
 
 /**
  * Tests errors that depend on the state of the cluster, session or caller, and so apply to every operation. Combinations that cannot occur
@@ -17,11 +17,11 @@ const CLOSE = encodeOperation({ type: 'close' });
 /** A zxid that no test cluster reaches. */
 const NEVER = 1_000_000_000;
 
-const worlds: World[] = [];
-function newWorld(...args: ConstructorParameters<typeof World>): World {
-  const world = new World(...args);
+const worlds: ConformanceHarness[] = [];
+function newWorld(...args: ConstructorParameters<typeof ConformanceHarness>): ConformanceHarness {
+  const world = new ConformanceHarness(...args);
   worlds.push(world);
-  furnish(world);
+  createFixtureTree(world);
   return world;
 }
 afterAll(() => {
@@ -321,7 +321,7 @@ describe('NOAUTH for quota operations', () => {
 
 describe('without a leader', () => {
   /** Returns a cluster in which replica 1 is a partitioned follower. */
-  function cutOff(): World {
+  function cutOff(): ConformanceHarness {
     const world = newWorld(3);
     const { cluster } = world;
     const leader = cluster.leader?.id ?? 0;
@@ -356,7 +356,7 @@ describe('without a leader', () => {
     expect(behind.do(encoded(operation, 's'), { linearizable: !isWrite(type) })).toMatchObject({ code: 'CONNECTIONLOSS', ended: true });
   });
 
-  function cutOffSession(): ReturnType<World['session']> {
+  function cutOffSession(): ReturnType<ConformanceHarness['session']> {
     world.cluster.heal();
     world.cluster.untilReady();
     const session = world.session(undefined, 1);

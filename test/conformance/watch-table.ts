@@ -1,19 +1,19 @@
 /** The event that each kind of watch receives for each change to the znode /p/n. `n` is the znode, `p` its parent and `above` the root. */
 export type Change = 'create' | 'setData' | 'delete' | 'setAcl' | 'the session ends' | 'its time is over' | 'its last child goes';
 export type WatchKind = 'data' | 'exists' | 'child' | 'persistent' | 'recursive';
-export type Place = 'n' | 'p' | 'above';
+export type WatchLocation = 'n' | 'p' | 'above';
 
 export interface Cell {
   readonly change: Change;
   readonly kind: WatchKind;
-  readonly on: Place;
+  readonly on: WatchLocation;
   /** The expected event as `type place`, or empty if the watch does not fire. */
   readonly told: string;
 }
 
 const row = (change: Change, cells: Readonly<Record<string, string>>): Cell[] =>
   Object.entries(cells).map(([watch, told]) => {
-    const [kind, on] = watch.split(' ') as [WatchKind, Place];
+    const [kind, on] = watch.split(' ') as [WatchKind, WatchLocation];
     return { change, kind, on, told };
   });
 

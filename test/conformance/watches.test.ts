@@ -1,17 +1,17 @@
 import { decodeWatchResponse, encodeOperation, type Operation, type SetWatchesOperation } from '@grove/wire';
 import { OPEN, create, multi, read, remove, setData } from './cases';
-import { cells, type Cell, type Change, type Place } from './watch-table';
-import { World, type Session } from './world';
+import { cells, type Cell, type Change, type WatchLocation } from './watch-table';
+import { ConformanceHarness, type Session } from './world';
 
 const REAP_MS = 500;
 const TTL_MS = 700;
-const world = new World(3, { reapIntervalMs: REAP_MS });
+const world = new ConformanceHarness(3, { reapIntervalMs: REAP_MS });
 /** The writer uses a different replica than the watcher. */
 const writer = world.session(undefined, 2);
 let trees = 0;
 
 /** The znodes of one test case. `n` exists unless the case creates it, and is owned by `owner` if the case closes that session. */
-class Stage {
+class WatchFixture {
   readonly root = `/t${++trees}`;
   readonly owner: Session;
   /** The zxid of the setup write, whose events are ignored. */
@@ -40,7 +40,7 @@ class Stage {
     }
   }
 
-  at(place: Place): string {
+  at(place: WatchLocation): string {
     return { above: this.root, p: `${this.root}/p`, n: `${this.root}/p/n` }[place];
   }
 
@@ -88,13 +88,13 @@ class Stage {
   /** Returns the events as `type place`, and their zxids. */
   named(all: readonly { readonly type: string; readonly path: string; readonly zxid: number }[]): { told: string[]; zxids: number[] } {
     const events = all.filter(({ zxid }) => zxid !== this.before);
-    const places: readonly Place[] = ['n', 'p', 'above'];
+    const places: readonly WatchLocation[] = ['n', 'p', 'above'];
     const told = events.map(({ type, path }) => `${type} ${places.find((place) => this.at(place) === path) ?? path}`);
     return { told, zxids: events.map(({ zxid }) => zxid) };
   }
 }
 
-function setWatch(session: Session, { kind, on }: Cell, stage: Stage): void {
+function setWatch(session: Session, { kind, on }: Cell, stage: WatchFixture): void {
   const path = stage.at(on);
   const operation: Operation =
     kind === 'persistent' || kind === 'recursive'
@@ -105,7 +105,7 @@ function setWatch(session: Session, { kind, on }: Cell, stage: Stage): void {
 }
 
 /** Builds the setWatches request that a client sends after reconnecting, with its last seen zxid. */
-function againAfter(zxid: number, { kind, on, change }: Cell, stage: Stage): SetWatchesOperation {
+function againAfter(zxid: number, { kind, on, change }: Cell, stage: WatchFixture): SetWatchesOperation {
   const paths = [stage.at(on)];
   // An exists watch on an existing znode is a data watch.
   const isData = kind === 'data' || (kind === 'exists' && !(change === 'create' && on === 'n'));
@@ -122,7 +122,7 @@ function againAfter(zxid: number, { kind, on, change }: Cell, stage: Stage): Set
 
 const SYNC = encodeOperation({ type: 'sync', path: '/' });
 const titled = cells.map((cell) => [`${cell.change} tells a ${cell.kind} watch on ${cell.on}: ${cell.told || 'nothing'}`, cell] as const);
-const expectTold = (stage: Stage, events: Parameters<Stage['named']>[0], cell: Cell, zxid: number): void => {
+const expectTold = (stage: WatchFixture, events: Parameters<WatchFixture['named']>[0], cell: Cell, zxid: number): void => {
   const expected = cell.told === '' ? { told: [], zxids: [] } : { told: [cell.told], zxids: [zxid] };
   expect(stage.named(events)).toEqual(expected);
 };
@@ -130,7 +130,7 @@ const expectTold = (stage: Stage, events: Parameters<Stage['named']>[0], cell: C
 describe('on the stream, live', () => {
   const watcher = world.session();
   test.each(titled)('%s, before any response that reflects the change', (_, cell) => {
-    const stage = new Stage(cell.change);
+    const stage = new WatchFixture(cell.change);
     expect(watcher.do(SYNC).code).toBe('OK');
     watcher.events.length = 0;
     setWatch(watcher, cell, stage);
@@ -147,7 +147,7 @@ describe('on the stream, live', () => {
   });
 
   test('a data watch and a child watch on the same znode produce one deletion event', () => {
-    const stage = new Stage('delete');
+    const stage = new WatchFixture('delete');
     expect(watcher.do(SYNC).code).toBe('OK');
     watcher.events.length = 0;
     for (const kind of ['data', 'child'] as const) setWatch(watcher, { change: 'delete', kind, on: 'n', told: '' }, stage);
@@ -159,7 +159,7 @@ describe('on the stream, live', () => {
 
 describe('on the stream, restored on another replica after the change', () => {
   test.each(titled)('%s', (_, cell) => {
-    const stage = new Stage(cell.change);
+    const stage = new WatchFixture(cell.change);
     const watcher = world.session();
     expect(watcher.do(SYNC).code).toBe('OK');
     setWatch(watcher, cell, stage);
@@ -214,7 +214,7 @@ describe('on a Watch stream', () => {
 
   const lasting = titled.filter(([, { kind }]) => kind === 'persistent' || kind === 'recursive');
   test.each(lasting)('%s, live and resumed from an earlier cursor', (_, cell) => {
-    const stage = new Stage(cell.change);
+    const stage = new WatchFixture(cell.change);
     const path = stage.at(cell.on);
     const live = open(1, path, cell.kind === 'recursive', new Uint8Array(0));
     live.events.length = 0;

@@ -34,7 +34,7 @@ export interface SentOptions {
 const FIRST_READ_FIELD = 32;
 
 /** An in-process cluster on virtual time. A test case takes about a millisecond. */
-export class World {
+export class ConformanceHarness {
   readonly cluster: TestCluster;
 
   constructor(replicas = 1, options: Partial<EngineOptions> = {}) {
@@ -122,7 +122,7 @@ export class Session {
   private readonly builder = new SessionRequestBuilder();
 
   constructor(
-    private readonly world: World,
+    private readonly world: ConformanceHarness,
     private readonly caller?: Caller,
   ) {}
 

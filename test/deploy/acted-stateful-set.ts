@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import type { ReplicaStatus } from '../cluster/grove-cluster';
 import { REPLICA_PROGRAM } from '../cluster/replica-program';
 import { repositoryRoot } from '../cluster/repository';
-import { ServerProcess, type ProcessEnd } from '../cluster/server-process';
-import { Hopeless, until } from '../cluster/until';
+import { ServerProcess, type ExitStatus } from '../cluster/server-process';
+import { FatalProbeError, until } from '../cluster/until';
 import type { KubernetesApi } from './kubernetes-api';
 import { manifest, podsOf, type Pod } from './manifests';
 
@@ -23,10 +23,10 @@ const READY_WITHIN_MS = 30_000;
  * `pod-network.cjs` emulates its network. The environment matches the manifests, except for `env` and the volume mount, which is a
  * temporary directory.
  */
-export class ActedStatefulSet {
+export class FakeStatefulSet {
   readonly running = new Map<number, ServerProcess>();
   /** Containers that failed, with the pod's ordinal. */
-  readonly crashes: { readonly ordinal: number; readonly end: ProcessEnd }[] = [];
+  readonly crashes: { readonly ordinal: number; readonly end: ExitStatus }[] = [];
   private readonly pods = podsOf(statefulSet, PODS_MAX);
   private readonly ending = new Set<ServerProcess>();
 
@@ -85,7 +85,7 @@ export class ActedStatefulSet {
   }
 
   /** Stops a pod with SIGTERM and fails if SIGKILL is needed after the grace period. Pass another signal to emulate node loss. */
-  async end(ordinal: number, signal: NodeJS.Signals = 'SIGTERM'): Promise<ProcessEnd | null> {
+  async end(ordinal: number, signal: NodeJS.Signals = 'SIGTERM'): Promise<ExitStatus | null> {
     const replica = this.running.get(ordinal);
     if (replica === undefined) return null;
     this.ending.add(replica);
@@ -112,7 +112,7 @@ export class ActedStatefulSet {
       const [crash] = this.crashes;
       if (crash !== undefined) {
         const log = this.running.get(crash.ordinal)?.logTail() ?? '';
-        throw new Hopeless(`pod ${crash.ordinal} exited: ${JSON.stringify(crash.end)}\n${log}`);
+        throw new FatalProbeError(`pod ${crash.ordinal} exited: ${JSON.stringify(crash.end)}\n${log}`);
       }
       return this.isReady(ordinal);
     });

@@ -12,13 +12,13 @@ import { RecordedSeries } from './recorded-series';
 const withPromtool = spawnSync('promtool', ['--version']).status === 0 ? test : test.skip;
 const RULES = join(repositoryRoot, 'deploy', 'prometheus', 'rules.yaml');
 /** These alerts depend on the load of the test machine. */
-const OF_THE_MACHINE = 'GroveSlowDisk|GroveEventLoopLate|GroveDiskFilling|GroveDiskLow|GroveMemoryFilling';
+const HOST_DEPENDENT_ALERTS = 'GroveSlowDisk|GroveEventLoopLate|GroveDiskFilling|GroveDiskLow|GroveMemoryFilling';
 const WAIT_MS = 30_000;
 const MINUTE = 60;
 
 /** `firing` maps a second of the recording to the alerts expected then. */
 function expectAlerts(cluster: GroveCluster, recorded: RecordedSeries, firing: ReadonlyMap<number, readonly string[]>): void {
-  const file = recorded.writeTest(join(cluster.folder, 'alerts'), firing, OF_THE_MACHINE);
+  const file = recorded.writeTest(join(cluster.folder, 'alerts'), firing, HOST_DEPENDENT_ALERTS);
   const { status, stdout, stderr } = spawnSync('promtool', ['test', 'rules', file], { encoding: 'utf8' });
   expect({ status, said: `${stdout}${stderr}` }).toEqual({ status: 0, said: expect.stringContaining('SUCCESS') as string });
 }

@@ -5,8 +5,8 @@ import type { IJob } from 'kubernetes-models/batch/v1/Job';
 import type { IPersistentVolumeClaim } from 'kubernetes-models/v1/PersistentVolumeClaim';
 import { parse } from 'yaml';
 import { run } from '@grove/cli';
-import { newDataFolder, repositoryRoot } from '../cluster/repository';
-import { faultBySchema, unknownFields } from './kubernetes-schema';
+import { newDataDirectory, repositoryRoot } from '../cluster/repository';
+import { schemaViolation, unknownFields } from './kubernetes-schema';
 import { manifest, podsOf, readManifestsOf, withOptions } from './manifests';
 
 const set = manifest('StatefulSet', 'grove');
@@ -16,7 +16,7 @@ const kustomization = readFileSync(join(repositoryRoot, 'deploy', 'kubernetes', 
 
 it.each(['backup.yaml', 'recover.yaml'])('%s is valid with and without its optional sections', (file) => {
   for (const manifests of [readManifestsOf(file), readManifestsOf(file, withOptions)]) {
-    expect(manifests.flatMap((one) => faultBySchema(one) ?? [])).toEqual([]);
+    expect(manifests.flatMap((one) => schemaViolation(one) ?? [])).toEqual([]);
     expect(unknownFields(manifests)).toEqual([]);
   }
 });
@@ -50,7 +50,7 @@ describe('the nightly backup', () => {
       readStdin: () => Promise.resolve(new Uint8Array(0)),
       interrupted: new Promise<void>(() => undefined),
     };
-    const folder = newDataFolder('nightly-backup');
+    const folder = newDataDirectory('nightly-backup');
     // The command fails only when it connects, which shows that its arguments are valid.
     const code = await run(
       args.map((arg) => (arg === '/backup' ? folder : arg)),

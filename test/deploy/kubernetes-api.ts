@@ -23,7 +23,7 @@ const { TestAuthority } = require('../../services/replica/src/testing/certificat
  * How the fake API server responds: normally, never, by resetting the connection, with 403, with 500, with a non-JSON body, with another
  * kind of object, or with a StatefulSet that has no replica count.
  */
-export type ApiManner = 'answers' | 'hangs' | 'breaks' | 'forbids' | 'fails' | 'garbage' | 'another kind' | 'no replicas';
+export type ApiBehavior = 'answers' | 'hangs' | 'breaks' | 'forbids' | 'fails' | 'garbage' | 'another kind' | 'no replicas';
 
 export interface KubernetesApiOptions {
   readonly replicas: number;
@@ -39,7 +39,7 @@ export interface KubernetesApiOptions {
  * service account without permissions.
  */
 export class KubernetesApi {
-  manner: ApiManner = 'answers';
+  manner: ApiBehavior = 'answers';
   /** Number of requests received for the StatefulSet, including failed ones. */
   requests = 0;
   /** The service account directory mounted into a pod: `token`, `ca.crt` and `namespace`. */

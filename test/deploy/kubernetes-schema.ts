@@ -58,7 +58,7 @@ function kindOf({ object }: Manifest): (typeof kinds)[keyof typeof kinds] {
 }
 
 /** Validates an object against the Kubernetes schema. Returns the violation, or null if the object is valid. */
-export function faultBySchema(manifest: Manifest): string | null {
+export function schemaViolation(manifest: Manifest): string | null {
   const { model: Model } = kindOf(manifest);
   try {
     // The cast is safe because this call validates the shape.

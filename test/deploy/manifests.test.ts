@@ -4,14 +4,14 @@ import type { IStatefulSet } from 'kubernetes-models/apps/v1/StatefulSet';
 import type { IService } from 'kubernetes-models/v1/Service';
 import { readConfiguration } from '@grove/replica/dist/configuration/configuration';
 import { repositoryRoot } from '../cluster/repository';
-import { faultBySchema, unknownFields } from './kubernetes-schema';
+import { schemaViolation, unknownFields } from './kubernetes-schema';
 import { manifest, podsOf, readManifests, withOptions, type Manifest } from './manifests';
 
 describe('the manifests', () => {
   const manifests = readManifests();
 
   it.each(manifests.map((one) => [`${one.object.kind} ${one.object.metadata.name}`, one] as const))('%s matches its schema', (_name, one) => {
-    expect(faultBySchema(one)).toBeNull();
+    expect(schemaViolation(one)).toBeNull();
   });
 
   it('contain no unknown fields', () => {
@@ -21,7 +21,7 @@ describe('the manifests', () => {
   it('fail validation with a wrong value, a missing name or a misspelled probe', () => {
     const broken = (change: (text: string) => string): Manifest[] =>
       manifests.map(({ file, object }) => ({ file, object: JSON.parse(change(JSON.stringify(object))) as Manifest['object'] }));
-    const faults = (changed: Manifest[]): string[] => changed.flatMap((one) => faultBySchema(one) ?? []);
+    const faults = (changed: Manifest[]): string[] => changed.flatMap((one) => schemaViolation(one) ?? []);
     expect(faults(broken((text) => text.replace('"replicas":3', '"replicas":"three"')))).toEqual([expect.stringContaining('replicas')]);
     expect(faults(broken((text) => text.replace('"name":"replica"', '"nom":"replica"')))).toEqual([
       expect.stringContaining('required property name'),
@@ -33,7 +33,7 @@ describe('the manifests', () => {
 
   it('include valid optional TLS settings that mount the files they refer to', () => {
     const optional = readManifests(withOptions);
-    expect(optional.flatMap((one) => faultBySchema(one) ?? [])).toEqual([]);
+    expect(optional.flatMap((one) => schemaViolation(one) ?? [])).toEqual([]);
     expect(unknownFields(optional)).toEqual([]);
     const set = optional.find(({ object }) => object.kind === 'StatefulSet')?.object as unknown as IStatefulSet;
     const [container] = set.spec?.template.spec?.containers ?? [];

@@ -1,6 +1,6 @@
 import type { EngineApi, EngineStatus, SessionResult } from '@grove/engine';
-import { apiOf } from '@grove/replica/dist/configuration/stateful-set';
-import { MemberKeeper } from '@grove/replica/dist/kubernetes/member-keeper';
+import { apiServerAddress } from '@grove/replica/dist/configuration/stateful-set';
+import { MembershipReconciler } from '@grove/replica/dist/kubernetes/member-keeper';
 import { PodVolume } from '@grove/replica/dist/kubernetes/pod-volume';
 import type { Membership, MembershipChange } from '@grove/wire';
 import { until } from '../cluster/until';
@@ -25,7 +25,7 @@ const member = (replica: number, host = `grove-${replica - 1}.grove-peers`): Mem
 
 describe('the membership reconciler on a leader', () => {
   let api: KubernetesApi;
-  let keeper: MemberKeeper;
+  let keeper: MembershipReconciler;
   let engine: FakeEngine;
   const there = new Set<number>();
 
@@ -34,7 +34,7 @@ describe('the membership reconciler on a leader', () => {
     engine = new FakeEngine();
     engine.lineage = { clusterId: '', earlierClusterIds: [] };
     there.clear();
-    keeper = new MemberKeeper({
+    keeper = new MembershipReconciler({
       statefulSet: {
         name: 'grove',
         ordinal: 0,
@@ -42,13 +42,13 @@ describe('the membership reconciler on a leader', () => {
         forms: true,
         peerPort: 7420,
         clientPort: 7410,
-        api: apiOf(api.environment),
+        api: apiServerAddress(api.environment),
         accountDir: api.accountDir,
         intervalMs: 5,
       },
       volume: new PodVolume(api.accountDir),
       logger: { log: () => undefined, failure: () => undefined, writeLines: () => true, flush: () => undefined },
-      isThere: (replica) => Promise.resolve(there.has(replica)),
+      isReachable: (replica) => Promise.resolve(there.has(replica)),
       restart: () => undefined,
       nowMs: () => performance.now(),
     });

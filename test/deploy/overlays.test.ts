@@ -7,7 +7,7 @@ import type { INetworkPolicy } from 'kubernetes-models/networking.k8s.io/v1/Netw
 import type { IService } from 'kubernetes-models/v1/Service';
 import { parse, parseAllDocuments } from 'yaml';
 import { repositoryRoot } from '../cluster/repository';
-import { faultBySchema, unknownFields } from './kubernetes-schema';
+import { schemaViolation, unknownFields } from './kubernetes-schema';
 import { manifest, readManifests, withOptions, type Manifest } from './manifests';
 
 const folder = join(repositoryRoot, 'deploy', 'kubernetes');
@@ -40,7 +40,7 @@ const hasKubectl = spawnSync('kubectl', ['kustomize', '--help']).status === 0;
     const manifests = rendered(parts)
       .filter(({ kind }) => ownKinds.has(kind))
       .map((object) => ({ file: parts.join(), object }));
-    expect(manifests.flatMap((one) => faultBySchema(one) ?? [])).toEqual([]);
+    expect(manifests.flatMap((one) => schemaViolation(one) ?? [])).toEqual([]);
     expect(unknownFields(manifests)).toEqual([]);
   });
 

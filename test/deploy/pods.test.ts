@@ -1,22 +1,22 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ReplicaStatus } from '../cluster/grove-cluster';
-import { newDataFolder, repositoryRoot } from '../cluster/repository';
+import { newDataDirectory, repositoryRoot } from '../cluster/repository';
 import { UnaryClient } from '../cluster/unary-client';
 import { until } from '../cluster/until';
-import { ActedStatefulSet, livenessPath, readinessPath, statefulSet } from './acted-stateful-set';
+import { FakeStatefulSet, livenessPath, readinessPath, statefulSet } from './acted-stateful-set';
 import { KubernetesApi } from './kubernetes-api';
 
 describe('three replicas with the environment from the manifests', () => {
-  const folder = newDataFolder('pods');
+  const folder = newDataDirectory('pods');
   const ordinals = [0, 1, 2];
   let api: KubernetesApi;
-  let set: ActedStatefulSet;
+  let set: FakeStatefulSet;
   let passed = false;
 
   beforeAll(async () => {
     api = await KubernetesApi.start({ replicas: ordinals.length });
-    set = new ActedStatefulSet(api, folder, 42);
+    set = new FakeStatefulSet(api, folder, 42);
     await set.scale(ordinals.length);
   }, 60_000);
 

@@ -1,9 +1,9 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
-import { apiOf, type StatefulSet } from '@grove/replica/dist/configuration/stateful-set';
+import { apiServerAddress, type StatefulSet } from '@grove/replica/dist/configuration/stateful-set';
 import { ReplicaCounter } from '@grove/replica/dist/kubernetes/replica-count';
-import { KubernetesApi, type ApiManner } from './kubernetes-api';
+import { KubernetesApi, type ApiBehavior } from './kubernetes-api';
 
 const hasIpv6 = Object.values(networkInterfaces())
   .flat()
@@ -16,7 +16,7 @@ describe.each(hasIpv6 ? ['127.0.0.1', '::1'] : ['127.0.0.1'])('the replica count
 
   beforeEach(async () => {
     api = await KubernetesApi.start({ replicas: 3, host });
-    const address = apiOf(api.environment);
+    const address = apiServerAddress(api.environment);
     const statefulSet: StatefulSet = {
       name: 'grove',
       ordinal: 0,
@@ -34,16 +34,16 @@ describe.each(hasIpv6 ? ['127.0.0.1', '::1'] : ['127.0.0.1'])('the replica count
   afterEach(() => api.stop());
 
   it('follows kubectl scale and distinguishes a deleted StatefulSet from zero replicas', async () => {
-    expect(await counter.ask()).toEqual({ type: 'wanted', replicas: 3 });
+    expect(await counter.fetch()).toEqual({ type: 'wanted', replicas: 3 });
     api.scale(0);
-    expect(await counter.ask()).toEqual({ type: 'wanted', replicas: 0 });
+    expect(await counter.fetch()).toEqual({ type: 'wanted', replicas: 0 });
     api.delete();
-    expect(await counter.ask()).toEqual({ type: 'deleted' });
+    expect(await counter.fetch()).toEqual({ type: 'deleted' });
     api.scale(5);
-    expect(await counter.ask()).toEqual({ type: 'wanted', replicas: 5 });
+    expect(await counter.fetch()).toEqual({ type: 'wanted', replicas: 5 });
   });
 
-  it.each<[ApiManner, string]>([
+  it.each<[ApiBehavior, string]>([
     ['hangs', 'timed out after'],
     ['breaks', 'is unreachable'],
     ['forbids', 'access.yaml'],
@@ -55,18 +55,18 @@ describe.each(hasIpv6 ? ['127.0.0.1', '::1'] : ['127.0.0.1'])('the replica count
     'is unknown if the API server behavior is "%s"',
     async (manner, words) => {
       api.manner = manner;
-      expect(await counter.ask()).toEqual({ type: 'unknown', problem: expect.stringContaining(words) as string });
+      expect(await counter.fetch()).toEqual({ type: 'unknown', problem: expect.stringContaining(words) as string });
       api.manner = 'answers';
-      expect(await counter.ask()).toEqual({ type: 'wanted', replicas: 3 });
+      expect(await counter.fetch()).toEqual({ type: 'wanted', replicas: 3 });
     },
     20_000,
   );
 
   it('is unknown without a service account or with an untrusted server certificate', async () => {
     writeFileSync(join(api.accountDir, 'ca.crt'), 'none');
-    expect(await counter.ask()).toMatchObject({ type: 'unknown', problem: expect.stringContaining('is unreachable') as string });
+    expect(await counter.fetch()).toMatchObject({ type: 'unknown', problem: expect.stringContaining('is unreachable') as string });
     rmSync(join(api.accountDir, 'token'));
-    expect(await counter.ask()).toMatchObject({
+    expect(await counter.fetch()).toMatchObject({
       type: 'unknown',
       problem: expect.stringContaining('automountServiceAccountToken') as string,
     });

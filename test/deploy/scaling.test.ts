@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { missingWrites } from '../cluster/acknowledged-writes';
-import { newDataFolder } from '../cluster/repository';
+import { newDataDirectory } from '../cluster/repository';
 import { until } from '../cluster/until';
-import { ActedStatefulSet } from './acted-stateful-set';
+import { FakeStatefulSet } from './acted-stateful-set';
 import { KubernetesApi } from './kubernetes-api';
 import { ServiceLoad } from './service-load';
 
@@ -12,15 +12,15 @@ const quick = { GROVE_KUBERNETES_INTERVAL_MS: '300', GROVE_SHUTDOWN_PAUSE_MS: '1
 const WITHIN_MS = 20_000;
 
 describe('kubectl scale', () => {
-  const folder = newDataFolder('scaling');
+  const folder = newDataDirectory('scaling');
   let api: KubernetesApi;
-  let set: ActedStatefulSet;
+  let set: FakeStatefulSet;
   const written = new Map<string, string>();
   let passed = 0;
 
   beforeAll(async () => {
     api = await KubernetesApi.start({ replicas: 3 });
-    set = new ActedStatefulSet(api, folder, 43, quick);
+    set = new FakeStatefulSet(api, folder, 43, quick);
   });
 
   afterEach(() => {

@@ -1,6 +1,6 @@
 import { CallError, UnaryClient } from '../cluster/unary-client';
 import { pause } from '../cluster/until';
-import type { ActedStatefulSet } from './acted-stateful-set';
+import type { FakeStatefulSet } from './acted-stateful-set';
 
 /** Delay before a change in pod readiness affects Service routing. */
 const PROPAGATION_MS = 200;
@@ -20,7 +20,7 @@ export class ServiceLoad {
   private readonly work: readonly Promise<void>[];
 
   constructor(
-    private readonly set: ActedStatefulSet,
+    private readonly set: FakeStatefulSet,
     private readonly name: string,
     workers: number,
   ) {

@@ -9,7 +9,7 @@ const CHANNELS: readonly [PeerChannel, ...PeerChannel[]] = ['control', 'append',
 const REPLICAS = 3;
 
 /** A recent message between two replicas. Mutating it keeps terms and indexes realistic. */
-interface Heard {
+interface CapturedMessage {
   readonly channel: PeerChannel;
   readonly bytes: Uint8Array;
 }
@@ -24,7 +24,7 @@ export const peerTarget: Target = {
   inputs: 80,
   bases: () => peerMessages(),
   open: (random) => {
-    const cluster = new ListeningCluster(1 + random.below(1000));
+    const cluster = new CapturingCluster(1 + random.below(1000));
     cluster.start();
     cluster.untilReady();
     const client = new TestClient(cluster).open(1);
@@ -34,16 +34,16 @@ export const peerTarget: Target = {
         const to = 1 + random.below(REPLICAS);
         const from = 1 + random.below(9);
         if (from === to) return;
-        const { channel, bytes } = cluster.heardOrNoted(input, random);
+        const { channel, bytes } = cluster.pickMessage(input, random);
         cluster.replica(to).engine?.onPeerMessage(from, channel, bytes === input ? input : mutated(bytes, input, random));
         cluster.clock.run(random.below(20));
-        cluster.startEnded();
+        cluster.restartCrashedReplicas();
       },
       finish: () => {
         // A corrupted message can trip an invariant check much later.
         for (let seconds = 0; seconds < 30; seconds++) {
           cluster.clock.run(1_000);
-          cluster.startEnded();
+          cluster.restartCrashedReplicas();
         }
         cluster.untilReady();
         const after = new TestClient(cluster).open(2);
@@ -58,8 +58,8 @@ export const peerTarget: Target = {
 
 const HEARD_MAX = 200;
 
-class ListeningCluster extends TestCluster {
-  private readonly heard: Heard[] = [];
+class CapturingCluster extends TestCluster {
+  private readonly heard: CapturedMessage[] = [];
 
   constructor(seed: number) {
     super(REPLICAS, { maxDataBytes: 4096, snapshotEveryEntries: 40, logKeepEntries: 10 }, seed);
@@ -74,13 +74,13 @@ class ListeningCluster extends TestCluster {
   }
 
   /** Usually returns a captured message, and otherwise the raw input. */
-  heardOrNoted(input: Uint8Array, random: SeededRandom): Heard {
+  pickMessage(input: Uint8Array, random: SeededRandom): CapturedMessage {
     const said = this.heard[random.below(this.heard.length)];
     return said === undefined || random.below(3) === 0 ? { channel: random.pick(CHANNELS), bytes: input } : said;
   }
 
   /** Restarts crashed replicas, after checking that a consensus invariant caused each crash. */
-  startEnded(): void {
+  restartCrashedReplicas(): void {
     for (const replica of this.replicas) {
       const [reason] = replica.fatal;
       if (reason === undefined) continue;

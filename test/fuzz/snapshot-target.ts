@@ -1,4 +1,4 @@
-import { OtherSnapshotFormat, SnapshotLoader, type Tree } from '@grove/tree';
+import { UnsupportedSnapshotFormatError, SnapshotLoader, type Tree } from '@grove/tree';
 import { TreeDriver, TEST_LIMITS } from '@grove/tree/dist/testing/tree-driver';
 import { expectThat, type Target } from './target';
 
@@ -37,7 +37,7 @@ export const snapshotTarget: Target = {
           expectThat(loaded.recomputeDigest() === digest, 'the loaded state does not match the digest');
         } catch (error) {
           // Only deliberate validation errors are acceptable, not invalid accesses or failed allocations.
-          const typed = error instanceof OtherSnapshotFormat || (error instanceof Error && error.constructor === Error);
+          const typed = error instanceof UnsupportedSnapshotFormatError || (error instanceof Error && error.constructor === Error);
           if (!typed) throw error;
         }
       },

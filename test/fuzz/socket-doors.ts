@@ -3,11 +3,11 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { Client, credentials } from '@grpc/grpc-js';
 
 /** How long to wait before closing the socket. A server may ignore invalid input, so a timeout is not a finding. */
-const PATIENCE_MS = 250;
+const RESPONSE_TIMEOUT_MS = 250;
 const identity = (bytes: Buffer): Buffer => bytes;
 
 /** Sends raw bytes, then waits for the server to close the connection or for the timeout. */
-export function sendRaw(address: string, bytes: Uint8Array, patienceMs = PATIENCE_MS): Promise<void> {
+export function sendRaw(address: string, bytes: Uint8Array, patienceMs = RESPONSE_TIMEOUT_MS): Promise<void> {
   const { host, port } = partsOf(address);
   return new Promise((resolve) => {
     const socket = connect({ host, port }, () => socket.write(bytes));
@@ -31,7 +31,7 @@ export function sendBody(address: string, method: string, pieces: readonly Uint8
       session = null;
       resolve();
     };
-    const timer = setTimeout(finish, PATIENCE_MS);
+    const timer = setTimeout(finish, RESPONSE_TIMEOUT_MS);
     session.on('error', finish);
     session.on('close', finish);
     const stream = session.request({ ':method': 'POST', ':path': method, 'content-type': 'application/grpc', te: 'trailers' });
@@ -54,7 +54,7 @@ export function sendMessages(address: string, method: string, messages: readonly
       client.close();
       resolve();
     };
-    const timer = setTimeout(finish, PATIENCE_MS);
+    const timer = setTimeout(finish, RESPONSE_TIMEOUT_MS);
     stream.on('data', () => undefined);
     stream.on('error', finish);
     stream.on('end', finish);

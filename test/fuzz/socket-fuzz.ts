@@ -19,7 +19,7 @@ export const SOCKET_FLAGS = { 'client-keepalive-ms': 2_000, 'client-keepalive-ti
 /** Maximum memory growth of the replica during fuzzing. */
 const HELD_BYTES_MAX = 200 * 1024 * 1024;
 /** Inputs in flight at once, so that their timeouts overlap. */
-const AT_ONCE = 8;
+const CONCURRENCY = 8;
 const SETTLED_MS = 20_000;
 const COORDINATION = '/grove.v1.CoordinationService';
 const SESSION = `${COORDINATION}/Session`;
@@ -38,7 +38,7 @@ const UNARY = [
 ].map((name) => `${COORDINATION}/${name}`);
 const PEER = ['Control', 'Append', 'Snapshot'].map((name) => `/grove.peer.v1.PeerService/${name}`);
 /** Use a non-member ID, because consensus trusts messages from members. */
-const STRANGER = 9;
+const NON_MEMBER_ID = 9;
 const REQUESTS = [
   'GET /metrics HTTP/1.1\r\nhost: a\r\n\r\n',
   'GET /status?x=%00 HTTP/1.1\r\nhost: a\r\ncontent-length: 5\r\n\r\nhello',
@@ -72,7 +72,7 @@ const COMMANDS = [
   'delete /cli -v 7',
 ].map((line) => bytesOf(line.split(' ').join('\n')));
 
-interface Door {
+interface EntryPoint {
   readonly name: string;
   readonly bases: readonly Uint8Array[];
   send(input: Uint8Array, random: SeededRandom): Promise<void>;
@@ -89,7 +89,7 @@ export class SocketFuzz {
   private constructor(
     private readonly cluster: GroveCluster,
     private readonly victim: number,
-    private readonly doors: readonly Door[],
+    private readonly doors: readonly EntryPoint[],
     private readonly heldBefore: number,
     private readonly pids: readonly number[],
   ) {}
@@ -102,9 +102,9 @@ export class SocketFuzz {
     const client = cluster.endpoint(victim);
     const peer = cluster.peerAddress(victim);
     const http = new URL(cluster.httpUrl(victim, '/')).host;
-    const hello = encodeControl({ type: 'hello', replica: STRANGER, cluster: 'grove', incarnation: 'x', featureLevel: 0 });
+    const hello = encodeControl({ type: 'hello', replica: NON_MEMBER_ID, cluster: 'grove', incarnation: 'x', featureLevel: 0 });
     const frames = [sessionFrame([], true), ...operationsOf(1).map((operation) => sessionFrame([operation], false))];
-    const doors: readonly Door[] = [
+    const doors: readonly EntryPoint[] = [
       {
         name: 'client connection',
         bases: [
@@ -148,9 +148,9 @@ export class SocketFuzz {
       for (const door of this.doors) {
         at = door.name;
         const random = new SeededRandom(seed);
-        for (let sent = 0; sent < inputs; sent += AT_ONCE) {
+        for (let sent = 0; sent < inputs; sent += CONCURRENCY) {
           await Promise.all(
-            Array.from({ length: Math.min(AT_ONCE, inputs - sent) }, () =>
+            Array.from({ length: Math.min(CONCURRENCY, inputs - sent) }, () =>
               door.send(mutated(pick(door.bases, random), pick(door.bases, random), random), random),
             ),
           );

@@ -1,6 +1,6 @@
 import { parseAcl } from '@grove/cli/dist/acl-text';
-import { Failure } from '@grove/cli/dist/failure';
-import { plainAddress, distinguishedName } from '@grove/replica/dist/connections/caller-identity';
+import { CliError } from '@grove/cli/dist/failure';
+import { normalizeAddress, distinguishedName } from '@grove/replica/dist/connections/caller-identity';
 import { readConfiguration } from '@grove/replica/dist/configuration/configuration';
 import { environmentName, settingGroups } from '@grove/replica/dist/configuration/settings';
 import { parseIdentity } from '@grove/tree/dist/state/identity';
@@ -51,13 +51,13 @@ export const textTargets: readonly Target[] = [
       take: (input) => {
         const text = textOf(input);
         parseIdentity(text);
-        plainAddress(text);
+        normalizeAddress(text);
         const name = distinguishedName(text);
         expectThat(name === null || Buffer.byteLength(name) <= 1024, 'the subject exceeds 1024 bytes');
         try {
           parseAcl(text.slice(0, 4096));
         } catch (error) {
-          if (!(error instanceof Failure)) throw error;
+          if (!(error instanceof CliError)) throw error;
         }
       },
     }),

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
-import { ConfigurationMistake } from '@grove/replica/dist/configuration/configuration-mistake';
+import { ConfigurationError } from '@grove/replica/dist/configuration/configuration-mistake';
 import { readTls } from '@grove/replica/dist/configuration/tls';
 import { expectThat, type Target } from './target';
 
@@ -46,7 +46,7 @@ export const tlsTarget: Target = {
         try {
           readTls('client-tls', files);
         } catch (error) {
-          if (!(error instanceof ConfigurationMistake)) throw error;
+          if (!(error instanceof ConfigurationError)) throw error;
           const { message } = error;
           expectThat(message.startsWith('--client-tls-') && !message.includes('\n'), `the error is not a single line that names a flag: ${message}`);
           expectThat(

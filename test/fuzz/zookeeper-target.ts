@@ -63,7 +63,7 @@ function changePacket(): Uint8Array {
  * A fake socket that checks the server's output: packets are complete, replies follow request order, and an event precedes any reply that
  * reflects its change.
  */
-class Wire extends EventEmitter {
+class FakeSocket extends EventEmitter {
   isOver = false;
   packets = 0;
   /** Simulates a client that has stopped reading. */
@@ -143,7 +143,7 @@ class ReplyOrder {
   private pings = 0;
   private shownZxid = 0;
   /** False after a request uses an xid reserved for events or pings, which makes replies ambiguous. */
-  private isJudged = true;
+  private isChecked = true;
 
   ask(bytes: Uint8Array): void {
     this.requests.push(bytes);
@@ -156,19 +156,19 @@ class ReplyOrder {
       const reader = new JuteReader(buffer, start, end);
       const request = { xid: reader.int32(), type: reader.int32() };
       // A malformed packet closes the connection, so later requests get no reply.
-      if (reader.failed) this.isJudged = false;
+      if (reader.failed) this.isChecked = false;
       if (request.type === OpCode.ping) this.pings += 1;
       else this.asked.push(request);
-      if (request.type !== OpCode.ping && (request.xid === Xid.ping || request.xid === Xid.notification)) this.isJudged = false;
+      if (request.type !== OpCode.ping && (request.xid === Xid.ping || request.xid === Xid.notification)) this.isChecked = false;
     }
   }
 
   get isAnswered(): boolean {
-    return !this.isJudged || this.requests.failed || this.asked.length + this.pings === 0;
+    return !this.isChecked || this.requests.failed || this.asked.length + this.pings === 0;
   }
 
   answer({ xid, zxid }: { readonly xid: number; readonly zxid: number }, isBare: boolean): void {
-    if (!this.isJudged) return;
+    if (!this.isChecked) return;
     const [next] = this.asked;
     if (xid === Xid.notification) {
       // Events replayed by setWatches can have older zxids.
@@ -188,7 +188,7 @@ class ReplyOrder {
 }
 
 /** Runs `run` with `setImmediate` scheduled on the cluster's virtual clock. */
-function inVirtualTurns(cluster: TestCluster, run: () => void): void {
+function withVirtualImmediates(cluster: TestCluster, run: () => void): void {
   const real = globalThis.setImmediate;
   globalThis.setImmediate = ((fire: () => void) => cluster.clock.after(0, fire)) as unknown as typeof setImmediate;
   try {
@@ -213,8 +213,8 @@ export const zooKeeperTarget: Target = {
     const { engine } = cluster.replica(1);
     if (engine === null) throw new Error('the engine is not running');
     const all = new ServerStatistics();
-    const open = (): Wire => {
-      const wire = new Wire();
+    const open = (): FakeSocket => {
+      const wire = new FakeSocket();
       new ZooKeeperConnection(
         wire as unknown as Socket,
         { identities: ['ip:127.0.0.1'] },
@@ -229,17 +229,17 @@ export const zooKeeperTarget: Target = {
           nowMs: () => cluster.clock.nowMs,
           configText: () => new Uint8Array(1),
           reconfigDistance: () => 0,
-          answerBytesMax: 1024 * 1024 - 1,
+          responseBytesMax: 1024 * 1024 - 1,
           knowsClientBuffer: true,
           enforcesQuota: false,
-          wordAnswer: () => null,
+          runFourLetterWord: () => null,
           closed: () => undefined,
         },
         new ConnectionStatistics(all, 0),
       );
       return wire;
     };
-    const joined = (): Wire => {
+    const joined = (): FakeSocket => {
       const wire = open();
       wire.give(connectPacket());
       for (let ms = 0; wire.packets === 0 && ms < 1_000; ms += 1) cluster.clock.run(1);
@@ -253,7 +253,7 @@ export const zooKeeperTarget: Target = {
     let wire = joined();
     return {
       take: (input) =>
-        inVirtualTurns(cluster, () => {
+        withVirtualImmediates(cluster, () => {
           readRequest(new JuteReader(input));
           readConnectRequest(new JuteReader(input));
           readConnectResponse(new JuteReader(input));
@@ -278,7 +278,7 @@ export const zooKeeperTarget: Target = {
           cluster.assertHealthy();
         }),
       finish: () =>
-        inVirtualTurns(cluster, () => {
+        withVirtualImmediates(cluster, () => {
           wire.destroy();
           cluster.clock.run(30_000);
           cluster.assertHealthy();

@@ -79,7 +79,7 @@ test('a store that aborts RocksDB is set aside and repaired from the other repli
     for (const id of others) cluster.startReplica(id);
     await cluster.waitReady();
     expect(await missingWrites(cluster.endpoint(victim), acknowledged)).toEqual([]);
-    await until('the replica votes again', WAIT_MS, () => cluster.saidBy(victim).includes('this replica can vote again'));
+    await until('the replica votes again', WAIT_MS, () => cluster.readLog(victim).includes('this replica can vote again'));
     await cluster.waitSameDigest();
   });
 }, 120_000);
@@ -99,7 +99,7 @@ test('a sole voter whose store aborts RocksDB stops with instructions, and `reco
     corruptTables(join(cluster.dataFolder(1), 'log'));
     await startAndWaitForExit(cluster, 1);
     await startAndWaitForExit(cluster, 1);
-    expect(cluster.saidBy(1)).toContain('To restore a backup, run `grove-replica recover --from');
+    expect(cluster.readLog(1)).toContain('To restore a backup, run `grove-replica recover --from');
     expect(setAside(cluster, 1)).toEqual(['log.corrupt-1']);
   });
 }, 120_000);

@@ -11,7 +11,7 @@ import { withCluster } from '../cluster/with-cluster';
 const SMALL_TABLES = { GROVE_ROCKSDB_MODULE: join(repositoryRoot, 'test', 'cluster', 'small-tables.cjs') };
 const FAILS_MS = 20_000;
 /** Maximum time from RocksDB's first log line about the failure until the process exits. */
-const ENDS_MS = 5_000;
+const EXIT_DEADLINE_MS = 5_000;
 
 async function startLoad(cluster: GroveCluster): Promise<WriteLoad> {
   const client = new UnaryClient(cluster.endpoint(1));
@@ -23,10 +23,10 @@ async function startLoad(cluster: GroveCluster): Promise<WriteLoad> {
 /**
  * Verifies that the replica exits in time and logs the cause, that the other replicas keep serving, and that it restarts with all writes.
  */
-async function endsAndComesBack(cluster: GroveCluster, id: number, load: WriteLoad, why: RegExp, mend: () => void): Promise<void> {
+async function expectExitAndRecovery(cluster: GroveCluster, id: number, load: WriteLoad, why: RegExp, repair: () => void): Promise<void> {
   const rocksDbLog = join(cluster.dataFolder(id), 'log', 'LOG');
   await until('RocksDB fails', FAILS_MS, () => readFileSync(rocksDbLog, 'utf8').includes('Waiting after background'));
-  await until('the process exits', ENDS_MS, () => !cluster.isRunning(id));
+  await until('the process exits', EXIT_DEADLINE_MS, () => !cluster.isRunning(id));
 
   expect(await cluster.stopReplica(id)).toEqual({ code: 1, signal: null });
   const lines = readFileSync(cluster.logFile(id), 'utf8').trimEnd().split('\n');
@@ -34,7 +34,7 @@ async function endsAndComesBack(cluster: GroveCluster, id: number, load: WriteLo
   expect(last).toMatchObject({ message: 'fatal: disk failure', error: { message: expect.stringMatching(why) as string } });
   const before = load.acknowledged.size;
   await until('writes continue', 10_000, () => load.acknowledged.size > before + 100);
-  mend();
+  repair();
   cluster.startReplica(id);
   await cluster.waitReady();
   await load.stop();
@@ -55,7 +55,7 @@ onThisMachine('RocksDB table write failures', () => {
         const files = shimFiles(cluster.dataFolder(victim));
         setFault(files, 'tables');
         const load = await startLoad(cluster);
-        await endsAndComesBack(cluster, victim, load, /^IO error: .*\.sst: Input\/output error \(in a flush\)$/, () => clearFault(files));
+        await expectExitAndRecovery(cluster, victim, load, /^IO error: .*\.sst: Input\/output error \(in a flush\)$/, () => clearFault(files));
       });
     },
     60_000,
@@ -76,7 +76,7 @@ test('S63 if a compaction reads a corrupted byte, the replica logs the cause and
       flip(join(log, table), 1_000);
     }, 500);
     try {
-      await endsAndComesBack(cluster, victim, load, /^Corruption: .*\.sst.* \(in a compaction\)$/, () => clearInterval(flipping));
+      await expectExitAndRecovery(cluster, victim, load, /^Corruption: .*\.sst.* \(in a compaction\)$/, () => clearInterval(flipping));
     } finally {
       clearInterval(flipping);
     }

@@ -24,11 +24,11 @@ const ids = [1, 2, 3];
 const sides = ['client', 'peer'] as const;
 type Side = (typeof sides)[number];
 /** Number of concurrent request loops per long-lived client. */
-const LINES = 8;
+const CONCURRENCY = 8;
 const inDays = (days: number): Date => new Date(Math.floor(Date.now() / 1_000) * 1_000 + days * 86_400_000);
 
 /** Keeps one certificate directory per replica and listener (client or peer), as in a Kubernetes pod. */
-class CertificateFolders {
+class CertificateDirectories {
   private readonly folder = mkdtempSync(join(tmpdir(), 'grove-renewal-'));
   private version = 0;
 
@@ -102,7 +102,7 @@ class Load {
     const work = async (): Promise<void> => {
       while (!this.isOver) await this.counted(() => this.use(client));
     };
-    await Promise.all(Array.from({ length: LINES }, work));
+    await Promise.all(Array.from({ length: CONCURRENCY }, work));
     await client.close();
   }
 
@@ -134,7 +134,7 @@ class Load {
 }
 
 /** Returns the subject of the certificate that a port presents to a new connection. */
-function shownAt(endpoint: string, own: Issued): Promise<string> {
+function presentedSubject(endpoint: string, own: Issued): Promise<string> {
   const [host = '', port = ''] = endpoint.split(':');
   return new Promise((resolve, reject) => {
     const socket = connectTls({ host, port: Number(port), cert: own.cert, key: own.key, rejectUnauthorized: false }, () => {
@@ -152,9 +152,9 @@ const metricOf = async (cluster: GroveCluster, id: number, side: Side): Promise<
 const logOf = (cluster: GroveCluster, id: number): string => readFileSync(cluster.logFile(id), 'utf8');
 
 describe('certificate renewal', () => {
-  let folders: CertificateFolders;
+  let folders: CertificateDirectories;
   beforeEach(() => {
-    folders = new CertificateFolders();
+    folders = new CertificateDirectories();
   });
   afterEach(() => folders.remove());
 
@@ -192,7 +192,7 @@ describe('certificate renewal', () => {
         ];
         const isShown = (name: string): Promise<unknown> =>
           until(`every port presents ${name}`, 15_000, async () => {
-            const shown = await Promise.all(ports.map((port) => shownAt(port, own)));
+            const shown = await Promise.all(ports.map((port) => presentedSubject(port, own)));
             return shown.every((each) => each === `CN=${name}`);
           });
         const isSaid = (days: number): Promise<unknown> =>

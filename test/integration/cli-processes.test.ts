@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { connect } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import { startReplica } from '@grove/local';
-import type { Ran } from '../cluster/grove-command';
-import { groveCommand, typedCommand } from '../cluster/typed-command';
+import type { CommandResult } from '../cluster/grove-command';
+import { groveCommand, runInTerminal } from '../cluster/typed-command';
 import { until } from '../cluster/until';
 
 /** These tests need a real `grove` process: they cover output errors, signals and terminals. */
@@ -37,7 +37,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-function bash(script: string): Promise<Ran> {
+function bash(script: string): Promise<CommandResult> {
   const child = spawn('bash', ['-o', 'pipefail', '-c', `grove() { ${groveCommand} "$@"; }; ${script}`], {
     cwd: folder,
     env: { ...process.env, ...environment },
@@ -93,7 +93,7 @@ describe.each(['without a terminal', 'at a terminal'])('grove lock %s', (where) 
     const job = `${groveCommand} lock ${path} -- sh -c 'echo $PPID > pid; ${worker}; echo done' 2> notes`;
     writeFileSync(join(folder, 'job'), `cd ${folder}; ulimit -c 0; ${job}; while [ -e worker ] && [ ! -e go ]; do sleep 0.05; done`);
     const command = `sh ${join(folder, 'job')}`;
-    const ended = where === 'at a terminal' ? typedCommand(command, { environment }).ended : bash(command);
+    const ended = where === 'at a terminal' ? runInTerminal(command, { environment }).ended : bash(command);
     await until('the worker runs', WAIT_MS, () => textOf('log') === 'started\n');
     return { pid: Number(textOf('pid')), ended, notes: () => textOf('notes') };
   }

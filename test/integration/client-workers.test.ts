@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { connect } from '@grove/client';
 import { ErrorCode } from '@grove/wire';
 import type { GroveCluster } from '../cluster/grove-cluster';
-import { newDataFolder } from '../cluster/repository';
+import { newDataDirectory } from '../cluster/repository';
 import { processUsage } from '../cluster/server-process';
 import { until } from '../cluster/until';
 import { withCluster } from '../cluster/with-cluster';
@@ -78,7 +78,7 @@ onLinux(
 onLinux(
   'the connection limit applies across all workers, and the replica exits if a worker cannot be replaced',
   async () => {
-    const folder = newDataFolder('worker-preload');
+    const folder = newDataDirectory('worker-preload');
     const preload = join(folder, 'preload.js');
     writeFileSync(preload, '');
     const flags = { 'client-workers': 2, 'client-connections-max': 2 };
@@ -94,7 +94,7 @@ onLinux(
 
       for (const pid of childrenOf(cluster.pid(1)).slice(1)) process.kill(pid, 'SIGKILL');
       await until('the replica exits', 20_000, () => !cluster.isRunning(1));
-      expect(cluster.saidBy(1)).toContain('set --client-workers 0 to run without workers');
+      expect(cluster.readLog(1)).toContain('set --client-workers 0 to run without workers');
     });
   },
   90_000,

@@ -107,7 +107,7 @@ const library = buildShim();
 const onThisMachine = library === null ? describe.skip : describe;
 
 /** Number of sequential writes. Each becomes one journal record. */
-const LONE_WRITES = 20;
+const SEQUENTIAL_WRITES = 20;
 /** How long to wait before concluding that the cluster will never form a quorum. */
 const REFUSED_MS = 6_000;
 const RECORD_MAGIC = 'GRVR';
@@ -124,7 +124,7 @@ function recordsOf(file: string): number[] {
     places.push(at);
     previous = sequence;
   }
-  if (places.length < LONE_WRITES) throw new Error(`${places.length} records in ${file}`);
+  if (places.length < SEQUENTIAL_WRITES) throw new Error(`${places.length} records in ${file}`);
   return places;
 }
 
@@ -156,9 +156,9 @@ onThisMachine('journal corruption while the newest writes are only in the journa
     withCluster({ name, envOf: (dataFolder) => shimEnvironment(library ?? '', shimFiles(dataFolder)) }, body);
 
   /** Writes sequentially, waiting for each acknowledgement. */
-  async function writeAlone(endpoint: string, prefix: string, acknowledged: Map<string, string>): Promise<void> {
+  async function writeSequentially(endpoint: string, prefix: string, acknowledged: Map<string, string>): Promise<void> {
     const client = new UnaryClient(endpoint);
-    for (let n = 0; n < LONE_WRITES; n++) {
+    for (let n = 0; n < SEQUENTIAL_WRITES; n++) {
       const path = `/${prefix}-${n}`;
       await client.create(path, Buffer.from(path));
       acknowledged.set(path, path);
@@ -182,10 +182,10 @@ onThisMachine('journal corruption while the newest writes are only in the journa
       const [other = 0] = others;
       const acknowledged = new Map<string, string>();
       for (const [at, [what, damage, told]] of [['nothing', (): void => undefined, null] as const, ...JOURNAL_DAMAGES].entries()) {
-        await writeAlone(cluster.endpoint(victim), `lone${at}`, acknowledged);
+        await writeSequentially(cluster.endpoint(victim), `lone${at}`, acknowledged);
         await killAndLosePower(cluster, victim);
         damage(journalOf(cluster, victim), journalOf(cluster, other));
-        await writeAlone(cluster.endpoint(other), `meanwhile${at}`, acknowledged);
+        await writeSequentially(cluster.endpoint(other), `meanwhile${at}`, acknowledged);
         const from = readFileSync(cluster.logFile(victim), 'utf8').length;
         await startUntilCaughtUp(cluster, victim, other);
         expect({ what, told: reportedDamage(cluster, victim, from) }).toEqual({
@@ -196,7 +196,7 @@ onThisMachine('journal corruption while the newest writes are only in the journa
       }
       // The repaired replica votes again and uses its journal again.
       await cluster.kill(others[1] ?? 0);
-      await writeAlone(cluster.endpoint(victim), 'counted', acknowledged);
+      await writeSequentially(cluster.endpoint(victim), 'counted', acknowledged);
       await killAndLosePower(cluster, victim);
       await startUntilCaughtUp(cluster, victim, other);
       cluster.startReplica(others[1] ?? 0);
@@ -212,7 +212,7 @@ onThisMachine('journal corruption while the newest writes are only in the journa
       const [victim = 0, behind = 0] = cluster.ids.filter((id) => id !== leader);
       const acknowledged = new Map<string, string>();
       await cluster.kill(behind);
-      await writeAlone(cluster.endpoint(leader), 'lone', acknowledged);
+      await writeSequentially(cluster.endpoint(leader), 'lone', acknowledged);
       await cluster.killAll();
       for (const id of [leader, victim]) losePower(cluster.dataFolder(id), shimFiles(cluster.dataFolder(id)));
       removeFile(shimFiles(cluster.dataFolder(victim)), journalOf(cluster, victim));

@@ -16,7 +16,7 @@ const PASSWORD = 'super:secret';
 const SUPERUSER = `super:${createHash('sha1').update(PASSWORD).digest('base64')}`;
 
 /** Findings that depend on the load of the test machine and not on the cluster. */
-const ofTheMachine = ['disk-slow', 'disk-filling', 'processor-busy'];
+const machineDependentFindings = ['disk-slow', 'disk-filling', 'processor-busy'];
 
 interface Ran {
   readonly code: number | null;
@@ -47,7 +47,7 @@ async function check(endpoints: readonly string[]): Promise<Checked & { readonly
 }
 
 const namesOf = ({ findings }: Checked): string[] =>
-  findings.filter(({ name }) => !ofTheMachine.includes(name)).map(({ name, replicas }) => [name, ...replicas].join(' '));
+  findings.filter(({ name }) => !machineDependentFindings.includes(name)).map(({ name, replicas }) => [name, ...replicas].join(' '));
 
 /** Repeats `grove check` until it reports the expected findings. */
 async function untilFound(endpoints: readonly string[], expected: readonly string[]): Promise<Checked & { readonly code: number | null }> {

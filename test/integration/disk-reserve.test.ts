@@ -12,7 +12,7 @@ const RESERVE_BYTES = 32 * MIB;
 /** Replicas check free disk space every 2 s. */
 const NOTICED_MS = 10_000;
 
-const way = SmallVolumes.way();
+const way = SmallVolumes.detectMethod();
 const onThisMachine = way === null ? describe.skip : describe;
 
 onThisMachine('full disks (needs a mount namespace: root or user namespaces, with `unshare` and `nsenter`)', () => {
@@ -40,7 +40,7 @@ onThisMachine('full disks (needs a mount namespace: root or user namespaces, wit
     await client.create('/to-be-deleted');
     client.close();
     load = new WriteLoad({ endpoints: cluster.endpoints(), closed: cluster.closed, root: '/load', workers: 2, dataBytes: 1000 });
-    await acknowledgedAre(100);
+    await waitForMoreWrites(100);
   }, 60_000);
 
   afterAll(async () => {
@@ -65,7 +65,7 @@ onThisMachine('full disks (needs a mount namespace: root or user namespaces, wit
   }
 
   /** Waits until `more` additional writes are acknowledged. */
-  async function acknowledgedAre(more: number): Promise<void> {
+  async function waitForMoreWrites(more: number): Promise<void> {
     const before = load.acknowledged.size;
     await until(`${more} more writes are acknowledged`, 20_000, () => load.acknowledged.size >= before + more);
   }
@@ -80,7 +80,7 @@ onThisMachine('full disks (needs a mount namespace: root or user namespaces, wit
     await client.create('/taken');
     client.close();
     // The other replicas keep committing, and the full replica keeps up with them.
-    await acknowledgedAre(100);
+    await waitForMoreWrites(100);
     const { commitIndex } = await cluster.status(await cluster.leader());
     await until('the old leader catches up', NOTICED_MS, async () => (await cluster.status(full)).appliedIndex >= commitIndex);
     expect(volumes.freeBytes(folder(full))).toBeGreaterThan(0);
@@ -110,7 +110,7 @@ onThisMachine('full disks (needs a mount namespace: root or user namespaces, wit
     for (const id of cluster.ids) {
       await until(`replica ${id} accepts writes`, NOTICED_MS, async () => !(await diskLow(id)) && !(await cluster.status(id)).refusedForDisk);
     }
-    await acknowledgedAre(100);
+    await waitForMoreWrites(100);
     await load.stop();
     for (const id of cluster.ids) {
       expect(await readiness(id)).toBe('200 ok');

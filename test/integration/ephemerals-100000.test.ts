@@ -11,7 +11,7 @@ import { withCluster } from '../cluster/with-cluster';
 const EPHEMERALS = 100_000;
 const PARTS = 10_000;
 /** Number of calls to issue per event loop iteration. */
-const TURN = 500;
+const CALLS_PER_TICK = 500;
 /** Maximum CPU time of one event loop iteration on a replica. */
 const STALL_MS_MAX = 250;
 const SESSION_TIMEOUT_MS = 6_000;
@@ -76,26 +76,26 @@ describe(`${EPHEMERALS} ephemeral znodes in one session`, () => {
         await bystander.create('/bystander', Buffer.alloc(0));
         await bystander.create('/e', Buffer.alloc(0));
         await watcher.sync();
-        let told: SessionWatchEvent[] = [];
-        await watcher.addWatch('/e', (event) => told.push(event), { recursive: true });
+        let received: SessionWatchEvent[] = [];
+        await watcher.addWatch('/e', (event) => received.push(event), { recursive: true });
         const parentTold: SessionWatchEvent[] = [];
         await bystander.addWatch('/e', (event) => parentTold.push(event), { types: ['childrenChanged'] });
 
         /** Runs one phase of the test and reports its measurements. */
         const phase = async (name: string, type: SessionWatchEvent['type'], body: () => Promise<number>): Promise<void> => {
-          told = [];
+          received = [];
           parentTold.length = 0;
           const since = Date.now();
           const stopProbe = probe(bystander, '/bystander');
           const startedAt = performance.now();
           const count = await body();
-          await until('the watcher receives all events', 60_000, () => told.length >= count);
+          await until('the watcher receives all events', 60_000, () => received.length >= count);
           const tookMs = performance.now() - startedAt;
           const waitMs = await stopProbe();
-          expect(told).toHaveLength(count);
-          expect(new Set(told.map(({ path }) => path)).size).toBe(count);
-          expect(told.every((event, n) => event.type === type && event.zxid >= (told[n - 1]?.zxid ?? 0))).toBe(true);
-          if (type === 'deleted') expect(new Set(told.map(({ zxid }) => zxid)).size).toBe(1);
+          expect(received).toHaveLength(count);
+          expect(new Set(received.map(({ path }) => path)).size).toBe(count);
+          expect(received.every((event, n) => event.type === type && event.zxid >= (received[n - 1]?.zxid ?? 0))).toBe(true);
+          if (type === 'deleted') expect(new Set(received.map(({ zxid }) => zxid)).size).toBe(1);
           await until('the parent’s watcher receives as many events', 10_000, () => parentTold.length >= count);
           const stalls = longestStalls(cluster, since);
           console.log(
@@ -110,7 +110,7 @@ describe(`${EPHEMERALS} ephemeral znodes in one session`, () => {
           for (let n = 0; n < EPHEMERALS; n += 1) {
             creates.push(owner.create(`/e/n${n}`, Buffer.alloc(0), { ephemeral: true }));
             // Yield, because all clients share this process and one long iteration would delay their pings.
-            if (n % TURN === 0) await setImmediate();
+            if (n % CALLS_PER_TICK === 0) await setImmediate();
           }
           await Promise.all(creates);
           return EPHEMERALS;

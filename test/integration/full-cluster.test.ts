@@ -18,7 +18,7 @@ async function isRefused(cluster: GroveCluster, why: Shortage): Promise<readonly
  * Writes until all replicas reject writes, then deletes and writes again. Verifies that no replica restarts and no acknowledged write is
  * lost.
  */
-async function fillsUpAndComesBack(cluster: GroveCluster, why: Shortage, dataBytes: number): Promise<void> {
+async function expectFillAndRecovery(cluster: GroveCluster, why: Shortage, dataBytes: number): Promise<void> {
   await cluster.waitReady();
   const { pids } = cluster;
   const clients = cluster.endpoints().map((endpoint) => new UnaryClient(endpoint));
@@ -49,13 +49,13 @@ test('S08 at the memory limit, all replicas reject growth and keep running, and 
   const cluster = await GroveCluster.make({ name: 'full-memory', flags: { 'memory-max-bytes': 12 * MIB, 'value-history-max-bytes': 0 } });
   try {
     cluster.startAll();
-    await fillsUpAndComesBack(cluster, 'refusedForMemory', 20_000);
+    await expectFillAndRecovery(cluster, 'refusedForMemory', 20_000);
   } finally {
     await cluster.close();
   }
 }, 110_000);
 
-const way = SmallVolumes.way();
+const way = SmallVolumes.detectMethod();
 
 (way === null ? test.skip : test)(
   'S08 the data fills the volumes: growth is refused everywhere, no process ends, and deletions bring the space back (needs a mount namespace)',
@@ -75,7 +75,7 @@ const way = SmallVolumes.way();
     ({ launcher } = volumes);
     try {
       cluster.startAll();
-      await fillsUpAndComesBack(cluster, 'refusedForDisk', 100_000);
+      await expectFillAndRecovery(cluster, 'refusedForDisk', 100_000);
     } finally {
       await cluster.close();
       await volumes.close();

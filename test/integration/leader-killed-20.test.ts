@@ -5,14 +5,14 @@ import { withCluster } from '../cluster/with-cluster';
 const KILLS = 20;
 const SESSIONS = 10;
 /** Number of in-flight writes per session, for each of the three kinds of write. */
-const UNDER_WAY = 6;
+const IN_FLIGHT = 6;
 /** Delay between a session's batches. The test checks outcomes, not throughput. */
 const PACE_MS = 100;
 const SESSION_TIMEOUT_MS = 20_000;
 const READS_UNDER_WAY = 200;
 
 /** The result of one write, as reported to the caller. */
-interface Told {
+interface WriteResult {
   readonly zxid: number;
   /** The error code, or 0 on success. */
   readonly code: number;
@@ -25,9 +25,9 @@ interface Told {
 
 class Writer {
   /** Results, in the order in which the writes were sent. */
-  readonly creates: Told[] = [];
-  readonly own: Told[] = [];
-  readonly contended: Told[] = [];
+  readonly creates: WriteResult[] = [];
+  readonly own: WriteResult[] = [];
+  readonly contended: WriteResult[] = [];
   readonly unexpected: string[] = [];
 
   constructor(
@@ -49,12 +49,12 @@ class Writer {
       const version = this.own.length;
       const { stat } = await this.client.getData('/contended');
       const batch: Promise<void>[] = [];
-      for (let n = 0; n < UNDER_WAY; n++) {
-        batch.push(this.keep(this.creates, -1, this.client.create('/jobs/n-', Buffer.from(String(this.number)), { sequential: true })));
-        batch.push(this.keep(this.own, version + n, this.client.setData(this.ownPath, Buffer.from('x'), { version: version + n })));
+      for (let n = 0; n < IN_FLIGHT; n++) {
+        batch.push(this.record(this.creates, -1, this.client.create('/jobs/n-', Buffer.from(String(this.number)), { sequential: true })));
+        batch.push(this.record(this.own, version + n, this.client.setData(this.ownPath, Buffer.from('x'), { version: version + n })));
         // Only the first write of the batch can match the version that was read. The others must be rejected.
         const expected = stat.version + (n === 0 ? 0 : 1_000_000 + n);
-        batch.push(this.keep(this.contended, expected, this.client.setData('/contended', Buffer.from('x'), { version: expected })));
+        batch.push(this.record(this.contended, expected, this.client.setData('/contended', Buffer.from('x'), { version: expected })));
       }
       await Promise.all(batch);
       await pause(PACE_MS);
@@ -66,8 +66,8 @@ class Writer {
   }
 
   /** Records the result at the write's position in send order, whenever the response arrives. */
-  private async keep(
-    list: Told[],
+  private async record(
+    list: WriteResult[],
     expected: number,
     write: Promise<{ readonly zxid: number; readonly path?: string; readonly stat: { readonly version: number } }>,
   ): Promise<void> {
@@ -109,16 +109,16 @@ describe(`the leader is killed ${KILLS} times while ${SESSIONS} sessions write`,
         await cluster.kill(leader);
         cluster.startReplica(leader);
         await cluster.waitReady([leader]);
-        await until('writes continue', 15_000, () => successes(writers) > before + SESSIONS * UNDER_WAY);
+        await until('writes continue', 15_000, () => successes(writers) > before + SESSIONS * IN_FLIGHT);
       }
       stopped = true;
       await load;
 
       expect(writers.flatMap((writer) => writer.unexpected)).toEqual([]);
-      expect(successes(writers)).toBeGreaterThan(KILLS * SESSIONS * UNDER_WAY);
+      expect(successes(writers)).toBeGreaterThan(KILLS * SESSIONS * IN_FLIGHT);
       const reader = await connect({ endpoints: cluster.endpoints(), sessionTimeoutMs: SESSION_TIMEOUT_MS });
       await reader.sync();
-      await checkAnswers(reader, writers);
+      await checkResults(reader, writers);
       await Promise.all([...clients, reader].map((client) => client.close()));
       await cluster.waitSameDigest();
     });
@@ -129,7 +129,7 @@ function successes(writers: readonly Writer[]): number {
   return writers.reduce((sum, writer) => sum + writer.creates.length + writer.own.length, 0);
 }
 
-async function checkAnswers(reader: GroveClient, writers: readonly Writer[]): Promise<void> {
+async function checkResults(reader: GroveClient, writers: readonly Writer[]): Promise<void> {
   // Each write has a unique zxid, and the zxids of a session follow its send order.
   const zxids = writers.flatMap(({ creates, own, contended }) => [...creates, ...own, ...contended].map(({ zxid }) => zxid));
   expect(new Set(zxids).size).toBe(zxids.length);

@@ -1,5 +1,5 @@
 import { GroveError, connect, type GroveClient } from '@grove/client';
-import { CutOff } from '../cluster/cut-off';
+import { FaultProxy } from '../cluster/cut-off';
 import type { GroveCluster } from '../cluster/grove-cluster';
 import { CallError, UnaryClient } from '../cluster/unary-client';
 import { pause, until } from '../cluster/until';
@@ -12,7 +12,7 @@ const SESSION_TIMEOUT_MS = 20_000;
 const CALL_MS = 20_000;
 
 /** The value that a read returned, or the name of its error. */
-type Seen = number | string;
+type ReadResult = number | string;
 
 describe('reads while the leader is suspended (SIGSTOP) and resumed', () => {
   test('S43 a linearizable read sees every previously acknowledged write, and local reads are monotonic within a session', async () => {
@@ -33,16 +33,16 @@ describe('reads while the leader is suspended (SIGSTOP) and resumed', () => {
         cluster.pause(leader);
         local.move();
         // The suspended leader receives these reads when it resumes and still considers itself leader.
-        const early = Array.from({ length: READS_BEFORE }, () => [byUnary(old), bySession(session)]).flat();
+        const early = Array.from({ length: READS_BEFORE }, () => [readUnary(old), readInSession(session)]).flat();
         // The other replicas elect a new leader, which acknowledges writes that the old leader has not seen.
         await writer.setData('/value', bytesOf(++value));
         await writer.setData('/value', bytesOf(++value));
         const floor = value;
-        const late = Array.from({ length: READS_BEFORE }, () => [byUnary(old), bySession(session)]).flat();
+        const late = Array.from({ length: READS_BEFORE }, () => [readUnary(old), readInSession(session)]).flat();
         // Let the reads reach the old leader's socket buffer before it resumes.
         await pause(50);
         cluster.resume(leader);
-        for (let n = 0; n < READS_AFTER; n++) late.push(byUnary(old), bySession(session));
+        for (let n = 0; n < READS_AFTER; n++) late.push(readUnary(old), readInSession(session));
 
         for (const seen of await Promise.all(early)) expectNotBefore(seen, beforeStop);
         const answered = await Promise.all(late);
@@ -64,12 +64,12 @@ describe('reads while the leader is suspended (SIGSTOP) and resumed', () => {
 });
 
 /** An error is acceptable, but a stale value is not. */
-function expectNotBefore(seen: Seen, floor: number): void {
+function expectNotBefore(seen: ReadResult, floor: number): void {
   if (typeof seen === 'number') expect(seen).toBeGreaterThanOrEqual(floor);
   else expect(['OPERATIONTIMEOUT', 'CONNECTIONLOSS', 'NOTREADONLY', 'UNAVAILABLE']).toContain(seen);
 }
 
-async function byUnary(client: UnaryClient): Promise<Seen> {
+async function readUnary(client: UnaryClient): Promise<ReadResult> {
   try {
     const call = { consistency: 'CONSISTENCY_LINEARIZABLE' } as const;
     return Number((await client.call<{ data: Buffer }>('GetData', { path: '/value', call }, CALL_MS)).data.toString());
@@ -79,7 +79,7 @@ async function byUnary(client: UnaryClient): Promise<Seen> {
   }
 }
 
-async function bySession(client: GroveClient): Promise<Seen> {
+async function readInSession(client: GroveClient): Promise<ReadResult> {
   try {
     return numberOf((await client.getData('/value', { consistency: 'linearizable' })).data);
   } catch (error) {
@@ -99,7 +99,7 @@ class LocalReader {
 
   private constructor(
     private readonly client: GroveClient,
-    private readonly relays: readonly CutOff[],
+    private readonly relays: readonly FaultProxy[],
     private readonly closed: AbortSignal,
   ) {
     this.loop = this.run();
@@ -108,7 +108,7 @@ class LocalReader {
   }
 
   static async start(cluster: GroveCluster): Promise<LocalReader> {
-    const relays = await Promise.all(cluster.endpoints().map((endpoint) => CutOff.start(endpoint)));
+    const relays = await Promise.all(cluster.endpoints().map((endpoint) => FaultProxy.start(endpoint)));
     // Clean up even if the test fails.
     cluster.closed.addEventListener('abort', () => {
       for (const relay of relays) void relay.close();

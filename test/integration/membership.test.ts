@@ -4,7 +4,7 @@ import { connect as connectTcp } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { ErrorCode, changeMembers, listMembers } from '@grove/client';
-import { Conversation } from '@grove/zookeeper-wire/dist/testing/conversation';
+import { TestConnection } from '@grove/zookeeper-wire/dist/testing/conversation';
 import { WriteLoad, missingWrites } from '../cluster/acknowledged-writes';
 import type { GroveCluster } from '../cluster/grove-cluster';
 import { repositoryRoot } from '../cluster/repository';
@@ -133,7 +133,7 @@ test('no write on the remaining replica fails while one command replaces two of 
 async function removeByZooKeeper(cluster: GroveCluster, by: number, gone: number): Promise<void> {
   const port = Number(cluster.zooKeeperEndpoints()[by - 1]?.split(':')[1]);
   const socket = connectTcp(port, '127.0.0.1');
-  const client = new Conversation((bytes) => socket.write(bytes));
+  const client = new TestConnection((bytes) => socket.write(bytes));
   socket.on('data', (piece) => client.take(piece));
   socket.on('error', () => undefined);
   socket.on('close', () => client.closed());
@@ -148,7 +148,7 @@ async function removeByZooKeeper(cluster: GroveCluster, by: number, gone: number
     const data = reply?.result?.type === 'reconfig' ? Buffer.from(reply.result.data ?? []).toString() : '';
     expect(data).toContain(`server.${by}=${cluster.peerAddress(by)}:`);
     expect(data).not.toContain(`server.${gone}=`);
-    const told = client.told.map(({ what }) => what);
+    const told = client.received.map(({ what }) => what);
     expect(told.indexOf('event')).toBe(told.length - 2);
     expect(await client.request({ type: 'getData', path: '/zookeeper/config', watch: false })).toMatchObject({
       result: { data: Buffer.from(data), stat: { mzxid: Number.parseInt(data.split('version=')[1] ?? '', 16) } },

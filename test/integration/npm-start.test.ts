@@ -3,7 +3,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { freePorts } from '../cluster/ports';
-import { newDataFolder, repositoryRoot } from '../cluster/repository';
+import { newDataDirectory, repositoryRoot } from '../cluster/repository';
 import { UnaryClient } from '../cluster/unary-client';
 import { until } from '../cluster/until';
 
@@ -23,7 +23,7 @@ class LocalCluster {
   static async create(replicas: number): Promise<LocalCluster> {
     // Replica N uses the ports base + 10 + N, base + 20 + N, base + 30 + N and base + 40 + N.
     const [first] = await freePorts(40);
-    return new LocalCluster((first ?? 0) - 10, newDataFolder('npm-start'), replicas);
+    return new LocalCluster((first ?? 0) - 10, newDataDirectory('npm-start'), replicas);
   }
 
   start(...more: string[]): ChildProcess {
@@ -184,7 +184,7 @@ describe('npm start', () => {
 
 describe('grove start', () => {
   test('works outside the repository and stores its data in the working directory', async () => {
-    const folder = newDataFolder('grove-start');
+    const folder = newDataDirectory('grove-start');
     const [first] = await freePorts(40);
     const basePort = (first ?? 0) - 10;
     const command = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
@@ -208,7 +208,7 @@ describe('grove start', () => {
 
 describe('immediate exit of a replica', () => {
   test('succeeds even if a worker thread is stuck in disk I/O, which would block a normal exit forever', async () => {
-    const folder = newDataFolder('exit');
+    const folder = newDataDirectory('exit');
     const fifo = join(folder, 'fifo');
     spawnSync('mkfifo', [fifo]);
     // Opening a FIFO without a writer blocks a thread, just like a hung fsync.

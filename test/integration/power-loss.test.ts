@@ -11,13 +11,13 @@ import { withCluster } from '../cluster/with-cluster';
 const ROUNDS = 3;
 const WRITES_A_ROUND = 300;
 /** Writes per round by a single sequential writer. */
-const LONE_WRITES_A_ROUND = 60;
+const SEQUENTIAL_WRITES_PER_ROUND = 60;
 const READY_MS = 30_000;
 /** How long to wait before concluding that a cluster that lost its log will never start. */
 const REFUSED_MS = 6_000;
 
 const MANY = { workers: 24, writes: WRITES_A_ROUND };
-const LONE = { workers: 1, writes: LONE_WRITES_A_ROUND };
+const LONE = { workers: 1, writes: SEQUENTIAL_WRITES_PER_ROUND };
 
 const SHORT_STRETCHES = { 'snapshot-every-bytes': 256 * 1024 };
 
@@ -48,13 +48,13 @@ onThisMachine('power loss of all replicas at once', () => {
       for (let round = 1; round <= ROUNDS; round++) {
         await writeAndLosePower(cluster, `/round${round}`, acknowledged, LONE);
         const newest = [...acknowledged.keys()].pop() ?? '';
-        const holders = cluster.ids.map((id) => placesOf(newest, cluster.dataFolder(id)));
+        const holders = cluster.ids.map((id) => storesContaining(newest, cluster.dataFolder(id)));
         // The write is in the journal of a majority, and not in RocksDB, which has not synced it yet.
         expect(holders.filter((places) => places.includes('journal')).length).toBeGreaterThan(cluster.ids.length / 2);
         expect(holders.filter((places) => places.includes('log'))).toEqual([]);
         await checkAfterRestart(cluster, acknowledged, READY_MS);
       }
-      expect(acknowledged.size).toBeGreaterThanOrEqual(ROUNDS * LONE_WRITES_A_ROUND);
+      expect(acknowledged.size).toBeGreaterThanOrEqual(ROUNDS * SEQUENTIAL_WRITES_PER_ROUND);
     });
   }, 120_000);
 
@@ -190,7 +190,7 @@ async function checkAfterRestart(cluster: GroveCluster, acknowledged: ReadonlyMa
 }
 
 /** Returns which of the journal and the log store currently contain the text. */
-function placesOf(text: string, dataFolder: string): readonly ('journal' | 'log')[] {
+function storesContaining(text: string, dataFolder: string): readonly ('journal' | 'log')[] {
   const log = join(dataFolder, 'log');
   const isIn = (file: string): boolean => readFileSync(file).includes(text);
   return [

@@ -16,7 +16,7 @@ const NOTICED_MS = 20_000;
 
 const plantFile = (dataFolder: string): string => `${dataFolder}.plant`;
 
-async function plant(cluster: GroveCluster, id: number): Promise<void> {
+async function injectDivergence(cluster: GroveCluster, id: number): Promise<void> {
   const file = plantFile(cluster.dataFolder(id));
   writeFileSync(file, '');
   await until('the divergence is injected', NOTICED_MS, () => !existsSync(file));
@@ -48,7 +48,7 @@ test('P11 a diverged follower or leader exits and is rebuilt on restart without 
         const wrong = role === 'leader' ? leader : await cluster.follower();
         const others = cluster.ids.filter((id) => id !== wrong);
         const client = await connect({ endpoints: cluster.endpoints(others) });
-        await plant(cluster, wrong);
+        await injectDivergence(cluster, wrong);
         await write(client, `/${role}-`, WRITES, acknowledged);
         await until('the diverged replica exits', NOTICED_MS, () => !cluster.isRunning(wrong));
         expect(readFileSync(cluster.logFile(wrong), 'utf8')).toContain('state diverged from the majority');

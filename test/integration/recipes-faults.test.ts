@@ -91,7 +91,7 @@ test(
           driving.on = false;
           await driver;
           await cluster.waitReady();
-          await settled(`round ${round}: ${title}`, workers, written, value, jobs);
+          await waitUntilSettled(`round ${round}: ${title}`, workers, written, value, jobs);
         }
         // Workers that gave up or died must leave no znodes behind.
         for (const worker of workers) await worker.stop('SIGKILL', 5_000);
@@ -101,7 +101,7 @@ test(
           return left.every((count) => count === 0);
         });
         const records = written();
-        judge(records, gates, jobs, await grove.counter('/f/count').value());
+        verifyRecords(records, gates, jobs, await grove.counter('/f/count').value());
         if (ROUNDS > 10) console.log(summaryOf(records));
       } finally {
         for (const worker of workers) worker.signal('SIGKILL');
@@ -123,7 +123,7 @@ async function gate(grove: Recipes): Promise<{ createdMs: number; removedMs: num
 }
 
 /** Waits until every recipe makes progress in every process, caches and instance lists are up to date, and all work is done. */
-async function settled(
+async function waitUntilSettled(
   what: string,
   workers: readonly ServerProcess[],
   written: () => WrittenRecord[],
@@ -132,7 +132,7 @@ async function settled(
 ): Promise<void> {
   const fromMs = nowMs();
   const missing = (): string[] => {
-    const ended = workers.find(({ endState }) => endState !== null);
+    const ended = workers.find(({ exitStatus: endState }) => endState !== null);
     if (ended !== undefined) throw new Error(`${what}: a worker exited: ${ended.logTail()}`);
     const records = written();
     const found: string[] = [];
@@ -164,7 +164,7 @@ async function settled(
   }
 }
 
-function judge(
+function verifyRecords(
   records: readonly WrittenRecord[],
   gates: readonly { createdMs: number; removedMs: number }[],
   jobs: number,

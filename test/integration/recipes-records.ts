@@ -36,7 +36,7 @@ const name = (hold: HoldRecord & { readonly by: string }): string =>
 /** Returns violations of mutual exclusion: holds that began while conflicting holds still appeared valid to their owners. */
 export function overlaps(
   holds: readonly (HoldRecord & { readonly by: string })[],
-  room: number,
+  permits: number,
   excludes: (one: HoldRecord, other: HoldRecord) => boolean,
 ): readonly string[] {
   const found: string[] = [];
@@ -44,7 +44,7 @@ export function overlaps(
   for (const hold of holds.filter(({ heldMs }) => heldMs > 0).sort((one, other) => one.beganMs - other.beganMs)) {
     for (let at = inside.length - 1; at >= 0; at--) if ((inside[at]?.heldMs ?? 0) < hold.beganMs) inside.splice(at, 1);
     const others = inside.filter((other) => excludes(hold, other));
-    if (others.length >= room) found.push(`${name(hold)}, overlapping ${others.map(name).join(' and ')}`);
+    if (others.length >= permits) found.push(`${name(hold)}, overlapping ${others.map(name).join(' and ')}`);
     inside.push(hold);
   }
   return found;

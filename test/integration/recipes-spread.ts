@@ -26,7 +26,7 @@ async function watch(endpoints: readonly string[], count: number, keys: number):
   process.send?.({ loadMs });
 }
 
-function heard<T>(child: ChildProcess): Promise<T> {
+function nextMessage<T>(child: ChildProcess): Promise<T> {
   return new Promise((resolve, reject) => {
     child.once('message', (message) => resolve(message as T));
     child.once('exit', (code) => reject(new Error(`a child process exited with ${code}`)));
@@ -47,7 +47,7 @@ async function measure(processes: number, each: number, keys: number, perSecond:
         fork(__filename, ['watch', grove.endpoints.join(','), `${each}`, `${keys}`]),
       );
       children.push(...next);
-      for (const { loadMs } of await Promise.all(next.map((child) => heard<{ loadMs: number }>(child)))) loads.push(loadMs);
+      for (const { loadMs } of await Promise.all(next.map((child) => nextMessage<{ loadMs: number }>(child)))) loads.push(loadMs);
     }
     const changes = keys === 1 ? 200 : keys;
     const beganMs = nowMs();
@@ -57,7 +57,7 @@ async function measure(processes: number, each: number, keys: number, perSecond:
     }
     await client.sync();
     await sleep(2_000);
-    const answers = children.map((child) => heard<{ latencies: number[] }>(child));
+    const answers = children.map((child) => nextMessage<{ latencies: number[] }>(child));
     for (const child of children) child.send('report');
     const latencies = (await Promise.all(answers)).flatMap((answer) => answer.latencies).sort((one, other) => one - other);
     const at = (part: number): string => (latencies[Math.min(latencies.length - 1, Math.floor(latencies.length * part))] ?? NaN).toFixed(1);

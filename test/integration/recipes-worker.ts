@@ -13,7 +13,7 @@ const [endpoints = '', name = '', sessionTimeoutMs = '1000'] = process.argv.slic
 
 /** The monotonic clock is shared by all processes on a machine, and keeps running while a process is suspended. */
 const nowMs = (): number => Number(process.hrtime.bigint() / 1_000n) / 1_000;
-const say = (record: RecipeRecord): void => void process.stdout.write(`${JSON.stringify({ by: name, ...record })}\n`);
+const emit = (record: RecipeRecord): void => void process.stdout.write(`${JSON.stringify({ by: name, ...record })}\n`);
 
 /** Repeatedly checks that the hold is still valid, as an application would between steps. */
 async function workWhileHeld(kind: HoldRecord['kind'], hold: { readonly token: number; readonly signal: AbortSignal }): Promise<void> {
@@ -28,7 +28,7 @@ async function workWhileHeld(kind: HoldRecord['kind'], hold: { readonly token: n
     heldMs = atMs;
     await sleep(1);
   }
-  say({ type: 'hold', kind, token: hold.token, beganMs, heldMs, isLost });
+  emit({ type: 'hold', kind, token: hold.token, beganMs, heldMs, isLost });
 }
 
 /** Repeats `step` forever, tolerating the errors caused by a lost session. */
@@ -52,12 +52,12 @@ async function count(grove: Recipes): Promise<void> {
     if (!(error instanceof GroveError)) throw error;
     outcome = error.code === ErrorCode.OUTCOMEUNKNOWN ? 'unknown' : 'refused';
   }
-  say({ type: 'count', outcome, atMs: nowMs() });
+  emit({ type: 'count', outcome, atMs: nowMs() });
 }
 
 async function main(): Promise<void> {
   const grove = await connectRecipes({ endpoints: endpoints.split(','), sessionTimeoutMs: Number(sessionTimeoutMs) });
-  grove.onEvent((event) => say({ type: 'event', event: event.type }));
+  grove.onEvent((event) => emit({ type: 'event', event: event.type }));
   await grove.register('/f/workers', name);
   const workers = await grove.discover('/f/workers');
   const cache = await grove.cache('/f/config');
@@ -66,7 +66,7 @@ async function main(): Promise<void> {
     const value = Number(znode?.text);
     const isOlder = value < (shown.get(path) ?? 0);
     shown.set(path, value);
-    say({ type: 'cache', path, value, isOlder, atMs: nowMs() });
+    emit({ type: 'cache', path, value, isOlder, atMs: nowMs() });
   });
   let round = 0;
   await Promise.all([
@@ -83,22 +83,22 @@ async function main(): Promise<void> {
         await workWhileHeld(`item ${item.text}`, item);
         return item.text;
       });
-      say({ type: 'done', item: text });
+      emit({ type: 'done', item: text });
     }),
     forever(async () => {
       const winner = await grove.once(`/f/once/${round}`, () => `${name} ${Math.random()}`);
-      say({ type: 'once', round, winner });
+      emit({ type: 'once', round, winner });
       round += 1;
       await sleep(200);
     }),
     forever(async () => {
       const beganMs = nowMs();
       await grove.barrier('/f/gate').wait();
-      say({ type: 'gate', beganMs, throughMs: nowMs() });
+      emit({ type: 'gate', beganMs, throughMs: nowMs() });
     }),
     forever(async () => {
       await sleep(50);
-      say({ type: 'workers', names: workers.instances.map(({ text }) => text), isLive: workers.isLive, atMs: nowMs() });
+      emit({ type: 'workers', names: workers.instances.map(({ text }) => text), isLive: workers.isLive, atMs: nowMs() });
     }),
   ]);
 }

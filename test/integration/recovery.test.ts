@@ -4,7 +4,7 @@ import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@grove/client';
 import { GroveCluster } from '../cluster/grove-cluster';
-import { recover, type RecoverEnded } from '../cluster/recover-command';
+import { recover, type RecoverResult } from '../cluster/recover-command';
 import { repositoryRoot } from '../cluster/repository';
 import { until } from '../cluster/until';
 
@@ -117,7 +117,7 @@ describe('permanent loss of two of three replicas', () => {
     cluster.startReplica(3);
     for (const id of [1, 3]) {
       await until(`replica ${id} exits`, 15_000, () => Promise.resolve(!cluster.isRunning(id)));
-      expect(cluster.saidBy(id)).toContain('this data directory predates a recovery of the cluster');
+      expect(cluster.readLog(id)).toContain('this data directory predates a recovery of the cluster');
       rmSync(cluster.dataFolder(id), { recursive: true });
       renameSync(`${cluster.dataFolder(id)}.new`, cluster.dataFolder(id));
     }
@@ -172,7 +172,7 @@ test('a backup bootstraps a new cluster without affecting the old cluster, which
   }
 });
 
-function beginningOf({ out }: RecoverEnded): number {
+function beginningOf({ out }: RecoverResult): number {
   return Number(/starts at zxid (\d+)/.exec(out)?.[1]);
 }
 

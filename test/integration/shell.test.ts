@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { startReplica } from '@grove/local';
 import { grove } from '../cluster/grove-command';
 import { repositoryRoot } from '../cluster/repository';
-import { groveCommand, keys, typedCommand } from '../cluster/typed-command';
-import type { TypedCommand } from '../cluster/typed-command';
+import { groveCommand, keys, runInTerminal } from '../cluster/typed-command';
+import type { TerminalCommand } from '../cluster/typed-command';
 
 const GROVE = join(repositoryRoot, 'services', 'cli', 'bin', 'grove.cjs');
 
@@ -17,11 +17,11 @@ test('the shell runs lines in order, keeps a history file that only its user can
     const child = spawn(process.execPath, [GROVE, '--json', '--endpoints', replica.endpoints.join(','), 'shell'], {
       env: { ...process.env, HOME: home },
     });
-    let said = '';
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (data) => (said += String(data)));
+    let runInShell = '';
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', (data) => (runInShell += String(data)));
     child.stdin.end(`create /app 'two words'\nget /none\nset /app 'open\nget /app\n`);
     const code = await new Promise((resolve) => child.once('close', resolve));
-    expect(said).toMatch(/"path": "\/app"[^]*NONODE: \/none[^]*unterminated quote[^]*"data": "two words"/);
+    expect(runInShell).toMatch(/"path": "\/app"[^]*NONODE: \/none[^]*unterminated quote[^]*"data": "two words"/);
     expect(code).toBe(0);
     const history = join(home, '.grove_history');
     expect(readFileSync(history, 'utf8')).toBe(`create /app 'two words'\nget /none\nget /app\n`);
@@ -37,9 +37,9 @@ test('the interactive shell handles history across restarts, completion, Ctrl-C,
   const replica = await startReplica();
   const home = mkdtempSync(join(tmpdir(), 'grove-shell-'));
   const environment = { HOME: home, GROVE_ENDPOINTS: replica.endpoints.join(',') };
-  const begun: TypedCommand[] = [];
-  const begin = (columns: number): TypedCommand => {
-    const command = typedCommand(`${groveCommand} --timeout 3 shell`, { environment, columns });
+  const begun: TerminalCommand[] = [];
+  const begin = (columns: number): TerminalCommand => {
+    const command = runInTerminal(`${groveCommand} --timeout 3 shell`, { environment, columns });
     begun.push(command);
     return command;
   };
@@ -84,7 +84,7 @@ describe('completion in bash and fish', () => {
   }, 60_000);
   afterAll(() => replica.stop());
 
-  const said = (shell: string, script: string): string =>
+  const runInShell = (shell: string, script: string): string =>
     execFileSync(shell, ['-c', script], { encoding: 'utf8', env: { ...process.env, GROVE_ENDPOINTS: replica.endpoints.join(',') } });
 
   test.each([
@@ -95,12 +95,12 @@ describe('completion in bash and fish', () => {
     ['grove get /a:b/', 'b/c=d'],
   ])('bash: %s', (line, found) => {
     const script = `grove() { ${groveCommand} "$@"; }; eval "$(grove completion bash)"; COMP_LINE=$LINE; COMP_POINT=\${#LINE}; _grove grove; printf '%s\\n' "\${COMPREPLY[@]}"`;
-    expect(said('bash', `LINE=${JSON.stringify(line)}; ${script}`)).toBe(`${found}\n`);
+    expect(runInShell('bash', `LINE=${JSON.stringify(line)}; ${script}`)).toBe(`${found}\n`);
   });
 
   const hasFish = spawnSync('fish', ['--version']).status === 0;
   (hasFish ? test : test.skip)('fish', () => {
     const script = `function grove; ${groveCommand} $argv; end; grove completion fish | source`;
-    expect(said('fish', `${script}; complete -C 'grove get /t'; complete -C 'grove mem'`)).toBe('/two words\nmember\n');
+    expect(runInShell('fish', `${script}; complete -C 'grove get /t'; complete -C 'grove mem'`)).toBe('/two words\nmember\n');
   });
 });

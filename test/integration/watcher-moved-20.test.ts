@@ -1,5 +1,5 @@
 import { connect, watchStream, type GroveClient, type WatchEvent } from '@grove/client';
-import { CutOff } from '../cluster/cut-off';
+import { FaultProxy } from '../cluster/cut-off';
 import type { GroveCluster } from '../cluster/grove-cluster';
 import { until } from '../cluster/until';
 import { withCluster } from '../cluster/with-cluster';
@@ -9,7 +9,7 @@ const CHANGES = 100_000;
 const CHANGES_EACH_ROUND = CHANGES / ROUNDS;
 const WRITERS = 2;
 /** Number of in-flight changes per writer. */
-const UNDER_WAY = 400;
+const IN_FLIGHT = 400;
 const FOLDERS = 20;
 const SESSION_TIMEOUT_MS = 20_000;
 
@@ -19,7 +19,7 @@ type Change = Pick<WatchEvent, 'type' | 'path' | 'zxid'>;
 describe(`a recursive watcher that is disconnected, loses its replica and fails over, ${ROUNDS} times`, () => {
   test(`S37 S39 receives each of ${CHANGES} changes once and in order, on both the session stream and a Watch stream`, async () => {
     await withCluster({ name: 'watcher-moved-20' }, async (cluster) => {
-      const relays = await Promise.all(cluster.endpoints().map((endpoint) => CutOff.start(endpoint)));
+      const relays = await Promise.all(cluster.endpoints().map((endpoint) => FaultProxy.start(endpoint)));
       const writers = await Promise.all(
         Array.from({ length: WRITERS }, () => connect({ endpoints: cluster.endpoints(), sessionTimeoutMs: SESSION_TIMEOUT_MS })),
       );
@@ -53,7 +53,7 @@ describe(`a recursive watcher that is disconnected, loses its replica and fails 
         const changes = Promise.all(writers.map((writer, n) => change(writer, n, CHANGES_EACH_ROUND / WRITERS, made)));
         changes.catch(() => undefined);
         if (running >= 0) await cluster.waitReady([running]);
-        running = await disturb(cluster, relays, watcher, endpoints, round);
+        running = await injectFaults(cluster, relays, watcher, endpoints, round);
         await changes;
       }
       await cluster.waitReady();
@@ -78,9 +78,9 @@ describe(`a recursive watcher that is disconnected, loses its replica and fails 
  * Drops the watcher's connection, kills the replica that it reconnects to, and blocks the next one, so that it fails over twice. Returns
  * the killed replica, which is restarting.
  */
-async function disturb(
+async function injectFaults(
   cluster: GroveCluster,
-  relays: readonly CutOff[],
+  relays: readonly FaultProxy[],
   watcher: GroveClient,
   endpoints: readonly string[],
   round: number,
@@ -122,7 +122,7 @@ async function change(client: GroveClient, writer: number, count: number, made: 
       }
     }
   };
-  await Promise.all(Array.from({ length: UNDER_WAY }, lane));
+  await Promise.all(Array.from({ length: IN_FLIGHT }, lane));
 }
 
 /** Like `toEqual` on the two lists, but faster, and reports the first difference. */

@@ -1,7 +1,7 @@
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect } from '@grove/client';
 import type { ConnectRequest, ConnectResponse } from '@grove/zookeeper-wire';
-import { Conversation, type Reply } from '@grove/zookeeper-wire/dist/testing/conversation';
+import { TestConnection, type Reply } from '@grove/zookeeper-wire/dist/testing/conversation';
 import type { GroveCluster } from '../cluster/grove-cluster';
 import { freePorts } from '../cluster/ports';
 import { until } from '../cluster/until';
@@ -14,7 +14,7 @@ const EPHEMERAL = 1;
 const UNDER_WAY = 200;
 
 interface Session {
-  readonly client: Conversation;
+  readonly client: TestConnection;
   readonly socket: Socket;
   readonly response: ConnectResponse;
 }
@@ -29,29 +29,29 @@ afterEach(() => {
 async function session(port: number, request: Partial<ConnectRequest> = {}): Promise<Session> {
   const socket = connectTcp(port, '127.0.0.1');
   sockets.push(socket);
-  const client = new Conversation((bytes) => socket.write(bytes));
+  const client = new TestConnection((bytes) => socket.write(bytes));
   socket.on('data', (piece) => client.take(piece));
   socket.on('error', () => undefined);
   socket.on('close', () => client.closed());
   return { client, socket, response: await client.connect({ timeoutMs: 4_000, ...request }) };
 }
 
-function again({ sessionId, password }: ConnectResponse, lastZxidSeen = 0): Partial<ConnectRequest> {
+function resumeRequest({ sessionId, password }: ConnectResponse, lastZxidSeen = 0): Partial<ConnectRequest> {
   return { sessionId, password: Uint8Array.from(password), lastZxidSeen };
 }
 
-async function create(client: Conversation, path: string, flags = 0): Promise<Reply> {
+async function create(client: TestConnection, path: string, flags = 0): Promise<Reply> {
   const reply = await client.request({ type: 'create', path, data: Buffer.from('x'), acl: OPEN, flags });
   if (reply === null) throw new Error(`the connection ended before ${path} was created`);
   return reply;
 }
 
-function eventsOf(client: Conversation): string[] {
-  return client.told.flatMap((told) => (told.what === 'event' ? [`${told.type} ${told.path}`] : []));
+function eventsOf(client: TestConnection): string[] {
+  return client.received.flatMap((told) => (told.what === 'event' ? [`${told.type} ${told.path}`] : []));
 }
 
 /** Runs `body` against a cluster that also serves the ZooKeeper protocol. `ports` has each replica's ZooKeeper port. */
-async function withBothFaces(name: string, body: (cluster: GroveCluster, ports: readonly number[]) => Promise<void>): Promise<void> {
+async function withBothProtocols(name: string, body: (cluster: GroveCluster, ports: readonly number[]) => Promise<void>): Promise<void> {
   const ports = await freePorts(REPLICAS);
   await withCluster(
     {
@@ -66,7 +66,7 @@ async function withBothFaces(name: string, body: (cluster: GroveCluster, ports: 
 
 describe("ZooKeeper's wire protocol", () => {
   test('shares state with gRPC clients: writes, watch events and session ends are visible across protocols', async () => {
-    await withBothFaces('zookeeper-faces', async (cluster, [first = 0, second = 0, third = 0]) => {
+    await withBothProtocols('zookeeper-faces', async (cluster, [first = 0, second = 0, third = 0]) => {
       const grove = await connect({ endpoints: [cluster.endpoint(2)] });
       const { client, response, socket } = await session(first);
       expect((await create(client, '/mine', EPHEMERAL)).error).toBe(0);
@@ -79,11 +79,11 @@ describe("ZooKeeper's wire protocol", () => {
       await client.request({ type: 'sync', path: '/' });
       const read = await client.request({ type: 'getData', path: '/theirs', watch: false });
       expect(read?.result).toMatchObject({ type: 'getData', stat: { czxid: zxid, ephemeralOwner: grove.sessionId } });
-      expect(client.told.at(-3)).toEqual({ what: 'event', type: 1, path: '/theirs', zxid });
+      expect(client.received.at(-3)).toEqual({ what: 'event', type: 1, path: '/theirs', zxid });
 
       // Moving the session to another replica requires its password, closes the first connection, and delivers the missed events.
-      expect((await session(second, { ...again(response), password: new Uint8Array(16).fill(9) })).response.timeoutMs).toBe(0);
-      const moved = await session(second, again(response, zxid));
+      expect((await session(second, { ...resumeRequest(response), password: new Uint8Array(16).fill(9) })).response.timeoutMs).toBe(0);
+      const moved = await session(second, resumeRequest(response, zxid));
       expect(moved.response.sessionId).toBe(response.sessionId);
       await client.until(({ what }) => what === 'closed');
       expect(socket.destroyed || socket.readableEnded).toBe(true);
@@ -102,19 +102,19 @@ describe("ZooKeeper's wire protocol", () => {
       expect(eventsOf(moved.client).sort()).toEqual(['1 /mine', '2 /gone', '3 /theirs']);
 
       // A zxid that the cluster has not reached must come from another cluster.
-      await expect(session(third, again(response, 2 ** 50))).rejects.toThrow('closed');
+      await expect(session(third, resumeRequest(response, 2 ** 50))).rejects.toThrow('closed');
 
       expect(await moved.client.request({ type: 'closeSession' })).toMatchObject({ error: 0 });
       await moved.client.until(({ what }) => what === 'closed');
       expect(await grove.exists('/mine', { consistency: 'linearizable' })).toBeNull();
-      expect((await session(third, again(response))).response.timeoutMs).toBe(0);
+      expect((await session(third, resumeRequest(response))).response.timeoutMs).toBe(0);
       await grove.close();
 
       // A silent session expires, whichever protocol it uses.
       const silent = await session(third, { timeoutMs: 500 });
       expect((await create(silent.client, '/silent', EPHEMERAL)).error).toBe(0);
       await silent.client.until(({ what }) => what === 'closed');
-      const late = await session(first, again(silent.response));
+      const late = await session(first, resumeRequest(silent.response));
       expect([late.response.timeoutMs, late.response.sessionId]).toEqual([0, 0n]);
       const look = await session(first);
       await look.client.request({ type: 'sync', path: '/' });
@@ -125,7 +125,7 @@ describe("ZooKeeper's wire protocol", () => {
   }, 60_000);
 
   test('requests in flight when the leader dies are applied once and answered in order on their original connection', async () => {
-    await withBothFaces('zookeeper-failover', async (cluster, ports) => {
+    await withBothProtocols('zookeeper-failover', async (cluster, ports) => {
       const leader = await cluster.leader();
       const [follower = 0] = cluster.ids.filter((id) => id !== leader);
       const { client, socket } = await session(ports[follower - 1] ?? 0);

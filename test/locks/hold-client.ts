@@ -18,7 +18,7 @@ export class HoldClient {
   ) {}
 
   /** Waits for the lock, works while holding it, and releases it. Resolves to true if the lock was acquired. */
-  async takeTurn(isStopping: () => boolean): Promise<boolean> {
+  async runOnce(isStopping: () => boolean): Promise<boolean> {
     const { environment, monitor, user } = this;
     this.attempts += 1;
     const id = `${user}-${this.attempts}`.padEnd(16, '.');

@@ -39,7 +39,7 @@ export class LockWorkload {
       ...environment.users.map(({ name }) => {
         const client = new HoldClient(environment, monitor, name);
         return this.repeat(always, 50, async () => {
-          if (await client.takeTurn(() => !always())) counts.holdTurns += 1;
+          if (await client.runOnce(() => !always())) counts.holdTurns += 1;
         });
       }),
       ...environment.recipeClients.map((recipes, at) => this.repeat(always, 50, () => this.takeRecipeTurn(recipes, `recipes-${at}`))),

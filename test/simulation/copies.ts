@@ -18,7 +18,7 @@ const FIRST_PORT = 8_000;
  * a delay, once or twice, while the original is running, down or partitioned. Faults on the original do not affect the copy. A copy must
  * never serve clients, and must exit once it finds the original at its registered address.
  */
-export class Copies implements ReplicaListener {
+export class ClonedReplicas implements ReplicaListener {
   started = 0;
   endedThemselves = 0;
   private copies = 0;
@@ -60,13 +60,13 @@ export class Copies implements ReplicaListener {
     for (const copy of this.running) {
       const incarnation = copy.process?.incarnation ?? '';
       if (incarnation === '' || this.replicas[copy.id - 1]?.process?.incarnation !== incarnation) continue;
-      if (this.knowsAnybody(copy)) return nameOf(copy);
+      if (this.knowsAnyPeerAddress(copy)) return nameOf(copy);
     }
     return null;
   }
 
   /** Whether the copy knows the current address of any peer. If all peers have moved, it cannot learn that it is a copy. */
-  private knowsAnybody({ id, status }: SimulatedReplica): boolean {
+  private knowsAnyPeerAddress({ id, status }: SimulatedReplica): boolean {
     return (
       status?.config.members.some((member) => member.id !== id && this.replicas[member.id - 1]?.peerAddress === member.peerAddress) === true
     );
@@ -111,7 +111,7 @@ export class Copies implements ReplicaListener {
     const options = (): EngineOptions => this.optionsOf(id);
     const made = new SimulatedReplica(id, copied, queue, network, random.fork(), clock, options, engineFactory(plan.planted), this);
     made.peerAddress = `copy${id}:${FIRST_PORT + this.copies}`;
-    made.isApart = true;
+    made.isOnSeparateMachine = true;
     this.copies++;
     return made;
   }

@@ -7,7 +7,7 @@ import type { SeededRandom } from './random';
 import type { SimulatedClient } from './simulated-client';
 import type { SimulatedNetwork } from './simulated-network';
 import type { SimulatedReplica } from './simulated-replica';
-import type { Copies } from './copies';
+import type { ClonedReplicas } from './copies';
 import type { Strays } from './strays';
 import type { Trace } from './trace';
 
@@ -62,7 +62,7 @@ export class FaultSchedule {
   };
   /** The replica whose data directory was wiped or corrupted and that has not yet recovered. */
   recovering: number | null = null;
-  private readonly backAtOnce = new Set<SimulatedReplica>();
+  private readonly restartImmediately = new Set<SimulatedReplica>();
   private readonly heals = new Set<() => void>();
   private stopped = false;
 
@@ -75,10 +75,10 @@ export class FaultSchedule {
     private readonly clients: readonly SimulatedClient[],
     private readonly membership: MembershipChanges,
     private readonly strays: Strays,
-    private readonly copies: Copies,
+    private readonly copies: ClonedReplicas,
     private readonly trace: Trace,
     /** Whether a replica that lost its data is a voter again and has all committed entries. */
-    private readonly isWholeAgain: (replica: number) => boolean,
+    private readonly hasRecovered: (replica: number) => boolean,
     /** Returns the durable marker of how much of a replica's journal has been merged into its log store. */
     private readonly journalMark: (replica: number) => JournalMark | null,
     /** Reports that these replicas are impaired until `untilMs`. */
@@ -101,7 +101,7 @@ export class FaultSchedule {
   private meddleLater(delayMs: number, everyMs: number): void {
     this.queue.after(delayMs, null, Phase.io, () => {
       if (this.stopped) return;
-      this.membership.meddle();
+      this.membership.sendConcurrentRequest();
       this.meddleLater(this.random.exponential(everyMs), everyMs);
     });
   }
@@ -130,13 +130,13 @@ export class FaultSchedule {
     const { process } = replica;
     if (this.stopped || process === null || !this.random.chance(this.plan.crashAfterVoteChance)) return;
     process.endsAfterEffects = this.random.below(4);
-    this.backAtOnce.add(replica);
+    this.restartImmediately.add(replica);
   }
 
   /** Called after a replica's process has exited for any reason. Schedules a restart. */
   onEnded(replica: SimulatedReplica): void {
     const downMs =
-      this.stopped || this.backAtOnce.delete(replica)
+      this.stopped || this.restartImmediately.delete(replica)
         ? this.random.between(5, 50)
         : this.random.chance(0.5)
           ? this.random.between(20, 300)
@@ -194,11 +194,11 @@ export class FaultSchedule {
         replica.stopGracefully(() => {});
         return true;
       case 'pauseShort':
-        return this.pause(this.chooseOften(replica), random.chance(0.5) ? 200 : random.between(20, 280));
+        return this.pause(this.preferLeader(replica), random.chance(0.5) ? 200 : random.between(20, 280));
       case 'pauseLong':
-        return this.pause(this.chooseOften(replica), random.chance(0.5) ? 2_000 : random.between(500, 3_000));
+        return this.pause(this.preferLeader(replica), random.chance(0.5) ? 2_000 : random.between(500, 3_000));
       case 'isolate':
-        return this.block(this.pairsOf(this.chooseOften(replica).id), `r${replica.id} is isolated`);
+        return this.block(this.pairsOf(this.preferLeader(replica).id), `r${replica.id} is isolated`);
       case 'blockOneWay': {
         const other = random.pick(this.replicas);
         if (other === replica) return false;
@@ -228,7 +228,7 @@ export class FaultSchedule {
         return other !== replica && this.swallow(replica, random.chance(0.5) ? [other] : this.replicas);
       }
       case 'diskHang': {
-        const target = this.chooseOften(replica);
+        const target = this.preferLeader(replica);
         const durationMs = random.chance(0.3) ? random.between(2_000, 6_000) : random.between(100, 1_500);
         target.disk.hangsUntilMs = queue.nowMs + durationMs;
         this.disturbed([target.id], queue.nowMs + durationMs);
@@ -248,7 +248,7 @@ export class FaultSchedule {
         return true;
       }
       case 'diskSlow': {
-        const target = this.chooseOften(replica);
+        const target = this.preferLeader(replica);
         const durationMs = random.between(500, 5_000);
         this.note(target, `disk is slow for ${durationMs.toFixed(0)} ms`);
         target.disk.slowUntilMs = queue.nowMs + durationMs;
@@ -302,15 +302,15 @@ export class FaultSchedule {
         return true;
       }
       case 'memberDemoted':
-        return this.allWhole() && this.membership.demote(replica);
+        return this.allIntact() && this.membership.demote(replica);
       case 'memberRemoved':
-        return this.allWhole() && this.membership.remove(replica, random.between(300, 6_000), random.chance(0.4));
+        return this.allIntact() && this.membership.remove(replica, random.between(300, 6_000), random.chance(0.4));
       case 'memberAdded':
-        return this.allWhole() && this.membership.grow();
+        return this.allIntact() && this.membership.grow();
       case 'memberMoved':
-        return this.allWhole() && this.membership.move(replica);
+        return this.allIntact() && this.membership.move(replica);
       case 'membersSwapped':
-        return this.allWhole() && this.membership.swap(replica);
+        return this.allIntact() && this.membership.swap(replica);
       case 'strayStarted':
         return this.strays.start(replica);
       case 'folderCopied':
@@ -319,7 +319,7 @@ export class FaultSchedule {
   }
 
   /** Returns the leader half of the time, because most bugs involve the leader. Otherwise returns `replica`. */
-  private chooseOften(replica: SimulatedReplica): SimulatedReplica {
+  private preferLeader(replica: SimulatedReplica): SimulatedReplica {
     return this.random.chance(0.5) ? (this.leader() ?? replica) : replica;
   }
 
@@ -352,7 +352,7 @@ export class FaultSchedule {
 
   private loseVolume(replica: SimulatedReplica, harm: () => boolean): boolean {
     // A majority must remain intact, so all replicas must be intact and no membership change may be in progress.
-    if (!this.allWhole() || this.membership.isBusy) return false;
+    if (!this.allIntact() || this.membership.isBusy) return false;
     this.recovering = replica.id;
     replica.crash('crash before data loss', true);
     const harmed = harm();
@@ -360,10 +360,10 @@ export class FaultSchedule {
     return harmed;
   }
 
-  private allWhole(): boolean {
-    if (this.recovering !== null && this.isWholeAgain(this.recovering)) this.recovering = null;
+  private allIntact(): boolean {
+    if (this.recovering !== null && this.hasRecovered(this.recovering)) this.recovering = null;
     if (this.recovering !== null || this.replicas.some((each) => each.process === null)) return false;
-    return this.replicas.every((each) => this.isWholeAgain(each.id));
+    return this.replicas.every((each) => this.hasRecovered(each.id));
   }
 
   private pairsOf(id: number): [number, number][] {

@@ -1,7 +1,7 @@
 import { NO_DATA } from '@grove/tree/dist/testing/reference-tree';
 import type { EventDetails, Operation, OperationResult, WatchEventType } from '@grove/wire';
 
-export interface SeenAnswer {
+export interface ObservedResponse {
   readonly zxid: number;
   readonly code: number;
   readonly result: OperationResult | null;
@@ -31,16 +31,16 @@ export interface RequestRecord {
   readonly floorZxid: number;
   /** For a paginated listing, the request whose page token this request uses. */
   readonly previousPage: RequestRecord | null;
-  answer: SeenAnswer | null;
+  answer: ObservedResponse | null;
   /** Responses to later attempts with the same request ID. */
-  readonly repeats: SeenAnswer[];
+  readonly repeats: ObservedResponse[];
   /** True if the session ended or the caller gave up before a response arrived. The outcome is then unknown. */
   abandoned: boolean;
 }
 
 export type WatchName = 'recursive' | 'persistent' | 'data' | 'exists' | 'child';
 
-export interface SeenEvent {
+export interface ObservedEvent {
   readonly eventType: WatchEventType;
   readonly path: string;
   readonly zxid: number;
@@ -50,8 +50,8 @@ export interface SeenEvent {
 }
 
 export type SessionEntry =
-  | { readonly type: 'answer'; readonly request: RequestRecord; readonly answer: SeenAnswer }
-  | ({ readonly type: 'event'; readonly watch: WatchName } & SeenEvent)
+  | { readonly type: 'answer'; readonly request: RequestRecord; readonly answer: ObservedResponse }
+  | ({ readonly type: 'event'; readonly watch: WatchName } & ObservedEvent)
   /** A connection was established. */
   | { readonly type: 'started'; readonly replica: number; readonly generation: number; readonly zxid: number }
   /** A persistent or recursive watch was lost because the history was compacted. */
@@ -78,7 +78,7 @@ export interface WatcherRecord {
   readonly types: readonly WatchEventType[];
   readonly identities: readonly string[];
   /** Gap-free sequences of events. A new one begins at the initial start and after each loss of history. */
-  readonly runs: { readonly startZxid: number; readonly events: SeenEvent[]; endZxid: number }[];
+  readonly runs: { readonly startZxid: number; readonly events: ObservedEvent[]; endZxid: number }[];
 }
 
 /** The response to a request to close a session. */
@@ -115,7 +115,7 @@ export class History {
   readOnlyReads = 0;
   readOnlyRefusals = 0;
 
-  answered(record: RequestRecord, answer: SeenAnswer): void {
+  answered(record: RequestRecord, answer: ObservedResponse): void {
     record.answer = answer;
     if (record.previousPage !== null) this.pagesContinued++;
     if (record.operation.type === 'removeWatches' && answer.code === 0) this.watchesRemoved++;
@@ -129,7 +129,7 @@ export class History {
 }
 
 /** Returns the data fields of an event. */
-export function valuesOf(event: EventDetails): Pick<SeenEvent, 'data' | 'previousData'> {
+export function valuesOf(event: EventDetails): Pick<ObservedEvent, 'data' | 'previousData'> {
   const { data, noData, previousData, noPreviousData, dataAbsent, previousDataAbsent } = event;
   return {
     data: data !== undefined ? textOrNone(data, noData) : dataAbsent === true ? null : undefined,

@@ -1,10 +1,10 @@
 import { Engine, type EngineOptions } from '@grove/engine';
-import { Holding } from '@grove/holding';
+import { RecipeService } from '@grove/holding';
 import { encodeOperation, type HoldKind } from '@grove/wire';
 import { decodeAnswer } from './answer-bytes';
 import { engineOptionsOf } from './engine-options';
 import { EventQueue, Phase } from './event-queue';
-import { LockCaller, type Belief, type CallerWish, type LockJudge } from './lock-caller';
+import { LockCaller, type LockClaim, type LockRequestSpec, type LockChecker } from './lock-caller';
 import { planOf, type SimulationPlan } from './plan';
 import { SeededRandom } from './random';
 import { SimulatedDisk } from './simulated-disk';
@@ -19,7 +19,7 @@ const HEALED_MS = 15_000;
 const SETTLED_MS_MAX = 30_000;
 const PATH = '/locks/one';
 
-export interface HoldingSeen {
+export interface HoldRunStats {
   readonly kind: string;
   readonly turns: number;
   /** Number of acquisitions that were lost because the caller did not renew in time or its validity expired. */
@@ -36,16 +36,16 @@ export interface HoldingSeen {
  * Checks that conflicting holds never overlap under the protocol's validity rule, that fencing tokens increase, that every live caller
  * acquires the lock, and that no state is left at the end.
  */
-export class HoldingRun implements ReplicaListener, LockJudge {
+export class HoldRun implements ReplicaListener, LockChecker {
   private readonly queue = new EventQueue();
   private readonly random: SeededRandom;
   private readonly network: SimulatedNetwork;
   private readonly plan: SimulationPlan;
   private readonly replicas: SimulatedReplica[] = [];
-  private readonly holdings = new Map<object, Holding>();
+  private readonly holdings = new Map<object, RecipeService>();
   private readonly callers: LockCaller[] = [];
-  private readonly beliefs = new Set<Belief>();
-  private readonly wishes: readonly CallerWish[];
+  private readonly beliefs = new Set<LockClaim>();
+  private readonly wishes: readonly LockRequestSpec[];
   private newestToken = 0;
   private crashes = 0;
   private steps = 0;
@@ -53,7 +53,7 @@ export class HoldingRun implements ReplicaListener, LockJudge {
   constructor(
     private readonly seed: number,
     /** Planted fault for testing the checker: callers multiply their validity period by this factor. */
-    private readonly credulity = 1,
+    private readonly validityFactor = 1,
   ) {
     this.plan = { ...planOf(seed), replicas: 3, smallBounds: false };
     this.random = new SeededRandom(seed, 12);
@@ -62,7 +62,7 @@ export class HoldingRun implements ReplicaListener, LockJudge {
     this.wishes = kinds.map((kind) => ({ path: PATH, kind, permits: kind === 'semaphore' ? 2 : 0, timeoutMs: 1_500 }));
   }
 
-  run(): HoldingSeen {
+  run(): HoldRunStats {
     for (const id of IDS) this.replicas.push(this.made(id));
     for (const replica of this.replicas) replica.start();
     this.advance(FORMATION_MS);
@@ -98,11 +98,11 @@ export class HoldingRun implements ReplicaListener, LockJudge {
     };
   }
 
-  onHeld(belief: Belief): void {
+  onHeld(belief: LockClaim): void {
     const { caller, token } = belief;
     if (!this.beliefs.has(belief)) {
       this.beliefs.add(belief);
-      if (caller.wish.kind === 'exclusive') {
+      if (caller.spec.kind === 'exclusive') {
         if (token <= this.newestToken) this.fail(`fencing token ${token} of ${caller.name} is not greater than the previous token ${this.newestToken}`);
         this.newestToken = token;
       }
@@ -110,27 +110,27 @@ export class HoldingRun implements ReplicaListener, LockJudge {
     this.judge(belief);
   }
 
-  onStep(belief: Belief): void {
+  onStep(belief: LockClaim): void {
     this.steps += 1;
     this.judge(belief);
   }
 
-  private judge(belief: Belief): void {
+  private judge(belief: LockClaim): void {
     const { nowMs } = this.queue;
     const holding = [...this.beliefs].filter(({ isOver, untilMs }) => !isOver && untilMs > nowMs);
     for (const each of this.beliefs) if (!holding.includes(each) && each !== belief) this.beliefs.delete(each);
     if (belief.untilMs <= nowMs) return;
-    const { kind, permits } = belief.caller.wish;
+    const { kind, permits } = belief.caller.spec;
     const isFine =
-      kind === 'semaphore' ? holding.length <= permits : holding.length === 1 || holding.every(({ caller }) => caller.wish.kind === 'read');
+      kind === 'semaphore' ? holding.length <= permits : holding.length === 1 || holding.every(({ caller }) => caller.spec.kind === 'read');
     if (isFine) return;
-    const all = holding.map(({ caller, token, untilMs }) => `${caller.name} (${caller.wish.kind}) with token ${token} until ${untilMs.toFixed(1)}`);
+    const all = holding.map(({ caller, token, untilMs }) => `${caller.name} (${caller.spec.kind}) with token ${token} until ${untilMs.toFixed(1)}`);
     this.fail(`conflicting holders: ${all.join(', ')}`);
   }
 
   private add(number: number): void {
     const rate = this.random.between(0.98, 1.02);
-    const holdingOf = (process: ReplicaProcess): Holding | undefined =>
+    const holdingOf = (process: ReplicaProcess): RecipeService | undefined =>
       process.engine === null ? undefined : this.holdings.get(process.engine);
     const caller = new LockCaller(
       `c${number}`,
@@ -141,7 +141,7 @@ export class HoldingRun implements ReplicaListener, LockJudge {
       this.replicas,
       holdingOf,
       this,
-      this.credulity,
+      this.validityFactor,
     );
     this.callers.push(caller);
     caller.start();
@@ -214,7 +214,7 @@ export class HoldingRun implements ReplicaListener, LockJudge {
     const clock = plan.clocks[id - 1] ?? { rate: 1, wallOffsetMs: 0 };
     const makeEngine: ConstructorParameters<typeof SimulatedReplica>[7] = (options, ports) => {
       const engine = new Engine(options, ports);
-      this.holdings.set(engine, new Holding({ engine, clock: ports.clock }));
+      this.holdings.set(engine, new RecipeService({ engine, clock: ports.clock }));
       return engine;
     };
     return new SimulatedReplica(id, disk, queue, network, random.fork(), clock, () => this.options(id), makeEngine, this);

@@ -1,15 +1,15 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import type { HoldingSeen } from './holding-run';
+import type { HoldRunStats } from './holding-run';
 
 const SEEDS = 10;
 /** First seed. The range includes a seed in which a lock holder is paused for longer than its timeout. */
 const FROM = 1;
 
 /** Runs in a separate process, which is several times faster than Jest's sandbox. */
-function run(from: number, count: number, credulity: number) {
+function run(from: number, count: number, validityFactor: number) {
   const program = join(__dirname, '..', 'dist', 'simulation', 'holdings.js');
-  return spawnSync(process.execPath, [program, String(from), String(count), String(credulity)], { encoding: 'utf8' });
+  return spawnSync(process.execPath, [program, String(from), String(count), String(validityFactor)], { encoding: 'utf8' });
 }
 
 test('Hold provides mutual exclusion and increasing fencing tokens, and leaves no state behind', () => {
@@ -18,7 +18,7 @@ test('Hold provides mutual exclusion and increasing fencing tokens, and leaves n
   const seen = stdout
     .trimEnd()
     .split('\n')
-    .map((line) => JSON.parse(line) as HoldingSeen);
+    .map((line) => JSON.parse(line) as HoldRunStats);
   expect(seen).toHaveLength(SEEDS);
   expect(new Set(seen.map(({ kind }) => kind)).size).toBe(3);
   expect(seen.every(({ turns, steps }) => turns > 30 && steps > 300)).toBe(true);

@@ -4,7 +4,7 @@ import type { SimulatedReplica } from './simulated-replica';
 /**
  * Private engine state that the simulation uses to change the membership directly and to check whether a corrupted log has been repaired.
  */
-export interface InsideReplica {
+export interface EngineInternals {
   readonly live: {
     readonly consensus: { readonly raft: Raft; step(input: Input): void };
     /** The cluster configuration at the applied index. */
@@ -14,7 +14,7 @@ export interface InsideReplica {
 }
 
 /** Returns a replica's private engine state, or null if its process is down. */
-export function insideOf(replica: SimulatedReplica): InsideReplica | null {
+export function internalsOf(replica: SimulatedReplica): EngineInternals | null {
   const engine = replica.process?.engine ?? null;
-  return engine === null ? null : (engine as unknown as InsideReplica);
+  return engine === null ? null : (engine as unknown as EngineInternals);
 }

@@ -20,7 +20,7 @@ const MARK_KEY = 'm/journal';
 export class JournalOverlay implements DurableObserver {
   /** The log store rows that would survive a power loss now. */
   private readonly stored = new Map<string, Uint8Array>();
-  private readonly told = new Map<string, Uint8Array>();
+  private readonly reported = new Map<string, Uint8Array>();
   private journal: Uint8Array | null = null;
   /** The values that journal records after the mark assign to their keys. */
   private above = new Map<string, Uint8Array | null>();
@@ -71,7 +71,7 @@ export class JournalOverlay implements DurableObserver {
 
   onWiped(): void {
     this.stored.clear();
-    this.told.clear();
+    this.reported.clear();
     this.changed.clear();
     this.above.clear();
     this.recordsAbove = 0;
@@ -123,13 +123,13 @@ export class JournalOverlay implements DurableObserver {
     for (const key of this.changed) {
       const above = this.above.get(key);
       const value = above === undefined ? (this.stored.get(key) ?? null) : above;
-      const before = this.told.get(key) ?? null;
+      const before = this.reported.get(key) ?? null;
       if (isSame(before, value)) continue;
       if (value === null) {
-        this.told.delete(key);
+        this.reported.delete(key);
         this.next.onDurableDelete('log', bytesOfKey(key));
       } else {
-        this.told.set(key, value);
+        this.reported.set(key, value);
         this.next.onDurablePut('log', bytesOfKey(key), value);
       }
     }

@@ -1,4 +1,4 @@
-import type { Holding } from '@grove/holding';
+import type { RecipeService } from '@grove/holding';
 import type { HoldKind, HoldRequest, HoldResponse } from '@grove/wire';
 import { Phase, type EventOwner, type EventQueue } from './event-queue';
 import type { SeededRandom } from './random';
@@ -9,7 +9,7 @@ const RENEW_MS = 250;
 const AGAIN_MS = 10;
 const STEP_MS = 20;
 
-export interface CallerWish {
+export interface LockRequestSpec {
   readonly path: string;
   readonly kind: HoldKind;
   readonly permits: number;
@@ -17,7 +17,7 @@ export interface CallerWish {
 }
 
 /** One acquisition of the lock, from the caller's point of view. */
-export interface Belief {
+export interface LockClaim {
   readonly caller: LockCaller;
   readonly token: number;
   /** End of the validity period in simulated time. A later response may extend it. */
@@ -27,11 +27,11 @@ export interface Belief {
 }
 
 /** Checks the callers' claims for mutual exclusion. */
-export interface LockJudge {
+export interface LockChecker {
   /** Called when a caller acquires the lock or extends its validity. */
-  onHeld(belief: Belief): void;
+  onHeld(claim: LockClaim): void;
   /** Called before each work step, after the caller has checked by its own clock that it still holds the lock. */
-  onStep(belief: Belief): void;
+  onStep(claim: LockClaim): void;
 }
 
 /**
@@ -46,7 +46,7 @@ export class LockCaller implements EventOwner {
   private id = '';
   private token = 0;
   private releases = false;
-  private belief: Belief | null = null;
+  private claim: LockClaim | null = null;
   private finishing = false;
   /** Number of calls made. Only the response to the latest call is processed. */
   private calls = 0;
@@ -54,16 +54,16 @@ export class LockCaller implements EventOwner {
 
   constructor(
     readonly name: string,
-    readonly wish: CallerWish,
+    readonly spec: LockRequestSpec,
     private readonly queue: EventQueue,
     private readonly random: SeededRandom,
     /** Milliseconds on the caller's clock per simulated millisecond. */
     private readonly clockRate: number,
     private readonly replicas: readonly SimulatedReplica[],
-    private readonly holdingOf: (process: ReplicaProcess) => Holding | undefined,
-    private readonly judge: LockJudge,
+    private readonly holdingOf: (process: ReplicaProcess) => RecipeService | undefined,
+    private readonly checker: LockChecker,
     /** Factor applied to the validity period. Any value above 1 is a planted fault. */
-    private readonly credulity: number,
+    private readonly validityFactor: number,
   ) {
     this.next = random.below(replicas.length);
   }
@@ -89,7 +89,7 @@ export class LockCaller implements EventOwner {
   /** Simulates a crash: the caller sends nothing more. */
   kill(): void {
     this.alive = false;
-    if (this.belief !== null) this.belief.isOver = true;
+    if (this.claim !== null) this.claim.isOver = true;
   }
 
   private begin(): void {
@@ -106,11 +106,11 @@ export class LockCaller implements EventOwner {
 
   /** Whether the caller holds the lock according to its own clock. */
   private get holds(): boolean {
-    return this.belief !== null && this.queue.nowMs < this.belief.untilMs;
+    return this.claim !== null && this.queue.nowMs < this.claim.untilMs;
   }
 
   private call(): void {
-    const { random, wish } = this;
+    const { random, spec: wish } = this;
     const request: HoldRequest = {
       ...wish,
       id: this.id,
@@ -131,7 +131,7 @@ export class LockCaller implements EventOwner {
       this.queue.after(random.between(0, 5), null, Phase.io, () => cancels.forEach((cancel) => cancel()));
       if (response !== null) this.onAnswer(request, response, sentMs);
       this.later(response?.state === 'held' ? RENEW_MS : AGAIN_MS, () => {
-        if (number === this.calls) this.goOn();
+        if (number === this.calls) this.continueOrEnd();
       });
     };
     this.later(CALL_MS, () => settle(null));
@@ -174,34 +174,34 @@ export class LockCaller implements EventOwner {
     }
     this.token = response.token;
     if (response.state === 'queued') return;
-    const untilMs = sentMs + (response.validMs * this.credulity) / this.clockRate;
-    if (this.belief === null) {
-      this.belief = { caller: this, token: response.token, untilMs, isOver: false };
+    const untilMs = sentMs + (response.validMs * this.validityFactor) / this.clockRate;
+    if (this.claim === null) {
+      this.claim = { caller: this, token: response.token, untilMs, isOver: false };
       if (this.holds) {
-        this.judge.onHeld(this.belief);
+        this.checker.onHeld(this.claim);
         this.later(0, () => this.work(this.random.exponential(300)));
-      } else this.belief = null;
+      } else this.claim = null;
     } else if (!this.releases) {
-      this.belief.untilMs = untilMs;
-      this.judge.onHeld(this.belief);
+      this.claim.untilMs = untilMs;
+      this.checker.onHeld(this.claim);
     }
   }
 
   private onLost(): void {
     this.id = '';
-    if (this.belief !== null) {
-      this.belief.isOver = true;
+    if (this.claim !== null) {
+      this.claim.isOver = true;
       if (this.releases) this.turns += 1;
       else this.lost += 1;
-      this.belief = null;
+      this.claim = null;
     }
     this.later(this.random.exponential(50), () => this.begin());
   }
 
   /** Sends the next call, or ends the acquisition if the work is done or the validity has expired. */
-  private goOn(): void {
+  private continueOrEnd(): void {
     if (this.id === '') return;
-    if (this.belief !== null && !this.holds) {
+    if (this.claim !== null && !this.holds) {
       this.onLost();
       return;
     }
@@ -209,9 +209,9 @@ export class LockCaller implements EventOwner {
   }
 
   private work(leftMs: number): void {
-    const { belief } = this;
+    const { claim: belief } = this;
     if (belief === null || this.releases) return;
-    if (this.holds) this.judge.onStep(belief);
+    if (this.holds) this.checker.onStep(belief);
     // Abandon the work once the lock is lost.
     if (this.holds && leftMs > 0) {
       this.later(STEP_MS, () => this.work(leftMs - STEP_MS));

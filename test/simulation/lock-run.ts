@@ -1,7 +1,7 @@
 import type { Clock, EngineApi, Verifier } from '@grove/engine';
-import { ROOT, address, ask } from '@grove/engine/dist/testing/member-commands';
+import { ROOT, address, requestChange } from '@grove/engine/dist/testing/member-commands';
 import { TestCluster, type TestReplica } from '@grove/engine/dist/testing/test-cluster';
-import { Holding } from '@grove/holding';
+import { RecipeService } from '@grove/holding';
 import { GroveError } from '@grove/client';
 import { ErrorCode, type HoldRequest, type HoldResponse, type MembershipChange } from '@grove/wire';
 import { LOCK_TIMEOUT_MS, type LockEnvironment } from '../locks/lock-environment';
@@ -30,7 +30,7 @@ export interface LockRunResult extends LockCounts {
 export class LockRun {
   private readonly cluster: TestCluster;
   private readonly host: ProcessHost;
-  private readonly holdings = new WeakMap<EngineApi, Holding>();
+  private readonly holdings = new WeakMap<EngineApi, RecipeService>();
   /** Runs the Hold clients and the operator. */
   private readonly main: SimulatedProcess;
   private membershipChanges = 0;
@@ -76,7 +76,7 @@ export class LockRun {
 
   private hold(replica: TestReplica, request: HoldRequest): Promise<HoldResponse | null> {
     return this.call<HoldResponse | null>(replica, (engine, done) => {
-      const holding = this.holdings.get(engine) ?? new Holding({ engine, clock: this.clockOf(replica) });
+      const holding = this.holdings.get(engine) ?? new RecipeService({ engine, clock: this.clockOf(replica) });
       this.holdings.set(engine, holding);
       holding.hold(request, { credentials: request.credentials }, (result) => done(result.ok ? result.value : null));
     });
@@ -85,11 +85,11 @@ export class LockRun {
   /** Makes a unary call over the simulated network. Resolves to null if no response arrives in time. */
   private call<T>(replica: TestReplica, serve: (engine: EngineApi, done: (response: T) => void) => void): Promise<T | null> {
     const { main } = this;
-    const { engine, life } = replica;
+    const { engine, generation: life } = replica;
     return new Promise((resolve) => {
       main.after(engine === null ? 1 : CALL_TIMEOUT_MS, () => resolve(null));
       main.overNetwork(() => {
-        if (engine === null || replica.life !== life) return;
+        if (engine === null || replica.generation !== life) return;
         replica.whenAwake('messages', () => serve(engine, (response) => void main.after(0.2, () => resolve(response))));
       });
     });
@@ -152,9 +152,9 @@ export class LockRun {
 
   /** Retries a membership change, which is rejected while there is no leader or another change is pending. */
   private async changeMembers(via: TestReplica, change: Partial<MembershipChange>, isDone: () => boolean): Promise<void> {
-    let request = ask(via, change);
+    let request = requestChange(via, change);
     await this.advanceUntil(`the membership change ${JSON.stringify(change)}`, () => {
-      if (request.result !== null && !request.result.ok && !isDone()) request = ask(via, change);
+      if (request.result !== null && !request.result.ok && !isDone()) request = requestChange(via, change);
       return isDone() && request.result !== null;
     });
     this.membershipChanges += 1;

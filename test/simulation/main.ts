@@ -24,7 +24,7 @@ Exit codes: 0 no violations and full coverage, 1 a violation or a kind of event 
 Coverage is enforced only for runs of at least 20 seeds.`;
 
 /** Minimum number of seeds for enforcing coverage. Shorter runs are for debugging. */
-const SEEDS_TO_PROVE = 20;
+const MIN_SEEDS_FOR_COVERAGE = 20;
 
 const PROGRESS_EVERY_MS = 20_000;
 
@@ -120,7 +120,7 @@ async function main(): Promise<number> {
     },
   });
   for (const line of summary.lines()) console.log(line);
-  const provesTooLittle = summary.seeds >= SEEDS_TO_PROVE && summary.missing().length > 0;
+  const provesTooLittle = summary.seeds >= MIN_SEEDS_FOR_COVERAGE && summary.missing().length > 0;
   return summary.violations.length > 0 || provesTooLittle ? 1 : 0;
 }
 

@@ -14,7 +14,7 @@ export const AS_SUPERUSER: MembershipCall = {
 };
 const FIRST_MARK = 10_000;
 
-export interface Asked {
+export interface MembershipRequestRecord {
   /** ID of the replica that received the request. */
   readonly by: number;
   /** Null for a request to list the members. */
@@ -28,15 +28,15 @@ export interface Asked {
 }
 
 /** Sends operators' membership requests and records the responses. */
-export class MembershipAsks {
-  readonly all: Asked[] = [];
+export class MembershipRequests {
+  readonly all: MembershipRequestRecord[] = [];
   private versionTold = 0;
   private marks = FIRST_MARK;
 
   constructor(
     private readonly queue: EventQueue,
     private readonly trace: Trace,
-    private readonly onTold: (replica: SimulatedReplica, process: ReplicaProcess, zxid: number) => void,
+    private readonly onStateExposed: (replica: SimulatedReplica, process: ReplicaProcess, zxid: number) => void,
   ) {}
 
   /** Number of changes reported as successful. */
@@ -57,7 +57,7 @@ export class MembershipAsks {
   /**
    * Sends a request. Returns false if the replica is down. `done` receives the response, and is never called if the process exits first.
    */
-  ask(
+  send(
     replica: SimulatedReplica,
     change: MembershipChange | null,
     mark: string | null,
@@ -66,7 +66,7 @@ export class MembershipAsks {
     const { process } = replica;
     if (process === null) return false;
     const { versionTold } = this;
-    const asked: Asked = { by: replica.id, change, mark, versionTold, result: null };
+    const asked: MembershipRequestRecord = { by: replica.id, change, mark, versionTold, result: null };
     this.all.push(asked);
     this.queue.after(0, process, Phase.io, () => {
       const answered = (result: SessionResult<Membership>): void => {
@@ -75,7 +75,7 @@ export class MembershipAsks {
           const { members, version } = result.value;
           this.versionTold = Math.max(this.versionTold, version);
           // A removed replica learns the new version from a peer without applying it.
-          if (members.some((member) => member.replica === replica.id && member.incarnation !== '')) this.onTold(replica, process, version);
+          if (members.some((member) => member.replica === replica.id && member.incarnation !== '')) this.onStateExposed(replica, process, version);
         }
         if (this.trace.enabled) {
           const outcome = result.ok ? `version ${result.value.version}` : `${result.code} ${result.message}`;

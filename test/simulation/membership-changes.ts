@@ -2,24 +2,24 @@ import { Phase, type EventQueue } from './event-queue';
 import { stepTowards, type Member } from '@grove/raft';
 import { Feature } from '@grove/tree';
 import type { Membership, MembershipChange } from '@grove/wire';
-import { insideOf, type InsideReplica } from './inside-replica';
-import type { MembershipAsks } from './membership-asks';
+import { internalsOf, type EngineInternals } from './inside-replica';
+import type { MembershipRequests } from './membership-asks';
 import type { SeededRandom } from './random';
 import type { SimulatedReplica } from './simulated-replica';
 import type { Trace } from './trace';
 
 /** Interval at which the operator polls the cluster. */
-const LOOK_EVERY_MS = 50;
+const POLL_INTERVAL_MS = 50;
 const WATCH_EVERY_MS = 200;
 /** Short enough to hit the window between a follower's first response and the first commit, which lasts one disk write. */
-const HASTY_EVERY_MS = 0.5;
+const EARLY_CHANGE_INTERVAL_MS = 0.5;
 /** Time that a replica's clients may need to notice that it was added or removed. */
 const UNSETTLED_MS = 1_500;
 /** Maximum time that a request can remain in flight after the replica that received it has crashed. */
 const LATE_MS = 2_000;
 
 /** An operator task. It is complete when the replica is a member at its target address. */
-interface Undertaking {
+interface OperatorTask {
   readonly replica: SimulatedReplica;
   /** The replica stays removed until this time. */
   readonly backAtMs: number;
@@ -28,7 +28,7 @@ interface Undertaking {
   /** The replica's target peer address. */
   readonly address: string;
   /** Whether the replica moves before its address is changed in the membership. */
-  readonly goesFirst: boolean;
+  readonly movesFirst: boolean;
 }
 
 /** Minimum number of voters that tolerates the loss of one. */
@@ -48,9 +48,9 @@ export class MembershipChanges {
   moved = 0;
   /** The lowest number of voters seen. */
   votersMin = Infinity;
-  private undertaking: Undertaking | null = null;
+  private task: OperatorTask | null = null;
   /** Tasks queued after the current one. */
-  private readonly next: Undertaking[] = [];
+  private readonly next: OperatorTask[] = [];
   /** The replica that was made an observer and will replace a voter. */
   private swapped: SimulatedReplica | null = null;
   /** The replica to remove once the new one is a voter. */
@@ -66,8 +66,8 @@ export class MembershipChanges {
     /** The cluster's replicas. Added replicas are appended. */
     private readonly replicas: SimulatedReplica[],
     /** Spare replicas that can be added. */
-    private readonly others: SimulatedReplica[],
-    private readonly asks: MembershipAsks,
+    private readonly spares: SimulatedReplica[],
+    private readonly requests: MembershipRequests,
     private readonly trace: Trace,
     /** Reports that a replica is impaired until `untilMs`. */
     private readonly disturbed: (replica: number, untilMs: number) => void,
@@ -75,24 +75,24 @@ export class MembershipChanges {
 
   /** Whether a membership task is in progress. */
   get isBusy(): boolean {
-    return this.undertaking !== null || this.swapped !== null;
+    return this.task !== null || this.swapped !== null;
   }
 
   demote(replica: SimulatedReplica): boolean {
     if (this.isBusy) return false;
-    const ids = this.several(replica).map(({ id }) => id);
+    const ids = this.pickForRemoval(replica).map(({ id }) => id);
     for (const id of ids) this.disturbed(id, this.queue.nowMs + UNSETTLED_MS);
     return this.propose((members) => members.map((member) => (ids.includes(member.id) ? { ...member, voter: false } : member)));
   }
 
   remove(replica: SimulatedReplica, awayMs: number, wipes: boolean): boolean {
-    const leaving = this.several(replica);
+    const leaving = this.pickForRemoval(replica);
     if (this.isBusy || !this.ask({ leaving: leaving.map(({ id }) => id) }, null)) return false;
     this.votersMin = Math.min(this.votersMin, this.replicas.length - leaving.length);
     const backAtMs = this.queue.nowMs + awayMs;
     for (const each of leaving.slice(1))
-      this.next.push({ replica: each, backAtMs, wipes: false, address: each.peerAddress, goesFirst: false });
-    this.begin({ replica, backAtMs, wipes, address: replica.peerAddress, goesFirst: false });
+      this.next.push({ replica: each, backAtMs, wipes: false, address: each.peerAddress, movesFirst: false });
+    this.begin({ replica, backAtMs, wipes, address: replica.peerAddress, movesFirst: false });
     return true;
   }
 
@@ -123,18 +123,18 @@ export class MembershipChanges {
         }),
       );
     }
-    queue.after(this.random.between(LOOK_EVERY_MS, 4 * LOOK_EVERY_MS), null, Phase.io, () =>
+    queue.after(this.random.between(POLL_INTERVAL_MS, 4 * POLL_INTERVAL_MS), null, Phase.io, () =>
       this.drive(replica, other, isObserver || member?.observer === true),
     );
   }
 
   /** Repeatedly requests a change from a newly elected leader, which must refuse until it has committed an entry of its term. */
-  hasten(replica: SimulatedReplica): void {
-    this.queue.after(HASTY_EVERY_MS, replica.process, Phase.io, () => {
-      const consensus = insideOf(replica)?.live?.consensus;
+  requestEarlyChanges(replica: SimulatedReplica): void {
+    this.queue.after(EARLY_CHANGE_INTERVAL_MS, replica.process, Phase.io, () => {
+      const consensus = internalsOf(replica)?.live?.consensus;
       if (consensus?.raft.role !== 'leader' || consensus.raft.ready) return;
       consensus.step({ type: 'proposeConfig', config: { members: [...consensus.raft.config.members] } });
-      this.hasten(replica);
+      this.requestEarlyChanges(replica);
     });
   }
 
@@ -147,14 +147,14 @@ export class MembershipChanges {
   }
 
   /** Returns this replica, and sometimes a second one if enough voters would remain. */
-  private several(replica: SimulatedReplica): SimulatedReplica[] {
+  private pickForRemoval(replica: SimulatedReplica): SimulatedReplica[] {
     if (!this.hasJoint || this.replicas.length < VOTERS_MIN + 2 || this.random.chance(0.3)) return [replica];
     return [replica, this.random.pick(this.replicas.filter((other) => other !== replica))];
   }
 
   /** Adds a new replica, whose process starts either before or after the request. */
   grow(): boolean {
-    const replica = this.isBusy ? undefined : this.others.shift();
+    const replica = this.isBusy ? undefined : this.spares.shift();
     if (replica === undefined) return false;
     const replaced = this.random.chance(0.5) ? this.random.pick(this.replicas) : null;
     this.replicas.push(replica);
@@ -163,9 +163,9 @@ export class MembershipChanges {
     this.queue.after(this.random.below(500), null, Phase.io, () => replica.start());
     this.replaced = replaced;
     if (replaced !== null) {
-      this.next.push({ replica: replaced, backAtMs: this.queue.nowMs, wipes: false, address: replaced.peerAddress, goesFirst: false });
+      this.next.push({ replica: replaced, backAtMs: this.queue.nowMs, wipes: false, address: replaced.peerAddress, movesFirst: false });
     }
-    this.begin({ replica, backAtMs: this.queue.nowMs, wipes: false, address: replica.peerAddress, goesFirst: true });
+    this.begin({ replica, backAtMs: this.queue.nowMs, wipes: false, address: replica.peerAddress, movesFirst: true });
     return true;
   }
 
@@ -173,28 +173,28 @@ export class MembershipChanges {
     if (this.isBusy) return false;
     this.moved++;
     const address = `r${replica.id}:${8_000 + this.moved}`;
-    this.begin({ replica, backAtMs: this.queue.nowMs, wipes: false, address, goesFirst: this.random.chance(0.5) });
+    this.begin({ replica, backAtMs: this.queue.nowMs, wipes: false, address, movesFirst: this.random.chance(0.5) });
     return true;
   }
 
   /** The second operator: asks a random replica, of any version, to change a client address or to list the members. */
-  meddle(): boolean {
+  sendConcurrentRequest(): boolean {
     const { random, seen } = this;
     const asked = random.pick(this.replicas);
     const isQuestion = seen === null || random.chance(0.3);
     if (isQuestion) {
-      return this.asks.ask(asked, null, null, (result) => {
+      return this.requests.send(asked, null, null, (result) => {
         if (result.ok) this.seen = result.value;
       });
     }
     const member = random.pick(seen.members);
-    const mark = this.asks.mark(member.replica);
+    const mark = this.requests.mark(member.replica);
     const joining = [{ replica: member.replica, peerAddress: member.peerAddress, clientAddress: mark }];
     const members = seen.members.map((each) => (each === member ? { ...each, clientAddress: mark } : each));
     const named = random.chance(0.6) ? { version: seen.version } : {};
     const of = random.chance(0.3) ? { version: seen.version, members } : { ...named, joining };
     this.changes++;
-    return this.asks.ask(asked, changeOf(of), mark, (result) => {
+    return this.requests.send(asked, changeOf(of), mark, (result) => {
       if (result.ok) this.seen = result.value;
     });
   }
@@ -205,18 +205,18 @@ export class MembershipChanges {
     for (const { id, peerAddress } of live?.committedConfig.members ?? []) {
       const replica = this.replicas[id - 1];
       if (replica === undefined || replica.peerAddress === peerAddress || this.isBusy) continue;
-      this.begin({ replica, backAtMs: this.queue.nowMs, wipes: false, address: replica.peerAddress, goesFirst: true });
+      this.begin({ replica, backAtMs: this.queue.nowMs, wipes: false, address: replica.peerAddress, movesFirst: true });
     }
     this.queue.after(WATCH_EVERY_MS, null, Phase.io, () => this.watchAddresses());
   }
 
-  private begin(undertaking: Undertaking): void {
-    this.undertaking = undertaking;
+  private begin(task: OperatorTask): void {
+    this.task = task;
     this.look();
   }
 
   private look(): void {
-    const { undertaking, queue } = this;
+    const { task: undertaking, queue } = this;
     if (undertaking === null) return;
     const { replica, address } = undertaking;
     this.disturbed(replica.id, queue.nowMs + UNSETTLED_MS);
@@ -228,42 +228,42 @@ export class MembershipChanges {
       const isAt = inForce?.peerAddress === address && committed?.peerAddress === address;
       const isFound = isThere && isAt && inForce.replaced !== true && live.consensus.raft.config.joint === undefined;
       const isIdle = queue.nowMs >= Math.max(undertaking.backAtMs, this.askedUntilMs);
-      if (undertaking.goesFirst || isFound) this.go(undertaking);
+      if (undertaking.movesFirst || isFound) this.moveReplica(undertaking);
       if (isFound && isIdle) {
         // The replica was readmitted, was found at its new address, or was never removed because the request was rejected.
-        this.undertaking = this.next.shift() ?? null;
+        this.task = this.next.shift() ?? null;
         this.replaced = null;
-        if (this.undertaking !== null) queue.after(LOOK_EVERY_MS, null, Phase.io, () => this.look());
+        if (this.task !== null) queue.after(POLL_INTERVAL_MS, null, Phase.io, () => this.look());
         return;
       }
       if (inForce === undefined && committed === undefined) this.goOn(undertaking);
       else if (isIdle && inForce !== undefined && inForce.peerAddress !== address) this.join(undertaking);
     }
-    queue.after(LOOK_EVERY_MS, null, Phase.io, () => this.look());
+    queue.after(POLL_INTERVAL_MS, null, Phase.io, () => this.look());
   }
 
   /** Moves the replica to its new address, keeping its data directory. */
-  private go({ replica, address }: Undertaking): void {
+  private moveReplica({ replica, address }: OperatorTask): void {
     if (replica.peerAddress === address) return;
     if (this.trace.enabled) this.trace.add(`r${replica.id}`, `moves to ${address}`);
     replica.peerAddress = address;
     replica.crash('stopped to change its address', false);
   }
 
-  private goOn(undertaking: Undertaking): void {
-    const { replica } = undertaking;
-    if (undertaking.wipes) {
-      undertaking.wipes = false;
+  private goOn(task: OperatorTask): void {
+    const { replica } = task;
+    if (task.wipes) {
+      task.wipes = false;
       if (this.trace.enabled) this.trace.add(`r${replica.id}`, 'data directory wiped after removal');
       replica.crash('crash before data loss', true);
       replica.disk.wipe();
       return;
     }
-    if (this.queue.nowMs >= Math.max(undertaking.backAtMs, this.askedUntilMs)) this.join(undertaking, this.replaced);
+    if (this.queue.nowMs >= Math.max(task.backAtMs, this.askedUntilMs)) this.join(task, this.replaced);
   }
 
-  private join({ replica, address }: Undertaking, replaced: SimulatedReplica | null = null): void {
-    const mark = this.asks.mark(replica.id);
+  private join({ replica, address }: OperatorTask, replaced: SimulatedReplica | null = null): void {
+    const mark = this.requests.mark(replica.id);
     const replacing = replaced === null || !this.hasJoint ? {} : { replacing: [replaced.id] };
     this.ask({ joining: [{ replica: replica.id, peerAddress: address, clientAddress: mark }], ...replacing }, mark);
   }
@@ -273,7 +273,7 @@ export class MembershipChanges {
     const { queue } = this;
     const asked = this.random.pick(this.replicas);
     const { process } = asked;
-    const isAsked = this.asks.ask(asked, changeOf(of), mark, () => {
+    const isAsked = this.requests.send(asked, changeOf(of), mark, () => {
       this.askedUntilMs = queue.nowMs;
     });
     if (!isAsked) return false;
@@ -282,7 +282,7 @@ export class MembershipChanges {
     const watch = (): void => {
       if (this.askedUntilMs !== Infinity) return;
       if (asked.process !== process) this.askedUntilMs = queue.nowMs + LATE_MS;
-      else queue.after(LOOK_EVERY_MS, null, Phase.io, watch);
+      else queue.after(POLL_INTERVAL_MS, null, Phase.io, watch);
     };
     watch();
     return true;
@@ -295,7 +295,7 @@ export class MembershipChanges {
     if (leads === null || process === null) return false;
     this.changes++;
     queue.after(0, process, Phase.io, () => {
-      const live = insideOf(leads)?.live ?? null;
+      const live = internalsOf(leads)?.live ?? null;
       if (live === null) return;
       const members = edit(live.consensus.raft.config.members);
       if (this.trace.enabled) {
@@ -309,9 +309,9 @@ export class MembershipChanges {
     return true;
   }
 
-  private leader(): InsideReplica | null {
+  private leader(): EngineInternals | null {
     const leads = this.leading();
-    return leads === null ? null : insideOf(leads);
+    return leads === null ? null : internalsOf(leads);
   }
 
   private leading(): SimulatedReplica | null {

@@ -200,11 +200,11 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
   const random = new SeededRandom(seed, 1);
   const weights: Record<Fault, number> = { ...WEIGHTS };
   // Each seed disables some faults, because one fault can mask a bug that another would expose.
-  const apart = new SeededRandom(seed, 3);
-  const ofJournal = new SeededRandom(seed, 5);
+  const membershipRandom = new SeededRandom(seed, 3);
+  const journalRandom = new SeededRandom(seed, 5);
   const ofVersions = new SeededRandom(seed, 6);
-  const hasJournal = !ofJournal.chance(NO_JOURNAL_CHANCE) || planted?.startsWith('journal') === true;
-  const journalPages = Math.floor(ofJournal.between(...JOURNAL_PAGES));
+  const hasJournal = !journalRandom.chance(NO_JOURNAL_CHANCE) || planted?.startsWith('journal') === true;
+  const journalPages = Math.floor(journalRandom.between(...JOURNAL_PAGES));
   const ofCopies = new SeededRandom(seed, 6);
   for (const fault of FAULTS) {
     if (fault === 'membersSwapped') continue;
@@ -212,7 +212,7 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
       if (ofCopies.chance(0.3)) weights[fault] = 0;
       continue;
     }
-    const from = MEMBERSHIP_FAULTS.has(fault) ? apart : JOURNAL_FAULTS.has(fault) ? ofJournal : random;
+    const from = MEMBERSHIP_FAULTS.has(fault) ? membershipRandom : JOURNAL_FAULTS.has(fault) ? journalRandom : random;
     if (from.chance(0.3)) weights[fault] = 0;
     else weights[fault] *= from.between(0.5, 2);
   }
@@ -241,9 +241,9 @@ export function planOf(seed: number, planted: PlantedFault | null = null): Simul
     faultsEndMs: 27_000,
     faultEveryMs: random.between(500, 2_500),
     weights,
-    latecomers: needsJointChanges ? 2 : changesMembers ? 1 + apart.below(2) : 0,
+    latecomers: needsJointChanges ? 2 : changesMembers ? 1 + membershipRandom.below(2) : 0,
     upgradeEveryMs: ofVersions.chance(UPGRADES_CHANCE) && !changesMembers ? ofVersions.between(300, 2_500) : null,
-    meddleEveryMs: changesMembers ? apart.between(300, 2_000) : null,
+    meddleEveryMs: changesMembers ? membershipRandom.between(300, 2_000) : null,
     crashAfterVoteChance: random.chance(0.5) ? 0.3 : 0,
     downMsMax: random.chance(0.4) ? 8_000 : 2_000,
     network: {

@@ -3,30 +3,30 @@ import { LogStore } from '@grove/storage';
 import { OperationField, SessionResponseBuilder, visitSessionRequest } from '@grove/wire';
 import type { PlantedFault } from './plan';
 import {
-  applyRepeats,
+  applyDuplicates,
   dropWatchEvents,
-  expireHeardSessions,
+  expireActiveSessions,
   forgetQuotaBytes,
   forgetRequestIds,
   missSnapshotRows,
   readStale,
   skipOnResume,
-  tellEverybody,
+  ignoreWatchAcls,
   trustOwnClock,
 } from './planted-replica-faults';
-import { beginJournalEarly, ignoreJournal } from './planted-journal-faults';
-import { changeMembersEarly, forgetJointMajority, ruleOfRaft } from './planted-membership-faults';
+import { wrapJournalEarly, ignoreJournal } from './planted-journal-faults';
+import { changeMembersEarly, forgetJointMajority, raftModuleExporting } from './planted-membership-faults';
 import {
   acceptWritesWithoutLeader,
-  compareNoDigests,
-  countCopies,
-  tellMembersEarly,
+  ignoreDigests,
+  acceptClones,
+  ackMembershipEarly,
   forgetRemovedOrigins,
   ignoreFilters,
   keepRemovedWatches,
   leaveEphemerals,
   skipChildren,
-  takeInStrays,
+  admitStrays,
 } from './planted-session-faults';
 import type { EngineFactory } from './simulated-replica';
 
@@ -43,34 +43,34 @@ const PLANTS: Readonly<Partial<Record<PlantedFault, () => void>>> = {
   'vote-forgotten': forgetVotes,
   'older-term-committed': commitOlderTerms,
   'watch-event-dropped': dropWatchEvents,
-  'write-applied-twice': applyRepeats,
+  'write-applied-twice': applyDuplicates,
   'request-id-forgotten': forgetRequestIds,
-  'heard-session-expired': expireHeardSessions,
+  'heard-session-expired': expireActiveSessions,
   'linearizable-read-stale': readStale,
   'snapshot-row-missed': missSnapshotRows,
   'resume-skips-event': skipOnResume,
-  'unreadable-event-told': tellEverybody,
+  'unreadable-event-told': ignoreWatchAcls,
   'quota-not-counted': forgetQuotaBytes,
   'page-skips-child': skipChildren,
   'watch-filter-ignored': ignoreFilters,
   'removed-watch-fires': keepRemovedWatches,
   'read-only-write-accepted': acceptWritesWithoutLeader,
   'close-leaves-ephemerals': leaveEphemerals,
-  'digest-not-compared': compareNoDigests,
+  'digest-not-compared': ignoreDigests,
   'removed-origin-forgotten': forgetRemovedOrigins,
-  'membership-told-early': tellMembersEarly,
+  'membership-told-early': ackMembershipEarly,
   'membership-changed-early': changeMembersEarly,
   'joint-majority-forgotten': forgetJointMajority,
-  'stray-taken-in': takeInStrays,
-  'copy-counts': countCopies,
+  'stray-taken-in': admitStrays,
+  'copy-counts': acceptClones,
   'journal-not-replayed': ignoreJournal,
-  'journal-begins-again-early': beginJournalEarly,
+  'journal-begins-again-early': wrapJournalEarly,
   'own-clock-trusted': trustOwnClock,
 };
 
 export function engineFactory(fault: PlantedFault | null): EngineFactory {
   return fault === 'answer-before-apply'
-    ? (options, ports) => new HastyEngine(options, ports)
+    ? (options, ports) => new EarlyAckEngine(options, ports)
     : (options, ports) => new Engine(options, ports);
 }
 
@@ -83,7 +83,7 @@ function forgetVotes(): void {
 }
 
 /** The Raft state that the commit rule reads. */
-interface CountedCore {
+interface CommitState {
   leading: { peers: Map<number, { match: number }> } | null;
   options: { id: number };
   persists: { durableIndex: number };
@@ -93,8 +93,8 @@ interface CountedCore {
 
 /** Makes the leader commit any block stored on a majority, including blocks of older terms (Raft figure 3.7). */
 function commitOlderTerms(): void {
-  const commit = ruleOfRaft('commit.js', 'advanceCommit');
-  commit.advanceCommit = (core: CountedCore): void => {
+  const commit = raftModuleExporting('commit.js', 'advanceCommit');
+  commit.advanceCommit = (core: CommitState): void => {
     const { leading } = core;
     if (leading === null) return;
     const onDisk = core.reachedByQuorum((voter) =>
@@ -105,7 +105,7 @@ function commitOlderTerms(): void {
 }
 
 /** Acknowledges writes on arrival, with a guessed zxid. */
-class HastyEngine extends Engine {
+class EarlyAckEngine extends Engine {
   override openStream(sink: ClientSink): SessionStream {
     const stream = super.openStream(sink);
     return {

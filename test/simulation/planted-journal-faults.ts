@@ -2,8 +2,8 @@ import { JOURNAL_PAGE_BYTES, JournaledStore } from '@grove/storage';
 
 /** Planted faults in the log journal, patched into the compiled modules. */
 
-interface OpenJournaledStore {
-  held: unknown[];
+interface JournaledStoreInternals {
+  unflushed: unknown[];
   position: number;
   fits(ops: unknown): boolean;
 }
@@ -13,15 +13,15 @@ export function ignoreJournal(): void {
   const open = JournaledStore.open.bind(JournaledStore);
   JournaledStore.open = (store, journal, options, done): void => {
     open(store, journal, options, (error, opened) => {
-      if (opened !== null) (opened.store as unknown as OpenJournaledStore).held = [];
+      if (opened !== null) (opened.store as unknown as JournaledStoreInternals).unflushed = [];
       done(error, opened);
     });
   };
 }
 
 /** Wraps a full journal before the store is synced, overwriting the only durable copy of some records. */
-export function beginJournalEarly(): void {
-  const prototype = JournaledStore.prototype as unknown as OpenJournaledStore;
+export function wrapJournalEarly(): void {
+  const prototype = JournaledStore.prototype as unknown as JournaledStoreInternals;
   const { fits } = prototype;
   /** Stores whose journal has already wrapped early. */
   const begun = new WeakSet();

@@ -25,14 +25,14 @@ export function dropWatchEvents(): void {
   };
 }
 
-interface OpenTree {
+interface TreeInternals {
   readonly state: { readonly sessions: { get(id: number): { readonly lastSequence: number } | undefined } };
   applyWrite(zxid: number, entry: EntryView, outcome: Outcome): void;
 }
 
 /** Applies a duplicate session write again before returning its original response. */
-export function applyRepeats(): void {
-  const prototype = Tree.prototype as unknown as OpenTree;
+export function applyDuplicates(): void {
+  const prototype = Tree.prototype as unknown as TreeInternals;
   const { applyWrite } = prototype;
   prototype.applyWrite = function (zxid, entry, outcome): void {
     const session = this.state.sessions.get(entry.sessionId);
@@ -48,7 +48,7 @@ export function forgetRequestIds(): void {
 }
 
 /** Makes the leader ignore all session activity except an attach. */
-export function expireHeardSessions(): void {
+export function expireActiveSessions(): void {
   SessionExpiry.prototype.touch = (): boolean => true;
 }
 
@@ -83,7 +83,7 @@ export function trustOwnClock(): void {
   };
 }
 
-export function tellEverybody(): void {
+export function ignoreWatchAcls(): void {
   Tree.prototype.mayRead = () => true;
 }
 

@@ -4,7 +4,7 @@ import { LiveReplica } from '@grove/engine/dist/live-replica';
 import { ChangeRequests } from '@grove/engine/dist/membership/change-requests';
 import { replacement } from '@grove/engine/dist/membership/configuration-rules';
 import { PeerProcesses } from '@grove/engine/dist/consensus/peer-processes';
-import { VolumeReplacement, type MemberLookup } from '@grove/engine/dist/membership/volume-replacement';
+import { IncarnationAdmission, type IncarnationAdmissionDeps } from '@grove/engine/dist/membership/volume-replacement';
 import { SessionConnection } from '@grove/engine/dist/clients/session-connection';
 import { WatchTable } from '@grove/tree';
 import { PagedChildren } from '@grove/tree/dist/operations/paged-children';
@@ -15,14 +15,14 @@ import type { RequestView, SessionResponseBuilder } from '@grove/wire';
 
 /** Planted faults in session features other than plain reads and writes, patched into the compiled modules. */
 
-interface OpenPages {
+interface PagesInternals {
   readonly store: { readonly columns: { get(row: number, field: number): number } };
   firstAfter(token: unknown, parent: number): number;
 }
 
 /** Skips one child at the start of a page. */
 export function skipChildren(): void {
-  const prototype = PagedChildren.prototype as unknown as OpenPages;
+  const prototype = PagedChildren.prototype as unknown as PagesInternals;
   const { firstAfter } = prototype;
   prototype.firstAfter = function (token, parent): number {
     const child = firstAfter.call(this, token, parent);
@@ -46,7 +46,7 @@ export function keepRemovedWatches(): void {
   };
 }
 
-interface OpenConnection {
+interface ConnectionInternals {
   readonly host: { tree(): { readonly appliedZxid: number }; markDirty(connection: unknown): void };
   readonly builder: SessionResponseBuilder;
   takeReadOnly(frame: Uint8Array, request: RequestView): void;
@@ -54,7 +54,7 @@ interface OpenConnection {
 
 /** Makes a replica without a leader acknowledge writes. */
 export function acceptWritesWithoutLeader(): void {
-  const prototype = SessionConnection.prototype as unknown as OpenConnection;
+  const prototype = SessionConnection.prototype as unknown as ConnectionInternals;
   const { takeReadOnly } = prototype;
   prototype.takeReadOnly = function (frame, request): void {
     const type = operationTypeOf(request.operationField);
@@ -77,11 +77,11 @@ export function leaveEphemerals(): void {
 }
 
 /** Ignores the digests that peers report. */
-export function compareNoDigests(): void {
-  DigestGuard.prototype.onNews = (): void => {};
+export function ignoreDigests(): void {
+  DigestGuard.prototype.onReport = (): void => {};
 }
 
-interface OpenReplica {
+interface ReplicaInternals {
   tree(): { readonly state: { readonly origins: { readonly positions: Map<number, unknown> } } };
 }
 
@@ -90,39 +90,39 @@ export function forgetRemovedOrigins(): void {
   const { onConfigApplied } = LiveReplica.prototype;
   LiveReplica.prototype.onConfigApplied = function (config, index, term): void {
     onConfigApplied.call(this, config, index, term);
-    const { positions } = (this as unknown as OpenReplica).tree().state.origins;
+    const { positions } = (this as unknown as ReplicaInternals).tree().state.origins;
     for (const replica of positions.keys()) if (!config.members.some(({ id }) => id === replica)) positions.delete(replica);
   };
 }
 
-interface OpenRequests {
+interface RequestsInternals {
   readonly host: { raft(): { readonly config: unknown } };
   settle(request: { readonly placed: { readonly index: number } | null }): void;
   succeeded(request: unknown, config: unknown, version: number): void;
 }
 
 /** Acknowledges a membership change as soon as the leader has appended it, before it is committed. */
-export function tellMembersEarly(): void {
-  const prototype = ChangeRequests.prototype as unknown as OpenRequests;
+export function ackMembershipEarly(): void {
+  const prototype = ChangeRequests.prototype as unknown as RequestsInternals;
   prototype.settle = function (request): void {
     if (request.placed !== null) this.succeeded(request, this.host.raft().config, request.placed.index);
   };
 }
 
 /** Accepts the newest process that connects with a member's ID, without verifying it. */
-export function countCopies(): void {
-  PeerProcesses.prototype.judge = (_peer, _dialler, judged): void => judged('counts');
-  PeerProcesses.prototype.counts = (): boolean => true;
+export function acceptClones(): void {
+  PeerProcesses.prototype.verify = (_peer, _dialler, judged): void => judged('counts');
+  PeerProcesses.prototype.isAccepted = (): boolean => true;
 }
 
 /** Admits a new data directory under an unresponsive member's ID, regardless of its address. */
-export function takeInStrays(): void {
-  VolumeReplacement.prototype.take = function (probe): void {
-    const { host } = this as unknown as { readonly host: MemberLookup };
+export function admitStrays(): void {
+  IncarnationAdmission.prototype.take = function (probe): void {
+    const { host } = this as unknown as { readonly host: IncarnationAdmissionDeps };
     const raft = host.raft();
-    const config = host.leadsReadily() ? replacement(raft.config, probe) : null;
+    const config = host.isReadyLeader() ? replacement(raft.config, probe) : null;
     const member = raft.config.members.find(({ id }) => id === probe.replica);
-    if (config === null || (member?.incarnation !== '' && raft.hasHeard(probe.replica))) return;
+    if (config === null || (member?.incarnation !== '' && raft.isPeerActive(probe.replica))) return;
     host.step({ type: 'proposeConfig', config });
   };
 }

@@ -1,17 +1,17 @@
 import { TestCluster } from '@grove/engine/dist/testing/test-cluster';
 import type { Cache, Hold, Recipes } from '@grove/recipes';
 import { ProcessHost, SimulatedProcess } from './simulated-process';
-import { Teamwork } from './teamwork';
+import { CoordinationWorkload } from './teamwork';
 
 const REPLICAS = 3;
 const PROCESSES = 4;
 const SESSION_MS = 4_000;
 const FAULTS_MS = 30_000;
-const CALM_MS = 12_000;
+const FAULT_FREE_MS = 12_000;
 const PERMITS = 2;
 
 /** Counts of what happened in a run, so that tests can detect a run that exercised nothing. */
-export interface RecipesSeen {
+export interface RecipesRunStats {
   readonly seed: number;
   readonly holds: number;
   /** Number of holds that were lost rather than released. */
@@ -42,7 +42,7 @@ export class RecipesRun {
   private lost = 0;
   private cacheChanges = 0;
   private written = 0;
-  private readonly teamwork = new Teamwork({
+  private readonly teamwork = new CoordinationWorkload({
     nowMs: () => this.cluster.clock.nowMs,
     pause: (name, msMax) => this.pauseOf(this.processOf(name), msMax),
     fail: (what) => this.fail(what),
@@ -52,24 +52,24 @@ export class RecipesRun {
   constructor(
     private readonly seed: number,
     /** Planted fault: clients consider a session alive until they are notified of its end. */
-    neverDoubts = false,
+    neverSuspends = false,
   ) {
     this.cluster = new TestCluster(REPLICAS, {}, seed);
-    this.host = new ProcessHost(this.cluster, neverDoubts);
+    this.host = new ProcessHost(this.cluster, neverSuspends);
     this.processes = Array.from({ length: PROCESSES }, (_, at) => new RecipesProcess(this.host, `p${at + 1}`, SESSION_MS));
   }
 
-  async run(): Promise<RecipesSeen> {
+  async run(): Promise<RecipesRunStats> {
     const { cluster, processes } = this;
     cluster.start();
     cluster.untilReady();
     const users = processes.map(async (process) => this.use(process, await process.start()));
     for (const user of users) user.catch((error: unknown) => this.failures.push(String((error as Error).stack)));
     await this.advance(2_000);
-    for (const endMs = cluster.clock.nowMs + FAULTS_MS; cluster.clock.nowMs < endMs;) await this.disturb();
+    for (const endMs = cluster.clock.nowMs + FAULTS_MS; cluster.clock.nowMs < endMs;) await this.injectFaults();
     const before = this.holds;
-    await this.advance(CALM_MS);
-    if (this.holds < before + 20) this.fail(`only ${this.holds - before} holds in ${CALM_MS} ms without faults`);
+    await this.advance(FAULT_FREE_MS);
+    if (this.holds < before + 20) this.fail(`only ${this.holds - before} holds in ${FAULT_FREE_MS} ms without faults`);
     this.isOver = true;
     await this.advance(3_000);
     await this.judgeTeamwork();
@@ -118,7 +118,7 @@ export class RecipesRun {
   private async judgeTeamwork(): Promise<void> {
     const [recipes] = this.recipes;
     if (recipes === undefined) return;
-    const judged = this.teamwork.judgeEnd(
+    const judged = this.teamwork.checkFinalState(
       recipes,
       this.processes.map(({ name }) => name),
     );
@@ -152,7 +152,7 @@ export class RecipesRun {
     for (let step = 0; step < steps && hold.isHeld; step++) {
       await this.pauseOf(process, 200);
       // This may be the first code to run after the process was paused, before any timer has fired.
-      this.judge();
+      this.checkExclusion();
     }
     if (!hold.isHeld) this.lost += 1;
     process.held.delete(kind);
@@ -163,7 +163,7 @@ export class RecipesRun {
   }
 
   /** Injects faults one after another, sometimes two at once. */
-  private async disturb(): Promise<void> {
+  private async injectFaults(): Promise<void> {
     const { cluster, processes } = this;
     const pick = <T>(from: readonly T[]): T => from[Math.floor(cluster.random() * from.length)] as T;
     const lastsMs = 200 + cluster.random() * 10_000;
@@ -185,23 +185,23 @@ export class RecipesRun {
   }
 
   private advance(durationMs: number): Promise<void> {
-    return this.host.advance(durationMs, () => this.judge());
+    return this.host.advance(durationMs, () => this.checkExclusion());
   }
 
-  private judge(): void {
+  private checkExclusion(): void {
     const holders: Record<Kind, string[]> = { lock: [], leader: [], reader: [], writer: [], permit: [] };
     for (const { isPaused, name, held } of this.processes) {
       if (!isPaused) for (const [kind, hold] of held) if (hold.isHeld) holders[kind].push(`${name} (${kind})`);
     }
     const { lock, leader, reader, writer, permit } = holders;
-    const atMost = (room: number, names: readonly string[]): void => {
-      if (names.length > room) this.fail(`${names.join(' and ')} hold at the same time`);
+    const atMost = (permits: number, names: readonly string[]): void => {
+      if (names.length > permits) this.fail(`${names.join(' and ')} hold at the same time`);
     };
     atMost(1, lock);
     atMost(1, leader);
     atMost(PERMITS, permit);
     if (writer.length > 0) atMost(1, [...writer, ...reader]);
-    this.teamwork.judge((name) => this.processOf(name).isPaused);
+    this.teamwork.checkWorkers((name) => this.processOf(name).isPaused);
   }
 
   private fail(what: string): void {

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import type { RecipesSeen } from './recipes-run';
+import type { RecipesRunStats } from './recipes-run';
 
 const program = join(__dirname, '..', 'dist', 'simulation', 'recipes-main.js');
 
@@ -14,7 +14,7 @@ test('recipes provide mutual exclusion, and caches never return to an older valu
   const seen = stdout
     .trimEnd()
     .split('\n')
-    .map((line) => JSON.parse(line) as RecipesSeen);
+    .map((line) => JSON.parse(line) as RecipesRunStats);
   expect(seen).toHaveLength(2);
   // Check coverage: sessions expired and holders lost their locks.
   expect(seen.every(({ holds, lost, renewed }) => holds > 100 && lost > 0 && renewed > 0)).toBe(true);

@@ -1,4 +1,4 @@
-import { beginRecoveredCluster, readVolume, type EngineOptions, type RescuedVolume } from '@grove/engine';
+import { beginRecoveredCluster, readDataDir, type EngineOptions, type RescuedDataDir } from '@grove/engine';
 import { ErrorCode, encodeOperation } from '@grove/wire';
 import { decodeAnswer } from './answer-bytes';
 import { engineOptionsOf } from './engine-options';
@@ -18,9 +18,9 @@ const CALL_EVERY_MS = 15;
 const REQUEST_ID_BYTES = 16;
 const SETTLED_MS_MAX = 30_000;
 /** Number of zxids that recovery skips, more than the old cluster can have issued. */
-const LEFT_OUT = 2 ** 40;
+const ZXID_GAP = 2 ** 40;
 
-export interface RecoverySeen {
+export interface RecoveryRunStats {
   readonly acknowledged: number;
   /** Number of acknowledged writes missing from the surviving data directory. */
   readonly missing: number;
@@ -52,8 +52,8 @@ export class RecoveryRun implements ReplicaListener {
     this.network = new SimulatedNetwork(this.queue, this.random.fork(), this.plan.network, { onSend: () => {} });
   }
 
-  run(): RecoverySeen {
-    for (const id of IDS) this.replicas.set(id, this.made(id));
+  run(): RecoveryRunStats {
+    for (const id of IDS) this.replicas.set(id, this.createReplica(id));
     for (const replica of this.replicas.values()) replica.start();
     this.advance(FORMATION_MS);
     this.write();
@@ -78,7 +78,7 @@ export class RecoveryRun implements ReplicaListener {
 
     const lost = IDS.filter((id) => id !== left).map((id) => this.replicas.get(id) as SimulatedReplica);
     const begun = this.begin(left, rescued);
-    if (begun < Math.max(0, ...before.values()) + LEFT_OUT - this.writes) this.fail(`the recovered cluster starts at zxid ${begun}, which is too low`);
+    if (begun < Math.max(0, ...before.values()) + ZXID_GAP - this.writes) this.fail(`the recovered cluster starts at zxid ${begun}, which is too low`);
     for (const [path] of missing) this.acknowledged.delete(path);
     this.replicas.get(left)?.start();
     this.isWriting = true;
@@ -86,11 +86,11 @@ export class RecoveryRun implements ReplicaListener {
     const isAtOnce = this.random.chance(0.5);
     for (const replica of lost) {
       if (!isAtOnce) this.advance(this.random.between(0, 3_000));
-      this.comeBack(replica);
+      this.restartWithOldData(replica);
     }
     this.await('all replicas with old data have exited', () => this.old.size === 0);
     for (const { id } of lost) {
-      this.replicas.set(id, this.made(id));
+      this.replicas.set(id, this.createReplica(id));
       this.replicas.get(id)?.start();
       this.advance(this.random.between(0, 500));
     }
@@ -114,7 +114,7 @@ export class RecoveryRun implements ReplicaListener {
   }
 
   /** Starts a replica with its pre-recovery data directory, at the address that the recovered cluster has for its ID. */
-  private comeBack(replica: SimulatedReplica): void {
+  private restartWithOldData(replica: SimulatedReplica): void {
     this.old.add(replica);
     replica.start();
   }
@@ -172,11 +172,11 @@ export class RecoveryRun implements ReplicaListener {
     return code === ErrorCode.OK;
   }
 
-  private read(id: number): RescuedVolume {
-    let rescued: RescuedVolume | null = null;
+  private read(id: number): RescuedDataDir {
+    let rescued: RescuedDataDir | null = null;
     const replica = this.replicas.get(id);
     replica?.work((ports) => {
-      readVolume(
+      readDataDir(
         this.options(id),
         ports,
         () => {},
@@ -192,8 +192,8 @@ export class RecoveryRun implements ReplicaListener {
     return rescued;
   }
 
-  private begin(id: number, rescued: RescuedVolume): number {
-    const fresh = this.made(id);
+  private begin(id: number, rescued: RescuedDataDir): number {
+    const fresh = this.createReplica(id);
     this.replicas.set(id, fresh);
     let begun = 0;
     fresh.work((ports) => {
@@ -207,7 +207,7 @@ export class RecoveryRun implements ReplicaListener {
     return begun;
   }
 
-  private made(id: number): SimulatedReplica {
+  private createReplica(id: number): SimulatedReplica {
     const { plan, queue, random, network } = this;
     const disk = new SimulatedDisk(queue, random.fork(), plan.disk, UNOBSERVED);
     const clock = plan.clocks[id - 1] ?? { rate: 1, wallOffsetMs: 0 };

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import type { RecoverySeen } from './recovery-run';
+import type { RecoveryRunStats } from './recovery-run';
 
 const SEEDS = 6;
 
@@ -10,7 +10,7 @@ test('a cluster recovers from one of three data directories and rejects replicas
   const lines = execFileSync(process.execPath, [program, '1', String(SEEDS)], { encoding: 'utf8' })
     .trimEnd()
     .split('\n');
-  const seen = lines.map((line) => JSON.parse(line) as RecoverySeen);
+  const seen = lines.map((line) => JSON.parse(line) as RecoveryRunStats);
   expect(seen).toHaveLength(SEEDS);
   // Check coverage: every scenario occurred.
   expect(seen.filter(({ missing }) => missing === 0).length).toBeGreaterThan(0);

@@ -27,7 +27,7 @@ export interface SessionEnd {
 }
 
 /** The expected results, computed by replaying the committed log against the reference tree. */
-export interface Replayed {
+export interface ReplayResult {
   readonly tree: ReferenceTree;
   /** Expected response to each session write with a sequence number, keyed by `writeKey`. */
   readonly numbered: ReadonlyMap<string, ReferenceAnswer>;
@@ -54,7 +54,7 @@ export function writeKey(sessionId: number, sequence: number): string {
 }
 
 /** Replays the log from the start. Each of `reads` is evaluated at the zxid of its response. */
-export function replay(blocks: readonly DurableBlock[], reads: readonly RequestRecord[]): Replayed {
+export function replay(blocks: readonly DurableBlock[], reads: readonly RequestRecord[]): ReplayResult {
   const tree = new ReferenceTree(DATA_BYTES_MAX);
   const secretHashes = new Map<number, string>();
   const origins = new Map<number, { epoch: number; number: number }>();
@@ -120,7 +120,7 @@ export function replay(blocks: readonly DurableBlock[], reads: readonly RequestR
       plain.set(zxid, { answer, sessionId: entry.sessionId, operation: textOf(bytes) });
     } else if (entry.sequence === before + 1 && answer.zxid === zxid && secretOrEnd(entry.sessionId)) {
       const key = writeKey(entry.sessionId, entry.sequence);
-      if (!numbered.has(key) && isEffect(answer.code)) numbered.set(key, answer);
+      if (!numbered.has(key) && consumesSequence(answer.code)) numbered.set(key, answer);
     }
   };
 
@@ -215,7 +215,7 @@ export function isListing(operation: Operation): operation is GetChildrenOperati
 }
 
 /** Whether a session write that returned this code consumed its sequence number. */
-function isEffect(code: number): boolean {
+function consumesSequence(code: number): boolean {
   return code !== -112 && code !== -118 && code !== -1003;
 }
 

@@ -6,20 +6,20 @@ import { oneShotOf } from './invariants/watch-requests';
 import type { SeededRandom } from './random';
 import { PERSISTENT_WATCH_ROOT, RECURSIVE_WATCH_ROOT } from './workload';
 
-export type StayingName = 'recursive' | 'persistent';
-type Wishes = NonNullable<PersistentListener['options']>;
+export type PersistentWatchName = 'recursive' | 'persistent';
+type WatchOptions = NonNullable<PersistentListener['options']>;
 
-export interface WatchingUser {
+export interface WatchOwner {
   ask(operation: Operation, succeeded?: () => void): void;
   onEvent(watch: WatchName, event: SessionWatchEvent): void;
-  onLost(watch: StayingName): void;
+  onLost(watch: PersistentWatchName): void;
   /** Runs `action` in a separate event loop iteration after the delay, if the session is still alive. */
   later(delayMs: number, action: () => void): void;
   report(message: string): void;
 }
 
-const ROOT_OF: Readonly<Record<StayingName, string>> = { recursive: RECURSIVE_WATCH_ROOT, persistent: PERSISTENT_WATCH_ROOT };
-const FILTERS: Readonly<Record<StayingName, readonly (readonly WatchEventType[])[]>> = {
+const ROOT_OF: Readonly<Record<PersistentWatchName, string>> = { recursive: RECURSIVE_WATCH_ROOT, persistent: PERSISTENT_WATCH_ROOT };
+const FILTERS: Readonly<Record<PersistentWatchName, readonly (readonly WatchEventType[])[]>> = {
   recursive: [[], [], [], ['created', 'deleted'], ['dataChanged'], ['deleted', 'dataChanged']],
   persistent: [[], [], ['childrenChanged'], ['created', 'deleted']],
 };
@@ -30,14 +30,14 @@ const FILTERS: Readonly<Record<StayingName, readonly (readonly WatchEventType[])
  */
 export class SessionWatches {
   /** The active persistent watches and their options. */
-  private readonly staying = new Map<StayingName, Wishes>();
+  private readonly persistent = new Map<PersistentWatchName, WatchOptions>();
   /** One listener per kind and path, so that a watch that is set twice fires once. */
   private readonly listeners = new Map<string, (event: SessionWatchEvent) => void>();
 
   constructor(
     private readonly core: SessionCore,
     private readonly random: SeededRandom,
-    private readonly user: WatchingUser,
+    private readonly user: WatchOwner,
   ) {
     const registry = core.watches;
     const take = registry.take.bind(registry);
@@ -52,10 +52,10 @@ export class SessionWatches {
   }
 
   /** Sets a persistent watch with random options. */
-  add(watch: StayingName): void {
+  add(watch: PersistentWatchName): void {
     const { random } = this;
     const types = random.pick(FILTERS[watch]);
-    const options: Wishes = {
+    const options: WatchOptions = {
       ...(types.length > 0 && { types }),
       ...(random.chance(0.5) && { withData: true }),
       ...(random.chance(0.3) && { withPreviousData: true }),
@@ -67,14 +67,14 @@ export class SessionWatches {
       onEvent: (event) => this.user.onEvent(watch, event),
       onLost: (code) => {
         if (code !== ErrorCode.COMPACTED) this.user.report(`session ${this.core.id} lost its ${watch} watch: ${code}`);
-        this.staying.delete(watch);
+        this.persistent.delete(watch);
         this.user.onLost(watch);
         this.user.later(0, () => this.add(watch));
       },
     };
     this.user.ask({ type: 'addWatch', path, mode: isRecursive ? 'persistentRecursive' : 'persistent', ...options }, () => {
       this.core.watches.addPersistent(path, isRecursive, listener);
-      this.staying.set(watch, options);
+      this.persistent.set(watch, options);
     });
   }
 
@@ -84,10 +84,10 @@ export class SessionWatches {
     if (operation.type !== 'removeWatches' || code !== 0) return;
     const { path, watcherType = 'any' } = operation;
     this.core.watches.removePath(path, watcherType);
-    for (const watch of this.staying.keys()) {
+    for (const watch of this.persistent.keys()) {
       const isMeant = watcherType === 'any' || watcherType === (watch === 'recursive' ? 'persistentRecursive' : 'persistent');
       if (path !== ROOT_OF[watch] || !isMeant) continue;
-      this.staying.delete(watch);
+      this.persistent.delete(watch);
       this.user.later(this.random.between(50, 2_000), () => this.add(watch));
     }
   }
@@ -106,7 +106,7 @@ export class SessionWatches {
   }
 
   private isWatched(event: SessionWatchEvent): boolean {
-    for (const [watch, { types = [] }] of this.staying) {
+    for (const [watch, { types = [] }] of this.persistent) {
       const root = ROOT_OF[watch];
       const covers = event.path === root || (watch === 'recursive' && event.path.startsWith(`${root}/`));
       if (covers && (types.length === 0 || types.includes(event.type))) return true;

@@ -5,7 +5,7 @@ import type { Operation, SessionStarted } from '@grove/wire';
 import type { ClientLink } from './client-link';
 import { Phase, isSimulatedEvent, type EventOwner, type EventQueue } from './event-queue';
 import { bytesOf, valuesOf, type History, type RequestRecord, type SessionRecord } from './history';
-import { readOnlyFlaw } from './invariants/read-only';
+import { checkReadOnlyResponse } from './invariants/read-only';
 import { nextPageOf } from './page-chain';
 import type { SeededRandom } from './random';
 import { SessionWatches } from './session-watches';
@@ -26,7 +26,7 @@ export type Connect = (replica: SimulatedReplica, client: SimulatedClient, event
 const REQUESTS_WAITING_MAX = 40;
 
 /** The state of one client session: the client package's session core, and a record of what it delivered. */
-interface Life {
+interface ClientSession {
   readonly core: SessionCore;
   readonly watches: SessionWatches;
   record: SessionRecord | null;
@@ -48,7 +48,7 @@ interface Life {
 export class SimulatedClient implements EventOwner {
   readonly alive = true;
   pausedUntilMs = 0;
-  private life: Life;
+  private life: ClientSession;
   private link: ClientLink | null = null;
   private finishing = false;
   readonly name: string;
@@ -134,18 +134,18 @@ export class SimulatedClient implements EventOwner {
   /**
    * Closes the session and opens a new one. Earlier requests must complete first, and requests sent after the close must have no effect.
    */
-  closeSession(asksBehind: boolean): void {
+  closeSession(sendsAfterClose: boolean): void {
     const { life } = this;
     const { core } = life;
     if (core.id === 0 || life.left) return;
     const sessionId = core.id;
-    if (asksBehind) this.askSeveral(life);
+    if (sendsAfterClose) this.askSeveral(life);
     life.left = true;
     core.close((code) => {
       this.history.closes.push({ client: this.name, sessionId, code, zxid: 0 });
       if (this.life === life) this.begin();
     });
-    if (asksBehind) this.askSeveral(life);
+    if (sendsAfterClose) this.askSeveral(life);
   }
 
   /** Closes the session from another connection, using its secret, while this client keeps using it. */
@@ -163,7 +163,7 @@ export class SimulatedClient implements EventOwner {
     });
   }
 
-  private askSeveral(life: Life): void {
+  private askSeveral(life: ClientSession): void {
     for (let n = this.random.below(4); n >= 0; n--) this.ask(life, n % 2 === 0 ? this.workload.ephemeral() : this.workload.next());
   }
 
@@ -172,7 +172,7 @@ export class SimulatedClient implements EventOwner {
     this.life.core.start();
   }
 
-  private newLife(): Life {
+  private newLife(): ClientSession {
     const core = new SessionCore(
       {
         ...defaultSessionOptions,
@@ -201,7 +201,7 @@ export class SimulatedClient implements EventOwner {
       },
       report: (message) => this.report('watch events', message),
     });
-    const life: Life = {
+    const life: ClientSession = {
       core,
       watches,
       record: null,
@@ -284,7 +284,7 @@ export class SimulatedClient implements EventOwner {
     this.queue.after(0, this, Phase.check, () => this.prepare(life));
   }
 
-  private prepare(life: Life): void {
+  private prepare(life: ClientSession): void {
     if (this.life !== life || life.core.ending !== null) return;
     const { random } = this;
     if (random.chance(0.6)) {
@@ -308,7 +308,7 @@ export class SimulatedClient implements EventOwner {
     });
   }
 
-  private ask(life: Life, operation: Operation, previousPage: RequestRecord | null = null, succeeded?: () => void): void {
+  private ask(life: ClientSession, operation: Operation, previousPage: RequestRecord | null = null, succeeded?: () => void): void {
     const write = isWrite(operation.type);
     const fresh = this.random.next();
     const mayBeFresh = !write && !operation.type.endsWith('Watch') && !operation.type.endsWith('Watches') && operation.type !== 'sync';
@@ -339,7 +339,7 @@ export class SimulatedClient implements EventOwner {
     });
   }
 
-  private onAnswer(life: Life, record: RequestRecord, answer: Answer): void {
+  private onAnswer(life: ClientSession, record: RequestRecord, answer: Answer): void {
     const { code, zxid } = answer;
     const { operation } = record;
     if (this.trace.enabled) this.trace.add(this.name, `${operation.type} sent at ${record.sentMs} ms: code ${code} at zxid ${zxid}`);
@@ -352,7 +352,7 @@ export class SimulatedClient implements EventOwner {
       this.report('exactly once', `${this.name}: a ${operation.type} in session ${record.sessionId} returned code ${code}`);
       return;
     }
-    const flaw = readOnlyFlaw(life.isReadOnly, record, code);
+    const flaw = checkReadOnlyResponse(life.isReadOnly, record, code);
     if (flaw !== null) this.report('read-only', `${this.name}: ${flaw}`);
     if (code === ErrorCode.NOTREADONLY) {
       this.history.readOnlyRefusals++;

@@ -1,4 +1,4 @@
-import type { KeyValueOp, KeyValueRow, KeyValueStore, ScanRange, WitnessFile } from '@grove/storage';
+import type { KeyValueOp, KeyValueRow, KeyValueStore, ScanRange, TailMarkerFile } from '@grove/storage';
 import { Phase, type EventOwner, type EventQueue } from './event-queue';
 import type { SeededRandom } from './random';
 import { SimulatedJournal, type PagesWrite } from './simulated-journal';
@@ -152,7 +152,7 @@ export class SimulatedStore {
   private readonly finishers: (() => void)[] = [];
   private lastFinishMs = 0;
   /** Incremented on each crash, to cancel operations started by the previous process. */
-  private life = 0;
+  private generation = 0;
 
   constructor(
     private readonly disk: SimulatedDisk,
@@ -228,7 +228,7 @@ export class SimulatedStore {
   }
 
   crash(powerLoss: boolean): void {
-    this.life++;
+    this.generation++;
     const { random } = this.disk;
     const writes = [...this.unsynced, ...this.inFlight];
     const kept = powerLoss ? random.below(writes.length + 1) : this.unsynced.length + random.below(this.inFlight.length + 1);
@@ -244,7 +244,7 @@ export class SimulatedStore {
   }
 
   wipe(): void {
-    this.life++;
+    this.generation++;
     this.rows.clear();
     this.keys.length = 0;
     this.unsynced = [];
@@ -287,8 +287,8 @@ export class SimulatedStore {
   }
 
   private finishAt(atMs: number, finish: () => void): void {
-    const { life, disk } = this;
-    disk.finishAt(atMs, () => life === this.life, finish);
+    const { generation: life, disk } = this;
+    disk.finishAt(atMs, () => life === this.generation, finish);
   }
 
   private carryOut(write: Write): void {
@@ -385,7 +385,7 @@ export class StorePort implements KeyValueStore {
   }
 }
 
-export class WitnessPort implements WitnessFile {
+export class WitnessPort implements TailMarkerFile {
   constructor(
     private readonly store: SimulatedStore,
     private readonly owner: EventOwner,

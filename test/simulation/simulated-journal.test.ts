@@ -28,17 +28,17 @@ function setUp(seed: number, overrides: Partial<DiskPlan> = {}) {
   const queue = new EventQueue();
   /** The durable log rows, and each change, as reported to the observer. */
   const durable = new Map<string, string>();
-  const told: string[] = [];
+  const reported: string[] = [];
   const overlay = new JournalOverlay({
     onDurablePut: (store, key, value) => {
       if (store !== 'log' || keyOf(key).startsWith('m/')) return;
       durable.set(keyOf(key), keyOf(value));
-      told.push(`${keyOf(key)}=${keyOf(value)}`);
+      reported.push(`${keyOf(key)}=${keyOf(value)}`);
     },
     onDurableDelete: (store, key) => {
       if (store !== 'log' || keyOf(key).startsWith('m/')) return;
       durable.delete(keyOf(key));
-      told.push(`-${keyOf(key)}`);
+      reported.push(`-${keyOf(key)}`);
     },
     onDurableBatch: () => {},
     onDurableJournal: () => {},
@@ -85,7 +85,7 @@ function setUp(seed: number, overrides: Partial<DiskPlan> = {}) {
     drain();
     return found;
   };
-  return { queue, disk, journal, port, overlay, durable, told, drain, content, open, put, rows };
+  return { queue, disk, journal, port, overlay, durable, told: reported, drain, content, open, put, rows };
 }
 
 /** Sets up a journaled store with two batches that exist only in the journal. */

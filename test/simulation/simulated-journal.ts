@@ -20,8 +20,8 @@ export class SimulatedJournal {
   private content: Uint8Array;
   private inFlight: PagesWrite | null = null;
   /** For the planted fault: the contents that the latest writes replaced, oldest first. */
-  private readonly unkept: PagesWrite[] = [];
-  private life = 0;
+  private readonly undoLog: PagesWrite[] = [];
+  private generation = 0;
 
   constructor(
     private readonly disk: SimulatedDisk,
@@ -58,7 +58,7 @@ export class SimulatedJournal {
     }
     this.finishAt(queue.nowMs + disk.latencyMs(disk.plan.syncMs), () => {
       this.inFlight = null;
-      this.carryOut(write, failed ? this.partOf(write) : pages.length);
+      this.carryOut(write, failed ? this.randomPrefixBytes(write) : pages.length);
       const error = isFull ? 'ENOSPC: no space left (simulated)' : 'EIO: input/output error (simulated)';
       queue.after(0, owner, Phase.io, () => done(failed ? new Error(error) : null));
     });
@@ -70,23 +70,23 @@ export class SimulatedJournal {
   }
 
   crash(powerLoss: boolean): void {
-    this.life++;
+    this.generation++;
     const { inFlight } = this;
     this.inFlight = null;
-    if (inFlight !== null) this.carryOut(inFlight, this.partOf(inFlight));
-    if (powerLoss && this.unkept.length > 0) {
-      for (const before of this.unkept.splice(this.disk.random.below(this.unkept.length + 1)).reverse()) {
+    if (inFlight !== null) this.carryOut(inFlight, this.randomPrefixBytes(inFlight));
+    if (powerLoss && this.undoLog.length > 0) {
+      for (const before of this.undoLog.splice(this.disk.random.below(this.undoLog.length + 1)).reverse()) {
         this.content.set(before.pages, before.offset);
       }
     }
-    if (this.unkept.length > 0 || inFlight !== null) this.tellDurable();
-    this.unkept.length = 0;
+    if (this.undoLog.length > 0 || inFlight !== null) this.tellDurable();
+    this.undoLog.length = 0;
   }
 
   wipe(): void {
-    this.life++;
+    this.generation++;
     this.inFlight = null;
-    this.unkept.length = 0;
+    this.undoLog.length = 0;
     this.content = new Uint8Array(this.byteLength);
   }
 
@@ -136,29 +136,29 @@ export class SimulatedJournal {
   }
 
   /** Returns the byte length of a random prefix of the write's pages, from none to all. */
-  private partOf({ pages }: PagesWrite): number {
+  private randomPrefixBytes({ pages }: PagesWrite): number {
     return JOURNAL_PAGE_BYTES * this.disk.random.below(pages.length / JOURNAL_PAGE_BYTES + 1);
   }
 
   private carryOut({ pages, offset }: PagesWrite, bytes: number): void {
     if (this.disk.plan.journalIsSkipped) {
-      this.unkept.push({ pages: this.content.slice(offset, offset + bytes), offset });
-      if (this.unkept.length > LOST_WRITES_MAX) this.unkept.shift();
+      this.undoLog.push({ pages: this.content.slice(offset, offset + bytes), offset });
+      if (this.undoLog.length > LOST_WRITES_MAX) this.undoLog.shift();
     }
     this.content.set(pages.subarray(0, bytes), offset);
-    if (this.unkept.length === 0 && bytes === pages.length) this.onDurable(this.content, { pages, offset });
+    if (this.undoLog.length === 0 && bytes === pages.length) this.onDurable(this.content, { pages, offset });
     else this.tellDurable();
   }
 
   private tellDurable(): void {
     const content = this.content.slice();
-    for (const before of [...this.unkept].reverse()) content.set(before.pages, before.offset);
+    for (const before of [...this.undoLog].reverse()) content.set(before.pages, before.offset);
     this.onDurable(content);
   }
 
   private finishAt(atMs: number, finish: () => void): void {
-    const { life, disk } = this;
-    disk.finishAt(atMs, () => life === this.life, finish);
+    const { generation: life, disk } = this;
+    disk.finishAt(atMs, () => life === this.generation, finish);
   }
 }
 

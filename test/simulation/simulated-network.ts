@@ -1,4 +1,4 @@
-import type { PeerChannel, PeerEvents, PeerIdentity, PeerStanding, PeerTransport } from '@grove/engine';
+import type { PeerChannel, PeerEvents, PeerIdentity, PeerStatus, PeerTransport } from '@grove/engine';
 import { Phase, type EventOwner, type EventQueue, type SimulatedEvent } from './event-queue';
 import type { SeededRandom } from './random';
 
@@ -24,7 +24,7 @@ export interface NetworkProcess extends EventOwner {
   /** Whether the process accepts connections. Defaults to true. */
   readonly isListening?: boolean;
   /** Whether the process runs on a separate machine, unaffected by partitions of the replica with the same ID. */
-  readonly isApart?: boolean;
+  readonly isOnSeparateMachine?: boolean;
   readonly peerEvents: PeerEvents | null;
 }
 
@@ -59,7 +59,7 @@ interface Connection {
   /** The remote process, while the connection is open or the dialer is being verified. */
   peer: NetworkProcess | null;
   /** The dialer's verification status at the remote process. */
-  standing: PeerStanding;
+  standing: PeerStatus;
   /** Number of dial attempts. Results of earlier attempts are ignored. */
   dials: number;
   lastArrivalMs: number;
@@ -83,7 +83,7 @@ export class SimulatedNetwork {
   /** Blocked directions (`from>to`), with the number of faults that block each. */
   private readonly blocked = new Map<string, number>();
   /** The blocked directions that are black holes, which keepalives do not detect. */
-  private readonly swallowed = new Map<string, number>();
+  private readonly blackHoled = new Map<string, number>();
 
   constructor(
     readonly queue: EventQueue,
@@ -106,13 +106,13 @@ export class SimulatedNetwork {
         this.loseTail(connection, this.random.below(connection.inFlight.length + 1));
         this.forget(connection);
         this.connections.delete(connectionKey(process, connection.to, connection.channel));
-        if (peer !== null && !this.isCut(process, connection.to)) this.tellReset(peer, process.id, connection.lastArrivalMs, process);
+        if (peer !== null && !this.isCut(process, connection.to)) this.notifyReset(peer, process.id, connection.lastArrivalMs, process);
       } else if (connection.peer === process) {
         this.loseTail(connection, 0);
         connection.state = 'closed';
         connection.peer = null;
         const from = connection.from;
-        if (!this.isCut(from, process.id, true) && connection.standing === 'counts') this.tellReset(from, process.id);
+        if (!this.isCut(from, process.id, true) && connection.standing === 'counts') this.notifyReset(from, process.id);
         this.dialLater(connection, this.random.between(0.5, 1) * this.plan.redialBackoffMs);
       }
     }
@@ -123,7 +123,7 @@ export class SimulatedNetwork {
     const key = `${from}>${to}`;
     this.blocked.set(key, (this.blocked.get(key) ?? 0) + 1);
     for (const connection of this.connections.values()) {
-      if (connection.from.id !== from || connection.to !== to || connection.state !== 'open' || connection.from.isApart === true) continue;
+      if (connection.from.id !== from || connection.to !== to || connection.state !== 'open' || connection.from.isOnSeparateMachine === true) continue;
       for (const message of connection.inFlight) {
         if (message.event !== null) message.event.cancelled = true;
         message.event = null;
@@ -153,16 +153,16 @@ export class SimulatedNetwork {
 
   /** Creates a black hole between two replicas: messages are lost in both directions, and keepalives do not detect it. */
   swallow(a: number, b: number): void {
-    for (const key of [`${a}>${b}`, `${b}>${a}`]) this.swallowed.set(key, (this.swallowed.get(key) ?? 0) + 1);
+    for (const key of [`${a}>${b}`, `${b}>${a}`]) this.blackHoled.set(key, (this.blackHoled.get(key) ?? 0) + 1);
     this.block(a, b);
     this.block(b, a);
   }
 
   endSwallow(a: number, b: number): void {
     for (const key of [`${a}>${b}`, `${b}>${a}`]) {
-      const count = (this.swallowed.get(key) ?? 0) - 1;
-      if (count > 0) this.swallowed.set(key, count);
-      else this.swallowed.delete(key);
+      const count = (this.blackHoled.get(key) ?? 0) - 1;
+      if (count > 0) this.blackHoled.set(key, count);
+      else this.blackHoled.delete(key);
     }
     this.unblock(a, b, true);
     this.unblock(b, a, true);
@@ -174,7 +174,7 @@ export class SimulatedNetwork {
 
   /** Whether traffic from this process to replica `to` is blocked, or the reverse direction if `back` is set. */
   private isCut(from: NetworkProcess, to: number, back = false): boolean {
-    return from.isApart !== true && (back ? this.isBlocked(to, from.id) : this.isBlocked(from.id, to));
+    return from.isOnSeparateMachine !== true && (back ? this.isBlocked(to, from.id) : this.isBlocked(from.id, to));
   }
 
   /** Resets a channel's connections between two replicas in both directions. A random suffix of the messages in flight is lost. */
@@ -305,7 +305,7 @@ export class SimulatedNetwork {
       }
       const peer = this.listeningAt(to, connection.address);
       if (peer === undefined) {
-        this.tellReset(from, to);
+        this.notifyReset(from, to);
         this.dialLater(connection, this.plan.redialBackoffMs * this.random.between(0.5, 1.5));
         return;
       }
@@ -323,7 +323,7 @@ export class SimulatedNetwork {
     });
   }
 
-  private judged(connection: Connection, peer: NetworkProcess, standing: PeerStanding): void {
+  private judged(connection: Connection, peer: NetworkProcess, standing: PeerStatus): void {
     const { from, to, channel, dials } = connection;
     connection.standing = standing;
     if (standing === 'counts') {
@@ -359,7 +359,7 @@ export class SimulatedNetwork {
     const connection = this.connections.get(connectionKey(from, to, channel));
     if (connection === undefined || connection.from !== from || connection.state !== 'open') return;
     // Messages from a cloned replica are not attributed to the replica with the same ID.
-    if (from.isApart !== true) this.observer.onSend(from.id, to, channel, bytes);
+    if (from.isOnSeparateMachine !== true) this.observer.onSend(from.id, to, channel, bytes);
     const message: MessageInFlight = { bytes, event: null };
     connection.inFlight.push(message);
     if (this.isCut(from, to)) this.hold(connection);
@@ -384,7 +384,7 @@ export class SimulatedNetwork {
     connection.keepalive = this.queue.after(this.plan.keepaliveMs, null, Phase.io, () => {
       connection.keepalive = null;
       if (connection.heldSinceMs === null || connection.state !== 'open') return;
-      if (this.swallowed.has(`${connection.from.id}>${connection.to}`)) {
+      if (this.blackHoled.has(`${connection.from.id}>${connection.to}`)) {
         connection.heldSinceMs = null;
         this.hold(connection);
       } else {
@@ -401,8 +401,8 @@ export class SimulatedNetwork {
     connection.heldSinceMs = null;
     if (connection.keepalive !== null) connection.keepalive.cancelled = true;
     connection.keepalive = null;
-    if (connection.standing === 'counts') this.tellReset(from, to);
-    if (peer !== null && !this.isCut(from, to)) this.tellReset(peer, from.id, connection.lastArrivalMs, from);
+    if (connection.standing === 'counts') this.notifyReset(from, to);
+    if (peer !== null && !this.isCut(from, to)) this.notifyReset(peer, from.id, connection.lastArrivalMs, from);
     this.dialLater(connection, this.random.between(0.5, 1) * this.plan.redialBackoffMs);
   }
 
@@ -425,7 +425,7 @@ export class SimulatedNetwork {
    * Notifies a process of a connection reset. `notBeforeMs` ensures that delivered messages are read first. `of` is the process that dialed
    * the connection.
    */
-  private tellReset(process: NetworkProcess, peer: number, notBeforeMs = 0, of?: NetworkProcess): void {
+  private notifyReset(process: NetworkProcess, peer: number, notBeforeMs = 0, of?: NetworkProcess): void {
     const atMs = Math.max(notBeforeMs, this.queue.nowMs + this.delayMs());
     const identity = of === undefined ? undefined : (of.identity ?? UNNAMED);
     this.queue.at(atMs, process, Phase.io, () => process.peerEvents?.onPeerReset(peer, identity?.process));

@@ -95,7 +95,7 @@ export class SimulatedProcess {
         if (state !== 'CONNECTED') return;
         stop();
         const client = new GroveClient(core, { endpoints: [] });
-        if (this.run.neverDoubts) {
+        if (this.run.neverSuspends) {
           Object.defineProperty(client, 'state', { get: () => (core.state === 'SUSPENDED' ? 'CONNECTED' : core.state) });
         }
         resolve(client);
@@ -114,7 +114,7 @@ export class ProcessHost {
   constructor(
     readonly cluster: TestCluster,
     /** Planted fault: clients consider a session alive until they are notified of its end. */
-    readonly neverDoubts = false,
+    readonly neverSuspends = false,
   ) {}
 
   /** Kills a replica and resets its clients' connections. */
@@ -155,7 +155,7 @@ export class ProcessHost {
         ),
     };
     this.links.add(link);
-    const { engine, life } = replica;
+    const { engine, generation: life } = replica;
     const stream = engine?.openStream(
       {
         send: (frame) =>
@@ -172,7 +172,7 @@ export class ProcessHost {
     if (stream === undefined) link.drop();
     const toReplica = (fire: () => void): void =>
       process.overNetwork(() => {
-        if (replica.life === life) replica.whenAwake('messages', fire);
+        if (replica.generation === life) replica.whenAwake('messages', fire);
       });
     return {
       send: (frame) => toReplica(() => stream?.receive(frame)),

@@ -62,8 +62,8 @@ export class ReplicaProcess implements NetworkProcess {
     return { incarnation: this.incarnation, process: this.name, volumeAge: this.engine?.volumeAge ?? null, lineage };
   }
 
-  get isApart(): boolean {
-    return this.replica.isApart;
+  get isOnSeparateMachine(): boolean {
+    return this.replica.isOnSeparateMachine;
   }
 
   run(action: () => void): void {
@@ -104,7 +104,7 @@ export class SimulatedReplica {
   /** The peer address on which the next process will listen. */
   peerAddress: string;
   /** Whether the replica runs on a separate machine that partitions do not affect. */
-  isApart = false;
+  isOnSeparateMachine = false;
   /** Added to the planned wall clock; survives restarts. */
   clockErrorMs = 0;
   private readonly random: SeededRandom;

@@ -23,16 +23,16 @@ import { MemoryBounds } from './invariants/memory-bounds';
 import { checkReads } from './invariants/reads';
 import { checkSessionClose } from './invariants/session-close';
 import { checkSessionOrder, checkUnaryOrder } from './invariants/session-order';
-import { SessionLife } from './invariants/session-life';
+import { SessionExpiry } from './invariants/session-life';
 import { SilentDivergence } from './invariants/silent-divergence';
 import { StateDigests } from './invariants/state-digests';
 import { checkStrayVolumes } from './invariants/stray-volumes';
 import { checkWatchEvents } from './invariants/watch-events';
 import { checkWatchRequests } from './invariants/watch-requests';
 import { checkWatchStreams } from './invariants/watch-streams';
-import { insideOf } from './inside-replica';
+import { internalsOf } from './inside-replica';
 import { JournalOverlay } from './journal-overlay';
-import { MembershipAsks } from './membership-asks';
+import { MembershipRequests } from './membership-asks';
 import { MembershipChanges } from './membership-changes';
 import { ENTRIES_MIN, SIMULATED_MS_MIN, planOf, type SimulationPlan } from './plan';
 import { engineFactory } from './planted-faults';
@@ -43,16 +43,16 @@ import type { SeedOptions, SeedResult } from './seed-result';
 import { SimulatedDisk } from './simulated-disk';
 import { SimulatedNetwork } from './simulated-network';
 import { SimulatedReplica, WALL_START_MS, type ReplicaListener, type ReplicaProcess } from './simulated-replica';
-import { Copies } from './copies';
+import { ClonedReplicas } from './copies';
 import { Strays } from './strays';
 import { Trace } from './trace';
 import { Upgrades } from './upgrades';
-import { Users, type UserListener } from './users';
+import { Clients, type ClientListener } from './users';
 import type { Violation } from './violation';
 import { stepClock } from './wrong-clock';
 
 /** No faults are injected during this initial period, while the cluster bootstraps. */
-const FORMATION_MS = 1_500;
+const BOOTSTRAP_MS = 1_500;
 /** After the faults end, the deadline for electing a leader and serving on every replica. */
 const RECOVERY_MS_MAX = 15_000;
 const DRAIN_MS_MAX = 15_000;
@@ -69,7 +69,7 @@ export function runSeed(seed: number, options: SeedOptions = {}): SeedResult {
   return new Simulation(planOf(seed, options.planted ?? null), options.trace === true).run();
 }
 
-class Simulation implements LogListener, ReplicaListener, UserListener {
+class Simulation implements LogListener, ReplicaListener, ClientListener {
   private readonly queue = new EventQueue();
   private readonly trace: Trace;
   private readonly history = new History();
@@ -78,12 +78,12 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
   /** Number of startups that replayed journal records missing from the store. */
   private journalsReplayed = 0;
   private readonly replicas: SimulatedReplica[] = [];
-  private readonly users: Users;
+  private readonly users: Clients;
   private readonly membership: MembershipChanges;
-  private readonly membershipAsks: MembershipAsks;
+  private readonly membershipAsks: MembershipRequests;
   private readonly strays: Strays;
   private readonly upgrades: Upgrades;
-  private readonly copies: Copies;
+  private readonly copies: ClonedReplicas;
   private readonly faults: FaultSchedule;
   private violation: Violation | null = null;
   private truncations = 0;
@@ -98,7 +98,7 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
   };
   private readonly electionSafety = new ElectionSafety(this.report);
   private readonly logMatching = new LogMatching(this.report);
-  private readonly sessionLife = new SessionLife(
+  private readonly sessionLife = new SessionExpiry(
     this.report,
     () => this.queue.nowMs,
     (term) => this.electionSafety.leaderOf(term),
@@ -179,14 +179,14 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
     );
     for (const { id } of members) this.replicas.push(replicaOf(id, random, engineOptionsOf(plan, id, members)));
     this.bounds = new MemoryBounds(this.report, engineOptionsOf(plan, 1, members));
-    this.users = new Users(plan, this.queue, random, this.history, this.replicas, this, this.report, this.trace);
+    this.users = new Clients(plan, this.queue, random, this.history, this.replicas, this, this.report, this.trace);
     const apart = new SeededRandom(plan.seed, 4);
     const latecomers = Array.from({ length: plan.latecomers }, (_, at) => {
       const id = plan.replicas + at + 1;
       const known = [...members, { id, peerAddress: `r${id}:7420`, clientAddress: `r${id}:7410` }];
       return replicaOf(id, apart, { ...engineOptionsOf(plan, id, known), joinsOnly: apart.chance(0.5) });
     });
-    this.membershipAsks = new MembershipAsks(this.queue, this.trace, (replica, process, zxid) => this.onTold(replica, process, zxid));
+    this.membershipAsks = new MembershipRequests(this.queue, this.trace, (replica, process, zxid) => this.onStateExposed(replica, process, zxid));
     this.membership = new MembershipChanges(
       this.queue,
       apart,
@@ -199,7 +199,7 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
     this.strays = new Strays(plan, this.queue, apart.fork(), network, this.replicas, this.report, this.trace, (replica, untilMs) =>
       this.sessionLife.onDisturbed(replica, untilMs),
     );
-    this.copies = new Copies(
+    this.copies = new ClonedReplicas(
       plan,
       this.queue,
       new SeededRandom(plan.seed, 7),
@@ -228,10 +228,10 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
 
   run(): SeedResult {
     const random = new SeededRandom(this.plan.seed, 2);
-    this.upgrades.begin(FORMATION_MS);
+    this.upgrades.begin(BOOTSTRAP_MS);
     for (const replica of this.replicas) replica.start();
     this.users.start();
-    this.faults.start(FORMATION_MS);
+    this.faults.start(BOOTSTRAP_MS);
     const wrong = this.replicas.find(({ id }) => id === this.plan.wrongClock);
     if (wrong !== undefined) stepClock(wrong, this.queue, new SeededRandom(this.plan.seed, 9), this.plan.faultsEndMs, this.trace);
     this.advance(this.plan.faultsEndMs);
@@ -275,13 +275,13 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
     this.await(
       'liveness',
       DRAIN_MS_MAX,
-      () => this.users.watchers.every((watcher) => watcher.toldZxid >= lastZxid),
-      () => `Watch streams have not reached zxid ${lastZxid}: ${this.users.watchers.map(({ name, toldZxid }) => `${name} ${toldZxid}`).join(', ')}`,
+      () => this.users.watchers.every((watcher) => watcher.receivedZxid >= lastZxid),
+      () => `Watch streams have not reached zxid ${lastZxid}: ${this.users.watchers.map(({ name, receivedZxid: toldZxid }) => `${name} ${toldZxid}`).join(', ')}`,
     );
     this.await(
       'bounded memory',
       DRAIN_MS_MAX,
-      () => this.nothingIsLeft(),
+      () => this.isIdle(),
       () => 'a replica still holds state for completed requests',
     );
     this.advance(SIMULATED_MS_MIN);
@@ -307,7 +307,7 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
     this.await(
       'P11',
       DIVERGENCE_MS_MAX,
-      () => divergence.isOver,
+      () => divergence.hasExited,
       () => `replica ${replica.id} has diverged but is still serving: ${this.describeReplicas()}`,
     );
     this.await(
@@ -353,9 +353,9 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
     if (status.role === 'leader' && this.electionSafety.onLeader(replica.id, status.term)) {
       this.leaderCompleteness.onElected(replica.id, status.term, log);
       this.sessionLife.onElected(status.term);
-      if (this.plan.meddleEveryMs !== null) this.membership.hasten(replica);
+      if (this.plan.meddleEveryMs !== null) this.membership.requestEarlyChanges(replica);
     }
-    const raft = status.role === 'leader' ? insideOf(replica)?.live?.consensus.raft : undefined;
+    const raft = status.role === 'leader' ? internalsOf(replica)?.live?.consensus.raft : undefined;
     if (raft?.role === 'leader') this.membershipRules.onLeader(replica.id, raft);
     const engine = replica.process?.engine;
     if (engine !== null && engine !== undefined) this.bounds.onTurn(replica.id, engine);
@@ -366,9 +366,9 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
   onFatal(replica: SimulatedReplica, reason: string, error: Error | null): void {
     const text = `${reason}${error === null ? '' : `: ${error.stack ?? error.message}`}`;
     if (this.trace.enabled) this.trace.add(`r${replica.id}`, `fatal: ${text}`);
-    const differs = replica.process !== null && replica.process === this.divergence.process;
+    const hasDiverged = replica.process !== null && replica.process === this.divergence.process;
     if (this.upgrades.isRefusal(reason, error)) return;
-    if (!replica.disk.writeFailed && !replica.disk.damaged && !differs)
+    if (!replica.disk.writeFailed && !replica.disk.damaged && !hasDiverged)
       this.report('fatal', `replica ${replica.id} exited with a fatal error although its disk had not failed: ${text}`);
   }
 
@@ -381,8 +381,8 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
     // After a deliberate corruption, both the diverged replica and its peers are expected to log errors.
     if (level !== 'error' || this.divergence.process !== null) return;
     // A snapshot error is a violation unless a disk fault has corrupted data.
-    const isFlaw = message.includes('snapshot') && this.faults.damages === 0;
-    if (isFlaw || message.includes('state digest mismatch')) this.report('errors', `replica ${replica.id}: ${message} ${fields}`);
+    const isUnexpected = message.includes('snapshot') && this.faults.damages === 0;
+    if (isUnexpected || message.includes('state digest mismatch')) this.report('errors', `replica ${replica.id}: ${message} ${fields}`);
   }
 
   onDurableLogChanged(replica: number, log: DurableLog, added: Parameters<LogMatching['onAdded']>[2]): void {
@@ -397,10 +397,10 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
 
   // ─── Client events ───
 
-  onTold(replica: SimulatedReplica, process: ReplicaProcess, zxid: number): void {
-    this.divergence.onTold(process);
+  onStateExposed(replica: SimulatedReplica, process: ReplicaProcess, zxid: number): void {
+    this.divergence.onStateExposed(process);
     // `status()` is expensive, and the cached values are usually enough.
-    if (zxid <= process.appliedIndex && this.answers.isKnown(zxid)) return;
+    if (zxid <= process.appliedIndex && this.answers.isKnownDurable(zxid)) return;
     const status = process.engine?.status();
     if (status === undefined) return;
     // A response can be sent partway through applying a block, when the state is ahead of the last fully applied block.
@@ -408,7 +408,7 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
     this.answers.onAnswer({ id: replica.id, appliedIndex: process.appliedIndex, commitIndex: status.commitIndex }, zxid);
   }
 
-  onHeard(replica: SimulatedReplica, sessionId: number): void {
+  onSessionActivity(replica: SimulatedReplica, sessionId: number): void {
     this.sessionLife.onHeard(replica.id, sessionId);
   }
 
@@ -471,7 +471,7 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
     if (found === undefined || status === null || !status.ready || status.appliedIndex < this.committed.lastIndex - 50) return false;
     // A ready replica cannot vote until its log is durably repaired. Until then, losing another data directory would exceed the fault
     // model.
-    const inside = insideOf(found);
+    const inside = internalsOf(found);
     return inside?.live?.consensus.raft.damaged === false && inside.recovered?.log.damaged === false && this.areAllVoters(status.config);
   }
 
@@ -498,12 +498,12 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
   }
 
   /** Whether no replica has pending state. Polled, because forwarded writes are released slightly after their responses. */
-  private nothingIsLeft(): boolean {
+  private isIdle(): boolean {
     let found = false;
     const bounds = new MemoryBounds(() => (found = true), engineOptionsOf(this.plan, 1, []));
     for (const replica of this.replicas) {
       const engine = replica.process?.engine;
-      if (engine !== null && engine !== undefined) bounds.onQuiet(replica.id, engine, this.logs.get(replica.id));
+      if (engine !== null && engine !== undefined) bounds.onIdle(replica.id, engine, this.logs.get(replica.id));
     }
     return !found;
   }
@@ -577,7 +577,7 @@ class Simulation implements LogListener, ReplicaListener, UserListener {
       copiesEnded: this.copies.endedThemselves,
       membershipDone: this.membershipAsks.done,
       membershipRefused: this.membershipAsks.refused,
-      divergencesNoticed: this.divergence.isOver ? 1 : 0,
+      divergencesNoticed: this.divergence.hasExited ? 1 : 0,
       versionsChanged: this.upgrades.changes,
       versionsRefused: this.upgrades.refused,
       trace: this.trace.lines,

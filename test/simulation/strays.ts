@@ -11,7 +11,7 @@ import type { Trace } from './trace';
 import type { Report } from './violation';
 
 /** More concurrent strays add no coverage, and each one polls the cluster continuously. */
-const AT_ONCE_MAX = 2;
+const MAX_CONCURRENT_STRAYS = 2;
 const FIRST_PORT = 9_000;
 /** A no-op observer, for disks whose logs the invariants must ignore. */
 export const UNOBSERVED: DurableObserver = {
@@ -45,21 +45,21 @@ export class Strays implements ReplicaListener {
     private readonly disturbed: (replica: number, untilMs: number) => void,
   ) {}
 
-  start(namesake: SimulatedReplica): boolean {
-    if (this.running.size >= AT_ONCE_MAX) return false;
+  start(original: SimulatedReplica): boolean {
+    if (this.running.size >= MAX_CONCURRENT_STRAYS) return false;
     // Allow strays for only one ID at a time. With strays for two IDs and the third initial member wiped, all initial members would have
     // empty data directories and could legitimately bootstrap a new cluster.
-    if ([...this.running].some(({ id }) => id !== namesake.id)) return false;
+    if ([...this.running].some(({ id }) => id !== original.id)) return false;
     const { queue, random } = this;
     this.started++;
-    const stray = this.made(namesake, `x${namesake.id}:${FIRST_PORT + this.started}`);
+    const stray = this.createStray(original, `x${original.id}:${FIRST_PORT + this.started}`);
     this.running.add(stray);
-    if (this.trace.enabled) this.trace.add('operator', `starts a second replica ${namesake.id} by mistake at ${stray.peerAddress}`);
-    this.disturbed(namesake.id, queue.nowMs);
+    if (this.trace.enabled) this.trace.add('operator', `starts a second replica ${original.id} by mistake at ${stray.peerAddress}`);
+    this.disturbed(original.id, queue.nowMs);
     stray.start();
     if (random.chance(0.7)) {
       queue.after(random.between(300, 8_000), null, Phase.io, () => {
-        this.disturbed(namesake.id, queue.nowMs);
+        this.disturbed(original.id, queue.nowMs);
         stray.crash('stray process stopped by the operator', false);
       });
     }
@@ -95,7 +95,7 @@ export class Strays implements ReplicaListener {
    * Creates a stray. Its member list has either its own address or the real replica's for its ID, and correct addresses for all other
    * replicas.
    */
-  private made({ id, peerAddress }: SimulatedReplica, address: string): SimulatedReplica {
+  private createStray({ id, peerAddress }: SimulatedReplica, address: string): SimulatedReplica {
     const { plan, queue, random, network, replicas } = this;
     const own = random.chance(0.5) ? address : peerAddress;
     const members = replicas.map((each) => ({
@@ -106,9 +106,9 @@ export class Strays implements ReplicaListener {
     const options = { ...engineOptionsOf(plan, id, members), joinsOnly: random.chance(0.5) };
     const disk = new SimulatedDisk(queue, random.fork(), plan.disk, UNOBSERVED);
     const clock = { rate: 1, wallOffsetMs: 0 };
-    const made = new SimulatedReplica(id, disk, queue, network, random.fork(), clock, () => options, engineFactory(plan.planted), this);
-    made.peerAddress = address;
-    return made;
+    const createStray = new SimulatedReplica(id, disk, queue, network, random.fork(), clock, () => options, engineFactory(plan.planted), this);
+    createStray.peerAddress = address;
+    return createStray;
   }
 }
 

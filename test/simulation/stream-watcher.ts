@@ -55,7 +55,7 @@ export class StreamWatcher {
   }
 
   /** The zxid up to which all events have been received. */
-  get toldZxid(): number {
+  get receivedZxid(): number {
     return this.isOpen ? this.seenZxid : 0;
   }
 

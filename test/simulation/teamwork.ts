@@ -12,7 +12,7 @@ interface Call {
 }
 
 /** The simulation services that the workload needs. */
-export interface Surroundings {
+export interface CoordinationDeps {
   nowMs(): number;
   /** Sleeps for a random time of up to `msMax`. Does not resolve while the process is paused. */
   pause(process: string, msMax: number): Promise<void>;
@@ -23,13 +23,13 @@ export interface Surroundings {
  * Workload for the coordination recipes other than locks: counter, queue, double barrier, barrier, run-once and service discovery. Each
  * guarantee is checked as soon as it could be violated.
  */
-export class Teamwork {
+export class CoordinationWorkload {
   private readonly counts = new Set<number>();
   /** Number of increments with an unknown outcome. */
   private uncertainCounts = 0;
   private readonly items = new Set<string>();
   private readonly done = new Set<string>();
-  private readonly underWork = new Map<string, Map<string, TakenItem>>();
+  private readonly inProgress = new Map<string, Map<string, TakenItem>>();
   private nextItem = 0;
   /** Whether the barrier is known to be set, with no removal in progress. */
   private isClosed = false;
@@ -40,7 +40,7 @@ export class Teamwork {
   groups = 0;
   waits = 0;
 
-  constructor(private readonly around: Surroundings) {}
+  constructor(private readonly deps: CoordinationDeps) {}
 
   /** Returns the steps that a process runs repeatedly. */
   stepsOf(process: string, recipes: Recipes): readonly (() => Promise<unknown>)[] {
@@ -64,33 +64,33 @@ export class Teamwork {
   }
 
   /** Checks that no two processes are working on the same queue item. */
-  judge(isPaused: (process: string) => boolean): void {
-    for (const [item, workers] of this.underWork) {
+  checkWorkers(isPaused: (process: string) => boolean): void {
+    for (const [item, workers] of this.inProgress) {
       const names = [...workers].filter(([name, taken]) => !isPaused(name) && !taken.signal.aborted).map(([name]) => name);
-      if (names.length > 1) this.around.fail(`${names.join(' and ')} are working on item ${item} at the same time`);
+      if (names.length > 1) this.deps.fail(`${names.join(' and ')} are working on item ${item} at the same time`);
     }
   }
 
   /** Checks the final state, after a fault-free period and after the processes have stopped. */
-  async judgeEnd(recipes: Recipes, processes: readonly string[]): Promise<void> {
+  async checkFinalState(recipes: Recipes, processes: readonly string[]): Promise<void> {
     const value = await recipes.counter('/count').value();
     if (value < this.counts.size || value > this.counts.size + this.uncertainCounts) {
-      this.around.fail(`the counter is ${value} after ${this.counts.size} confirmed increments and ${this.uncertainCounts} with unknown outcome`);
+      this.deps.fail(`the counter is ${value} after ${this.counts.size} confirmed increments and ${this.uncertainCounts} with unknown outcome`);
     }
     while ((await recipes.queue('/queue').size()) > 0) await this.take('p1', recipes);
     const left = [...this.items].filter((item) => !this.done.has(item));
-    if (left.length > 0) this.around.fail(`queue items ${left.join(', ')} were never processed`);
+    if (left.length > 0) this.deps.fail(`queue items ${left.join(', ')} were never processed`);
     for (const [name, { instances }] of this.known) {
       const found = instances.map(({ text }) => text).sort();
-      if (found.join() !== [...processes].sort().join()) this.around.fail(`${name} discovered the wrong instances: ${found.join() || 'none'}`);
+      if (found.join() !== [...processes].sort().join()) this.deps.fail(`${name} discovered the wrong instances: ${found.join() || 'none'}`);
     }
-    if (this.groups < 20 || this.waits < 20) this.around.fail(`insufficient coverage: only ${this.groups} double barrier entries and ${this.waits} barrier waits`);
+    if (this.groups < 20 || this.waits < 20) this.deps.fail(`insufficient coverage: only ${this.groups} double barrier entries and ${this.waits} barrier waits`);
   }
 
   private async count(recipes: Recipes): Promise<void> {
     try {
       const value = await recipes.counter('/count').add();
-      if (this.counts.has(value)) this.around.fail(`two increments returned ${value}`);
+      if (this.counts.has(value)) this.deps.fail(`two increments returned ${value}`);
       this.counts.add(value);
     } catch (error) {
       if (error instanceof Error && error.name === 'OUTCOMEUNKNOWN') this.uncertainCounts += 1;
@@ -108,14 +108,14 @@ export class Teamwork {
 
   private async take(process: string, recipes: Recipes): Promise<void> {
     const text = await recipes.queue('/queue').take(async (item) => {
-      const workers = this.underWork.get(item.text) ?? new Map<string, TakenItem>();
-      this.underWork.set(item.text, workers.set(process, item));
-      await this.around.pause(process, 50);
+      const workers = this.inProgress.get(item.text) ?? new Map<string, TakenItem>();
+      this.inProgress.set(item.text, workers.set(process, item));
+      await this.deps.pause(process, 50);
       workers.delete(process);
-      if (workers.size === 0) this.underWork.delete(item.text);
+      if (workers.size === 0) this.inProgress.delete(item.text);
       return item.text;
     });
-    if (this.done.has(text)) this.around.fail(`item ${text} was delivered again after it was completed`);
+    if (this.done.has(text)) this.deps.fail(`item ${text} was delivered again after it was completed`);
     this.done.add(text);
   }
 
@@ -123,7 +123,7 @@ export class Teamwork {
     const barrier = recipes.barrier('/barrier');
     await barrier.create();
     this.isClosed = true;
-    await this.around.pause(process, 500);
+    await this.deps.pause(process, 500);
     this.isClosed = false;
     this.openings += 1;
     await barrier.remove();
@@ -133,32 +133,32 @@ export class Teamwork {
     const { isClosed, openings } = this;
     await recipes.barrier('/barrier').wait();
     this.waits += 1;
-    if (isClosed && openings === this.openings) this.around.fail('a process passed the barrier while it was set');
+    if (isClosed && openings === this.openings) this.deps.fail('a process passed the barrier while it was set');
   }
 
   private async gather(process: string, recipes: Recipes): Promise<void> {
-    const call: Call = { by: process, fromMs: this.around.nowMs(), endMs: Infinity };
+    const call: Call = { by: process, fromMs: this.deps.nowMs(), endMs: Infinity };
     this.gatherings.push(call);
     try {
       await recipes.doubleBarrier('/gather', MEMBERS, async () => {
         this.groups += 1;
         // A process that has since crashed may have been a participant.
         const others = this.gatherings.filter(({ by, endMs }) => by !== process && endMs >= call.fromMs);
-        if (others.length < MEMBERS - 1) this.around.fail(`${process} entered the double barrier alone`);
-        await this.around.pause(process, 200);
+        if (others.length < MEMBERS - 1) this.deps.fail(`${process} entered the double barrier alone`);
+        await this.deps.pause(process, 200);
       });
     } finally {
-      call.endMs = this.around.nowMs();
+      call.endMs = this.deps.nowMs();
     }
   }
 
   private async once(process: string, recipes: Recipes, round: number): Promise<void> {
     const result = await recipes.once(`/once/${round}`, async () => {
-      await this.around.pause(process, 100);
-      return `${process} at ${this.around.nowMs()}`;
+      await this.deps.pause(process, 100);
+      return `${process} at ${this.deps.nowMs()}`;
     });
     const known = this.results.get(round);
-    if (known !== undefined && known !== result) this.around.fail(`run-once task ${round} returned both ${known} and ${result}`);
+    if (known !== undefined && known !== result) this.deps.fail(`run-once task ${round} returned both ${known} and ${result}`);
     this.results.set(round, result);
   }
 }

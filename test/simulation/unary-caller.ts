@@ -51,7 +51,7 @@ export class UnaryCaller {
     private readonly replicas: readonly SimulatedReplica[],
     /** Called when a replica sends a response. */
     private readonly onAnswer: (replica: SimulatedReplica, process: ReplicaProcess, zxid: number) => void,
-    private readonly onHeard: (replica: SimulatedReplica, sessionId: number) => void,
+    private readonly onSessionActivity: (replica: SimulatedReplica, sessionId: number) => void,
     private readonly trace: Trace,
   ) {
     this.name = `u${number}`;
@@ -281,7 +281,7 @@ export class UnaryCaller {
     if (process === null || this.random.chance(0.02)) return;
     this.queue.after(this.delayMs(), process, Phase.io, () => {
       if (process.engine === null) return;
-      if (sessionId !== 0) this.onHeard(replica, sessionId);
+      if (sessionId !== 0) this.onSessionActivity(replica, sessionId);
       action(process);
     });
   }

@@ -6,8 +6,8 @@ import type { SimulatedReplica } from './simulated-replica';
 import type { Trace } from './trace';
 
 /** The highest feature level that the previous version supports. */
-const BEFORE = 1;
-const ASK_AGAIN_MS = 700;
+const PREVIOUS_FEATURE_LEVEL = 1;
+const RETRY_MS = 700;
 
 /**
  * Simulates a rolling upgrade. Replicas are upgraded and downgraded until an operator raises the feature level. After that, the previous
@@ -19,7 +19,7 @@ export class Upgrades {
   /** Number of times that the previous version refused to start because the feature level had been raised. */
   refused = 0;
   isRaised = false;
-  private isAsked = false;
+  private isRaiseRequested = false;
   private stopped = false;
   private readonly supported = new Map<number, number>();
   private readonly mistaken = new Set<number>();
@@ -38,7 +38,7 @@ export class Upgrades {
 
   /** Returns the feature level that this replica's next process supports. */
   levelAtStart(replica: number): number {
-    const level = this.mistaken.delete(replica) ? BEFORE : (this.supported.get(replica) ?? FEATURE_LEVEL_NEWEST);
+    const level = this.mistaken.delete(replica) ? PREVIOUS_FEATURE_LEVEL : (this.supported.get(replica) ?? FEATURE_LEVEL_NEWEST);
     this.running.set(replica, level);
     return level;
   }
@@ -49,7 +49,7 @@ export class Upgrades {
       this.isRaised = true;
       return;
     }
-    for (const { id } of this.replicas) this.supported.set(id, BEFORE);
+    for (const { id } of this.replicas) this.supported.set(id, PREVIOUS_FEATURE_LEVEL);
     this.later(firstAfterMs);
   }
 
@@ -60,16 +60,16 @@ export class Upgrades {
     this.mistaken.clear();
     for (const replica of this.replicas) {
       this.bring(replica, FEATURE_LEVEL_NEWEST);
-      if (this.running.get(replica.id) === BEFORE) this.restart(replica);
+      if (this.running.get(replica.id) === PREVIOUS_FEATURE_LEVEL) this.restart(replica);
     }
     this.raise();
   }
 
   /** Whether a fatal error is the previous version's expected refusal to open an upgraded data directory. */
   isRefusal(reason: string, error: Error | null): boolean {
-    const isIt = this.isAsked && reason === 'start failed' && error?.message.includes('feature level') === true;
-    if (isIt) this.refused++;
-    return isIt;
+    const isExpectedRefusal = this.isRaiseRequested && reason === 'start failed' && error?.message.includes('feature level') === true;
+    if (isExpectedRefusal) this.refused++;
+    return isExpectedRefusal;
   }
 
   private later(delayMs: number): void {
@@ -83,7 +83,7 @@ export class Upgrades {
   private step(): void {
     const { random } = this;
     const replica = random.pick(this.replicas);
-    if (this.isAsked) {
+    if (this.isRaiseRequested) {
       if (!random.chance(0.3) || replica.process === null) return;
       if (this.trace.enabled) this.trace.add('operator', `starts replica ${replica.id} in the previous version by mistake`);
       this.mistaken.add(replica.id);
@@ -94,9 +94,9 @@ export class Upgrades {
       });
       return;
     }
-    const areAllNew = this.replicas.every(({ id }) => this.supported.get(id) !== BEFORE);
+    const areAllNew = this.replicas.every(({ id }) => this.supported.get(id) !== PREVIOUS_FEATURE_LEVEL);
     if (areAllNew && random.chance(0.5)) this.raise();
-    else this.bring(replica, random.chance(0.75) ? FEATURE_LEVEL_NEWEST : BEFORE);
+    else this.bring(replica, random.chance(0.75) ? FEATURE_LEVEL_NEWEST : PREVIOUS_FEATURE_LEVEL);
   }
 
   private bring(replica: SimulatedReplica, level: number): void {
@@ -114,7 +114,7 @@ export class Upgrades {
   }
 
   private raise(): void {
-    this.isAsked = true;
+    this.isRaiseRequested = true;
     if (this.isRaised) return;
     const { process } = this.random.pick(this.replicas);
     this.queue.after(0, process, Phase.io, () => {
@@ -127,6 +127,6 @@ export class Upgrades {
         },
       );
     });
-    this.queue.after(ASK_AGAIN_MS, null, Phase.io, () => this.raise());
+    this.queue.after(RETRY_MS, null, Phase.io, () => this.raise());
   }
 }

@@ -15,11 +15,11 @@ import type { Report } from './violation';
 import { Workload } from './workload';
 
 /** Observes the traffic between clients and replicas. */
-export interface UserListener {
+export interface ClientListener {
   /** Called when a replica sends a message that exposes the state at this zxid. */
-  onTold(replica: SimulatedReplica, process: ReplicaProcess, zxid: number): void;
+  onStateExposed(replica: SimulatedReplica, process: ReplicaProcess, zxid: number): void;
   /** Called when a replica receives a request or ping from the session. */
-  onHeard(replica: SimulatedReplica, sessionId: number): void;
+  onSessionActivity(replica: SimulatedReplica, sessionId: number): void;
   onBacklog(replica: SimulatedReplica, backlogBytes: number, frameBytes: number): void;
 }
 
@@ -36,7 +36,7 @@ const IGNORED: SessionResponseVisitor = {
 };
 
 /** All clients of the cluster: client package sessions, unary callers and Watch stream readers. */
-export class Users {
+export class Clients {
   readonly clients: SimulatedClient[] = [];
   readonly callers: UnaryCaller[] = [];
   readonly watchers: StreamWatcher[] = [];
@@ -48,12 +48,12 @@ export class Users {
     random: SeededRandom,
     history: History,
     replicas: readonly SimulatedReplica[],
-    private readonly listener: UserListener,
+    private readonly listener: ClientListener,
     report: Report,
     trace: Trace,
   ) {
     const { delayMsMax } = plan.network;
-    const onAnswer = (replica: SimulatedReplica, process: ReplicaProcess, zxid: number): void => listener.onTold(replica, process, zxid);
+    const onAnswer = (replica: SimulatedReplica, process: ReplicaProcess, zxid: number): void => listener.onStateExposed(replica, process, zxid);
     for (let number = 1; number <= plan.clients; number++) {
       const linkRandom = random.fork();
       const workload = new Workload(random.fork(), `c${number}`);
@@ -64,8 +64,8 @@ export class Users {
     for (let number = 1; number <= plan.callers; number++) {
       const callerPlan = { callMs: plan.callMs, delayMsMax, sessionTimeoutMs: plan.sessionTimeoutMs };
       const workload = new Workload(random.fork(), `u${number}`);
-      const onHeard = (replica: SimulatedReplica, sessionId: number): void => listener.onHeard(replica, sessionId);
-      this.callers.push(new UnaryCaller(number, queue, random.fork(), callerPlan, workload, history, replicas, onAnswer, onHeard, trace));
+      const onSessionActivity = (replica: SimulatedReplica, sessionId: number): void => listener.onSessionActivity(replica, sessionId);
+      this.callers.push(new UnaryCaller(number, queue, random.fork(), callerPlan, workload, history, replicas, onAnswer, onSessionActivity, trace));
     }
     for (let number = 1; number <= plan.watchers; number++) {
       const own = random.fork();
@@ -124,11 +124,11 @@ export class Users {
       {
         onServerSends: (server, process, frame) => {
           const told = highestZxid(frame);
-          if (told > 0) listener.onTold(server, process, told);
+          if (told > 0) listener.onStateExposed(server, process, told);
         },
         // Two cases do not count as session activity: frames received by a replica without a leader, which cannot report them, and late
         // frames on a connection that the client has already closed.
-        onServerReceives: (server) => listener.onHeard(server, isStarted && !isReadOnly && !link.isClosed ? client.sessionId : 0),
+        onServerReceives: (server) => listener.onSessionActivity(server, isStarted && !isReadOnly && !link.isClosed ? client.sessionId : 0),
         onBacklog: (server, backlogBytes, frameBytes) => listener.onBacklog(server, backlogBytes, frameBytes),
       },
     );

@@ -33,7 +33,7 @@ const STEADY_TIMEOUT_MS = 20_000;
 const CHURN_TIMEOUT_MS = 4_000;
 const BATCH = 20;
 /** One in this many short-lived sessions is abandoned and left to expire. */
-const ABANDONED_OF = 10;
+const ABANDON_EVERY = 10;
 /** Pause between batches. The soak test measures leaks, not throughput. */
 const BATCH_PAUSE_MS = 5;
 const WRITE_ONCE_PAUSE_MS = 20;
@@ -97,7 +97,7 @@ export class SoakLoad {
   }
 
   /** Returns a unique ACL that still allows access to everyone. */
-  private freshList(): readonly Acl[] {
+  private uniqueAcl(): readonly Acl[] {
     this.lists += 1;
     return [...openAcl, { rights: Right.read, identity: digestIdentity(`user-${this.lists}`, 'secret') }];
   }
@@ -139,9 +139,9 @@ export class SoakLoad {
     if (dice < 0.45) return client.getChildren(ROOT, { watch: heard });
     if (dice < 0.47) return client.getData(key, { consistency: 'linearizable' });
     if (dice < 0.7) return client.setData(key, this.data());
-    if (dice < 0.85) return client.setAcl(key, this.freshList());
+    if (dice < 0.85) return client.setAcl(key, this.uniqueAcl());
     if (dice < 0.9) return client.delete(key);
-    if (dice < 0.97) return client.create(key, this.data(), { acl: this.freshList() });
+    if (dice < 0.97) return client.create(key, this.data(), { acl: this.uniqueAcl() });
     return client.multi([
       { type: 'setData', path: `${ROOT}/0`, data: this.data(), version: null },
       { type: 'setData', path: key, data: this.data(), version: null },
@@ -170,7 +170,7 @@ export class SoakLoad {
         ),
         ...Array.from({ length: EPHEMERALS }, () => this.done(client.exists(this.key(), { watch: heard }))),
       ]);
-      if (number % ABANDONED_OF === 0) core.abandon();
+      if (number % ABANDON_EVERY === 0) core.abandon();
       else await client.close();
     }
   }

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { CutOff } from '../cluster/cut-off';
+import { FaultProxy } from '../cluster/cut-off';
 import { GroveCluster } from '../cluster/grove-cluster';
 import { repositoryRoot } from '../cluster/repository';
 import { pause } from '../cluster/until';
@@ -61,9 +61,9 @@ async function main(): Promise<void> {
     flags: FLAGS,
     nodeArgs: ['--expose-gc', '--require', join(repositoryRoot, 'test', 'soak', 'collect.cjs')],
   });
-  const relays: CutOff[] = [];
+  const relays: FaultProxy[] = [];
   try {
-    for (const endpoint of cluster.endpoints()) relays.push(await CutOff.start(endpoint));
+    for (const endpoint of cluster.endpoints()) relays.push(await FaultProxy.start(endpoint));
     const load = new SoakLoad({
       endpoints: relays.map(({ endpoint }) => endpoint),
       steadySessions: positive('sessions', values.sessions),
@@ -94,7 +94,7 @@ async function overload(sessions: number): Promise<void> {
 async function run(
   lengthMs: number,
   cluster: GroveCluster,
-  relays: readonly CutOff[],
+  relays: readonly FaultProxy[],
   load: SoakLoad,
   measurements: Measurements,
 ): Promise<boolean> {

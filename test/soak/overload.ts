@@ -18,7 +18,7 @@ export interface OverloadOptions {
 
 const TIMEOUT_MS = 30_000;
 /** The default minimum election timeout. A replica whose event loop stalls for longer is considered down. */
-const TURN_MS_MAX = 300;
+const STALL_MS_MAX = 300;
 /** Maximum write latency of the bystander session during overload. */
 const SMALL_WRITE_MS_MAX = 3_000;
 const MIB = 1024 * 1024;
@@ -98,7 +98,7 @@ export async function runOverload({ sessions, say }: OverloadOptions): Promise<F
     await until('the sessions detect the disconnect', TIMEOUT_MS, () => crowd.connected < sessions / 2);
     note(`S59 time for ${sessions} sessions to reconnect after a replica crash`, await crowd.allConnected(3 * TIMEOUT_MS), TIMEOUT_MS, 'ms');
     note('S59 sessions that expired', crowd.expired, 0, '');
-    note('S59 longest event loop stall on a surviving replica', longestStall(began), TURN_MS_MAX, 'ms');
+    note('S59 longest event loop stall on a surviving replica', longestStall(began), STALL_MS_MAX, 'ms');
     note('S59 highest bystander write latency', await small.take(), SMALL_WRITE_MS_MAX, 'ms');
 
     let told = 0;
@@ -113,7 +113,7 @@ export async function runOverload({ sessions, say }: OverloadOptions): Promise<F
     await client.setData('/news', Buffer.from('changed'));
     await until(`all ${sessions} watchers are notified`, TIMEOUT_MS, () => told === sessions);
     note(`time to notify ${sessions} watchers of one change`, performance.now() - changedMs, 10_000, 'ms');
-    note('longest event loop stall', longestStall(began), TURN_MS_MAX, 'ms');
+    note('longest event loop stall', longestStall(began), STALL_MS_MAX, 'ms');
     note('highest bystander write latency', await small.take(), SMALL_WRITE_MS_MAX, 'ms');
     note('replica memory growth', growth(before), GROWTH_MIB_MAX, 'MiB');
 
@@ -126,7 +126,7 @@ export async function runOverload({ sessions, say }: OverloadOptions): Promise<F
       most = Math.max(most, growth(before));
     }
     note(`S58 replica memory growth with ${SLOW_READERS} clients that never read`, most, GROWTH_MIB_MAX, 'MiB');
-    note('S58 longest event loop stall', longestStall(began), TURN_MS_MAX, 'ms');
+    note('S58 longest event loop stall', longestStall(began), STALL_MS_MAX, 'ms');
     note('S58 highest bystander write latency', await small.take(), SMALL_WRITE_MS_MAX, 'ms');
     for (const one of slow) one.close();
 
@@ -148,7 +148,7 @@ export async function runOverload({ sessions, say }: OverloadOptions): Promise<F
       GROWTH_MIB_MAX,
       'MiB',
     );
-    note('longest event loop stall', longestStall(began), TURN_MS_MAX, 'ms');
+    note('longest event loop stall', longestStall(began), STALL_MS_MAX, 'ms');
     note('highest bystander write latency', await small.take(), SMALL_WRITE_MS_MAX, 'ms');
     for (const socket of silent) socket.destroy();
 

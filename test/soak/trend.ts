@@ -13,7 +13,7 @@ export interface Trend {
 }
 
 /** Samples in the second half are aggregated into this many buckets, because adjacent samples are not independent. */
-const PIECES = 20;
+const BUCKETS = 20;
 /** Critical value of Student's t for 18 degrees of freedom, one-sided, p = 0.005. */
 const T_CRITICAL = 2.88;
 /** Growth below this fraction of the level is ignored. */
@@ -29,9 +29,9 @@ export function trendOf(samples: readonly Sample[], floor: boolean, allowance: n
   const end = samples[samples.length - 1]?.atSeconds ?? 0;
   const start = samples[0]?.atSeconds ?? 0;
   const middle = (start + end) / 2;
-  const pieceSeconds = (end - middle) / PIECES;
+  const pieceSeconds = (end - middle) / BUCKETS;
   const points: { x: number; y: number }[] = [];
-  for (let piece = 0; piece < PIECES; piece += 1) {
+  for (let piece = 0; piece < BUCKETS; piece += 1) {
     const from = middle + piece * pieceSeconds;
     const values = samples
       .filter(({ atSeconds }) => atSeconds > from && atSeconds <= from + pieceSeconds * (1 + 1e-9))
@@ -40,7 +40,7 @@ export function trendOf(samples: readonly Sample[], floor: boolean, allowance: n
     const value = values[floor ? 0 : Math.floor(values.length / 2)];
     if (value !== undefined) points.push({ x: from + pieceSeconds / 2, y: value });
   }
-  if (points.length < PIECES / 2) throw new RangeError(`too few samples for a trend: only ${points.length} buckets have data`);
+  if (points.length < BUCKETS / 2) throw new RangeError(`too few samples for a trend: only ${points.length} buckets have data`);
   const mean = (of: (point: { x: number; y: number }) => number): number => points.reduce((sum, p) => sum + of(p), 0) / points.length;
   const meanX = mean(({ x }) => x);
   const level = mean(({ y }) => y);

@@ -69,7 +69,7 @@ export function parseFirstLine(bytes: Buffer): FirstLine | null {
   return { format: Number(format), headerBytes: Number(length), crc: Number.parseInt(crc, 16) };
 }
 
-export function isHeaderWhole(line: Buffer, { crc }: FirstLine, header: Buffer): boolean {
+export function isHeaderIntact(line: Buffer, { crc }: FirstLine, header: Buffer): boolean {
   return crc32(header, crc32(line.subarray(0, FIRST_BYTES - CRC_DIGITS - 1))) === crc;
 }
 
@@ -100,7 +100,7 @@ export function parseChunkHead(head: Buffer): ChunkHead | null {
     : null;
 }
 
-export function isChunkWhole(head: Buffer, { crc }: ChunkHead, stored: Uint8Array): boolean {
+export function isChunkIntact(head: Buffer, { crc }: ChunkHead, stored: Uint8Array): boolean {
   return crc32(stored, crc32(head.subarray(0, CRC_OFFSET))) === crc;
 }
 
@@ -111,11 +111,11 @@ export function encodeEnd({ chunks, bytes }: BackupEnd, crc: number): Buffer {
 }
 
 /** Parses the last line, or returns null if it is invalid. Call `isIntact` with the CRC of all preceding bytes in the file. */
-export function parseEnd(line: Buffer): (BackupEnd & { readonly isWhole: (crc: number) => boolean }) | null {
+export function parseEnd(line: Buffer): (BackupEnd & { readonly isIntact: (crc: number) => boolean }) | null {
   const [, chunks, bytes, crc] = LAST.exec(line.toString('latin1')) ?? [];
   if (chunks === undefined || bytes === undefined || crc === undefined) return null;
   const counted = line.subarray(0, LAST_BYTES - CRC_DIGITS - 1);
-  return { chunks: Number(chunks), bytes: Number(bytes), isWhole: (before) => crc32(counted, before) === Number.parseInt(crc, 16) };
+  return { chunks: Number(chunks), bytes: Number(bytes), isIntact: (before) => crc32(counted, before) === Number.parseInt(crc, 16) };
 }
 
 /** Returns true if part of an unparsable last line is in place, which indicates corruption instead of truncation. */

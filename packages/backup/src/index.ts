@@ -3,7 +3,7 @@ export type { BackupHeader } from './backup-header';
 export { openBackup } from './open-backup';
 export type { OpenedBackup } from './open-backup';
 export { backupName, keepNewest } from './retention';
-export type { Retained } from './retention';
+export type { RetentionResult } from './retention';
 export { SavedState } from './saved-state';
 export type { SavedZnode } from './saved-state';
 export { sizesOf } from './subtree-sizes';

@@ -6,10 +6,10 @@ import { BackupError } from './backup-error';
 
 /** Suffix of a file that is still being written. */
 export const PART_SUFFIX = '.part';
-const OWNER_ALONE = 0o600;
+const OWNER_ONLY_MODE = 0o600;
 
 /** A file that is written under a temporary name, and renamed once it is complete and synced. */
-export class NewFile {
+export class AtomicFile {
   private constructor(
     private readonly path: string,
     private readonly partPath: string,
@@ -20,11 +20,11 @@ export class NewFile {
   /**
    * Starts writing a file. Throws a BackupError if it already exists, unless `replaces` is true. A symbolic link is followed, not replaced.
    */
-  static async begin(name: string, replaces: boolean): Promise<NewFile> {
+  static async begin(name: string, replaces: boolean): Promise<AtomicFile> {
     if (!replaces) await refuseExisting(name);
-    const path = await regularFileBehind(name);
+    const path = await resolveRegularFile(name);
     const partPath = `${path}.${randomBytes(4).toString('hex')}${PART_SUFFIX}`;
-    return new NewFile(path, partPath, await open(partPath, 'wx', OWNER_ALONE), replaces);
+    return new AtomicFile(path, partPath, await open(partPath, 'wx', OWNER_ONLY_MODE), replaces);
   }
 
   async write(piece: Uint8Array): Promise<void> {
@@ -36,7 +36,7 @@ export class NewFile {
     await this.handle.close();
     if (!this.replaces) await refuseExisting(this.path);
     await rename(this.partPath, this.path);
-    await syncFolder(dirname(this.path));
+    await syncDirectory(dirname(this.path));
   }
 
   async discard(): Promise<void> {
@@ -46,7 +46,7 @@ export class NewFile {
 }
 
 /** Follows symbolic links, including one whose target does not exist yet. Throws if the target exists but is not a regular file. */
-async function regularFileBehind(path: string): Promise<string> {
+async function resolveRegularFile(path: string): Promise<string> {
   // A symbolic link cycle fails here with ELOOP.
   const found = await stat(path).catch((error: unknown) => {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
@@ -54,20 +54,20 @@ async function regularFileBehind(path: string): Promise<string> {
   });
   if (found?.isFile() === false) throw new BackupError(path, 'is not a regular file');
   const target = await readlink(path).catch(() => null);
-  return target === null ? path : regularFileBehind(resolve(await realpath(dirname(path)), target));
+  return target === null ? path : resolveRegularFile(resolve(await realpath(dirname(path)), target));
 }
 
 async function refuseExisting(path: string): Promise<void> {
-  const isThere = await lstat(path).then(
+  const exists = await lstat(path).then(
     () => true,
     () => false,
   );
-  if (isThere) throw new BackupError(path, 'already exists');
+  if (exists) throw new BackupError(path, 'already exists');
 }
 
 /** Makes the rename durable. Errors are ignored, because some platforms cannot open a directory. */
-async function syncFolder(path: string): Promise<void> {
-  const folder = await open(path, 'r').catch(() => null);
-  await folder?.sync().catch(() => undefined);
-  await folder?.close();
+async function syncDirectory(path: string): Promise<void> {
+  const directory = await open(path, 'r').catch(() => null);
+  await directory?.sync().catch(() => undefined);
+  await directory?.close();
 }

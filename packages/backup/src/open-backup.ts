@@ -11,8 +11,8 @@ import {
   LAST_BYTES,
   beginsLikeBackup,
   endsLikeBackup,
-  isChunkWhole,
-  isHeaderWhole,
+  isChunkIntact,
+  isHeaderIntact,
   parseChunkHead,
   parseEnd,
   parseFirstLine,
@@ -59,13 +59,13 @@ export function openBackup(file: string): Promise<OpenedBackup> {
           : `is truncated: it ends at byte ${found.size}, without the last line of a backup`,
       );
     }
-    const stored: Stored = { file, start, lastStart, chunks: end.chunks, bytes: end.bytes, isWhole: end.isWhole };
+    const stored: ChunkRegion = { file, start, lastStart, chunks: end.chunks, bytes: end.bytes, isIntact: end.isIntact };
     return {
       file,
       fileBytes: found.size,
       bytes: end.bytes,
       header,
-      chunks: () => expandedChunks(stored),
+      chunks: () => decompressedChunks(stored),
       check: async () => {
         for await (const _chunk of storedChunks(stored));
       },
@@ -74,11 +74,11 @@ export function openBackup(file: string): Promise<OpenedBackup> {
 }
 
 /** The location of the chunks in the file, and their totals according to the last line. */
-interface Stored extends BackupEnd {
+interface ChunkRegion extends BackupEnd {
   readonly file: string;
   readonly start: number;
   readonly lastStart: number;
-  readonly isWhole: (crc: number) => boolean;
+  readonly isIntact: (crc: number) => boolean;
 }
 
 interface StoredChunk {
@@ -126,7 +126,7 @@ async function readBeginning(
   const start = FIRST_BYTES + first.headerBytes;
   if (start > size && !hasEnd) throw new BackupError(file, `is truncated: it ends at byte ${size}, within its header`);
   const text = await readAt(handle, FIRST_BYTES, Math.min(first.headerBytes, size));
-  const header = isHeaderWhole(line, first, text) ? parseHeader(text.toString('utf8')) : null;
+  const header = isHeaderIntact(line, first, text) ? parseHeader(text.toString('utf8')) : null;
   if (header === null) throw new BackupError(file, 'is corrupted: checksum mismatch in the first line or header');
   if (first.format !== FORMAT) {
     throw new BackupError(
@@ -138,7 +138,7 @@ async function readBeginning(
 }
 
 /** Yields each verified chunk as it is stored, then verifies the checksum of the entire file. */
-async function* storedChunks(stored: Stored): AsyncGenerator<StoredChunk> {
+async function* storedChunks(stored: ChunkRegion): AsyncGenerator<StoredChunk> {
   const { file, start, lastStart } = stored;
   const handle = await open(file, 'r');
   try {
@@ -152,13 +152,13 @@ async function* storedChunks(stored: Stored): AsyncGenerator<StoredChunk> {
       const head = headBytes.length < CHUNK_HEAD_BYTES ? null : parseChunkHead(headBytes);
       if (head === null || at + CHUNK_HEAD_BYTES + head.storedBytes > lastStart) throw damaged();
       const payload = await readAt(handle, at + CHUNK_HEAD_BYTES, head.storedBytes);
-      if (!isChunkWhole(headBytes, head, payload)) throw damaged();
+      if (!isChunkIntact(headBytes, head, payload)) throw damaged();
       crc = crc32(payload, crc32(headBytes, crc));
       bytes += head.bytes;
       yield { at, head, payload };
       at += CHUNK_HEAD_BYTES + head.storedBytes;
     }
-    if (chunks !== stored.chunks || bytes !== stored.bytes || !stored.isWhole(crc)) {
+    if (chunks !== stored.chunks || bytes !== stored.bytes || !stored.isIntact(crc)) {
       throw new BackupError(
         file,
         `is corrupted: its contents do not match the totals or checksum in its last line, at byte ${lastStart} (expected ${stored.chunks} chunks with ${stored.bytes} bytes, found ${chunks} with ${bytes})`,
@@ -169,10 +169,10 @@ async function* storedChunks(stored: Stored): AsyncGenerator<StoredChunk> {
   }
 }
 
-async function* expandedChunks(stored: Stored): AsyncGenerator<Uint8Array> {
+async function* decompressedChunks(stored: ChunkRegion): AsyncGenerator<Uint8Array> {
   const expanding: Promise<Uint8Array>[] = [];
   for await (const chunk of storedChunks(stored)) {
-    const expanded = expand(stored.file, chunk);
+    const expanded = decompress(stored.file, chunk);
     // Avoid an unhandled rejection if an earlier chunk fails and this promise is never awaited.
     expanded.catch(() => undefined);
     expanding.push(expanded);
@@ -185,7 +185,7 @@ function nextOf(expanding: Promise<Uint8Array>[]): Promise<Uint8Array> {
   return expanding.shift() ?? Promise.resolve(new Uint8Array(0));
 }
 
-async function expand(file: string, { at, head, payload }: StoredChunk): Promise<Uint8Array> {
+async function decompress(file: string, { at, head, payload }: StoredChunk): Promise<Uint8Array> {
   if (head.kind === ChunkKind.stored) return payload;
   const chunk = await inflate(payload, { maxOutputLength: Math.max(1, head.bytes) }).catch(() => null);
   if (chunk?.length !== head.bytes) throw new BackupError(file, `is corrupted: the chunk at byte ${at} cannot be decompressed`);

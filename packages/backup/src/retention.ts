@@ -20,12 +20,12 @@ export function backupName({ cluster, zxid }: Pick<BackupHeader, 'cluster' | 'zx
   return `${cluster.replace(/[^A-Za-z0-9._-]/g, '_').replace(/^\./, '_')}-${time}-${zxid}.backup`;
 }
 
-interface Found {
+interface BackupFile {
   readonly name: string;
   readonly backup: OpenedBackup;
 }
 
-export interface Retained {
+export interface RetentionResult {
   /** Names of the deleted files. */
   readonly deleted: readonly string[];
   /** One error message per unreadable or corrupted backup. These files are kept but do not count toward the limit. */
@@ -38,35 +38,35 @@ export interface Retained {
  * names the backup that the caller has just written; it is never deleted.
  */
 export async function keepNewest(
-  folder: string,
+  directory: string,
   keep: number,
   of: Pick<BackupHeader, 'cluster' | 'clusterId'>,
   justSaved?: string,
-): Promise<Retained> {
+): Promise<RetentionResult> {
   const deleted: string[] = [];
   const damaged: string[] = [];
-  const found: Found[] = [];
+  const found: BackupFile[] = [];
   const note = (error: unknown): void => void damaged.push(error instanceof Error ? error.message : String(error));
-  const names = await readdir(folder);
+  const names = await readdir(directory);
   for (const name of names.filter((each) => NAME.test(each))) {
     try {
-      const backup = await openBackup(join(folder, name));
+      const backup = await openBackup(join(directory, name));
       if (backup.header.cluster === of.cluster && backup.header.clusterId === of.clusterId) found.push({ name, backup });
     } catch (error) {
       note(error);
     }
   }
-  let whole = 0;
+  let intact = 0;
   for (const { name, backup } of newestFirst(found, justSaved)) {
-    if (whole >= keep) {
-      await rm(join(folder, name));
+    if (intact >= keep) {
+      await rm(join(directory, name));
       deleted.push(name);
       continue;
     }
-    await backup.check().then(() => (whole += 1), note);
+    await backup.check().then(() => (intact += 1), note);
   }
   for (const name of names.filter((each) => ABANDONED_PART.test(each))) {
-    const path = join(folder, name);
+    const path = join(directory, name);
     const part = await stat(path).catch(() => null);
     if (part === null || Date.now() - part.mtimeMs < ABANDONED_AFTER_MS) continue;
     await rm(path, { force: true });
@@ -80,7 +80,7 @@ export async function keepNewest(
  * case. If it was saved later, it comes from a concurrent run and is omitted, so that two runs do not delete each other's backups. If it was saved
  * earlier, it comes from a cluster that has since been bootstrapped again under the same name, and is the oldest.
  */
-function newestFirst(found: readonly Found[], justSaved: string | undefined): Found[] {
+function newestFirst(found: readonly BackupFile[], justSaved: string | undefined): BackupFile[] {
   const sorted = [...found].sort(
     ({ backup: one }, { backup: other }) => other.header.zxid - one.header.zxid || other.header.savedMs - one.header.savedMs,
   );

@@ -1,4 +1,4 @@
-import { OtherSnapshotFormat, SnapshotLoader } from '@grove/tree';
+import { UnsupportedSnapshotFormatError, SnapshotLoader } from '@grove/tree';
 import type { ReadCaller, ReadOutcome, Tree } from '@grove/tree';
 import { ByteReader, ErrorCode, OperationField, decodeResult, encodeOperation, readStat } from '@grove/wire';
 import type { Acl, Operation, OperationResult, ResultOf, Stat } from '@grove/wire';
@@ -12,7 +12,7 @@ import type { OpenedBackup } from './open-backup';
  */
 const TREE_OPTIONS = { maxDataBytes: 0, maxMultiParts: 0, historyMaxBytes: 16 * 1024 * 1024 };
 const OPERATOR: ReadCaller = { sessionId: 0, identities: ['super:backup'] };
-const CHILDREN_OF_PAGE = 10_000;
+const CHILDREN_PER_PAGE = 10_000;
 
 export interface SavedZnode {
   readonly path: string;
@@ -21,7 +21,7 @@ export interface SavedZnode {
 
 /** The znodes of a backup, loaded into memory as a replica would load them, and verified against the state digest. */
 export class SavedState {
-  private readonly lists = new Map<number, readonly Acl[]>();
+  private readonly acls = new Map<number, readonly Acl[]>();
 
   private constructor(
     readonly header: BackupHeader,
@@ -36,7 +36,7 @@ export class SavedState {
       try {
         return work();
       } catch (error) {
-        if (error instanceof OtherSnapshotFormat) throw new BackupError(file, `was written by Grove ${header.version}: ${error.message}`);
+        if (error instanceof UnsupportedSnapshotFormatError) throw new BackupError(file, `was written by Grove ${header.version}: ${error.message}`);
         throw new BackupError(file, `contains an invalid snapshot: ${error instanceof Error ? error.message : String(error)}`);
       }
     };
@@ -54,22 +54,22 @@ export class SavedState {
 
   /** Returns null if the znode does not exist. */
   stat(path: string): Stat | null {
-    const value = this.tree.valueNow(path);
+    const value = this.tree.currentValue(path);
     return value === null ? null : readStat(new ByteReader(value.stat));
   }
 
   /** Returns null if the znode does not exist or has null data, which is distinct from empty data. */
   data(path: string): Uint8Array | null {
-    const value = this.tree.valueNow(path);
+    const value = this.tree.currentValue(path);
     return value === null || value.noData ? null : value.data;
   }
 
   acl(path: string): readonly Acl[] {
     const number = this.tree.lookup(path)?.acl ?? 0;
-    let list = this.lists.get(number);
+    let list = this.acls.get(number);
     if (list === undefined) {
       list = this.read({ type: 'getAcl', path })?.acl ?? [];
-      this.lists.set(number, list);
+      this.acls.set(number, list);
     }
     return list;
   }
@@ -84,7 +84,7 @@ export class SavedState {
         type: 'getChildren',
         path,
         watch: false,
-        pageSize: CHILDREN_OF_PAGE,
+        pageSize: CHILDREN_PER_PAGE,
         withStat: true,
         ...(pageToken !== undefined && { pageToken }),
       });

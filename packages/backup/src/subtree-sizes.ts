@@ -23,19 +23,19 @@ export function sizesOf(state: SavedState, root = '/'): StateSizes {
   const subtrees: SubtreeSize[] = [];
   let bytes = 0;
   /** Ancestors of the current znode, root first, with the running totals at the time each was entered. */
-  const above: { readonly path: string; readonly prefix: string; readonly znodesBefore: number; readonly bytesBefore: number }[] = [];
+  const ancestors: { readonly path: string; readonly prefix: string; readonly znodesBefore: number; readonly bytesBefore: number }[] = [];
   let znodes = 0;
   const leave = (): void => {
-    const left = above.pop();
+    const left = ancestors.pop();
     if (left !== undefined) subtrees.push({ path: left.path, znodes: znodes - left.znodesBefore, bytes: bytes - left.bytesBefore });
   };
   for (const { path, stat } of state.walk(root)) {
-    while (above.length > 0 && !path.startsWith(above[above.length - 1]?.prefix ?? '')) leave();
-    if (stat.numChildren > 0) above.push({ path, prefix: path === '/' ? '/' : `${path}/`, znodesBefore: znodes, bytesBefore: bytes });
+    while (ancestors.length > 0 && !path.startsWith(ancestors[ancestors.length - 1]?.prefix ?? '')) leave();
+    if (stat.numChildren > 0) ancestors.push({ path, prefix: path === '/' ? '/' : `${path}/`, znodesBefore: znodes, bytesBefore: bytes });
     kinds[stat.kind] = (kinds[stat.kind] ?? 0) + 1;
     znodes += 1;
     bytes += stat.dataLength;
   }
-  while (above.length > 0) leave();
+  while (ancestors.length > 0) leave();
   return { kinds, bytes, subtrees };
 }

@@ -3,7 +3,7 @@ import { constants, crc32, deflateRaw } from 'node:zlib';
 import { CHUNK_HEAD_BYTES, ChunkKind, encodeBeginning, encodeChunkHead, encodeEnd } from './backup-format';
 import type { BackupEnd } from './backup-format';
 import type { BackupHeader } from './backup-header';
-import { NewFile } from './new-file';
+import { AtomicFile } from './new-file';
 
 const deflate = promisify(deflateRaw);
 
@@ -30,7 +30,7 @@ export async function writeBackup(
   chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   options: WriteBackupOptions = {},
 ): Promise<WrittenBackup> {
-  const target = await NewFile.begin(file, options.replaces === true);
+  const target = await AtomicFile.begin(file, options.replaces === true);
   try {
     const written = await streamBackup(target, header, chunks, options.onProgress);
     await target.finish();
@@ -66,7 +66,7 @@ export async function streamBackup(
     await write((await packing.shift()) ?? []);
     onProgress?.(bytes, fileBytes);
   };
-  for await (const chunk of joined(chunks)) {
+  for await (const chunk of mergeSmallChunks(chunks)) {
     count += 1;
     bytes += chunk.length;
     const packed = pack(chunk);
@@ -81,7 +81,7 @@ export async function streamBackup(
 }
 
 /** Merges small chunks. This is safe because every chunk contains only complete records. */
-async function* joined(chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* mergeSmallChunks(chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let waiting: Uint8Array[] = [];
   let bytes = 0;
   for await (const chunk of chunks) {

@@ -26,10 +26,10 @@ export async function readPolicy(client: GroveClient): Promise<{ readonly policy
     client.getAcl(POLICY_PATH),
   ]);
   const [{ rights, identity } = { rights: 0, identity: null }] = acl;
-  const isMarked = POLICY_ACL.every(
+  const hasPolicyAcl = POLICY_ACL.every(
     (mark) => mark.rights === rights && mark.identity.scheme === identity?.scheme && mark.identity.id === identity.id,
   );
-  if (acl.length !== 1 || !isMarked || ofList.czxid !== stat.czxid)
+  if (acl.length !== 1 || !hasPolicyAcl || ofList.czxid !== stat.czxid)
     throw new GroveError(ErrorCode.NONODE, POLICY_PATH, 'this znode is not an access policy');
   const policy = decodePolicy(data);
   if (typeof policy === 'string') throw new GroveError(ErrorCode.MARSHALLINGERROR, POLICY_PATH, policy);

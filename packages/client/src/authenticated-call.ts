@@ -1,9 +1,9 @@
 import type { CallOptions } from '@grove/wire';
 import { openChannel } from './grpc-channel';
-import { callOf } from './membership';
+import { buildCallOptions } from './membership';
 import type { MembershipOptions } from './membership';
 import { channelCredentials } from './tls';
-import { ANSWER_MS, ask } from './unary';
+import { ANSWER_MS, unaryCall } from './unary';
 
 /** Makes one unary call with credentials. `timeoutMs` covers both the token functions and the call. */
 export async function authenticatedCall<T>(
@@ -14,10 +14,10 @@ export async function authenticatedCall<T>(
   options: MembershipOptions,
 ): Promise<T> {
   const startMs = Date.now();
-  const request = encode(await callOf(options));
+  const request = encode(await buildCallOptions(options));
   const channel = openChannel(endpoint, channelCredentials(options));
   try {
-    return await ask(channel, endpoint, method, request, decode, (options.timeoutMs ?? ANSWER_MS) - (Date.now() - startMs));
+    return await unaryCall(channel, endpoint, method, request, decode, (options.timeoutMs ?? ANSWER_MS) - (Date.now() - startMs));
   } finally {
     channel.close();
   }

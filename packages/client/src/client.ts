@@ -1,4 +1,4 @@
-import { ErrorCode, isWrite, placeOperation } from '@grove/wire';
+import { ErrorCode, isWrite, encodeOperationInto } from '@grove/wire';
 import type { Acl, Child, DeleteOperation, GetChildrenOperation, Identity, MultiPartResult, MultiReadPartResult } from '@grove/wire';
 import type { Operation, OperationType } from '@grove/wire';
 import type { QuotaUse, ReadPart, ResultOf, Stat, WatcherType } from '@grove/wire';
@@ -31,7 +31,7 @@ import { connectTypes, createTypes, quotaTypes, removeWatchesTypes } from './opt
 import { GroveError, SessionCore, defaultSessionOptions } from './session';
 import type { AnswerTaker, PersistentListener, RequestCallback, SessionPorts, SessionState, StateListener, WatchListener } from './session';
 import { PromisedRequest } from './promised-request';
-import type { Outcome } from './promised-request';
+import type { ResultMapper } from './promised-request';
 import { channelCredentials } from './tls';
 import { renewToken } from './token-renewal';
 import { watchStream } from './watch-stream';
@@ -65,12 +65,12 @@ function createOperation(path: string, data: DataInput | null, options: CreateOp
   };
 }
 
-function quotaOperation(path: string, limits: QuotaLimits): Made<'setQuota'> {
+function quotaOperation(path: string, limits: QuotaLimits): OperationOf<'setQuota'> {
   checkOptions(limits, quotaTypes);
   return { type: 'setQuota', path, quota: { ...NO_LIMITS, ...limits } };
 }
 
-function multiOperation(parts: readonly MultiPartInput[]): Made<'multi'> {
+function multiOperation(parts: readonly MultiPartInput[]): OperationOf<'multi'> {
   for (const part of parts) checkPart(part);
   return { type: 'multi', parts: partsOf(parts) };
 }
@@ -79,38 +79,38 @@ function multiOperation(parts: readonly MultiPartInput[]): Made<'multi'> {
 const noOptions: ReadOptions = {};
 
 // Result mappers for the most frequent operations, shared to avoid an allocation per call.
-const whole: Outcome<'getChildren', { readonly result: ResultOf<'getChildren'>; readonly zxid: number }> = {
+const fullResult: ResultMapper<'getChildren', { readonly result: ResultOf<'getChildren'>; readonly zxid: number }> = {
   of: (result, zxid) => ({ result, zxid }),
 };
-const created: Outcome<'create', { readonly path: string; readonly stat: Stat; readonly zxid: number }> = {
+const created: ResultMapper<'create', { readonly path: string; readonly stat: Stat; readonly zxid: number }> = {
   of: ({ path, stat }, zxid) => ({ path, stat, zxid }),
 };
-const deleted: Outcome<'delete', { readonly deleted: number; readonly zxid: number }> = {
+const deleted: ResultMapper<'delete', { readonly deleted: number; readonly zxid: number }> = {
   of: (result, zxid) => ({ deleted: result.deleted ?? 1, zxid }),
 };
-const changed: Outcome<'setData' | 'setAcl', { readonly stat: Stat; readonly zxid: number }> = {
+const changed: ResultMapper<'setData' | 'setAcl', { readonly stat: Stat; readonly zxid: number }> = {
   of: ({ stat }, zxid) => ({ stat, zxid }),
 };
-const found: Outcome<'exists', Stat | null> = {
+const found: ResultMapper<'exists', Stat | null> = {
   of: ({ stat }) => stat,
   unless: { code: ErrorCode.NONODE, value: null },
 };
-const read: Outcome<'getData', { readonly data: Uint8Array; readonly stat: Stat; readonly zxid: number; readonly noData?: true }> = {
+const read: ResultMapper<'getData', { readonly data: Uint8Array; readonly stat: Stat; readonly zxid: number; readonly noData?: true }> = {
   of: ({ data, stat, noData }, zxid) => (noData === true ? { data, stat, zxid, noData } : { data, stat, zxid }),
 };
-const listed: Outcome<'getChildren', { readonly children: readonly string[]; readonly stat: Stat; readonly zxid: number }> = {
+const listed: ResultMapper<'getChildren', { readonly children: readonly string[]; readonly stat: Stat; readonly zxid: number }> = {
   of: ({ children, stat }, zxid) => ({ children, stat, zxid }),
 };
-const done: Outcome<OperationType, { readonly zxid: number }> = { of: (_result, zxid) => ({ zxid }) };
+const done: ResultMapper<OperationType, { readonly zxid: number }> = { of: (_result, zxid) => ({ zxid }) };
 
-type Made<Type extends OperationType> = Extract<Operation, { readonly type: Type }>;
+type OperationOf<Type extends OperationType> = Extract<Operation, { readonly type: Type }>;
 
 /**
  * Holds `resolve` and `reject` of the most recently created promise. Allocating an executor closure per promise would cost as much as the
  * rest of the request.
  */
 const settlers = { resolve: (_value: unknown): void => undefined, reject: (_error: Error): void => undefined };
-const takeSettlers = (resolve: (value: never) => void, reject: (error: Error) => void): void => {
+const captureSettlers = (resolve: (value: never) => void, reject: (error: Error) => void): void => {
   settlers.resolve = resolve as (value: unknown) => void;
   settlers.reject = reject;
 };
@@ -127,10 +127,10 @@ export class GroveClient {
   /** Aborted as soon as `close` is called, before the cluster deletes the session's ephemeral znodes. */
   readonly closing: AbortSignal = this.closeRequest.signal;
   /** Accepted credentials. Watch streams have no session and must authenticate with them again. */
-  private readonly proven: Auth[] = [];
+  private readonly acceptedAuth: Auth[] = [];
   private stopRenewal: (() => void) | null = null;
   /** The number of addWatch requests in flight, by mode and path. */
-  private readonly adding = new Map<string, number>();
+  private readonly pendingAddWatches = new Map<string, number>();
 
   /**
    * Use {@link connect} instead.
@@ -284,7 +284,7 @@ export class GroveClient {
         }),
         path,
         isFirst && watch !== undefined ? { ...freshness, watch } : freshness,
-        whole,
+        fullResult,
         'generator',
       );
       // Copy the token, because it outlives the frame that contains it.
@@ -342,22 +342,22 @@ export class GroveClient {
    * @throws {@link GroveError} AUTHFAILED if the credential is rejected; the server then closes the connection.
    */
   addAuth(scheme: string, credential: Auth['credential']): Promise<void> {
-    if (typeof credential !== 'function') return this.prove({ scheme, credential }, () => this.remember({ scheme, credential }));
-    if (scheme === 'bearer') return this.followTokens({ scheme, credential });
+    if (typeof credential !== 'function') return this.sendAuth({ scheme, credential }, () => this.rememberAuth({ scheme, credential }));
+    if (scheme === 'bearer') return this.startTokenRenewal({ scheme, credential });
     return Promise.reject(new GroveError(ErrorCode.BADARGUMENTS, '', 'a credential function is supported only for the bearer scheme'));
   }
 
-  private prove({ scheme, credential }: AuthOptions, onProved: () => void = () => undefined): Promise<void> {
+  private sendAuth({ scheme, credential }: AuthOptions, onAuthenticated: () => void = () => undefined): Promise<void> {
     return this.call(() => ({ type: 'addAuth', credential: { scheme, credential: credentialBytes(credential) } }), '', noOptions, {
-      of: onProved,
+      of: onAuthenticated,
     });
   }
 
-  private async followTokens(source: TokenSource): Promise<void> {
+  private async startTokenRenewal(source: TokenSource): Promise<void> {
     const { scheme } = source;
     const first = await this.whileOpen(source.credential());
-    await this.prove({ scheme, credential: first }, () => {
-      this.remember(source);
+    await this.sendAuth({ scheme, credential: first }, () => {
+      this.rememberAuth(source);
       this.stopRenewal = renewToken(source, first, (credential) => {
         this.transport.token = credential;
         return this.replaceToken(credential).finally(() => (this.transport.token = null));
@@ -385,16 +385,16 @@ export class GroveClient {
   /** Reports an access change if the renewed token carries different identities, such as other groups. */
   private async replaceToken(credential: string): Promise<void> {
     const renewal = { scheme: 'bearer', credential };
-    if (this.core.accessListeners.size === 0) return this.prove(renewal);
+    if (this.core.accessListeners.size === 0) return this.sendAuth(renewal);
     const identities = (): Promise<string> => this.whoAmI().then(JSON.stringify, String);
-    const [before, , after] = await Promise.all([identities(), this.prove(renewal), identities()]);
+    const [before, , after] = await Promise.all([identities(), this.sendAuth(renewal), identities()]);
     if (before !== after) this.core.reportAccessChange();
   }
 
-  private remember(auth: Auth): void {
-    const replaced = auth.scheme === 'bearer' ? this.proven.findIndex(({ scheme }) => scheme === 'bearer') : -1;
+  private rememberAuth(auth: Auth): void {
+    const replaced = auth.scheme === 'bearer' ? this.acceptedAuth.findIndex(({ scheme }) => scheme === 'bearer') : -1;
     if (replaced >= 0) this.stopRenewal?.();
-    this.proven[replaced < 0 ? this.proven.length : replaced] = auth;
+    this.acceptedAuth[replaced < 0 ? this.acceptedAuth.length : replaced] = auth;
     this.core.reportAccessChange();
   }
 
@@ -459,27 +459,27 @@ export class GroveClient {
     checkOptions(options, addWatchTypes);
     const isRecursive = options.recursive ?? false;
     const { types = [], withData = false, withPreviousData = false } = options;
-    const asked = { ...(types.length > 0 && { types }), ...(withData && { withData }), ...(withPreviousData && { withPreviousData }) };
+    const eventOptions = { ...(types.length > 0 && { types }), ...(withData && { withData }), ...(withPreviousData && { withPreviousData }) };
     const persistent: PersistentListener = {
-      options: asked,
+      options: eventOptions,
       onEvent: listener,
       onLost: (code) => options.onLost?.(new GroveError(code, path, 'the watch missed events; read the current state and watch again')),
     };
     const mode = isRecursive ? 'persistentRecursive' : 'persistent';
-    const place = `${mode} ${path}`;
-    this.adding.set(place, (this.adding.get(place) ?? 0) + 1);
+    const watchKey = `${mode} ${path}`;
+    this.pendingAddWatches.set(watchKey, (this.pendingAddWatches.get(watchKey) ?? 0) + 1);
     try {
       const added = { of: () => this.core.watches.addPersistent(path, isRecursive, persistent) };
-      await this.call(() => ({ type: 'addWatch', path, mode, ...asked }), path, noOptions, added, 'generator');
+      await this.call(() => ({ type: 'addWatch', path, mode, ...eventOptions }), path, noOptions, added, 'generator');
     } finally {
-      const others = (this.adding.get(place) ?? 1) - 1;
-      if (others > 0) this.adding.set(place, others);
-      else this.adding.delete(place);
+      const others = (this.pendingAddWatches.get(watchKey) ?? 1) - 1;
+      if (others > 0) this.pendingAddWatches.set(watchKey, others);
+      else this.pendingAddWatches.delete(watchKey);
     }
     return {
       remove: async () => {
         // The server keeps one watch per mode and path. Leave it if another listener uses it or is being added.
-        if (!this.core.watches.removePersistent(path, isRecursive, persistent) || this.adding.has(place)) return;
+        if (!this.core.watches.removePersistent(path, isRecursive, persistent) || this.pendingAddWatches.has(watchKey)) return;
         try {
           await this.removeWatches(path, { type: mode });
         } catch (error) {
@@ -516,7 +516,7 @@ export class GroveClient {
 
   /** Returns a {@link WatchStream} that uses this client's endpoints and credentials. The stream is independent of the session. */
   watchStream(path: string, options: Omit<WatchStreamOptions, 'endpoints' | 'credentials' | 'tls'> = {}): WatchStream {
-    return watchStream(path, { ...this.streamOptions, auth: this.proven, ...options });
+    return watchStream(path, { ...this.streamOptions, auth: this.acceptedAuth, ...options });
   }
 
   /**
@@ -548,13 +548,13 @@ export class GroveClient {
    * chaining another would reorder continuations (see `received-order.ts`) and cost as much as decoding the response.
    */
   private call<Type extends OperationType, Value>(
-    operation: Made<Type> | (() => Made<Type>),
+    operation: OperationOf<Type> | (() => OperationOf<Type>),
     path: string,
     options: ReadOptions,
-    outcome: Outcome<Type, Value>,
+    outcome: ResultMapper<Type, Value>,
     taker: AnswerTaker = 'promise',
   ): Promise<Value> {
-    const promise = new Promise<Value>(takeSettlers);
+    const promise = new Promise<Value>(captureSettlers);
     const resolve = settlers.resolve as (value: Value) => void;
     const { reject } = settlers;
     try {
@@ -565,7 +565,7 @@ export class GroveClient {
       const { watch } = options;
       const whenAnswered = typeof watch !== 'function' ? null : (code: number) => this.setOneShot(type, path, code, watch);
       const request = new PromisedRequest(type, isWrite(type), options, taker, path, outcome, resolve, reject, whenAnswered);
-      placeOperation(made, request);
+      encodeOperationInto(made, request);
       this.core.request(request);
     } catch (error) {
       reject(error as Error);

@@ -1,5 +1,5 @@
 import type { MultiPart, OperationResult } from '@grove/wire';
-import { isSmallPart } from './session/small-parts';
+import { isSmallView } from './session/small-parts';
 
 /** Znode data as accepted by the client: a string (stored as UTF-8), a Buffer, a typed array or an ArrayBuffer. */
 export type DataInput = string | ArrayBufferView | ArrayBufferLike;
@@ -54,7 +54,7 @@ export function partsOf(parts: readonly MultiPartInput[]): readonly MultiPart[] 
 /** Copies a small view of a large message, so that retaining the data does not retain the message. */
 function detach(holder: { data: Uint8Array }): void {
   const { data } = holder;
-  if (isSmallPart(data)) holder.data = data.length === 0 ? NO_DATA : Buffer.from(data);
+  if (isSmallView(data)) holder.data = data.length === 0 ? NO_DATA : Buffer.from(data);
 }
 
 /** Detaches all data in a result, in place. The result must not be shared. */

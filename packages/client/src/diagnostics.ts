@@ -9,10 +9,10 @@ import {
 import type { Examination, SessionDetails, Traffic } from '@grove/wire';
 import { authenticatedCall } from './authenticated-call';
 import { methods, openChannel } from './grpc-channel';
-import { callOf } from './membership';
+import { buildCallOptions } from './membership';
 import type { MembershipOptions } from './membership';
 import { channelCredentials } from './tls';
-import { ANSWER_MS, ask } from './unary';
+import { ANSWER_MS, unaryCall } from './unary';
 
 /** Selects the sessions that {@link listSessions} returns. */
 export interface SessionsFilter {
@@ -44,8 +44,8 @@ export async function listSessions(
   try {
     for (let afterSessionId = 0; ;) {
       const deadlineMs = Date.now() + (options.timeoutMs ?? ANSWER_MS);
-      const request = encodeListSessionsRequest({ sessionId, owningBelow, limit: 0, afterSessionId }, await callOf(options));
-      const page = await ask(channel, endpoint, methods.listSessions, request, decodeSessionsPage, deadlineMs - Date.now());
+      const request = encodeListSessionsRequest({ sessionId, owningBelow, limit: 0, afterSessionId }, await buildCallOptions(options));
+      const page = await unaryCall(channel, endpoint, methods.listSessions, request, decodeSessionsPage, deadlineMs - Date.now());
       found.push(...page.sessions);
       if (page.nextAfter <= afterSessionId) return found;
       afterSessionId = page.nextAfter;

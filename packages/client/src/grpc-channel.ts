@@ -3,7 +3,7 @@ import type { ChannelCredentials, ClientOptions, ServiceError } from '@grpc/grpc
 import { ErrorCode, decodeStatusDetails, errorCodeOf } from '@grove/wire';
 import { parseEndpoint } from './endpoints';
 import { GroveError } from './session/grove-error';
-import { sentName } from './tls';
+import { sniNameFor } from './tls';
 
 /** Server frames are about 0.5 MiB and single responses slightly over 1 MiB. Anything much larger is a list that should be paginated. */
 export const RECEIVE_BYTES_MAX = 16 * 1024 * 1024;
@@ -28,7 +28,7 @@ const channelOptions: ClientOptions = {
 /** Opens a channel to one replica. Throws a TypeError for a malformed address, before dialing. */
 export function openChannel(address: string, channelCredentials: ChannelCredentials | undefined): Client {
   const endpoint = parseEndpoint(address);
-  const name = sentName(endpoint, channelCredentials);
+  const name = sniNameFor(endpoint, channelCredentials);
   const options = name === undefined ? channelOptions : { ...channelOptions, 'grpc.ssl_target_name_override': name };
   return new Client(endpoint, channelCredentials ?? grpcCredentials.createInsecure(), options);
 }
@@ -63,10 +63,10 @@ export function reasonOf(details: string): string {
 }
 
 /** Strips the error name and path that the server prepends for generic gRPC clients. GroveError adds them itself. */
-function wordsOf({ reason, path, message }: { readonly reason: string; readonly path: string; readonly message: string }): string {
-  const front = path === '' ? reason : `${reason}: ${path}`;
-  if (message === front) return '';
-  return message.startsWith(`${front}: `) ? message.slice(front.length + 2) : message;
+function stripErrorPrefix({ reason, path, message }: { readonly reason: string; readonly path: string; readonly message: string }): string {
+  const prefix = path === '' ? reason : `${reason}: ${path}`;
+  if (message === prefix) return '';
+  return message.startsWith(`${prefix}: `) ? message.slice(prefix.length + 2) : message;
 }
 
 /** Converts a gRPC error, using the attached ErrorInfo if there is one and the gRPC status otherwise. */
@@ -75,7 +75,7 @@ export function toGroveError(error: ServiceError, path: string): GroveError {
   const details = attached instanceof Uint8Array ? decodeStatusDetails(attached) : null;
   const code = details === null ? null : errorCodeOf(details.reason);
   if (details !== null && code !== null) {
-    return new GroveError(code, details.path || path, wordsOf(details), details.zxid, details.retryAfterMs);
+    return new GroveError(code, details.path || path, stripErrorPrefix(details), details.zxid, details.retryAfterMs);
   }
   switch (error.code) {
     case grpcStatus.UNAVAILABLE:

@@ -20,42 +20,42 @@ export class GrpcTransport implements ClientTransport {
   constructor(private readonly credentials: ChannelCredentials | undefined) {}
 
   connect(endpoint: string, events: ConnectionEvents): ClientConnection {
-    const place = hostAndPort(endpoint);
+    const address = hostAndPort(endpoint);
     const tls = this.credentials === undefined ? undefined : tlsSettingsOf(this.credentials);
     const metadata = this.token === null ? [] : [{ name: 'authorization', value: `Bearer ${this.token.trim()}` }];
-    return place === null || tls === null
-      ? this.openByChannel(endpoint, events, metadata)
-      : new SessionStream(endpoint, place, tls, events, metadata);
+    return address === null || tls === null
+      ? this.openWithGrpcJs(endpoint, events, metadata)
+      : new SessionStream(endpoint, address, tls, events, metadata);
   }
 
   /**
    * Opens the stream with grpc-js, for credentials and endpoints that only it supports. Each attempt uses a new channel, so grpc-js backoff
    * never delays it.
    */
-  private openByChannel(endpoint: string, events: ConnectionEvents, fields: readonly HeaderField[]): ClientConnection {
+  private openWithGrpcJs(endpoint: string, events: ConnectionEvents, fields: readonly HeaderField[]): ClientConnection {
     const metadata = new Metadata();
     for (const { name, value } of fields) metadata.set(name, value);
     const channel = openChannel(endpoint, this.credentials);
     const call = channel.makeBidiStreamRequest<Buffer, Buffer>(methods.session, identity, identity, metadata, {});
-    let isOver = false;
-    const over = (reason: string): void => {
-      if (isOver) return;
-      isOver = true;
+    let isClosed = false;
+    const handleClose = (reason: string): void => {
+      if (isClosed) return;
+      isClosed = true;
       channel.close();
       events.onClosed(reason);
     };
     call.on('data', (frame: Buffer) => {
-      if (!isOver) events.onFrame(frame);
+      if (!isClosed) events.onFrame(frame);
     });
-    call.on('error', (error: Error & { readonly details?: string }) => over(reasonOf(error.details ?? error.message)));
-    call.on('end', () => over('the stream ended'));
+    call.on('error', (error: Error & { readonly details?: string }) => handleClose(reasonOf(error.details ?? error.message)));
+    call.on('end', () => handleClose('the stream ended'));
     return {
       send: (frame) => {
-        if (!isOver) call.write(asBuffer(frame));
+        if (!isClosed) call.write(asBuffer(frame));
       },
       close: () => {
-        if (isOver) return;
-        isOver = true;
+        if (isClosed) return;
+        isClosed = true;
         // Earlier writes are sent first. Closing the channel also terminates a stream that does not end by itself.
         call.cancel();
         channel.close();

@@ -26,13 +26,13 @@ export interface MembershipOptions extends UnaryOptions {
 
 const TIMEOUT_MS = 20_000;
 /** Time allowed for connecting before the next replica is tried. */
-const CONNECT_MS = 3_000;
+const CONNECT_TIMEOUT_MS = 3_000;
 /** Time allowed for a read. A replica without a leader reports that sooner. */
-const ANSWER_MS = 3_000;
+const RESPONSE_TIMEOUT_MS = 3_000;
 /** Errors after which nothing has changed, so the call can be retried on another replica. */
-const NOTHING_DONE: ReadonlySet<number> = new Set([ErrorCode.CONNECTIONLOSS, ErrorCode.OPERATIONTIMEOUT]);
+const RETRYABLE_CODES: ReadonlySet<number> = new Set([ErrorCode.CONNECTIONLOSS, ErrorCode.OPERATIONTIMEOUT]);
 /** Retry delay while another change or a learner promotion is being committed. */
-const PAUSE_MS = 100;
+const RETRY_DELAY_MS = 100;
 /** Below this feature level, a replica may run a version that silently ignores the newer request fields. */
 const LEVEL_OF_OBSERVERS = 2;
 
@@ -42,8 +42,8 @@ const LEVEL_OF_OBSERVERS = 2;
  */
 export async function listMembers(endpoints: Endpoints, options: MembershipOptions = {}): Promise<Membership> {
   const deadlineMs = Date.now() + (options.timeoutMs ?? TIMEOUT_MS);
-  const request = asBuffer(encodeListMembersRequest({ ...(await callOf(options, TIMEOUT_MS)), linearizable: true }));
-  return onOne(endpoints, options, deadlineMs, (channel, soonMs) => read(channel, request, soonMs));
+  const request = asBuffer(encodeListMembersRequest({ ...(await buildCallOptions(options, TIMEOUT_MS)), linearizable: true }));
+  return withFailover(endpoints, options, deadlineMs, (channel, readDeadlineMs) => read(channel, request, readDeadlineMs));
 }
 
 /**
@@ -54,13 +54,13 @@ export async function listMembers(endpoints: Endpoints, options: MembershipOptio
  */
 export async function changeMembers(endpoints: Endpoints, change: MembershipChange, options: MembershipOptions = {}): Promise<Membership> {
   const deadlineMs = Date.now() + (options.timeoutMs ?? TIMEOUT_MS);
-  const call = await callOf(options, TIMEOUT_MS);
+  const call = await buildCallOptions(options, TIMEOUT_MS);
   const request = asBuffer(encodeMembershipChange(change, call));
-  const question = asBuffer(encodeListMembersRequest({ ...call, linearizable: true }));
-  return onOne(endpoints, options, deadlineMs, async (channel, soonMs) => {
+  const listRequest = asBuffer(encodeListMembersRequest({ ...call, linearizable: true }));
+  return withFailover(endpoints, options, deadlineMs, async (channel, readDeadlineMs) => {
     // Read first: sending the change to an unresponsive replica would leave its outcome unknown.
-    const { featureLevel } = await read(channel, question, soonMs);
-    if (isExtended(change) && featureLevel < LEVEL_OF_OBSERVERS) throw new GroveError(ErrorCode.BADARGUMENTS, '', TOO_LOW);
+    const { featureLevel } = await read(channel, listRequest, readDeadlineMs);
+    if (isExtended(change) && featureLevel < LEVEL_OF_OBSERVERS) throw new GroveError(ErrorCode.BADARGUMENTS, '', FEATURE_LEVEL_TOO_LOW);
     for (;;) {
       try {
         const membership = await send(channel, methods.changeMembers, request, deadlineMs);
@@ -68,20 +68,20 @@ export async function changeMembers(endpoints: Endpoints, change: MembershipChan
         throw new GroveError(ErrorCode.UNIMPLEMENTED, '', "this replica's version does not support dry runs; nothing was changed");
       } catch (error) {
         const isInProgress = error instanceof GroveError && error.code === ErrorCode.RECONFIGINPROGRESS;
-        if (!isInProgress || Date.now() + PAUSE_MS >= deadlineMs) throw error;
-        await delay(PAUSE_MS);
+        if (!isInProgress || Date.now() + RETRY_DELAY_MS >= deadlineMs) throw error;
+        await delay(RETRY_DELAY_MS);
       }
     }
   });
 }
 
-const TOO_LOW = `observers and voter replacement require feature level ${LEVEL_OF_OBSERVERS}; upgrade all replicas, then run grove member raise`;
+const FEATURE_LEVEL_TOO_LOW = `observers and voter replacement require feature level ${LEVEL_OF_OBSERVERS}; upgrade all replicas, then run grove member raise`;
 
 function isExtended({ observing = [], promoting = [], replacing = [] }: MembershipChange): boolean {
   return observing.length + promoting.length + replacing.length > 0;
 }
 
-export async function callOf(options: MembershipOptions, defaultTimeoutMs = UNARY_TIMEOUT_MS): Promise<CallOptions> {
+export async function buildCallOptions(options: MembershipOptions, defaultTimeoutMs = UNARY_TIMEOUT_MS): Promise<CallOptions> {
   checkOptions(options, unaryTypes);
   const { auth, timeoutMs } = options;
   return {
@@ -97,11 +97,11 @@ export async function callOf(options: MembershipOptions, defaultTimeoutMs = UNAR
  * Runs `work` against each endpoint in order until one succeeds or fails with a non-retryable error. `readDeadlineMs` leaves time for the
  * remaining endpoints.
  */
-async function onOne<T>(
+async function withFailover<T>(
   endpoints: Endpoints,
   options: MembershipOptions,
   deadlineMs: number,
-  work: (channel: Client, soonMs: number) => Promise<T>,
+  work: (channel: Client, readDeadlineMs: number) => Promise<T>,
 ): Promise<T> {
   const addresses = parseEndpoints(endpoints);
   let last = new GroveError(ErrorCode.BADARGUMENTS, '', 'no endpoints');
@@ -109,11 +109,11 @@ async function onOne<T>(
     const isLast = at === addresses.length - 1;
     const channel = openChannel(endpoint, channelCredentials(options));
     try {
-      await connected(channel, endpoint, Math.min(deadlineMs, Date.now() + CONNECT_MS));
+      await connected(channel, endpoint, Math.min(deadlineMs, Date.now() + CONNECT_TIMEOUT_MS));
       const leftMs = deadlineMs - Date.now();
-      return await work(channel, isLast ? deadlineMs : Date.now() + Math.min(leftMs / 2, ANSWER_MS));
+      return await work(channel, isLast ? deadlineMs : Date.now() + Math.min(leftMs / 2, RESPONSE_TIMEOUT_MS));
     } catch (error) {
-      if (!(error instanceof GroveError) || !NOTHING_DONE.has(error.code)) throw error;
+      if (!(error instanceof GroveError) || !RETRYABLE_CODES.has(error.code)) throw error;
       last = error;
     } finally {
       channel.close();
@@ -126,14 +126,14 @@ async function onOne<T>(
 function connected(channel: Client, endpoint: string, deadlineMs: number): Promise<void> {
   const at = channel.getChannel();
   return new Promise((resolve, reject) => {
-    const look = (error?: Error): void => {
+    const check = (error?: Error): void => {
       const state = at.getConnectivityState(true);
       if (state === connectivityState.READY) resolve();
       else if (error !== undefined || state === connectivityState.TRANSIENT_FAILURE || state === connectivityState.SHUTDOWN) {
         reject(new GroveError(ErrorCode.CONNECTIONLOSS, '', `${endpoint} cannot be reached`));
-      } else at.watchConnectivityState(state, deadlineMs, look);
+      } else at.watchConnectivityState(state, deadlineMs, check);
     };
-    look();
+    check();
   });
 }
 
@@ -169,7 +169,7 @@ function send(channel: Client, method: string, request: Buffer, deadlineMs: numb
 /** Maps a lost connection or timeout to OUTCOMEUNKNOWN, unless the replica itself returned that error. */
 function failureOf(error: ServiceError): GroveError {
   const failure = toGroveError(error, '');
-  const isAnswer = error.metadata.get('grpc-status-details-bin').length > 0;
-  const isOpen = failure.code === ErrorCode.CONNECTIONLOSS || failure.code === ErrorCode.OPERATIONTIMEOUT;
-  return isOpen && !isAnswer ? new GroveError(ErrorCode.OUTCOMEUNKNOWN, '', failure.message) : failure;
+  const isFromServer = error.metadata.get('grpc-status-details-bin').length > 0;
+  const isAmbiguous = failure.code === ErrorCode.CONNECTIONLOSS || failure.code === ErrorCode.OPERATIONTIMEOUT;
+  return isAmbiguous && !isFromServer ? new GroveError(ErrorCode.OUTCOMEUNKNOWN, '', failure.message) : failure;
 }

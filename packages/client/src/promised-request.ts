@@ -7,7 +7,7 @@ import { GroveError, PendingRequest } from './session';
 import type { Answer, AnswerTaker } from './session';
 
 /** Maps a response to the value returned to the caller. */
-export interface Outcome<Type extends OperationType, Value> {
+export interface ResultMapper<Type extends OperationType, Value> {
   /** Called synchronously, before the next item in the frame, which may be a related event. */
   of(result: ResultOf<Type>, zxid: number): Value;
   /** An error code that resolves to a value instead of rejecting, such as NONODE for `exists`. */
@@ -22,18 +22,18 @@ export class PromisedRequest<Type extends OperationType, Value> extends PendingR
     options: ReadOptions,
     taker: AnswerTaker,
     private readonly path: string,
-    private readonly outcome: Outcome<Type, Value>,
+    private readonly outcome: ResultMapper<Type, Value>,
     private readonly resolve: (value: Value) => void,
     private readonly reject: (error: Error) => void,
     /** Called with the response code before the promise is settled. */
-    private readonly whenAnswered: ((code: number) => void) | null,
+    private readonly onResponseCode: ((code: number) => void) | null,
   ) {
     super(type, isWrite, options.consistency === 'linearizable' ? 2 : 0, options.minZxid ?? 0, taker);
   }
 
   answered(answer: Answer): void {
     const { code } = answer;
-    this.whenAnswered?.(code);
+    this.onResponseCode?.(code);
     if (code !== 0) {
       this.failed(answer);
       return;

@@ -31,7 +31,7 @@ export interface SavedSnapshot {
 }
 
 const SILENCE_MS_MAX = 30_000;
-const MAKING_FACTOR = 4;
+const FIRST_MESSAGE_TIMEOUT_FACTOR = 4;
 
 /**
  * Downloads a consistent snapshot of the cluster's state from the replica at `endpoint`. After a failure, start again on any replica.
@@ -42,7 +42,7 @@ export async function saveSnapshot(endpoint: string, options: SaveSnapshotOption
   const first = await parts.next();
   if (first.done === true || first.value.type !== 'header') {
     await parts.return();
-    throw unreadable(endpoint);
+    throw malformedSnapshotError(endpoint);
   }
   return { header: first.value.header, chunks: chunksOf(endpoint, parts) };
 }
@@ -56,12 +56,12 @@ async function* chunksOf(endpoint: string, parts: AsyncIterable<SavedSnapshotPar
       bytes += part.chunk.length;
       yield part.chunk;
     } else if (part.type === 'end' && part.chunks === chunks && part.bytes === bytes) return;
-    else throw unreadable(endpoint);
+    else throw malformedSnapshotError(endpoint);
   }
   throw new GroveError(ErrorCode.CONNECTIONLOSS, '', `${endpoint} closed the stream before the snapshot was complete`);
 }
 
-function unreadable(endpoint: string): GroveError {
+function malformedSnapshotError(endpoint: string): GroveError {
   return new GroveError(ErrorCode.MARSHALLINGERROR, '', `${endpoint} sent a malformed snapshot`);
 }
 
@@ -69,7 +69,7 @@ async function* receiveParts(
   endpoint: string,
   { auth = [], signal, silenceMsMax = SILENCE_MS_MAX, ...connection }: SaveSnapshotOptions,
 ): AsyncGenerator<SavedSnapshotPart, void, void> {
-  const credentials = await credentialsWithin(auth, silenceMsMax * MAKING_FACTOR, signal);
+  const credentials = await credentialsWithin(auth, silenceMsMax * FIRST_MESSAGE_TIMEOUT_FACTOR, signal);
   const channel = openChannel(endpoint, channelCredentials(connection));
   const request = encodeSaveSnapshotRequest({
     sessionId: 0,
@@ -86,7 +86,7 @@ async function* receiveParts(
     new Metadata(),
     {},
   );
-  let patienceMs = silenceMsMax * MAKING_FACTOR;
+  let timeoutMs = silenceMsMax * FIRST_MESSAGE_TIMEOUT_FACTOR;
   let isSilent = false;
   const messages = call[Symbol.asyncIterator]() as AsyncIterator<Buffer, undefined>;
   const cancel = (): void => call.cancel();
@@ -98,17 +98,17 @@ async function* receiveParts(
       const timer = setTimeout(() => {
         isSilent = true;
         call.cancel();
-      }, patienceMs);
+      }, timeoutMs);
       const message = await messages.next().finally(() => clearTimeout(timer));
       if (message.done === true) return;
-      patienceMs = silenceMsMax;
+      timeoutMs = silenceMsMax;
       const part = decodeSavedSnapshotPart(message.value);
-      if (part === null) throw unreadable(endpoint);
+      if (part === null) throw malformedSnapshotError(endpoint);
       yield part;
     }
   } catch (error) {
     signal?.throwIfAborted();
-    if (isSilent) throw new GroveError(ErrorCode.CONNECTIONLOSS, '', `${endpoint} sent nothing for ${patienceMs / 1000} s`);
+    if (isSilent) throw new GroveError(ErrorCode.CONNECTIONLOSS, '', `${endpoint} sent nothing for ${timeoutMs / 1000} s`);
     throw error instanceof GroveError ? error : toGroveError(error as ServiceError, '');
   } finally {
     signal?.removeEventListener('abort', cancel);

@@ -20,7 +20,7 @@ export function hostAndPort(endpoint: string): HostAndPort | null {
 }
 
 /** Handler for calls initiated by the server, which the client ignores. */
-const strangerCall: CallEvents = { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };
+const ignoredCall: CallEvents = { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };
 
 /**
  * A Session stream on a dedicated connection. It is standard gRPC on the wire but bypasses grpc-js, whose per-frame overhead exceeds the
@@ -29,27 +29,27 @@ const strangerCall: CallEvents = { onMessage: () => undefined, onEnd: () => unde
 export class SessionStream implements ClientConnection {
   private readonly http2: Connection;
   private readonly call: ByteCall;
-  private isOver = false;
+  private isClosed = false;
 
   constructor(
     endpoint: string,
-    place: HostAndPort,
+    address: HostAndPort,
     tls: TlsSettings | undefined,
     private readonly events: ConnectionEvents,
     metadata: readonly HeaderField[] = [],
   ) {
     this.http2 = new Connection(
-      tls === undefined ? connectTcp({ ...place, noDelay: true }) : secured(place, tls),
+      tls === undefined ? connectTcp({ ...address, noDelay: true }) : openTlsSocket(address, tls),
       'client',
       {
         receiveWindowBytes: RECEIVE_WINDOW_BYTES,
         messageBytesMax: RECEIVE_BYTES_MAX,
-        promisedBytesMax: RECEIVE_BYTES_MAX,
+        preallocatedBytesMax: RECEIVE_BYTES_MAX,
         callsMax: 0,
         keepaliveMs: KEEPALIVE_MS,
         keepaliveTimeoutMs: KEEPALIVE_TIMEOUT_MS,
       },
-      { onCall: () => strangerCall, onClosed: (reason) => this.over(reason) },
+      { onCall: () => ignoredCall, onClosed: (reason) => this.handleClose(reason) },
     );
     this.call = this.http2.call(
       methods.session,
@@ -58,24 +58,24 @@ export class SessionStream implements ClientConnection {
       {
         onHeaders: (headers) => this.onHeaders(headers),
         onMessage: (frame) => {
-          if (!this.isOver) events.onFrame(frame);
+          if (!this.isClosed) events.onFrame(frame);
         },
-        onFault: (fault, bytes) => this.over(`a message of ${bytes} bytes is ${fault}`),
-        onEnd: () => this.over('the stream ended'),
+        onFault: (fault, bytes) => this.handleClose(`a message of ${bytes} bytes is ${fault}`),
+        onEnd: () => this.handleClose('the stream ended'),
         // Deferred so that, if the connection was lost too, `onClosed` reports the actual cause first.
-        onLost: () => queueMicrotask(() => this.over('the stream was reset')),
+        onLost: () => queueMicrotask(() => this.handleClose('the stream was reset')),
       },
       metadata,
     );
   }
 
   send(frame: Uint8Array): void {
-    if (!this.isOver) this.call.sendMessage(frame);
+    if (!this.isClosed) this.call.sendMessage(frame);
   }
 
   close(): void {
-    if (this.isOver) return;
-    this.isOver = true;
+    if (this.isClosed) return;
+    this.isClosed = true;
     // Flush earlier writes before destroying the connection.
     this.call.cancel();
     this.http2.flush();
@@ -86,20 +86,20 @@ export class SessionStream implements ClientConnection {
   private onHeaders(headers: Headers): void {
     const httpStatus = headers.get(':status') ?? '200';
     const status = headers.get('grpc-status') ?? '0';
-    if (status !== '0') this.over(readable(headers.get('grpc-message')) ?? `gRPC status ${status}`);
-    else if (httpStatus !== '200') this.over(`HTTP status ${httpStatus}`);
+    if (status !== '0') this.handleClose(decodeGrpcMessage(headers.get('grpc-message')) ?? `gRPC status ${status}`);
+    else if (httpStatus !== '200') this.handleClose(`HTTP status ${httpStatus}`);
   }
 
-  private over(reason: string): void {
-    if (this.isOver) return;
-    this.isOver = true;
+  private handleClose(reason: string): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
     this.http2.destroy();
     this.events.onClosed(reason);
   }
 }
 
 /** Decodes the percent-encoded `grpc-message` (gRPC over HTTP/2, "Status-Message"). */
-function readable(message: string | undefined): string | undefined {
+function decodeGrpcMessage(message: string | undefined): string | undefined {
   if (message === undefined || message === '') return undefined;
   try {
     return decodeURIComponent(message);
@@ -108,8 +108,8 @@ function readable(message: string | undefined): string | undefined {
   }
 }
 
-function secured(place: HostAndPort, tls: TlsSettings): Socket {
-  const socket = connectTls({ ...tls, ...place, ALPNProtocols: ['h2'], ...(isIP(place.host) === 0 && { servername: place.host }) });
+function openTlsSocket(address: HostAndPort, tls: TlsSettings): Socket {
+  const socket = connectTls({ ...tls, ...address, ALPNProtocols: ['h2'], ...(isIP(address.host) === 0 && { servername: address.host }) });
   socket.setNoDelay(true);
   return socket;
 }

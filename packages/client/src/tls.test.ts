@@ -7,7 +7,7 @@ import { ServerCredentials } from '@grpc/grpc-js';
 import { ErrorCode, connect, serverInfo, tlsCredentials, watchStream } from './index';
 import type { TlsOptions } from './index';
 import { FakeServer } from './testing/fake-server';
-import { addressIn, sentName } from './tls';
+import { decodeSniName, sniNameFor } from './tls';
 
 let folder: string;
 const made = (name: string): Buffer => readFileSync(join(folder, name));
@@ -89,9 +89,9 @@ test.each([
   ['[::ffff:10.0.0.1]:7410', '::ffff:10.0.0.1'],
 ])('does not send %s as the SNI name, but verifies the certificate against it', (address, host) => {
   const made = tlsCredentials({});
-  const name = sentName(address, made) ?? '';
+  const name = sniNameFor(address, made) ?? '';
   expect(isIP(name)).toBe(0);
-  expect(addressIn(name)).toBe(host);
-  expect(sentName('replica.test:7410', made)).toBeUndefined();
-  expect(sentName(address, undefined)).toBeUndefined();
+  expect(decodeSniName(name)).toBe(host);
+  expect(sniNameFor('replica.test:7410', made)).toBeUndefined();
+  expect(sniNameFor(address, undefined)).toBeUndefined();
 });

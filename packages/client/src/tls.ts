@@ -32,9 +32,9 @@ export function tlsCredentials(options: TlsOptions): ChannelCredentials {
     throw new TypeError('cert and key must be set together');
   const { serverName } = options;
   const [ca, cert, key] = [pem(options.ca), pem(options.cert), pem(options.key)];
-  const check: TlsSettings['checkServerIdentity'] = (host, certificate) => checkServerIdentity(serverName ?? addressIn(host), certificate);
+  const check: TlsSettings['checkServerIdentity'] = (host, certificate) => checkServerIdentity(serverName ?? decodeSniName(host), certificate);
   const made = grpcCredentials.createSsl(ca, key, cert, { checkServerIdentity: check });
-  ours.set(made, {
+  settingsByCredentials.set(made, {
     ...(ca !== null && { ca }),
     ...(cert !== null && { cert }),
     ...(key !== null && { key }),
@@ -44,29 +44,29 @@ export function tlsCredentials(options: TlsOptions): ChannelCredentials {
 }
 
 /** Credentials created by `tlsCredentials`. Only these can decode the name from `sniNameFor`. */
-const ours = new WeakMap<ChannelCredentials, TlsSettings>();
+const settingsByCredentials = new WeakMap<ChannelCredentials, TlsSettings>();
 
 /** Returns the settings behind the credentials, or null if they were created elsewhere or grpc-js's TLS environment variables are set. */
 export function tlsSettingsOf(credentials: ChannelCredentials): TlsSettings | null {
   const { GRPC_DEFAULT_SSL_ROOTS_FILE_PATH: roots, GRPC_SSL_CIPHER_SUITES: ciphers } = process.env;
-  return roots === undefined && ciphers === undefined ? (ours.get(credentials) ?? null) : null;
+  return roots === undefined && ciphers === undefined ? (settingsByCredentials.get(credentials) ?? null) : null;
 }
-const NAME_OF_ADDRESS = /^address-(.+)[.]invalid$/;
+const ENCODED_ADDRESS = /^address-(.+)[.]invalid$/;
 
 /**
  * Returns a placeholder SNI name for an endpoint that is an IP address; otherwise undefined. RFC 6066 forbids IP addresses in SNI and Node
  * 26 rejects them, but grpc-js sends the endpoint's host. The placeholder encodes the address under `.invalid` so that certificate
  * verification can recover it.
  */
-export function sentName(endpoint: string, credentials: ChannelCredentials | undefined): string | undefined {
+export function sniNameFor(endpoint: string, credentials: ChannelCredentials | undefined): string | undefined {
   const host = endpoint.replace(/:\d+$/, '').replace(/^\[|\]$/g, '');
-  if (credentials === undefined || !ours.has(credentials) || isIP(host) === 0) return undefined;
+  if (credentials === undefined || !settingsByCredentials.has(credentials) || isIP(host) === 0) return undefined;
   return `address-${host.replace(/:/g, 'x').replace(/[.]/g, '-')}.invalid`;
 }
 
 /** Decodes a name produced by `sniNameFor`. Returns other names unchanged. */
-export function addressIn(host: string): string {
-  const address = NAME_OF_ADDRESS.exec(host)?.[1];
+export function decodeSniName(host: string): string {
+  const address = ENCODED_ADDRESS.exec(host)?.[1];
   return address === undefined ? host : address.replace(/x/g, ':').replace(/-/g, '.');
 }
 

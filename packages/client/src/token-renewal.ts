@@ -1,8 +1,8 @@
 import type { TokenSource } from './client-options';
 
-const ASK_MS_MIN = 250;
-const SOURCE_MS_MAX = 5_000;
-const ASK_MS_MAX = 10 * 60_000;
+const POLL_MS_MIN = 250;
+const SOURCE_TIMEOUT_MS = 5_000;
+const POLL_MS_MAX = 10 * 60_000;
 
 /**
  * Polls the source each time half of the token's remaining lifetime has passed, and sends each new token. A failing source is therefore
@@ -22,11 +22,11 @@ export function renewToken(source: TokenSource, first: string, send: (token: str
   };
   const wait = (): void => {
     const halfMs = (expiryOf(current) - Date.now()) / 2;
-    if (!isStopped) timer = setTimeout(attempt, Math.min(ASK_MS_MAX, Math.max(ASK_MS_MIN, halfMs))).unref();
+    if (!isStopped) timer = setTimeout(attempt, Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, halfMs))).unref();
   };
   const attempt = (): void => {
     // A call that hangs must not prevent the next one. Its token is still used if it arrives late.
-    const overdue = new Promise((resolve) => (timer = setTimeout(resolve, SOURCE_MS_MAX).unref()));
+    const overdue = new Promise((resolve) => (timer = setTimeout(resolve, SOURCE_TIMEOUT_MS).unref()));
     const next = (): void => {
       clearTimeout(timer);
       wait();

@@ -38,7 +38,7 @@ export interface WriteOnceOptions extends UnaryOptions {
 }
 
 /** Errors that are safe to retry with the same request ID. */
-const repeated = new Set<number>([ErrorCode.CONNECTIONLOSS, ErrorCode.OUTCOMEUNKNOWN, ErrorCode.OPERATIONTIMEOUT, ErrorCode.THROTTLEDOP]);
+const retryableCodes = new Set<number>([ErrorCode.CONNECTIONLOSS, ErrorCode.OUTCOMEUNKNOWN, ErrorCode.OPERATIONTIMEOUT, ErrorCode.THROTTLEDOP]);
 
 const PAUSE_MS_MIN = 20;
 const PAUSE_MS_MAX = 1_000;
@@ -75,7 +75,7 @@ export async function writeOnce(
       try {
         return await send(channel, operation.type, request, deadlineMs, path);
       } catch (error) {
-        if (!(error instanceof GroveError) || !repeated.has(error.code)) throw error;
+        if (!(error instanceof GroveError) || !retryableCodes.has(error.code)) throw error;
         isUnknown ||= error.code !== ErrorCode.THROTTLEDOP;
         const round = Math.floor(attempt / channels.length);
         const pauseMs = Math.max(error.retryAfterMs, Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** Math.min(round, 10)));

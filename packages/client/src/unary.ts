@@ -22,7 +22,7 @@ export interface UnaryOptions {
 export const ANSWER_MS = 5_000;
 
 /** Makes one unary call and leaves the channel open. */
-export function ask<T>(
+export function unaryCall<T>(
   channel: Client,
   endpoint: string,
   method: string,
@@ -52,7 +52,7 @@ export function ask<T>(
 async function call<T>(endpoint: string, method: string, decode: (bytes: Uint8Array) => T | null, options: UnaryOptions): Promise<T> {
   checkOptions(options, unaryTypes);
   const channel = openChannel(endpoint, channelCredentials(options));
-  return ask(channel, endpoint, method, Buffer.alloc(0), decode, options.timeoutMs).finally(() => {
+  return unaryCall(channel, endpoint, method, Buffer.alloc(0), decode, options.timeoutMs).finally(() => {
     channel.close();
   });
 }

@@ -11,7 +11,7 @@ import type { Endpoints } from './endpoints';
 import { asBuffer, identity, methods, openChannel, toGroveError } from './grpc-channel';
 import { GroveError } from './session';
 import { EndpointRotation } from './session/endpoint-rotation';
-import { own, ownEvent } from './session/small-parts';
+import { detachView, detachEvent } from './session/small-parts';
 import { TIMER_MS_MAX, nodeRandom } from './node-clock';
 import { watchStreamTypes } from './option-types';
 import { channelCredentials } from './tls';
@@ -51,7 +51,7 @@ export interface WatchStreamOptions {
 }
 
 /** Returns true for errors that are worth retrying on another replica. */
-function isPassing(error: GroveError): boolean {
+function isTransient(error: GroveError): boolean {
   const codes: readonly number[] = [
     ErrorCode.CONNECTIONLOSS,
     ErrorCode.OPERATIONTIMEOUT,
@@ -148,7 +148,7 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     for (const waiter of this.liveWaiters.splice(0)) waiter.reject(this.closedError());
     this.events = [];
     this.nextEvent = 0;
-    this.hangUp();
+    this.disconnect();
     this.waiting?.resolve({ value: undefined, done: true });
     this.waiting = null;
     return Promise.resolve({ value: undefined, done: true });
@@ -162,7 +162,7 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     const event = this.events[this.nextEvent];
     if (event === undefined) return null;
     this.nextEvent++;
-    ownEvent(event);
+    detachEvent(event);
     if (event.cursor.length > 0) this.currentCursor = event.cursor;
     if (this.nextEvent === this.events.length) this.call?.resume();
     return event;
@@ -210,14 +210,14 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     call.on('end', () => {
       if (this.call === call) this.onLost(new GroveError(ErrorCode.CONNECTIONLOSS, this.path, `${endpoint} closed the stream`));
     });
-    this.watchSilence(endpoint);
+    this.resetIdleTimer(endpoint);
   }
 
-  private watchSilence(endpoint: string): void {
+  private resetIdleTimer(endpoint: string): void {
     if (this.timer !== null) clearTimeout(this.timer);
     this.timer = setTimeout(() => {
       // The stream is paused by the consumer, so the replica is not at fault.
-      if (this.nextEvent < this.events.length) this.watchSilence(endpoint);
+      if (this.nextEvent < this.events.length) this.resetIdleTimer(endpoint);
       else this.onLost(new GroveError(ErrorCode.CONNECTIONLOSS, this.path, `${endpoint} stopped responding`));
     }, this.silenceMsMax);
   }
@@ -230,11 +230,11 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     }
     this.rotation.succeeded();
     this.unusableSinceMs = performance.now();
-    this.watchSilence(endpoint);
+    this.resetIdleTimer(endpoint);
     if (response.zxid > this.currentZxid) this.currentZxid = response.zxid;
     if (response.events.length === 0) {
       // A bookmark advances the cursor only if all earlier events have been consumed.
-      if (this.nextEvent === this.events.length) this.currentCursor = own(response.cursor);
+      if (this.nextEvent === this.events.length) this.currentCursor = detachView(response.cursor);
     } else {
       // Append to the unconsumed events, and pause the call until all are consumed.
       this.events = [...this.events.slice(this.nextEvent), ...response.events];
@@ -244,10 +244,10 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
     this.isLive = true;
     this.wasAdmitted = true;
     for (const waiter of this.liveWaiters.splice(0)) waiter.resolve();
-    this.answerWaiting();
+    this.resolvePendingNext();
   }
 
-  private answerWaiting(): void {
+  private resolvePendingNext(): void {
     if (this.waiting === null) return;
     const event = this.take();
     if (event === null) return;
@@ -257,10 +257,10 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
   }
 
   private onLost(error: GroveError): void {
-    this.hangUp();
+    this.disconnect();
     if (this.isDone) return;
     const hasExpired = error.code === ErrorCode.AUTHFAILED && this.wasAdmitted && this.options.auth?.some(isTokenSource) === true;
-    if (!(isPassing(error) || hasExpired) || performance.now() - this.unusableSinceMs >= (this.options.giveUpAfterMs ?? Infinity)) {
+    if (!(isTransient(error) || hasExpired) || performance.now() - this.unusableSinceMs >= (this.options.giveUpAfterMs ?? Infinity)) {
       this.fail(error);
       return;
     }
@@ -277,14 +277,14 @@ export class WatchStream implements AsyncIterableIterator<WatchEvent> {
   }
 
   private fail(error: GroveError): void {
-    this.hangUp();
+    this.disconnect();
     this.failure = error;
     for (const waiter of this.liveWaiters.splice(0)) waiter.reject(error);
     this.waiting?.reject(error);
     this.waiting = null;
   }
 
-  private hangUp(): void {
+  private disconnect(): void {
     if (this.timer !== null) clearTimeout(this.timer);
     this.timer = null;
     const call = this.call;

@@ -1,4 +1,4 @@
-import { keep, recall } from './browser-storage';
+import { writeStored, readStored } from './browser-storage';
 
 const { localStorage: given } = globalThis as { localStorage?: unknown };
 const provide = (storage: unknown): void => void Object.defineProperty(globalThis, 'localStorage', { configurable: true, value: storage });
@@ -11,14 +11,14 @@ test('falls back to memory if site data is blocked', () => {
       throw new Error('SecurityError');
     },
   });
-  expect(recall('a')).toBeNull();
-  keep('a', 'one');
-  expect(recall('a')).toBe('one');
+  expect(readStored('a')).toBeNull();
+  writeStored('a', 'one');
+  expect(readStored('a')).toBe('one');
 });
 
 test('uses localStorage if it is available', () => {
   const kept = new Map<string, string>();
   provide({ getItem: (key: string) => kept.get(key) ?? null, setItem: (key: string, value: string) => kept.set(key, value) });
-  keep('b', 'two');
-  expect([recall('b'), kept.get('b')]).toEqual(['two', 'two']);
+  writeStored('b', 'two');
+  expect([readStored('b'), kept.get('b')]).toEqual(['two', 'two']);
 });

@@ -1,19 +1,19 @@
 /** In-memory fallback for localStorage. It lasts until the page is closed. */
-const untilClosed = new Map<string, string>();
+const memoryFallback = new Map<string, string>();
 
-export function recall(key: string): string | null {
+export function readStored(key: string): string | null {
   try {
-    return localStorage.getItem(key) ?? untilClosed.get(key) ?? null;
+    return localStorage.getItem(key) ?? memoryFallback.get(key) ?? null;
   } catch {
     // The browser blocks site data.
-    return untilClosed.get(key) ?? null;
+    return memoryFallback.get(key) ?? null;
   }
 }
 
-export function keep(key: string, value: string): void {
+export function writeStored(key: string, value: string): void {
   try {
     localStorage.setItem(key, value);
   } catch {
-    untilClosed.set(key, value);
+    memoryFallback.set(key, value);
   }
 }

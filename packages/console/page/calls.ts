@@ -1,5 +1,5 @@
-import { answeredBy, troubled } from './connection';
-import { isAdmitted, token } from './token';
+import { recordResponse, recordFailure } from './connection';
+import { isAuthenticated, token } from './token';
 
 /** The error of a failed RPC. */
 export class CallError extends Error {
@@ -29,7 +29,7 @@ export interface CallOptions {
 export async function call<T>(method: string, request: object = {}, options: CallOptions = {}): Promise<T> {
   const answer = await post(method, request, options);
   return (await answer.json().catch((error: unknown) => {
-    throw brokenOff(error);
+    throw interruptedError(error);
   })) as T;
 }
 
@@ -52,7 +52,7 @@ export function stream<T>(
     let rest = '';
     for (;;) {
       const { value, done } = await reader.read().catch((error: unknown) => {
-        throw brokenOff(error);
+        throw interruptedError(error);
       });
       if (done || stopped.signal.aborted) return;
       const lines = (rest + value).split('\n');
@@ -91,16 +91,16 @@ async function post(method: string, request: object, { service = 'CoordinationSe
   }).catch((error: unknown) => {
     if (signal?.aborted === true) throw new CallError('canceled', '', 'the request was canceled');
     const why = 'cannot reach the console server; check that `grove console` or `npm start` is still running';
-    troubled(why, true);
+    recordFailure(why, true);
     throw new CallError('unavailable', 'CONNECTIONLOSS', `${why} (${String(error)})`);
   });
   const endpoint = answer.headers.get('grove-replica');
   // A request addressed to a specific replica does not change which replica the page shows as connected.
-  if (endpoint !== null && replica === undefined) answeredBy(endpoint);
+  if (endpoint !== null && replica === undefined) recordResponse(endpoint);
   if (answer.ok) return answer;
   const error = errorOf((await answer.json().catch(() => ({}))) as ErrorBody);
-  if (error.reason === 'NOTOKEN') isAdmitted.set(false);
-  if (error.reason === 'CONNECTIONLOSS' && replica === undefined) troubled(error.message);
+  if (error.reason === 'NOTOKEN') isAuthenticated.set(false);
+  if (error.reason === 'CONNECTIONLOSS' && replica === undefined) recordFailure(error.message);
   throw error;
 }
 
@@ -108,6 +108,6 @@ function errorOf({ code = 'unknown', message = 'could not parse the response' }:
   return new CallError(code, /^[A-Z]{4,}(?=$|:)/.exec(message)?.[0] ?? '', message);
 }
 
-function brokenOff(error: unknown): CallError {
+function interruptedError(error: unknown): CallError {
   return new CallError('unavailable', 'CONNECTIONLOSS', `the response was interrupted (${String(error)})`);
 }

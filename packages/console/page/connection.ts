@@ -13,7 +13,7 @@ export interface Connection {
 }
 
 /** How long the failover notice stays visible. */
-const toldMs = 15_000;
+const failoverNoticeMs = 15_000;
 
 export const connection = new Store<Connection>({ replica: '', trouble: '', isConsoleGone: false, lost: '' });
 
@@ -26,7 +26,7 @@ const brokenWatches = new Set<object>();
  * Records a response from a replica. A partitioned replica also responds, so the connection counts as healthy only after all watches have
  * resumed.
  */
-export function answeredBy(replica: string): void {
+export function recordResponse(replica: string): void {
   answeredLast = replica;
   const before = connection.get();
   if (brokenWatches.size > 0) {
@@ -40,22 +40,22 @@ export function answeredBy(replica: string): void {
   }
   connection.set({ replica, trouble: '', isConsoleGone: false, lost: isOther ? before.replica : before.lost });
   clearTimeout(forget);
-  forget = setTimeout(() => connection.set({ ...connection.get(), lost: '' }), toldMs);
+  forget = setTimeout(() => connection.set({ ...connection.get(), lost: '' }), failoverNoticeMs);
 }
 
 /** Records that a request reached no replica, or not even the console server. */
-export function troubled(why: string, isConsoleGone = false): void {
+export function recordFailure(why: string, isConsoleGone = false): void {
   connection.set({ ...connection.get(), trouble: why, isConsoleGone });
 }
 
 /** Records an interrupted watch. If the console server is unreachable, that remains the reported cause. */
-export function watchBroke(watch: object, why: string): void {
+export function watchInterrupted(watch: object, why: string): void {
   brokenWatches.add(watch);
-  if (!connection.get().isConsoleGone) troubled(why);
+  if (!connection.get().isConsoleGone) recordFailure(why);
 }
 
-export function watchBegan(watch: object): void {
-  if (brokenWatches.delete(watch) && brokenWatches.size === 0) answeredBy(answeredLast);
+export function watchResumed(watch: object): void {
+  if (brokenWatches.delete(watch) && brokenWatches.size === 0) recordResponse(answeredLast);
 }
 
 /** Forgets a watch that was canceled. */

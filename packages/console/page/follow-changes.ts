@@ -1,5 +1,5 @@
 import { stream, type CallError } from './calls';
-import { watchBegan, watchBroke, watchEnded } from './connection';
+import { watchResumed, watchInterrupted, watchEnded } from './connection';
 
 /** A znode event from the `Watch` RPC. */
 export interface ChangeEvent {
@@ -22,7 +22,7 @@ export interface ChangeListener {
    * Called when the watch starts and after events were missed. Changes after this zxid will be delivered; data read earlier may be stale
    * and must be reloaded.
    */
-  onAnew(zxid: string | undefined): void;
+  onReset(zxid: string | undefined): void;
   /** Called on a permanent failure, such as denied access to the path. */
   onFailure(error: CallError): void;
 }
@@ -31,7 +31,7 @@ export interface ChangeListener {
 const bookmarkIntervalMs = 1_000;
 const pauseMsMin = 50;
 const pauseMsMax = 2_000;
-const passing = new Set(['unavailable', 'deadline_exceeded', 'resource_exhausted', 'unknown', 'internal']);
+const retryableCodes = new Set(['unavailable', 'deadline_exceeded', 'resource_exhausted', 'unknown', 'internal']);
 
 /**
  * Watches a subtree for events of the given types, across replica failovers. Browsers allow only six connections per server for all tabs,
@@ -45,14 +45,14 @@ export function followChanges(path: string, types: readonly ChangeEvent['type'][
 
   const onMessage = (message: WatchResponse): void => {
     pauseMs = pauseMsMin;
-    watchBegan(listener);
-    if (cursor === '') listener.onAnew(message.zxid);
+    watchResumed(listener);
+    if (cursor === '') listener.onReset(message.zxid);
     if (message.cursor !== undefined) cursor = message.cursor;
     if (message.events !== undefined && message.events.length > 0) listener.onEvents(message.events);
   };
   const onEnd = (error: CallError | null): void => {
     stop = null;
-    if (error !== null && !passing.has(error.code)) {
+    if (error !== null && !retryableCodes.has(error.code)) {
       if (cursor === '') {
         watchEnded(listener);
         listener.onFailure(error);
@@ -61,7 +61,7 @@ export function followChanges(path: string, types: readonly ChangeEvent['type'][
       // The cursor was compacted or belongs to another cluster. Restart the watch and reload the data.
       cursor = '';
     } else {
-      watchBroke(listener, error?.message ?? 'the replica closed the stream');
+      watchInterrupted(listener, error?.message ?? 'the replica closed the stream');
     }
     timer = setTimeout(start, pauseMs);
     pauseMs = Math.min(pauseMs * 2, pauseMsMax);

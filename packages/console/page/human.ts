@@ -33,6 +33,6 @@ export function bytes(count: number): string {
 }
 
 /** Formats an integer with thousands separators: `12,345`. */
-export function whole(count: number): string {
+export function formatCount(count: number): string {
   return count.toLocaleString('en-US');
 }

@@ -10,7 +10,7 @@ import { go, hashOf, route, views, type ViewName } from './route';
 import { SessionsView } from './sessions/sessions-view';
 import { useStore } from './store';
 import { ThemeSwitch } from './theme';
-import { isAdmitted } from './token';
+import { isAuthenticated } from './token';
 import { TreeView } from './tree/tree-view';
 
 const titles: Readonly<Record<ViewName, string>> = { tree: 'Tree', locks: 'Locks', sessions: 'Sessions', cluster: 'Cluster' };
@@ -19,7 +19,7 @@ const components = { tree: TreeView, locks: LocksView, sessions: SessionsView, c
 
 function App() {
   const { view, rest } = useStore(route);
-  const admitted = useStore(isAdmitted);
+  const admitted = useStore(isAuthenticated);
   const [hasHelp, setHelp] = useState(false);
   useLoadCounts(admitted && view !== 'cluster');
   useKeys({

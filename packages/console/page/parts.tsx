@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { CallError } from './calls';
-import { ago, bytes, whole } from './human';
+import { ago, bytes, formatCount } from './human';
 import { hashOf } from './route';
 
 /** Components shared by several views. */
@@ -28,11 +28,11 @@ export function Ago({ ms }: { readonly ms: Figure }) {
 
 /** A rounded size, with the exact byte count as a tooltip. */
 export function Bytes({ count }: { readonly count: Figure }) {
-  return <span title={`${whole(Number(count))} bytes`}>{bytes(Number(count))}</span>;
+  return <span title={`${formatCount(Number(count))} bytes`}>{bytes(Number(count))}</span>;
 }
 
 /** Explanations of common errors. */
-const meanings: Readonly<Record<string, string>> = {
+const errorExplanations: Readonly<Record<string, string>> = {
   NONODE: 'This znode does not exist.',
   NOAUTH: 'Permission denied. Restart the console with --auth and credentials that have access.',
   BADVERSION: 'Another client modified this znode in the meantime.',
@@ -49,7 +49,7 @@ const meanings: Readonly<Record<string, string>> = {
 /** Renders an error with its explanation, or nothing if there is no error. */
 export function ErrorNote({ error }: { readonly error: unknown }) {
   if (error === null || error === undefined) return null;
-  const meaning = error instanceof CallError ? meanings[error.reason] : undefined;
+  const meaning = error instanceof CallError ? errorExplanations[error.reason] : undefined;
   return (
     <p class="error" role="alert">
       {meaning !== undefined && <strong>{meaning} </strong>}

@@ -1,29 +1,29 @@
 import { useState } from 'preact/hooks';
-import { keep, recall } from './browser-storage';
+import { writeStored, readStored } from './browser-storage';
 
 const key = 'grove-theme';
 const themes = ['system', 'light', 'dark'] as const;
 type Theme = (typeof themes)[number];
 
-function wear(theme: Theme): void {
+function applyTheme(theme: Theme): void {
   if (theme === 'system') delete document.documentElement.dataset['theme'];
   else document.documentElement.dataset['theme'] = theme;
 }
 
-function kept(): Theme {
-  const name = recall(key);
+function storedTheme(): Theme {
+  const name = readStored(key);
   return themes.find((theme) => theme === name) ?? 'system';
 }
 
-wear(kept());
+applyTheme(storedTheme());
 
 /** A button that cycles through the system, light and dark themes. */
 export function ThemeSwitch() {
-  const [theme, setTheme] = useState(kept);
+  const [theme, setTheme] = useState(storedTheme);
   const next = themes[(themes.indexOf(theme) + 1) % themes.length] ?? 'system';
   const change = (): void => {
-    keep(key, next);
-    wear(next);
+    writeStored(key, next);
+    applyTheme(next);
     setTheme(next);
   };
   return (

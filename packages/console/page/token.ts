@@ -1,4 +1,4 @@
-import { keep, recall } from './browser-storage';
+import { writeStored, readStored } from './browser-storage';
 import { Store } from './store';
 
 const key = 'grove-token';
@@ -7,15 +7,15 @@ const key = 'grove-token';
  * The access token that authenticates the page to the console server. It arrives in the URL fragment, which browsers never send, and is
  * stored for reloads and other tabs. The server generates a new token at every start.
  */
-export const token = new Store(taken());
+export const token = new Store(readToken());
 
 /** False if there is no token or the server rejected it. */
-export const isAdmitted = new Store(token.get() !== '');
+export const isAuthenticated = new Store(token.get() !== '');
 
-function taken(): string {
+function readToken(): string {
   const [, given] = /^#([A-Za-z0-9_-]{16,})$/.exec(location.hash) ?? [];
-  if (given === undefined) return recall(key) ?? '';
-  keep(key, given);
+  if (given === undefined) return readStored(key) ?? '';
+  writeStored(key, given);
   // Remove the token from the URL to keep it out of bookmarks and screenshots.
   history.replaceState(null, '', '#/tree');
   return given;
@@ -23,10 +23,10 @@ function taken(): string {
 
 /** Picks up a new token after the console URL is opened in this or another tab. */
 function renew(): void {
-  const given = taken();
+  const given = readToken();
   if (given === token.get()) return;
   token.set(given);
-  isAdmitted.set(true);
+  isAuthenticated.set(true);
 }
 
 addEventListener('hashchange', renew);

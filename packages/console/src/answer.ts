@@ -1,8 +1,8 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
-import type { ClusterCalls } from './cluster-calls';
-import type { Guard } from './guard';
+import type { ClusterProxy } from './cluster-calls';
+import type { RequestGuard } from './guard';
 import type { PageFile } from './page-files';
-import { refuse } from './refusal';
+import { sendError } from './refusal';
 
 /** Fits the largest znode data in base64, with headroom for a multi. */
 const bodyBytesMax = 16 * 1024 * 1024;
@@ -10,7 +10,7 @@ const bodyBytesMax = 16 * 1024 * 1024;
 const callPath = /^(?:\/replica\/([1-9]))?\/(grove\.v1\.[A-Za-z]+)\/([A-Za-z]+)$/;
 
 /** Security headers on every response: no third-party content, no framing and no caching. */
-const protection = {
+const securityHeaders = {
   'content-security-policy':
     "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
   'x-frame-options': 'DENY',
@@ -22,48 +22,48 @@ const protection = {
 };
 
 /** Returns the HTTP handler that serves the page's files and proxies its RPCs. */
-export function answerer(guard: Guard, page: ReadonlyMap<string, PageFile>, calls: ClusterCalls): RequestListener {
+export function createRequestHandler(guard: RequestGuard, page: ReadonlyMap<string, PageFile>, calls: ClusterProxy): RequestListener {
   return (request, response) => {
-    for (const [name, value] of Object.entries(protection)) response.setHeader(name, value);
+    for (const [name, value] of Object.entries(securityHeaders)) response.setHeader(name, value);
     const path = (request.url ?? '').split('?')[0] ?? '';
-    const foreign = guard.whyForeign(request.headers);
+    const foreign = guard.checkHost(request.headers);
     if (foreign !== null) {
-      refuse(response, foreign);
+      sendError(response, foreign);
     } else if (request.method === 'GET' || request.method === 'HEAD') {
       sendFile(response, page.get(path), request.method === 'HEAD');
     } else if (request.method === 'POST') {
-      const refusal = guard.whyRefused(request.headers);
-      if (refusal === null) void answerCall(request, response, path, calls);
-      else refuse(response, refusal);
+      const refusal = guard.checkCall(request.headers);
+      if (refusal === null) void handleCall(request, response, path, calls);
+      else sendError(response, refusal);
     } else {
-      refuse(response, { status: 405, code: 'unimplemented', message: 'method not allowed; use GET or POST' });
+      sendError(response, { status: 405, code: 'unimplemented', message: 'method not allowed; use GET or POST' });
     }
   };
 }
 
 function sendFile(response: ServerResponse, file: PageFile | undefined, isHead: boolean): void {
   if (file === undefined) {
-    refuse(response, { status: 404, code: 'not_found', message: 'page not found; the console is at /' });
+    sendError(response, { status: 404, code: 'not_found', message: 'page not found; the console is at /' });
     return;
   }
   response.writeHead(200, { 'content-type': file.type, 'content-length': file.content.length });
   response.end(isHead ? undefined : file.content);
 }
 
-async function answerCall(request: IncomingMessage, response: ServerResponse, path: string, calls: ClusterCalls): Promise<void> {
+async function handleCall(request: IncomingMessage, response: ServerResponse, path: string, calls: ClusterProxy): Promise<void> {
   const [, replica, service, method] = callPath.exec(path) ?? [];
   if (service === undefined || method === undefined) {
-    refuse(response, { status: 404, code: 'unimplemented', message: `unknown RPC path ${path}` });
+    sendError(response, { status: 404, code: 'unimplemented', message: `unknown RPC path ${path}` });
     return;
   }
   const text = await readBody(request);
   if (text === null) {
-    refuse(response, { status: 413, code: 'resource_exhausted', message: `the request body exceeds ${bodyBytesMax} bytes` });
+    sendError(response, { status: 413, code: 'resource_exhausted', message: `the request body exceeds ${bodyBytesMax} bytes` });
     return;
   }
   const body = objectIn(text);
   if (body === null) {
-    refuse(response, { status: 400, code: 'invalid_argument', message: 'the body must be a JSON object' });
+    sendError(response, { status: 400, code: 'invalid_argument', message: 'the body must be a JSON object' });
     return;
   }
   await calls.answer({ service, method, body, replica: replica === undefined ? null : Number(replica) }, response);

@@ -1,6 +1,6 @@
 import { request } from 'node:http';
 import { startConsole, type ConsoleOptions, type RunningConsole } from './start-console';
-import { StandIn, json, type Asked } from './replicas.testkit';
+import { FakeReplica, json, type RecordedRequest } from './replicas.testkit';
 
 /** Stub the page, which esbuild builds separately. */
 jest.mock('./page-files', () => ({ readPage: () => new Map([['/', { type: 'text/html', content: Buffer.from('<p>the page</p>') }]]) }));
@@ -10,13 +10,13 @@ afterEach(async () => {
   for (const each of open.splice(0)) await each.stop();
 });
 
-async function standIn(answer: Parameters<typeof StandIn.start>[0]): Promise<StandIn> {
-  const made = await StandIn.start(answer);
+async function fakeReplica(answer: Parameters<typeof FakeReplica.start>[0]): Promise<FakeReplica> {
+  const made = await FakeReplica.start(answer);
   open.push(made);
   return made;
 }
 
-async function consoleFor(replicas: readonly StandIn[], options: Partial<ConsoleOptions> = {}): Promise<RunningConsole> {
+async function consoleFor(replicas: readonly FakeReplica[], options: Partial<ConsoleOptions> = {}): Promise<RunningConsole> {
   const made = await startConsole({ port: 0, endpoints: replicas.map(({ endpoint }) => endpoint), ...options });
   open.unshift({ stop: () => made.close() });
   return made;
@@ -54,11 +54,11 @@ function send(port: number, method: string, path: string, headers: Readonly<Reco
   });
 }
 
-const value = (_: Asked, response: Parameters<typeof json>[0]): void => json(response, 200, { data: 'aGVsbG8=' });
+const value = (_: RecordedRequest, response: Parameters<typeof json>[0]): void => json(response, 200, { data: 'aGVsbG8=' });
 
 describe('request authentication', () => {
   test('forwards an RPC without the headers that authenticate the page', async () => {
-    const replica = await standIn(value);
+    const replica = await fakeReplica(value);
     const console = await consoleFor([replica]);
     expect(await post(console, getData, '{"path":"/a"}')).toEqual({
       status: 200,
@@ -80,14 +80,14 @@ describe('request authentication', () => {
     ['with the content type of a form', { 'content-type': 'text/plain' }, 415],
     ['through DNS rebinding', { host: 'evil.example:7480', origin: 'http://evil.example:7480' }, 421],
   ])('rejects a call %s without contacting a replica', async (_, changed, status) => {
-    const replica = await standIn(value);
+    const replica = await fakeReplica(value);
     const console = await consoleFor([replica]);
     expect(await post(console, getData, '{}', changed)).toMatchObject({ status });
     expect(replica.asked).toEqual([]);
   });
 
   test('serves the page only for its own host names, with security headers', async () => {
-    const console = await consoleFor([await standIn(value)]);
+    const console = await consoleFor([await fakeReplica(value)]);
     const { port } = new URL(console.url);
     expect(await send(Number(port), 'GET', '/', { host: `localhost:${port}` })).toMatchObject({ status: 200, text: '<p>the page</p>' });
     expect(await send(Number(port), 'GET', '/', { host: `evil.example:${port}` })).toMatchObject({ status: 421 });
@@ -98,17 +98,17 @@ describe('request authentication', () => {
   });
 
   test.each(['[]', 'null', '{', ''])('rejects the body %j with an explanation', async (body) => {
-    const console = await consoleFor([await standIn(value)]);
+    const console = await consoleFor([await fakeReplica(value)]);
     expect(await post(console, getData, body)).toMatchObject({ status: 400, text: expect.stringContaining('JSON object') as string });
   });
 });
 
 describe('replica selection', () => {
-  const notReady = (_: Asked, response: Parameters<typeof json>[0]): void =>
+  const notReady = (_: RecordedRequest, response: Parameters<typeof json>[0]): void =>
     json(response, 503, { code: 'unavailable', message: 'CONNECTIONLOSS: no leader' });
 
   test('fails over from a replica that is down or not ready, and stays with the new one', async () => {
-    const [down, waiting, good] = [await standIn(value), await standIn(notReady), await standIn(value)];
+    const [down, waiting, good] = [await fakeReplica(value), await fakeReplica(notReady), await fakeReplica(value)];
     await down.stop();
     open.splice(open.indexOf(down), 1);
     const console = await consoleFor([down, waiting, good]);
@@ -118,8 +118,8 @@ describe('replica selection', () => {
   });
 
   test('retries a write with the same request ID if its response was lost', async () => {
-    const lost = await standIn((_, response) => response.destroy());
-    const good = await standIn(value);
+    const lost = await fakeReplica((_, response) => response.destroy());
+    const good = await fakeReplica(value);
     const console = await consoleFor([lost, good]);
     expect(await post(console, '/grove.v1.CoordinationService/SetData', '{"path":"/a"}')).toMatchObject({ status: 200 });
     const ids = [lost, good].map(({ asked }) => (asked[0]?.body['call'] as { requestId: string }).requestId);
@@ -128,8 +128,8 @@ describe('replica selection', () => {
   });
 
   test('does not retry a non-idempotent call that may have been executed', async () => {
-    const lost = await standIn((_, response) => response.destroy());
-    const other = await standIn(value);
+    const lost = await fakeReplica((_, response) => response.destroy());
+    const other = await fakeReplica(value);
     const console = await consoleFor([lost, other]);
     expect(await post(console, '/grove.v1.MaintenanceService/TransferLeadership', '{}')).toMatchObject({
       status: 500,
@@ -139,9 +139,9 @@ describe('replica selection', () => {
   });
 
   test('reports OUTCOMEUNKNOWN if any replica may have accepted the write', async () => {
-    const unknown = (_: Asked, response: Parameters<typeof json>[0]): void =>
+    const unknown = (_: RecordedRequest, response: Parameters<typeof json>[0]): void =>
       json(response, 500, { code: 'unknown', message: 'OUTCOMEUNKNOWN: no leader answered in time' });
-    const lostAtFirst = (): Parameters<typeof StandIn.start>[0] => {
+    const lostAtFirst = (): Parameters<typeof FakeReplica.start>[0] => {
       let asked = 0;
       return (question, response) => {
         asked += 1;
@@ -149,8 +149,8 @@ describe('replica selection', () => {
         else notReady(question, response);
       };
     };
-    const told = async (method: string, answer: Parameters<typeof StandIn.start>[0]): Promise<string> =>
-      (await post(await consoleFor([await standIn(answer)]), `/grove.v1.CoordinationService/${method}`, '{}')).text;
+    const told = async (method: string, answer: Parameters<typeof FakeReplica.start>[0]): Promise<string> =>
+      (await post(await consoleFor([await fakeReplica(answer)]), `/grove.v1.CoordinationService/${method}`, '{}')).text;
     const texts = await Promise.all([
       told('SetData', lostAtFirst()),
       told('SetData', unknown),
@@ -166,8 +166,8 @@ describe('replica selection', () => {
   }, 20_000);
 
   test('routes a call for a specific replica to the address in the member list', async () => {
-    const second = await standIn(value);
-    const first = await standIn((_, response) =>
+    const second = await fakeReplica(value);
+    const first = await fakeReplica((_, response) =>
       json(response, 200, { members: [{ replica: 1 }, { replica: 2, clientAddress: second.endpoint }] }),
     );
     const console = await consoleFor([first]);
@@ -180,7 +180,7 @@ describe('replica selection', () => {
 });
 
 test('adds the command-line credentials to every call that accepts them', async () => {
-  const replica = await standIn(value);
+  const replica = await fakeReplica(value);
   const console = await consoleFor([replica], { auth: [{ scheme: 'digest', credential: 'bob:secret' }] });
   await post(console, getData, '{"path":"/a","call":{"minZxid":"7"}}');
   await post(console, '/grove.v1.MaintenanceService/Status', '{}');
@@ -189,11 +189,11 @@ test('adds the command-line credentials to every call that accepts them', async 
 });
 
 test('fails over after a replica rejects a stream', async () => {
-  const refuses = await standIn((_, response) => {
+  const refuses = await fakeReplica((_, response) => {
     response.writeHead(200, { 'content-type': 'application/x-ndjson' });
     response.end('{"error":{"code":"unavailable","message":"CONNECTIONLOSS: no leader"}}\n');
   });
-  const good = await standIn(value);
+  const good = await fakeReplica(value);
   const console = await consoleFor([refuses, good]);
   expect(await post(console, '/grove.v1.CoordinationService/Watch', '{}')).toMatchObject({ replica: refuses.endpoint });
   expect(await post(console, getData, '{}')).toMatchObject({ replica: good.endpoint });
@@ -201,7 +201,7 @@ test('fails over after a replica rejects a stream', async () => {
 
 test('forwards a stream message by message and aborts it if the replica disconnects', async () => {
   const stream: { response?: Parameters<typeof json>[0] } = {};
-  const replica = await standIn((_, response) => {
+  const replica = await fakeReplica((_, response) => {
     response.writeHead(200, { 'content-type': 'application/x-ndjson' });
     response.write('{"zxid":"1"}\n');
     stream.response = response;

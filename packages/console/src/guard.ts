@@ -1,6 +1,6 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
-import type { Refusal } from './refusal';
+import type { ErrorResponse } from './refusal';
 
 /** Error name for a missing or invalid access token. The page uses it to distinguish this from an error of the cluster. */
 export const noToken = 'NOTOKEN';
@@ -10,7 +10,7 @@ export const noToken = 'NOTOKEN';
  * which browsers never send automatically, authenticates a caller. The Host, Origin and content type checks block cross-site requests even
  * if the token leaks.
  */
-export class Guard {
+export class RequestGuard {
   private readonly hosts: readonly string[];
   private readonly tokenHash: Buffer;
 
@@ -20,7 +20,7 @@ export class Guard {
   }
 
   /** Checks the Host header of every request, to prevent DNS rebinding. */
-  whyForeign({ host = '' }: IncomingHttpHeaders): Refusal | null {
+  checkHost({ host = '' }: IncomingHttpHeaders): ErrorResponse | null {
     if (this.hosts.includes(host.toLowerCase())) return null;
     return {
       status: 421,
@@ -30,7 +30,7 @@ export class Guard {
   }
 
   /** Checks the origin, content type and access token of an RPC. */
-  whyRefused(headers: IncomingHttpHeaders): Refusal | null {
+  checkCall(headers: IncomingHttpHeaders): ErrorResponse | null {
     const { host = '', origin, authorization = '' } = headers;
     if (origin?.toLowerCase() !== `http://${host.toLowerCase()}`) {
       return { status: 403, code: 'permission_denied', message: 'cross-origin requests are not allowed' };

@@ -10,7 +10,7 @@ export interface PageFile {
  * Candidate directories of the built page, relative to this file. They cover the compiled code, the sources (in tests) and the published
  * package, where this code is bundled into the CLI.
  */
-const places = ['page', '../dist/page', '../../console', 'console'];
+const pageDirectories = ['page', '../dist/page', '../../console', 'console'];
 
 const types: Readonly<Record<string, string>> = {
   'index.html': 'text/html; charset=utf-8',
@@ -20,11 +20,11 @@ const types: Readonly<Record<string, string>> = {
 
 /** Returns the page's files by URL path, or null if the page is not built. */
 export function readPage(): ReadonlyMap<string, PageFile> | null {
-  const folder = places.map((place) => join(__dirname, place)).find((place) => existsSync(join(place, 'main.js')));
-  if (folder === undefined) return null;
+  const directory = pageDirectories.map((place) => join(__dirname, place)).find((place) => existsSync(join(place, 'main.js')));
+  if (directory === undefined) return null;
   const files = Object.entries(types).map(([name, type]): [string, PageFile] => [
     name === 'index.html' ? '/' : `/${name}`,
-    { type, content: readFileSync(join(folder, name)) },
+    { type, content: readFileSync(join(directory, name)) },
   ]);
   return new Map(files);
 }

@@ -7,27 +7,27 @@ const refusalBytesMax = 8_192;
  * Forwards a streaming response with backpressure. Resolves when the stream ends, with false if the caller should fail over to another
  * replica. If the replica disconnects or times out, the downstream connection is destroyed too, because a message may be truncated.
  */
-export function passOn(stream: IncomingMessage, response: ServerResponse, silenceMs: number): Promise<boolean> {
+export function forwardStream(stream: IncomingMessage, response: ServerResponse, silenceMs: number): Promise<boolean> {
   return new Promise((resolve) => {
     let timer: NodeJS.Timeout | undefined;
     let last = '';
-    const listen = (): void => {
+    const resetIdleTimer = (): void => {
       clearTimeout(timer);
       timer = setTimeout(() => stream.destroy(new Error('the stream timed out')), silenceMs);
     };
-    const end = (isWhole: boolean): void => {
+    const end = (isComplete: boolean): void => {
       clearTimeout(timer);
       // A downstream disconnect also ends the stream, but is not the replica's fault.
       const hasLeft = response.destroyed;
-      if (isWhole) response.end();
+      if (isComplete) response.end();
       else response.destroy();
-      resolve(hasLeft || (isWhole && !isRefusal(last)));
+      resolve(hasLeft || (isComplete && !endsWithUnavailable(last)));
     };
-    listen();
+    resetIdleTimer();
     // Send the headers now, because the first message may take a long time.
     response.flushHeaders();
     stream.on('data', (piece: Buffer) => {
-      listen();
+      resetIdleTimer();
       last = piece.toString('latin1', Math.max(0, piece.length - refusalBytesMax));
       if (response.write(piece)) return;
       // Suspend the idle timeout while the stream is paused for backpressure.
@@ -35,7 +35,7 @@ export function passOn(stream: IncomingMessage, response: ServerResponse, silenc
       stream.pause();
       response.once('drain', () => {
         stream.resume();
-        listen();
+        resetIdleTimer();
       });
     });
     stream.once('end', () => end(true));
@@ -44,6 +44,6 @@ export function passOn(stream: IncomingMessage, response: ServerResponse, silenc
 }
 
 /** Detects the `unavailable` error with which a replica ends its streams when it has no leader or shuts down. */
-function isRefusal(last: string): boolean {
+function endsWithUnavailable(last: string): boolean {
   return /(?:^|\n)\{"error":\s*\{"code":\s*"unavailable"[^\n]*\n?$/.test(last);
 }

@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http';
 
 /** An error response, in the same format as the replicas' errors. */
-export interface Refusal {
+export interface ErrorResponse {
   readonly status: number;
   readonly code: string;
   /** Starts with the Grove error name, if there is one. */
@@ -9,7 +9,7 @@ export interface Refusal {
 }
 
 /** Sends an error response and closes the connection, so the rest of the request is not read. */
-export function refuse(response: ServerResponse, { status, code, message }: Refusal): void {
+export function sendError(response: ServerResponse, { status, code, message }: ErrorResponse): void {
   if (response.destroyed || response.headersSent) return;
   response.writeHead(status, { 'content-type': 'application/json', connection: 'close' });
   response.end(JSON.stringify({ code, message }));

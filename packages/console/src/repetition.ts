@@ -32,17 +32,17 @@ const reads = new Set([
 const withoutOptions = new Set(['GetServerInfo', 'OpenSession', 'KeepAlive', 'CloseSession', 'Status']);
 
 /** Returns true for a read-only RPC, whose outcome can never be ambiguous. */
-export function changesNothing(method: string): boolean {
+export function isReadOnly(method: string): boolean {
   return reads.has(method);
 }
 
 /** Returns true if an RPC is idempotent. Other RPCs are retried only if the request never reached a replica. */
-export function mayBeRepeated(method: string): boolean {
+export function isIdempotent(method: string): boolean {
   return writesWithId.has(method) || reads.has(method);
 }
 
 /** Adds the caller's credentials to a request and, for a write, a request ID for deduplication. */
-export function completed(
+export function withCallOptions(
   method: string,
   body: Readonly<Record<string, unknown>>,
   credentials: readonly Credential[],

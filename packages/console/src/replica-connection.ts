@@ -21,7 +21,7 @@ export interface ReplicaTls {
 }
 
 /** The replica did not return a complete response. */
-export class LostReplica extends Error {
+export class ReplicaUnavailableError extends Error {
   constructor(
     message: string,
     /** True if the replica may have received and executed the request. */
@@ -44,12 +44,12 @@ export class ReplicaConnections {
   }
 
   /** Resolves when the response headers arrive. Rejects with ReplicaUnavailableError on a connection failure or after `timeoutMs`. */
-  ask(endpoint: string, path: string, body: Buffer, answerMs: number, signal: AbortSignal): Promise<IncomingMessage> {
+  post(endpoint: string, path: string, body: Buffer, timeoutMs: number, signal: AbortSignal): Promise<IncomingMessage> {
     return new Promise((resolve, reject) => {
       let wasSent = false;
       const headers = { 'content-type': 'application/json', 'content-length': body.length };
       const request = this.open({ ...addressOf(endpoint), method: 'POST', path, headers, agent: this.agent, signal });
-      const timer = setTimeout(() => request.destroy(new Error(`no response within ${answerMs / 1000} s`)), answerMs);
+      const timer = setTimeout(() => request.destroy(new Error(`no response within ${timeoutMs / 1000} s`)), timeoutMs);
       request.once('socket', (socket) => {
         if (!socket.connecting) wasSent = true;
         else socket.once(this.connected, () => (wasSent = true));
@@ -61,7 +61,7 @@ export class ReplicaConnections {
       // This can also fire after the response has started. The response stream then emits its own error.
       request.on('error', (error) => {
         clearTimeout(timer);
-        reject(new LostReplica(`${endpoint}: ${wordsOf(error)}`, wasSent));
+        reject(new ReplicaUnavailableError(`${endpoint}: ${describeError(error)}`, wasSent));
       });
       request.end(body);
     });
@@ -86,7 +86,7 @@ function addressOf(endpoint: string): { readonly host: string; readonly port: st
   return { host: endpoint.slice(0, colon).replace(/^\[|\]$/g, ''), port: endpoint.slice(colon + 1) };
 }
 
-function wordsOf(error: NodeJS.ErrnoException): string {
+function describeError(error: NodeJS.ErrnoException): string {
   // An HTTP/2-only server replies to HTTP/1.1 with a binary frame, which causes a parse error.
   return error.code?.startsWith('HPE_') === true ? 'the replica does not support HTTP/1.1; upgrade it to the version of this console' : error.message;
 }

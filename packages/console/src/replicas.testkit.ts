@@ -2,22 +2,22 @@ import { createServer, type IncomingHttpHeaders, type Server, type ServerRespons
 import type { AddressInfo } from 'node:net';
 
 /** A request received by a fake replica. */
-export interface Asked {
+export interface RecordedRequest {
   readonly url: string;
   readonly headers: IncomingHttpHeaders;
   readonly body: Readonly<Record<string, unknown>>;
 }
 
 /** A fake replica that responds through a callback and records its requests. */
-export class StandIn {
-  readonly asked: Asked[] = [];
+export class FakeReplica {
+  readonly asked: RecordedRequest[] = [];
 
   private constructor(
     readonly endpoint: string,
     private readonly server: Server,
   ) {}
 
-  static async start(answer: (asked: Asked, response: ServerResponse) => void): Promise<StandIn> {
+  static async start(answer: (asked: RecordedRequest, response: ServerResponse) => void): Promise<FakeReplica> {
     const server = createServer((request, response) => {
       let text = '';
       request.setEncoding('utf8');
@@ -29,7 +29,7 @@ export class StandIn {
       });
     });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    const standIn = new StandIn(`127.0.0.1:${(server.address() as AddressInfo).port}`, server);
+    const standIn = new FakeReplica(`127.0.0.1:${(server.address() as AddressInfo).port}`, server);
     return standIn;
   }
 

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { answerer } from './answer';
-import { ClusterCalls } from './cluster-calls';
-import { Guard } from './guard';
+import { createRequestHandler } from './answer';
+import { ClusterProxy } from './cluster-calls';
+import { RequestGuard } from './guard';
 import { readPage } from './page-files';
 import type { Credential, ReplicaTls } from './replica-connection';
 
@@ -46,8 +46,8 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   });
   const { port } = server.address() as AddressInfo;
   const token = randomBytes(tokenBytes).toString('base64url');
-  const calls = new ClusterCalls(options);
-  server.on('request', answerer(new Guard(port, token), page, calls));
+  const calls = new ClusterProxy(options);
+  server.on('request', createRequestHandler(new RequestGuard(port, token), page, calls));
   return {
     url: `http://${host}:${port}/#${token}`,
     close: () =>

@@ -1,6 +1,6 @@
 import { ErrorCode } from '@grove/wire';
 import { encodeRaftMessage } from './consensus/peer-codec';
-import { address, ask, cluster, doneBy } from './testing/member-commands';
+import { address, requestChange, cluster, awaitSuccess } from './testing/member-commands';
 import { TestClient, create } from './testing/test-cluster';
 import type { TestCluster, TestReplica } from './testing/test-cluster';
 
@@ -28,11 +28,11 @@ function expectLockKept(client: TestClient, at: TestReplica): void {
 test.each(['follower', 'leader'] as const)(
   'a removed %s disconnects its clients immediately and rejects calls until it is added again',
   (role) => {
-    const { made, other, ...roles } = cluster();
+    const { testCluster: made, other, ...roles } = cluster();
     const removed = roles[role];
     const client = lockHolder(made, removed);
     const watchEnds = watch(removed);
-    doneBy(made, ask(removed, { leaving: [removed.id] }));
+    awaitSuccess(made, requestChange(removed, { leaving: [removed.id] }));
     made.clock.run(5);
     expect(watchEnds).toEqual([ErrorCode.CONNECTIONLOSS]);
     expectLockKept(client, other);
@@ -46,7 +46,7 @@ test.each(['follower', 'leader'] as const)(
     expect(watch(removed)).toEqual([ErrorCode.CONNECTIONLOSS]);
     expect(new TestClient(made).open(removed.id, TIMEOUT_MS, true).ended?.message).toContain('removed');
 
-    doneBy(made, ask(other, { joining: [address(removed.id)] }));
+    awaitSuccess(made, requestChange(other, { joining: [address(removed.id)] }));
     made.untilReady();
     expect(new TestClient(made).open(removed.id).do(create('/again')).code).toBe(0);
     made.assertHealthy();
@@ -54,7 +54,7 @@ test.each(['follower', 'leader'] as const)(
 );
 
 test('a partitioned replica disconnects a client early enough for it to keep its locks', () => {
-  const { made, leader, follower, other } = cluster();
+  const { testCluster: made, leader, follower, other } = cluster();
   const client = lockHolder(made, follower);
   for (const { id } of [leader, other]) made.partition(follower.id, id);
   made.clock.run(TIMEOUT_MS / 2);
@@ -62,7 +62,7 @@ test('a partitioned replica disconnects a client early enough for it to keep its
 });
 
 test('an election disconnects no session', () => {
-  const { made, leader, follower } = cluster();
+  const { testCluster: made, leader, follower } = cluster();
   const client = lockHolder(made, follower);
   made.clock.run(TIMEOUT_MS / 2);
   leader.pause();
@@ -71,7 +71,7 @@ test('an election disconnects no session', () => {
 });
 
 test('a replica whose disk hangs while the others commit disconnects its clients', () => {
-  const { made, leader, follower } = cluster();
+  const { testCluster: made, leader, follower } = cluster();
   const client = new TestClient(made).open(follower.id, 40_000);
   expect(client.do(create('/lock', '', 'ephemeral')).code).toBe(0);
   jest.spyOn(follower.journal, 'write').mockImplementation(() => undefined);
@@ -84,7 +84,7 @@ test('a replica whose disk hangs while the others commit disconnects its clients
 });
 
 test('a replica disconnects its clients when a snapshot transfer starts, not when it ends', () => {
-  const { made, leader, follower } = cluster(3);
+  const { testCluster: made, leader, follower } = cluster(3);
   const client = lockHolder(made, follower);
   const chunk = encodeRaftMessage({
     type: 'snapshotChunk',

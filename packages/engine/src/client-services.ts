@@ -4,16 +4,16 @@ import { ErrorCode, encodeControl } from '@grove/wire';
 import { sha256 } from '@noble/hashes/sha2';
 import { Admission } from './admission/admission';
 import { CallerIdentities } from './admission/caller';
-import { ClusterShortage } from './admission/cluster-shortage';
+import { ClusterPressure } from './admission/cluster-shortage';
 import { DiskReserve } from './admission/disk-reserve';
-import { Logins } from './admission/logins';
+import { Authenticator } from './admission/logins';
 import { MemoryLimit } from './admission/memory-limit';
 import { RequestMemory } from './admission/request-memory';
-import { TrafficShares } from './admission/traffic-shares';
+import { TrafficSampler } from './admission/traffic-shares';
 import type { BufferedConnection, SessionWatcher } from './clients/connection-roles';
 import { SILENT_ELECTION_TIMEOUTS, type KnownLeader } from './clients/known-leader';
 import type { ConnectionHost, SessionConnection } from './clients/session-connection';
-import { SessionLife } from './clients/session-life';
+import { SessionManager } from './clients/session-life';
 import type { SessionReports } from './clients/session-reports';
 import { UnaryCalls } from './clients/unary-calls';
 import type { UnaryServices } from './clients/unary-calls';
@@ -27,9 +27,9 @@ import type { SlowRequests } from './log/slow-requests';
 import type { EngineOptions, EnginePorts, Host, TimerHandle } from './ports';
 import { Freshness } from './reads/freshness';
 import type { ReadBarrier } from './reads/read-barrier';
-import { ReadTurn } from './reads/read-turn';
+import { ReadBudget } from './reads/read-turn';
 import { TrafficCounts } from './traffic-counts';
-import type { TurnEnd } from './turn-end';
+import type { FlushScheduler } from './turn-end';
 import { WatchBudget } from './watches/watch-budget';
 import { WatchStreams } from './watches/watch-streams';
 
@@ -49,14 +49,14 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   readonly replica: ReplicaId;
   readonly limits: EngineOptions;
   private readonly callers: CallerIdentities;
-  readonly logins: Logins;
+  readonly logins: Authenticator;
   readonly disk: DiskReserve;
   readonly memory: MemoryLimit;
-  readonly shortage: ClusterShortage;
+  readonly shortage: ClusterPressure;
   readonly admission: Admission;
   readonly freshness: Freshness;
-  readonly readTurn: ReadTurn;
-  readonly sessions: SessionLife;
+  readonly readTurn: ReadBudget;
+  readonly sessions: SessionManager;
   readonly reports: SessionReports;
   readonly values: ValueInterest;
   readonly events: EventDispatch;
@@ -66,7 +66,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   readonly requestMemory: RequestMemory;
   readonly frames = new OutgoingFrames();
   readonly traffic = new TrafficCounts();
-  readonly shares: TrafficShares;
+  readonly shares: TrafficSampler;
   /** The commit index when this replica became ready to lead. */
   readyIndex = 0;
   private readonly commitInterest: CommitInterest;
@@ -75,36 +75,36 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   constructor(
     options: EngineOptions,
     private readonly ports: EnginePorts,
-    private treeNow: TreeApi,
+    private currentTree: TreeApi,
     readonly forwarder: Forwarder,
     readonly slow: SlowRequests,
     readonly barrier: ReadBarrier,
     private readonly leader: KnownLeader,
-    private readonly turn: TurnEnd,
+    private readonly turn: FlushScheduler,
     private readonly rest: ServingReplica,
   ) {
     const { clock, host } = ports;
     const { wantFlush } = turn;
     this.replica = options.replica;
-    this.shares = new TrafficShares(this.nowMsOfClock);
+    this.shares = new TrafficSampler(this.nowMsOfClock);
     this.limits = options;
     this.callers = new CallerIdentities(options);
-    this.logins = new Logins(this.callers, ports, {
-      tree: () => this.treeNow,
+    this.logins = new Authenticator(this.callers, ports, {
+      tree: () => this.currentTree,
       isFresh: () => this.isFresh(),
       catchUp: (then) => this.unary.catchUp(then),
     });
-    treeNow.audit.auditor = ports.audit ?? null;
+    currentTree.audit.auditor = ports.audit ?? null;
     const log: Host['log'] = (level, message, fields) => {
       host.log(level, message, fields);
     };
     this.memory = new MemoryLimit({
       maxBytes: options.memoryMaxBytes,
-      memory: () => this.treeNow.memory(),
+      memory: () => this.currentTree.memory(),
       shrinkCaches: (limits) => {
         // Event delivery and setWatches hold a position in the history across ticks.
         const isInUse = this.events.isPending || this.watchBudget.hasReservations;
-        this.treeNow.shrinkCaches(isInUse ? { ...limits, historyBytes: Infinity, historyAclBytes: Infinity } : limits);
+        this.currentTree.shrinkCaches(isInUse ? { ...limits, historyBytes: Infinity, historyAclBytes: Infinity } : limits);
       },
       log,
     });
@@ -120,7 +120,7 @@ export class ClientServices implements ConnectionHost, UnaryServices {
       snapshotBytes: () => this.memory.liveBytes,
       log,
     });
-    this.shortage = new ClusterShortage({
+    this.shortage = new ClusterPressure({
       replica: options.replica,
       memory: this.memory,
       disk: this.disk,
@@ -139,15 +139,15 @@ export class ClientServices implements ConnectionHost, UnaryServices {
       options,
       forwarder,
       this.shortage,
-      (path) => this.treeNow.dataLength(path),
-      (path) => this.treeNow.lookup(path) !== null,
+      (path) => this.currentTree.dataLength(path),
+      (path) => this.currentTree.lookup(path) !== null,
     );
     this.freshness = new Freshness(barrier, SILENT_ELECTION_TIMEOUTS * options.electionTimeoutMsMax);
-    this.readTurn = new ReadTurn(wantFlush);
-    this.sessions = new SessionLife({
+    this.readTurn = new ReadBudget(wantFlush);
+    this.sessions = new SessionManager({
       replica: options.replica,
       forwarder,
-      tree: () => this.treeNow,
+      tree: () => this.currentTree,
       nowMs: () => clock.nowMs(),
       sendReport: (report) => {
         this.sendReport(report);
@@ -159,9 +159,9 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     });
     this.reports = this.sessions.reports;
     this.values = new ValueInterest(
-      () => this.treeNow,
+      () => this.currentTree,
       () => {
-        this.tellValueInterest();
+        this.announceValueInterest();
       },
     );
     this.commitInterest = new CommitInterest(
@@ -170,28 +170,28 @@ export class ClientServices implements ConnectionHost, UnaryServices {
         this.sessions.report(leader.id);
       },
     );
-    const ofWatches = {
-      tree: () => this.treeNow,
+    const watchDeps = {
+      tree: () => this.currentTree,
       countEvents: (count: number) => {
         host.observe.watchEvents(count);
       },
       valuesWanted: () => {
-        this.values.arise();
+        this.values.activate();
       },
       watchCame: () => {
         this.commitInterest.onWatch();
       },
     };
     this.events = new EventDispatch({
-      ...ofWatches,
+      ...watchDeps,
       nowMs: () => clock.nowMs(),
-      historyGone: () => {
+      onHistoryLost: () => {
         this.sessions.endAll('the change history was compacted: reattach the session and set its watches again');
       },
     });
     this.unary = new UnaryCalls(this);
     this.watchStreams = new WatchStreams({
-      ...ofWatches,
+      ...watchDeps,
       budget: this.watchBudget,
       maxBacklogBytes: options.maxBacklogBytes,
       barrier,
@@ -208,12 +208,12 @@ export class ClientServices implements ConnectionHost, UnaryServices {
   }
 
   tree(): TreeApi {
-    return this.treeNow;
+    return this.currentTree;
   }
 
   /** Replaces the tree after a snapshot from the leader is installed. */
   replaceTree(tree: TreeApi): void {
-    this.treeNow = tree;
+    this.currentTree = tree;
     tree.audit.auditor = this.ports.audit ?? null;
     // Audit the gap: in-flight writes that the snapshot covers produce no audit records.
     this.logins.record('snapshotInstalled', { sessionId: 0, identities: [] }, ErrorCode.OK);
@@ -337,8 +337,8 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     const { leader, limits } = this;
     if (leader.id === null) return;
     const { term } = this.rest.raft();
-    const valuesWanted = this.values.isThere;
-    const commitsUnhurried = this.commitInterest.takeIsUnhurried();
+    const valuesWanted = this.values.isActive;
+    const commitsUnhurried = this.commitInterest.takeIsDelayable();
     const { featureLevel } = limits;
     const message = encodeControl({
       type: 'sessionReport',
@@ -352,8 +352,8 @@ export class ClientServices implements ConnectionHost, UnaryServices {
     this.ports.transport.send(leader.id, 'control', message);
   }
 
-  private tellValueInterest(): void {
-    if (!this.leader.leadsReadily) {
+  private announceValueInterest(): void {
+    if (!this.leader.isReadyLeader) {
       this.sessions.report(this.leader.id);
       return;
     }

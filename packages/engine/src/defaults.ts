@@ -1,5 +1,5 @@
 import {
-  ACL_BYTES_ASKED_MAX,
+  ACL_EVALUATED_BYTES_MAX,
   ACL_ENTRIES_MAX,
   FEATURE_LEVEL_NEWEST,
   IDENTITIES_MAX,
@@ -71,5 +71,5 @@ export const fixedLimits = {
   /** Maximum total response size of a multiRead. */
   maxMultiReadBytes: MULTI_READ_BYTES_MAX,
   /** Maximum bytes of ACLs evaluated for one log entry or one read. */
-  maxAclBytesAsked: ACL_BYTES_ASKED_MAX,
+  maxAclBytesAsked: ACL_EVALUATED_BYTES_MAX,
 } as const;

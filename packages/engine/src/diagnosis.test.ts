@@ -82,7 +82,7 @@ test('paginates a long session list in order, without duplicates', () => {
 
 function refusalOf(diagnosis: DiagnosisApi, call: DiagnosisCaller): { readonly code: number } | null | undefined {
   let told;
-  diagnosis.judge(call, 'examine', (refusal) => (told = refusal));
+  diagnosis.authorize(call, 'examine', (refusal) => (told = refusal));
   return told;
 }
 

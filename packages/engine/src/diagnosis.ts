@@ -5,16 +5,16 @@ import type { QuotaUse, SessionsPage, SessionsQuery, Traffic, TrafficShare } fro
 import { sha256 } from '@noble/hashes/sha2';
 import { CallerIdentities, SUPER_IDENTITY } from './admission/caller';
 import { listSessions } from './clients/session-list';
-import { membersInStep } from './inspection';
+import { caughtUpMembers } from './inspection';
 import type { LiveReplica } from './live-replica';
 import type { DiagnosisApi, DiagnosisCaller, EngineOptions } from './ports';
 
-const SUPERUSER_ALONE =
+const SUPERUSER_REQUIRED =
   'this operation requires a superuser: authenticate with a credential, a client certificate or a superuser session ' +
   '(superusers are defined by --superuser-digest, --superuser-x509 and the admin role)';
-const NO_SUPERUSER = { code: ErrorCode.NOAUTH, message: SUPERUSER_ALONE };
+const NO_SUPERUSER = { code: ErrorCode.NOAUTH, message: SUPERUSER_REQUIRED };
 
-const NOTHING: TrafficShare = { name: '', reads: 0, writes: 0, requestBytes: 0, error: 0, sessionIds: [] };
+const NO_TRAFFIC: TrafficShare = { name: '', reads: 0, writes: 0, requestBytes: 0, error: 0, sessionIds: [] };
 
 export class Diagnosis implements DiagnosisApi {
   private readonly callers: CallerIdentities;
@@ -26,7 +26,7 @@ export class Diagnosis implements DiagnosisApi {
     this.callers = new CallerIdentities(options);
   }
 
-  judge(
+  authorize(
     call: DiagnosisCaller,
     operation: string,
     done: (refusal: { readonly code: number; readonly message: string } | null) => void,
@@ -35,24 +35,24 @@ export class Diagnosis implements DiagnosisApi {
     const hasSuperuser = this.options.superuserDigest !== '' || this.options.superuserX509 !== '';
     if (!hasSuperuser && (live?.tree().callers.policy ?? null) === null) done(null);
     else if (live === null) {
-      const proven = this.callers.ofCall(call.caller, call.credentials);
-      done(!proven.ok ? proven : proven.identities.includes(SUPER_IDENTITY) ? null : NO_SUPERUSER);
+      const authResult = this.callers.ofCall(call.caller, call.credentials);
+      done(!authResult.ok ? authResult : authResult.identities.includes(SUPER_IDENTITY) ? null : NO_SUPERUSER);
     } else {
       const { logins } = live.clients;
-      logins.ofCall(call.caller, call.credentials, (proven) => {
-        if (!proven.ok) {
-          done(proven);
+      logins.ofCall(call.caller, call.credentials, (authResult) => {
+        if (!authResult.ok) {
+          done(authResult);
           return;
         }
         const tree = live.tree();
         const sessionId = tree.sessionSecretMatches(call.sessionId, sha256(call.sessionSecret)) ? call.sessionId : 0;
-        const caller = { sessionId, identities: proven.identities };
+        const caller = { sessionId, identities: authResult.identities };
         const principal = tree.callers.principalOf(caller);
-        const may = principal.isSuperuser && logins.lapseOf(principal) === null;
+        const isAllowed = principal.isSuperuser && logins.expiryReasonOf(principal) === null;
         // Audit all denials, but only those permitted operations that change state.
-        if (!may || operation === 'transferLeadership' || operation === 'terminateSession')
-          logins.record(operation, caller, may ? ErrorCode.OK : ErrorCode.NOAUTH);
-        done(may ? null : NO_SUPERUSER);
+        if (!isAllowed || operation === 'transferLeadership' || operation === 'terminateSession')
+          logins.record(operation, caller, isAllowed ? ErrorCode.OK : ErrorCode.NOAUTH);
+        done(isAllowed ? null : NO_SUPERUSER);
       });
     }
   }
@@ -70,12 +70,12 @@ export class Diagnosis implements DiagnosisApi {
   }
 
   traffic(limit: number): Traffic {
-    return this.live()?.clients.shares.tell(limit) ?? { periodMs: 0, clients: [], paths: [], total: NOTHING };
+    return this.live()?.clients.shares.report(limit) ?? { periodMs: 0, clients: [], paths: [], total: NO_TRAFFIC };
   }
 
-  inStep(): readonly ReplicaId[] {
+  caughtUpMembers(): readonly ReplicaId[] {
     const live = this.live();
-    return live === null ? [] : membersInStep(live.consensus.raft);
+    return live === null ? [] : caughtUpMembers(live.consensus.raft);
   }
 
   quotas(): readonly QuotaUse[] {

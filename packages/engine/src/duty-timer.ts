@@ -1,12 +1,12 @@
 import type { Clock, TimerHandle } from './ports';
 
 /** Interval for periodic tasks such as session reports, expiry, retries and promotions. */
-const EVERY_MS = 50;
+const INTERVAL_MS = 50;
 /** A timer that fires this late indicates that the event loop was blocked. */
-const LATE_TURN_MS = 20;
+const LATE_TIMER_MS = 20;
 
 /** A repeating timer. If it fires late, it lets the sockets be read first and passes `late` to the callback. */
-export class DutyTimer {
+export class PeriodicTimer {
   /** Null while stopped. */
   private timer: TimerHandle | null = null;
   private dueMs = 0;
@@ -14,13 +14,13 @@ export class DutyTimer {
 
   constructor(
     private readonly clock: Clock,
-    private readonly look: (round: number, late: boolean) => void,
+    private readonly callback: (round: number, late: boolean) => void,
   ) {}
 
   start(): void {
-    this.dueMs = this.clock.nowMs() + EVERY_MS;
-    this.timer = this.clock.setTimer(EVERY_MS, () => {
-      if (this.clock.nowMs() - this.dueMs > LATE_TURN_MS) {
+    this.dueMs = this.clock.nowMs() + INTERVAL_MS;
+    this.timer = this.clock.setTimer(INTERVAL_MS, () => {
+      if (this.clock.nowMs() - this.dueMs > LATE_TIMER_MS) {
         this.clock.defer(() => {
           this.round(true);
         });
@@ -36,7 +36,7 @@ export class DutyTimer {
   private round(late: boolean): void {
     if (this.timer === null) return;
     this.rounds += 1;
-    this.look(this.rounds, late);
+    this.callback(this.rounds, late);
     if (this.timer !== null) this.start();
   }
 }

@@ -185,10 +185,10 @@ describe('a cluster of engines', () => {
     client.do(create('/w'));
     client.do({ type: 'getData', path: '/w', watch: true });
     client.do({ type: 'addWatch', path: '/', mode: 'persistentRecursive' });
-    client.told.length = 0;
+    client.received.length = 0;
     const set = client.do({ type: 'setData', path: '/w', data: encodeUtf8('new'), version: 0 });
     // As in ZooKeeper, the session gets one event even though two of its watches match.
-    expect(client.told).toEqual(['dataChanged /w', `answer ${set.id}`]);
+    expect(client.received).toEqual(['dataChanged /w', `answer ${set.id}`]);
     expect(client.events.every(({ zxid }) => zxid === set.zxid)).toBe(true);
   });
 
@@ -251,7 +251,7 @@ describe('a cluster of engines', () => {
     Object.assign(old, { sessionId: client.sessionId, secret: client.secret, lastZxid: client.lastZxid });
     old.attach(2);
     // The previous replica learns of the move when it applies the same block.
-    made.clock.until(() => old.told.includes('started') && client.ended !== null);
+    made.clock.until(() => old.received.includes('started') && client.ended !== null);
     expect(client.ended?.code).toBe(ErrorCode.SESSIONMOVED);
     expect(old.lastSequence).toBe(1);
     const again = old.do(create('/s-', '', 'persistent', true), { sequence: 1 });
@@ -274,7 +274,7 @@ describe('a cluster of engines', () => {
     const old = new TestClient(made);
     Object.assign(old, { sessionId: client.sessionId, secret: client.secret, lastZxid: client.lastZxid });
     old.attach(2);
-    made.clock.until(() => old.told.includes('started'));
+    made.clock.until(() => old.received.includes('started'));
     expect(old.do(create('/refused'), { sequence: 2 })).toMatchObject({ code: ErrorCode.THROTTLEDOP, zxid: first.zxid });
   });
 
@@ -386,7 +386,7 @@ describe('a cluster of engines', () => {
     made.replica(down).start();
     made.clock.until(() => made.replica(down).engine?.status().ready === true);
     made.untilConverged();
-    expect(made.replica(down).said.some((line) => line.includes('installed a snapshot from the leader'))).toBe(true);
+    expect(made.replica(down).logLines.some((line) => line.includes('installed a snapshot from the leader'))).toBe(true);
     expect(new TestClient(made).open(down).do({ type: 'exists', path: '/n1499', watch: false }).code).toBe(0);
     made.replica(down).crash();
     made.replica(down).start();

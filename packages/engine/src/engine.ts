@@ -4,14 +4,14 @@ import { ByteWriter, ErrorCode, SessionResponseBuilder, Shortage } from '@grove/
 import type { Lineage, Membership, MembershipChange } from '@grove/wire';
 import { REMOVED } from './client-eviction';
 import { SessionConnection } from './clients/session-connection';
-import { Formation } from './consensus/formation';
-import { OwnStanding } from './consensus/own-standing';
+import { Bootstrap } from './consensus/formation';
+import { OwnStatusMonitor } from './consensus/own-standing';
 import { decodeControlMessage } from './consensus/peer-codec';
-import { standingByLineage } from './consensus/lineage';
+import { statusByLineage } from './consensus/lineage';
 import { PeerProcesses } from './consensus/peer-processes';
-import { PromiseMemory } from './consensus/promise-memory';
+import { RollbackDetector } from './consensus/promise-memory';
 import { Diagnosis } from './diagnosis';
-import { NOTHING_INSPECTED, inspect } from './inspection';
+import { EMPTY_INSPECTION, inspect } from './inspection';
 import type { Inspection } from './inspection';
 import { transferLeadership } from './leader-transfer';
 import { LiveReplica } from './live-replica';
@@ -28,13 +28,13 @@ import type {
   PartSink,
   PeerChannel,
   PeerIdentity,
-  PeerStanding,
+  PeerStatus,
   SessionCredentials,
   SessionResult,
   SessionStream,
-  StreamManner,
+  StreamOptions,
   UnaryCall,
-  VolumeAge,
+  DataDirProgress,
   WatchCall,
   WatchSink,
 } from './ports';
@@ -46,13 +46,13 @@ import type { Recovered } from './state/startup';
 
 /** Maximum wait for a leadership transfer during graceful shutdown. */
 const HANDOVER_MS_MAX = 1000;
-const HANDOVER_LOOK_EVERY_MS = 10;
+const HANDOVER_POLL_MS = 10;
 const PACE_EVERY_MS = 1000;
 
 const FORM_IGNORED = '--form is ignored: ';
-const NOT_YET = 'this replica has not joined a cluster yet';
-const GOING_DOWN = 'this replica is shutting down';
-const REBUILDS = 'this replica is rebuilding its state';
+const NOT_JOINED = 'this replica has not joined a cluster yet';
+const SHUTTING_DOWN = 'this replica is shutting down';
+const REBUILDING = 'this replica is rebuilding its state';
 const DISK_LOW = 'the disk of this replica is nearly full';
 const DISK_FULL = 'the disk of this replica is full: replication is paused until space is freed';
 
@@ -64,12 +64,12 @@ export class Engine implements EngineApi {
   readonly diagnosis: Diagnosis;
   private readonly snapshots: Snapshots;
   private readonly processes: PeerProcesses;
-  private readonly promises = new PromiseMemory();
-  private readonly standing: OwnStanding;
+  private readonly rollbackDetector = new RollbackDetector();
+  private readonly standing: OwnStatusMonitor;
   /** Incarnations from other clusters that have connected with a member's ID. */
-  private readonly foreignVolumes = new Set<string>();
+  private readonly foreignIncarnations = new Set<string>();
   private recovered: Recovered | null = null;
-  private formation: Formation | null = null;
+  private bootstrap: Bootstrap | null = null;
   private live: LiveReplica | null = null;
   private retiring = false;
   private stopping = false;
@@ -84,9 +84,9 @@ export class Engine implements EngineApi {
     this.snapshots = new Snapshots(ports.snapshots, options.snapshotsKept, clock, host);
     this.processes = new PeerProcesses({
       transport,
-      hasForgotten: (peer, identity) => this.promises.hasForgotten(peer, identity, this.live?.ledTerm ?? 0),
+      isRolledBack: (peer, identity) => this.rollbackDetector.isRolledBack(peer, identity, this.live?.ledTerm ?? 0),
     });
-    this.standing = new OwnStanding({
+    this.standing = new OwnStatusMonitor({
       replica: options.replica,
       address: () => (this.isRemoved ? null : (this.live?.config.members.find(({ id }) => id === options.replica)?.peerAddress ?? null)),
       nowMs: () => clock.nowMs(),
@@ -115,17 +115,17 @@ export class Engine implements EngineApi {
         this.ports.host.log('warn', `${FORM_IGNORED}the replicas listed in --members bootstrap a cluster together once all of them are running with empty data directories`);
       }
       if (recovered.config !== null) this.join(recovered, recovered.config);
-      else this.form(recovered);
+      else this.bootstrapOrJoin(recovered);
       done(null);
     });
   }
 
-  private form(recovered: Recovered): void {
+  private bootstrapOrJoin(recovered: Recovered): void {
     const { clock, transport, host } = this.ports;
-    this.formation = new Formation(
+    this.bootstrap = new Bootstrap(
       this.options,
       recovered.incarnation,
-      recovered.mayForm && !this.options.joinsOnly,
+      recovered.mayBootstrap && !this.options.joinsOnly,
       clock,
       transport,
       host,
@@ -136,7 +136,7 @@ export class Engine implements EngineApi {
         });
       },
     );
-    this.formation.begin();
+    this.bootstrap.begin();
   }
 
   /**
@@ -144,7 +144,7 @@ export class Engine implements EngineApi {
    * members support after a bootstrap, or 0 if unknown.
    */
   private join(recovered: Recovered, config: ClusterConfig, version = 0, level = 0): void {
-    this.formation = null;
+    this.bootstrap = null;
     const pace = new SnapshotPace(this.options, {
       log: recovered.log,
       disk: () => this.live?.clients.disk ?? null,
@@ -155,17 +155,17 @@ export class Engine implements EngineApi {
         this.ports.snapshots.reclaim?.();
       },
     });
-    this.live = new LiveReplica(pace.options, this.ports, recovered, config, this.snapshots, this.promises, version, level);
+    this.live = new LiveReplica(pace.options, this.ports, recovered, config, this.snapshots, this.rollbackDetector, version, level);
     // Release the blocks read at startup. The components that need them have their own references by now.
     (recovered.blocks as Block[]).length = 0;
-    this.keepPace(pace);
+    this.schedulePace(pace);
   }
 
-  private keepPace(pace: SnapshotPace): void {
+  private schedulePace(pace: SnapshotPace): void {
     this.ports.clock.setTimer(PACE_EVERY_MS, () => {
       if (this.stopping) return;
-      pace.look();
-      this.keepPace(pace);
+      pace.poll();
+      this.schedulePace(pace);
     });
   }
 
@@ -175,7 +175,7 @@ export class Engine implements EngineApi {
     return this.recovered?.incarnation ?? '';
   }
 
-  get volumeAge(): VolumeAge | null {
+  get volumeAge(): DataDirProgress | null {
     const { recovered, live } = this;
     if (recovered === null || (live === null ? recovered.damaged : live.consensus.raft.damaged)) return null;
     const { boots: starts, log } = recovered;
@@ -186,39 +186,39 @@ export class Engine implements EngineApi {
     return this.live === null ? null : (this.recovered?.log.lineage ?? null);
   }
 
-  onPeerHello(from: ReplicaId, dialler: PeerIdentity, judged: (standing: PeerStanding) => void): void {
-    const standing = standingByLineage(this.lineage, dialler);
+  onPeerHello(from: ReplicaId, dialer: PeerIdentity, done: (standing: PeerStatus) => void): void {
+    const standing = statusByLineage(this.lineage, dialer);
     if (standing === null) {
-      if (dialler.lineage !== null) this.live?.membership.onFormedVolume(from);
-      this.processes.judge(from, dialler, judged);
+      if (dialer.lineage !== null) this.live?.membership.onKnownClusterPeer(from);
+      this.processes.verify(from, dialer, done);
       return;
     }
-    this.foreignVolumes.add(dialler.incarnation);
-    judged(standing);
+    this.foreignIncarnations.add(dialer.incarnation);
+    done(standing);
   }
 
   onPeerMessage(from: ReplicaId, channel: PeerChannel, bytes: Uint8Array, incarnation = '', process = ''): void {
-    if (this.foreignVolumes.has(incarnation)) return;
+    if (this.foreignIncarnations.has(incarnation)) return;
     if (this.live !== null) {
-      if (this.processes.counts(from, process)) this.live.onPeerMessage(from, channel, bytes, incarnation);
-      else if (channel === 'control') this.live.onUncountedMessage(from, bytes, incarnation);
+      if (this.processes.isAccepted(from, process)) this.live.onPeerMessage(from, channel, bytes, incarnation);
+      else if (channel === 'control') this.live.onUnverifiedMessage(from, bytes, incarnation);
       return;
     }
-    if (this.formation === null || channel !== 'control') return;
+    if (this.bootstrap === null || channel !== 'control') return;
     const decoded = decodeControlMessage(bytes);
     if (decoded?.kind !== 'other') return;
-    if (decoded.message.type === 'probe') this.formation.onProbe(from, decoded.message);
-    else if (decoded.message.type === 'probeReply') this.formation.onProbeReply(decoded.message);
+    if (decoded.message.type === 'probe') this.bootstrap.onProbe(from, decoded.message);
+    else if (decoded.message.type === 'probeReply') this.bootstrap.onProbeReply(decoded.message);
   }
 
-  onPeerConnected(peer: ReplicaId, channel: PeerChannel, standing: PeerStanding = 'counts'): void {
-    if (channel === 'control') this.standing.hear(peer, standing);
+  onPeerConnected(peer: ReplicaId, channel: PeerChannel, standing: PeerStatus = 'counts'): void {
+    if (channel === 'control') this.standing.onPeerReport(peer, standing);
     else if (channel === 'append') this.live?.onPeerConnected(peer);
   }
 
   onPeerReset(peer: ReplicaId, process?: string): void {
     // Ignore resets from a process that is not the accepted one for this peer.
-    if (process === undefined || this.processes.counts(peer, process)) this.live?.onPeerReset(peer);
+    if (process === undefined || this.processes.isAccepted(peer, process)) this.live?.onPeerReset(peer);
   }
 
   // Client API.
@@ -231,11 +231,11 @@ export class Engine implements EngineApi {
     return this.serving?.clients.admission.hasRoom !== false;
   }
 
-  openStream(sink: ClientSink, caller?: Caller, manner?: StreamManner): SessionStream {
+  openStream(sink: ClientSink, caller?: Caller, streamOptions?: StreamOptions): SessionStream {
     const live = this.servingStreams;
     if (live === null) {
       const builder = new SessionResponseBuilder();
-      builder.ended(ErrorCode.CONNECTIONLOSS, this.whyNot);
+      builder.ended(ErrorCode.CONNECTIONLOSS, this.unavailableReason);
       sink.send(builder.take());
       sink.end();
       return { receive: () => undefined, disconnected: () => undefined };
@@ -260,7 +260,7 @@ export class Engine implements EngineApi {
         },
       },
       caller,
-      manner,
+      streamOptions,
     );
     return {
       receive: (frame) => {
@@ -287,7 +287,7 @@ export class Engine implements EngineApi {
     }
     const writer = new ByteWriter(64);
     writer.integerField(3, ErrorCode.CONNECTIONLOSS);
-    writer.stringField(4, this.whyNot);
+    writer.stringField(4, this.unavailableReason);
     writer.integerField(5, RETRY_AFTER_MS);
     done(writer.take());
   }
@@ -349,7 +349,7 @@ export class Engine implements EngineApi {
 
   /** The live replica, or null while it cannot serve clients. */
   private get serving(): LiveReplica | null {
-    return this.stopping || this.live?.isDiverged === true || this.takesNoLog || this.isRemoved ? null : this.live;
+    return this.stopping || this.live?.isDiverged === true || this.isLogPaused || this.isRemoved ? null : this.live;
   }
 
   /** Like `serving`, but also null while new session and Watch streams are rejected. */
@@ -361,26 +361,26 @@ export class Engine implements EngineApi {
     return this.live?.membership.isRemoved === true;
   }
 
-  private get whyNot(): string {
-    if (this.stopping || this.retiring) return GOING_DOWN;
-    if (this.live === null) return NOT_YET;
+  private get unavailableReason(): string {
+    if (this.stopping || this.retiring) return SHUTTING_DOWN;
+    if (this.live === null) return NOT_JOINED;
     if (this.isRemoved) return REMOVED;
-    return this.takesNoLog ? DISK_FULL : (this.live.eviction.streamRefusal ?? REBUILDS);
+    return this.isLogPaused ? DISK_FULL : (this.live.eviction.streamRefusal ?? REBUILDING);
   }
 
   /** True while the disk is too full to accept appends, and until the replica has caught up afterwards. */
-  private get takesNoLog(): boolean {
+  private get isLogPaused(): boolean {
     return this.live?.clients.shortage.intake.isBehind === true;
   }
 
   private unavailable(): { ok: false; code: number; message: string; retryAfterMs: number } {
-    return { ok: false, code: ErrorCode.CONNECTIONLOSS, message: this.whyNot, retryAfterMs: RETRY_AFTER_MS };
+    return { ok: false, code: ErrorCode.CONNECTIONLOSS, message: this.unavailableReason, retryAfterMs: RETRY_AFTER_MS };
   }
 
   openWatch(call: WatchCall, sink: WatchSink): { cancel(): void } {
     const live = this.servingStreams;
     if (live === null) {
-      sink.end(ErrorCode.CONNECTIONLOSS, this.whyNot, RETRY_AFTER_MS);
+      sink.end(ErrorCode.CONNECTIONLOSS, this.unavailableReason, RETRY_AFTER_MS);
       return { cancel: () => undefined };
     }
     return live.clients.watchStreams.open(call, sink);
@@ -389,7 +389,7 @@ export class Engine implements EngineApi {
   saveSnapshot(call: MembershipCall, sink: PartSink): { cancel(): void } {
     const live = this.serving;
     if (live !== null) return live.savedSnapshots.open(call, sink);
-    sink.end(ErrorCode.CONNECTIONLOSS, this.whyNot, RETRY_AFTER_MS);
+    sink.end(ErrorCode.CONNECTIONLOSS, this.unavailableReason, RETRY_AFTER_MS);
     return { cancel: () => undefined };
   }
 
@@ -459,7 +459,7 @@ export class Engine implements EngineApi {
       refusedForDisk: (shortage.refused & Shortage.disk) !== 0,
       shortReplicas: shortage.refused === 0 ? [] : shortage.shortReplicas,
       diskWaitingMs: raft.diskWaitingMs,
-      limitation: this.takesNoLog ? DISK_FULL : shortage.refused !== 0 ? shortage.reason : disk.isReached ? DISK_LOW : null,
+      limitation: this.isLogPaused ? DISK_FULL : shortage.refused !== 0 ? shortage.reason : disk.isReached ? DISK_LOW : null,
       watches: live.clients.watches.size + live.clients.watchStreams.size,
       sessions: tree.sessionCount,
       connections: this.connections,
@@ -474,15 +474,15 @@ export class Engine implements EngineApi {
 
   inspect(withPaths: boolean): Inspection {
     const { live } = this;
-    return live === null ? NOTHING_INSPECTED : inspect(live.tree(), live.clients.watches, live.consensus.raft, withPaths);
+    return live === null ? EMPTY_INSPECTION : inspect(live.tree(), live.clients.watches, live.consensus.raft, withPaths);
   }
 
   get policyZxid(): number {
     return this.live?.tree().callers.policy?.zxid ?? 0;
   }
 
-  get hasHeardCluster(): boolean {
-    return this.formation?.hasHeardCluster ?? false;
+  get hasFoundCluster(): boolean {
+    return this.bootstrap?.hasFoundCluster ?? false;
   }
 
   transferLeadership(to: ReplicaId | null, done: (result: SessionResult<ReplicaId>) => void): void {
@@ -501,8 +501,8 @@ export class Engine implements EngineApi {
       return;
     }
     const finish = (): void => {
-      live.clients.endAll(GOING_DOWN);
-      live.savedSnapshots.endAll(GOING_DOWN);
+      live.clients.endAll(SHUTTING_DOWN);
+      live.savedSnapshots.endAll(SHUTTING_DOWN);
       done();
     };
     if (live.consensus.raft.role !== 'leader' || votersOf(live.consensus.raft.config).length < 2) {
@@ -511,19 +511,19 @@ export class Engine implements EngineApi {
     }
     const deadlineMs = this.ports.clock.nowMs() + HANDOVER_MS_MAX;
     live.consensus.step({ type: 'transferLeadership', to: null });
-    const look = (): void => {
+    const poll = (): void => {
       const known = live.leaderKnown;
       if ((known !== null && known !== this.options.replica) || this.ports.clock.nowMs() >= deadlineMs) finish();
-      else this.ports.clock.setTimer(HANDOVER_LOOK_EVERY_MS, look);
+      else this.ports.clock.setTimer(HANDOVER_POLL_MS, poll);
     };
-    look();
+    poll();
   }
 
   /** Performs a graceful shutdown: retires the replica, then closes the stores. */
   stop(done: () => void): void {
     if (this.stopping) return;
     this.stopping = true;
-    this.formation?.stop();
+    this.bootstrap?.stop();
     this.retire(() => {
       const { live } = this;
       if (live === null) {

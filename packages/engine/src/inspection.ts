@@ -25,7 +25,7 @@ export interface Inspection {
 }
 
 /** The result before the replica has joined a cluster. */
-export const NOTHING_INSPECTED: Inspection = { sessions: [], ephemerals: [], watches: [], watchCount: 0, configZxid: 0, inStep: [] };
+export const EMPTY_INSPECTION: Inspection = { sessions: [], ephemerals: [], watches: [], watchCount: 0, configZxid: 0, inStep: [] };
 
 /** With `withPaths`, also lists ephemeral znodes and watches. */
 export function inspect(
@@ -46,12 +46,12 @@ export function inspect(
   if (withPaths) {
     table.forEach((path, { sessionId }, ofZnode) => (ofZnode ? watches.push({ sessionId, path }) : watches.length) < INSPECTED_MAX);
   }
-  return { sessions, ephemerals, watches, watchCount: table.sizeInZooKeeper, configZxid: versionOf(tree), inStep: membersInStep(raft) };
+  return { sessions, ephemerals, watches, watchCount: table.sizeInZooKeeper, configZxid: versionOf(tree), inStep: caughtUpMembers(raft) };
 }
 
 /** Returns the members that are reachable and caught up, or an empty list if this replica is not the leader. */
-export function membersInStep(raft: Pick<Raft, 'config' | 'commitIndex' | 'hasHeard' | 'matchIndexOf'>): readonly ReplicaId[] {
+export function caughtUpMembers(raft: Pick<Raft, 'config' | 'commitIndex' | 'hasHeard' | 'matchIndexOf'>): readonly ReplicaId[] {
   return raft.config.members.flatMap(({ id }) =>
-    raft.hasHeard(id) && raft.matchIndexOf(id) + BEHIND_ENTRIES_MAX >= raft.commitIndex ? [id] : [],
+    raft.isPeerActive(id) && raft.matchIndexOf(id) + BEHIND_ENTRIES_MAX >= raft.commitIndex ? [id] : [],
   );
 }

@@ -4,9 +4,9 @@ import { ErrorCode } from '@grove/wire';
 import type { LiveReplica } from './live-replica';
 import type { Clock, EngineOptions, SessionResult } from './ports';
 
-const LOOK_EVERY_MS = 10;
+const POLL_INTERVAL_MS = 10;
 /** Deadline for a transfer, in election timeouts. It covers the transfer and a new election if the target fails. */
-const PATIENCE = 3;
+const DEADLINE_ELECTION_TIMEOUTS = 3;
 
 /** Transfers leadership and passes the new leader to `done`. If `to` is null, the most up-to-date voter is chosen. */
 export function transferLeadership(
@@ -34,17 +34,17 @@ export function transferLeadership(
     refuse(ErrorCode.BADARGUMENTS, `cannot transfer leadership: ${to === null ? 'there is no other voter' : `replica ${to} is not a voter`}`);
     return;
   }
-  const deadlineMs = clock.nowMs() + PATIENCE * electionTimeoutMsMax;
+  const deadlineMs = clock.nowMs() + DEADLINE_ELECTION_TIMEOUTS * electionTimeoutMsMax;
   live.consensus.step({ type: 'transferLeadership', to });
-  const look = (): void => {
+  const poll = (): void => {
     const leader = live.leaderKnown;
     if (leader !== null && leader !== replica) done({ ok: true, value: leader });
-    else if (clock.nowMs() < deadlineMs) clock.setTimer(LOOK_EVERY_MS, look);
+    else if (clock.nowMs() < deadlineMs) clock.setTimer(POLL_INTERVAL_MS, poll);
     else
       refuse(
         ErrorCode.OPERATIONTIMEOUT,
         `leadership transfer timed out: ${leader === replica ? 'this replica is still the leader' : 'an election is in progress'}`,
       );
   };
-  look();
+  poll();
 }

@@ -7,8 +7,8 @@ import { ClientServices } from './client-services';
 import { KnownLeader } from './clients/known-leader';
 import type { Consensus, ConsensusEvents } from './consensus/consensus';
 import { PeerAddresses } from './consensus/peer-addresses';
-import type { DigestCheckpoint, DigestNews } from './consensus/peer-codec';
-import type { PromiseMemory } from './consensus/promise-memory';
+import type { DigestCheckpoint, DigestReport } from './consensus/peer-codec';
+import type { RollbackDetector } from './consensus/promise-memory';
 import { BlockTimes } from './log/block-times';
 import { Forwarder } from './log/forwarder';
 import { SlowRequests } from './log/slow-requests';
@@ -16,7 +16,7 @@ import { versionOf } from './membership/configuration-rules';
 import { FeatureLevels } from './membership/feature-levels';
 import { MembershipService } from './membership/membership-service';
 import { PeerInbox } from './peer-inbox';
-import { PeriodicDuties } from './periodic-duties';
+import { PeriodicTasks } from './periodic-duties';
 import type { EngineOptions, EnginePorts, PeerChannel } from './ports';
 import { ReadBarrier } from './reads/read-barrier';
 import { DigestGuard } from './state/digest-guard';
@@ -25,7 +25,7 @@ import { SavedSnapshots } from './saved-snapshots';
 import { SnapshotSchedule } from './state/snapshot-schedule';
 import type { Snapshots } from './state/snapshots';
 import type { Recovered } from './state/startup';
-import { TurnEnd } from './turn-end';
+import { FlushScheduler } from './turn-end';
 import { WritePath } from './write-path';
 import type { BlockEvents } from './write-path';
 
@@ -41,8 +41,8 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   readonly membership: MembershipService;
   readonly savedSnapshots: SavedSnapshots;
   readonly eviction: ClientEviction;
-  private readonly duties: PeriodicDuties;
-  private readonly turn: TurnEnd;
+  private readonly periodicTasks: PeriodicTasks;
+  private readonly turn: FlushScheduler;
   private readonly leader: KnownLeader;
   private readonly barrier: ReadBarrier;
   private readonly levels: FeatureLevels;
@@ -58,7 +58,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
    */
   private committedConfig: ClusterConfig;
   /** The latest configuration reported by Raft, committed or not. */
-  private inForce: ClusterConfig;
+  private latestConfig: ClusterConfig;
 
   constructor(
     options: EngineOptions,
@@ -66,42 +66,42 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     private readonly recovered: Recovered,
     config: ClusterConfig,
     snapshots: Snapshots,
-    private readonly promises: PromiseMemory,
+    private readonly rollbackDetector: RollbackDetector,
     /** The membership version that admitted this replica, or 0 if it was admitted before this process started. */
-    versionTold = 0,
+    admittedVersion = 0,
     /** The highest feature level that all initial members support, or 0 unless this process took part in the bootstrap. */
-    foundersLevel = 0,
+    bootstrapLevel = 0,
   ) {
     const { clock } = ports;
     this.replica = options.replica;
     this.committedConfig = recovered.snapshot?.meta.config ?? config;
     this.addresses = new PeerAddresses(options.replica, options.initialMembers);
     this.leader = new KnownLeader(options.replica, options.electionTimeoutMsMax, clock.nowMs());
-    this.turn = new TurnEnd(clock, () => {
+    this.turn = new FlushScheduler(clock, () => {
       this.flush();
     });
     this.barrier = this.createReadBarrier();
     const times = new BlockTimes();
     this.clients = this.createClientServices(options, times);
-    this.writes = new WritePath(options, ports, recovered, config, foundersLevel > 0, this.clients, this.leader, this.turn, times, this);
+    this.writes = new WritePath(options, ports, recovered, config, bootstrapLevel > 0, this.clients, this.leader, this.turn, times, this);
     this.consensus = this.writes.consensus;
-    this.inForce = this.consensus.raft.config;
+    this.latestConfig = this.consensus.raft.config;
     this.divergence = this.createDivergence(snapshots);
     this.digests = this.createDigestGuard();
-    this.levels = this.createFeatureLevels(options, foundersLevel);
-    this.membership = this.createMembership(options, foundersLevel, versionTold);
+    this.levels = this.createFeatureLevels(options, bootstrapLevel);
+    this.membership = this.createMembership(options, bootstrapLevel, admittedVersion);
     this.snapshots = this.createSnapshotSchedule(options, snapshots);
     this.savedSnapshots = this.createSavedSnapshots(options, snapshots);
     this.eviction = this.createEviction();
     this.inbox = this.createPeerInbox(options);
-    this.duties = this.createPeriodicTasks(options);
+    this.periodicTasks = this.createPeriodicTasks(options);
     this.start();
   }
 
   private start(): void {
     this.connectPeers();
     this.writes.findEpoch();
-    this.duties.start();
+    this.periodicTasks.start();
     // Apply the entries known to be committed right away, so that they are readable even without a quorum.
     this.ports.clock.defer(() => {
       if (!this.stopped) this.step({ type: 'tick' });
@@ -147,7 +147,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
         hasOtherVoters: () => this.voters().some((voter) => voter !== this.replica),
         step: this.step,
         endClients: (message) => {
-          this.clients.sessions.withholdAll();
+          this.clients.sessions.discardAllOutput();
           this.clients.endAll(message);
           this.savedSnapshots.endAll(message);
           this.clients.unary.failAll();
@@ -175,7 +175,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     });
   }
 
-  private createFeatureLevels(options: EngineOptions, foundersLevel: number): FeatureLevels {
+  private createFeatureLevels(options: EngineOptions, bootstrapLevel: number): FeatureLevels {
     const { clock, host } = this.ports;
     return new FeatureLevels(
       {
@@ -192,7 +192,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
           host.log('warn', message, fields);
         },
       },
-      foundersLevel,
+      bootstrapLevel,
     );
   }
 
@@ -241,22 +241,22 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     });
   }
 
-  private createPeriodicTasks(options: EngineOptions): PeriodicDuties {
-    return new PeriodicDuties(options, this.ports, this.recovered, {
+  private createPeriodicTasks(options: EngineOptions): PeriodicTasks {
+    return new PeriodicTasks(options, this.ports, this.recovered, {
       clients: this.clients,
       writes: this.writes,
       membership: this.membership,
       leader: this.leader,
       eviction: this.eviction,
-      promises: this.promises,
-      lookAtPeers: (nowMs) => {
-        if (this.addresses.hasLeft(nowMs)) this.connectPeers();
+      rollbackDetector: this.rollbackDetector,
+      checkPeers: (nowMs) => {
+        if (this.addresses.hasExpiredGrace(nowMs)) this.connectPeers();
       },
       wantFlush: this.turn.wantFlush,
     });
   }
 
-  private createMembership(options: EngineOptions, foundersLevel: number, versionTold: number): MembershipService {
+  private createMembership(options: EngineOptions, bootstrapLevel: number, admittedVersion: number): MembershipService {
     const { clock, host, random, transport } = this.ports;
     return new MembershipService(
       {
@@ -264,7 +264,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
         incarnation: this.recovered.incarnation,
         lineage: this.recovered.log.lineage,
         levelSupported: options.featureLevel,
-        foundersLevel,
+        bootstrapLevel,
         objectionToLevel: (level) => this.levels.objectionTo(level),
         barrier: this.barrier,
         transport,
@@ -275,20 +275,20 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
         raft: () => this.consensus.raft,
         step: this.step,
         leaderId: () => this.leader.id,
-        leadsReadily: () => this.leader.leadsReadily,
+        isReadyLeader: () => this.leader.isReadyLeader,
         tree: () => this.tree(),
         appliedIndex: () => this.appliedIndex,
         committedConfig: () => this.committedConfig,
         leaderlessMs: () => this.leader.leaderlessMs(clock.nowMs()),
-        hearAddresses: (version, config) => {
-          this.addresses.hear(version, config);
+        onAddressesAnnounced: (version, config) => {
+          this.addresses.onAnnounced(version, config);
           this.connectPeers();
         },
-        speakTo: (peer, untilMs) => {
-          this.addresses.speakTo(peer, untilMs);
+        keepConnected: (peer, untilMs) => {
+          this.addresses.keepConnected(peer, untilMs);
           this.connectPeers();
         },
-        addressOf: (peer) => this.addresses.placeOf(peer),
+        addressOf: (peer) => this.addresses.currentAddressOf(peer),
         onRemoved: () => {
           this.eviction.onRemoved();
           this.savedSnapshots.endAll(REMOVED);
@@ -300,7 +300,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
         },
       },
       this.recovered.epoch,
-      versionTold,
+      admittedVersion,
     );
   }
 
@@ -324,10 +324,10 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
       },
       leader: () => this.leader.id,
       appliedIndex: () => this.appliedIndex,
-      leadsReadily: () => this.leader.leadsReadily,
-      leaderHeard: () => {
-        this.leader.heardMs = clock.nowMs();
-        this.clients.freshness.touch(this.leader.heardMs);
+      isReadyLeader: () => this.leader.isReadyLeader,
+      onLeaderContact: () => {
+        this.leader.lastContactMs = clock.nowMs();
+        this.clients.freshness.touch(this.leader.lastContactMs);
       },
       nowMs: () => clock.nowMs(),
       wantFlush: this.turn.wantFlush,
@@ -347,9 +347,9 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     if (clients.frames.isWaiting) this.turn.wantFlush();
     // Responses to local clients go first, because they are the ones waiting.
     this.consensus.sendCommitNotices();
-    writes.delivery.framesLeft();
+    writes.delivery.onFramesSent();
     clients.watchStreams.flush(nowMs);
-    clients.traffic.tell(this.ports.host.observe, nowMs, clients.forwarder.pendingCount > 0);
+    clients.traffic.report(this.ports.host.observe, nowMs, clients.forwarder.pendingCount > 0);
   }
 
   // Peer events.
@@ -359,8 +359,8 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   }
 
   /** Handles a message from a process that is not the accepted one for this peer. */
-  onUncountedMessage(from: ReplicaId, bytes: Uint8Array, incarnation: string): void {
-    if (!this.stopped) this.inbox.takeUncounted(from, bytes, incarnation);
+  onUnverifiedMessage(from: ReplicaId, bytes: Uint8Array, incarnation: string): void {
+    if (!this.stopped) this.inbox.takeUnverified(from, bytes, incarnation);
   }
 
   onPeerConnected(peer: ReplicaId): void {
@@ -373,7 +373,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
 
   private connectPeers(): void {
     const { raft } = this.consensus;
-    this.addresses.came(versionOf(this.tree()));
+    this.addresses.onVersionReached(versionOf(this.tree()));
     this.ports.transport.setPeers(this.addresses.of(raft.config, this.committedConfig, this.leader.id, this.ports.clock.nowMs()));
   }
 
@@ -386,41 +386,41 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   onRoleChanged(role: Role, term: number, leader: ReplicaId | null, ready: boolean): void {
     const { clients, ports, writes } = this;
     const nowMs = ports.clock.nowMs();
-    const leads = role === 'leader';
-    const led = this.leader.id === this.replica;
+    const isLeader = role === 'leader';
+    const wasLeader = this.leader.id === this.replica;
     const leaderChanged = leader !== this.leader.id;
     this.leader.id = leader;
-    if (leader !== null) this.promises.onLed(leader, term);
-    if (leads !== led) writes.proposer.reset();
-    if (leads && !led) writes.logClock.beginLeading(this.consensus.raft.lastIndex);
-    if (!leads) writes.logClock.endLeading();
+    if (leader !== null) this.rollbackDetector.onLed(leader, term);
+    if (isLeader !== wasLeader) writes.proposer.reset();
+    if (isLeader && !wasLeader) writes.logClock.beginLeading(this.consensus.raft.lastIndex);
+    if (!isLeader) writes.logClock.endLeading();
     // Must run before any client write can enter the log.
-    if (leads && !led) this.levels.beginNewCluster();
-    if (leads && ready && !this.leader.leadsReadily) {
+    if (isLeader && !wasLeader) this.levels.beginNewCluster();
+    if (isLeader && ready && !this.leader.isReadyLeader) {
       clients.readyIndex = this.consensus.raft.commitIndex;
       clients.sessions.beginLeading();
-      this.duties.beginLeading();
+      this.periodicTasks.beginLeading();
     }
-    if (!leads) {
-      this.promises.endLeading();
+    if (!isLeader) {
+      this.rollbackDetector.endLeading();
       clients.sessions.endLeading();
-      this.duties.endLeading();
+      this.periodicTasks.endLeading();
     }
-    this.leader.leadsReadily = leads && ready;
+    this.leader.isReadyLeader = isLeader && ready;
     if (leaderChanged) {
       this.membership.onLeaderChanged();
-      this.leader.heardMs = nowMs;
+      this.leader.lastContactMs = nowMs;
       this.digests.forget();
       this.connectPeers();
     }
-    this.leader.judge(nowMs, clients.sessions);
-    if (leads ? ready : leader !== null) clients.freshness.touch(nowMs);
+    this.leader.evaluate(nowMs, clients.sessions);
+    if (isLeader ? ready : leader !== null) clients.freshness.touch(nowMs);
     if (leaderChanged) {
-      ports.host.log('info', leader === null ? 'no leader' : leads ? 'this replica is now the leader' : `replica ${leader} is now the leader`, { term });
+      ports.host.log('info', leader === null ? 'no leader' : isLeader ? 'this replica is now the leader' : `replica ${leader} is now the leader`, { term });
       clients.reports.onLeaderChanged();
       if (leader !== null) {
-        if (this.leader.hasKnownOne) ports.host.observe.leaderChanged();
-        this.leader.hasKnownOne = true;
+        if (this.leader.hasSeenLeader) ports.host.observe.leaderChanged();
+        this.leader.hasSeenLeader = true;
         writes.resendLater();
       }
     }
@@ -435,10 +435,10 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
   // Membership and feature level changes.
 
   onConfigChanged(config: ClusterConfig): void {
-    for (const { id, incarnation } of this.inForce.members) {
+    for (const { id, incarnation } of this.latestConfig.members) {
       if (!config.members.some((member) => member.id === id && member.incarnation === incarnation)) this.writes.proposer.drop(id);
     }
-    this.inForce = config;
+    this.latestConfig = config;
     this.connectPeers();
   }
 
@@ -486,8 +486,8 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     this.connectPeers();
   }
 
-  digestNews(): DigestNews {
-    return this.digests.news();
+  digestNews(): DigestReport {
+    return this.digests.report();
   }
 
   // Status.
@@ -537,7 +537,7 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     const { log } = this.recovered;
     log.noteCommitted(this.appliedIndex);
     log.writeCommitted();
-    log.close(() => log.settle(done));
+    log.close(() => log.syncTailMarker(done));
   }
 
   stop(): void {
@@ -548,6 +548,6 @@ export class LiveReplica implements ConsensusEvents, BlockEvents {
     this.membership.failAll();
     this.snapshots.stop();
     this.consensus.stop();
-    this.duties.stop();
+    this.periodicTasks.stop();
   }
 }

@@ -1,8 +1,8 @@
 import type { Message, ReplicaId } from '@grove/raft';
 import { encodeAppend, encodeControl } from '@grove/wire';
 import type { ControlMessage } from '@grove/wire';
-import type { ClusterShortage } from './admission/cluster-shortage';
-import type { SessionLife } from './clients/session-life';
+import type { ClusterPressure } from './admission/cluster-shortage';
+import type { SessionManager } from './clients/session-life';
 import type { Consensus } from './consensus/consensus';
 import { decodeAppendMessage, decodeControlMessage, decodeSnapshotMessage } from './consensus/peer-codec';
 import type { ValueInterest } from './delivery/value-interest';
@@ -14,13 +14,13 @@ import type { MembershipService } from './membership/membership-service';
 import type { Host, PeerChannel, PeerTransport } from './ports';
 import type { DigestGuard } from './state/digest-guard';
 
-export interface MessageReceivers {
+export interface PeerInboxDeps {
   readonly consensus: Consensus;
   readonly forwarder: Forwarder;
   readonly proposer: Proposer;
   readonly clocks: VoterClocks;
-  readonly sessions: SessionLife;
-  readonly shortage: ClusterShortage;
+  readonly sessions: SessionManager;
+  readonly shortage: ClusterPressure;
   readonly digests: DigestGuard;
   readonly membership: MembershipService;
   readonly values: ValueInterest;
@@ -32,21 +32,21 @@ export interface MessageReceivers {
   leader(): ReplicaId | null;
   appliedIndex(): number;
   /** Returns true if this replica is the leader and has committed its no-op entry. */
-  leadsReadily(): boolean;
+  isReadyLeader(): boolean;
   /** Called for each Raft message from the current leader. */
-  leaderHeard(): void;
+  onLeaderContact(): void;
   nowMs(): number;
   wantFlush(): void;
 }
 
-const NOT_TAKEN: GroupVerdict = { taken: false, expected: null };
+const REJECTED: GroupVerdict = { taken: false, expected: null };
 
 /** Routes messages from peers to the responsible components. Malformed messages are logged and dropped. */
 export class PeerInbox {
   /** The last non-member incarnation seen for each replica ID, so that each is logged once. */
-  private readonly strangers = new Map<ReplicaId, string>();
+  private readonly loggedIncarnations = new Map<ReplicaId, string>();
 
-  constructor(private readonly host: MessageReceivers) {}
+  constructor(private readonly host: PeerInboxDeps) {}
 
   /** `incarnation` identifies the sender's data directory. It is empty if the sender does not report one. */
   take(from: ReplicaId, channel: PeerChannel, bytes: Uint8Array, incarnation: string): void {
@@ -61,7 +61,7 @@ export class PeerInbox {
         const message = decodeSnapshotMessage(bytes);
         if (message === null) this.malformed(from, channel, 'not a SnapshotRequest');
         // Reject the first chunk if the whole snapshot does not fit. A partial snapshot would only waste space.
-        else if (this.host.shortage.intake.takes(bytes.length, chunksLeft(message) * bytes.length, 0, 0))
+        else if (this.host.shortage.intake.accepts(bytes.length, chunksLeft(message) * bytes.length, 0, 0))
           this.toConsensus(from, message, incarnation);
       }
     }
@@ -71,7 +71,7 @@ export class PeerInbox {
    * Handles a message from an unverified process. Only probes and probe replies are accepted: neither carries a vote, and a lagging replica
    * may know only an old address of the leader.
    */
-  takeUncounted(from: ReplicaId, bytes: Uint8Array, incarnation: string): void {
+  takeUnverified(from: ReplicaId, bytes: Uint8Array, incarnation: string): void {
     const decoded = decodeControlMessage(bytes);
     if (decoded?.kind !== 'other') return;
     const { type } = decoded.message;
@@ -79,11 +79,11 @@ export class PeerInbox {
   }
 
   private toConsensus(from: ReplicaId, message: Message, incarnation: string): void {
-    if (!this.isStrangersWord(from, message, incarnation)) this.deliver(from, message);
+    if (!this.isFromWrongIncarnation(from, message, incarnation)) this.deliver(from, message);
   }
 
   private deliver(from: ReplicaId, message: Message): void {
-    if (from === this.host.leader()) this.host.leaderHeard();
+    if (from === this.host.leader()) this.host.onLeaderContact();
     this.host.consensus.step({ type: 'message', from, message });
   }
 
@@ -92,15 +92,15 @@ export class PeerInbox {
    * that incarnation lacks the member's state or was removed. Messages from leaders are not filtered, because a lagging replica may not
    * know the current members.
    */
-  private isStrangersWord(from: ReplicaId, { type }: Message, incarnation: string): boolean {
+  private isFromWrongIncarnation(from: ReplicaId, { type }: Message, incarnation: string): boolean {
     const isOfLog = type === 'appendReply' || type === 'heartbeatReply' || type === 'snapshotChunkReply';
     const { raft } = this.host.consensus;
     if (incarnation === '' || !(type === 'voteReply' || (isOfLog && raft.role === 'leader'))) return false;
     const member = raft.config.members.find(({ id }) => id === from);
     // A member without an incarnation is waiting to be admitted, and may catch up meanwhile.
     if (member === undefined || member.incarnation === '' || member.incarnation === incarnation) return false;
-    if (this.strangers.get(from) !== incarnation) {
-      this.strangers.set(from, incarnation);
+    if (this.loggedIncarnations.get(from) !== incarnation) {
+      this.loggedIncarnations.set(from, incarnation);
       this.host.log(
         'warn',
         'ignoring a replica whose data directory is not the one registered in the membership; restart it with --join and an empty data directory',
@@ -121,9 +121,9 @@ export class PeerInbox {
     const decoded = decodeControlMessage(bytes);
     if (decoded === null) this.malformed(from, 'control', 'not a ControlRequest');
     else if (decoded.kind === 'raft') {
-      if (this.isStrangersWord(from, decoded.message, incarnation)) return;
+      if (this.isFromWrongIncarnation(from, decoded.message, incarnation)) return;
       if (decoded.wallMs !== undefined) this.host.clocks.record(from, decoded.wallMs);
-      this.host.digests.onNews(from, decoded.digests);
+      this.host.digests.onReport(from, decoded.digests);
       this.deliver(from, decoded.message);
     } else this.onControl(from, decoded.message, incarnation);
   }
@@ -142,7 +142,7 @@ export class PeerInbox {
   private hasSpaceFor(message: Message, byteLength: number): boolean {
     const last = message.type === 'append' ? message.blocks[message.blocks.length - 1] : undefined;
     if (message.type !== 'append' || last === undefined) return true;
-    return this.host.shortage.intake.takes(byteLength, byteLength, last.lastIndex, message.commitIndex);
+    return this.host.shortage.intake.accepts(byteLength, byteLength, last.lastIndex, message.commitIndex);
   }
 
   /**
@@ -153,10 +153,10 @@ export class PeerInbox {
     const { raft } = this.host.consensus;
     const member = raft.config.members.find(({ id }) => id === from);
     const isOther = incarnation !== '' && member?.incarnation !== incarnation;
-    const verdict = raft.role === 'leader' && isOther ? NOT_TAKEN : this.host.proposer.add(group);
+    const verdict = raft.role === 'leader' && isOther ? REJECTED : this.host.proposer.add(group);
     if (verdict.taken) {
       this.host.consensus.notices.onForwarded(from, this.host.nowMs());
-      if (this.host.proposer.isLone) this.host.proposer.pump();
+      if (this.host.proposer.hasSingleWrite) this.host.proposer.pump();
       if (this.host.proposer.bytesWaiting > 0) this.host.wantFlush();
       return;
     }
@@ -179,14 +179,14 @@ export class PeerInbox {
     const { raft } = this.host.consensus;
     switch (message.type) {
       case 'sessionReport': {
-        if (!this.host.leadsReadily() || !this.isMember(from, incarnation)) return;
-        this.host.levels.hear(from, message.featureLevel);
+        if (!this.host.isReadyLeader() || !this.isMember(from, incarnation)) return;
+        this.host.levels.recordReport(from, message.featureLevel);
         const refusedSessionIds = this.host.sessions.takeReport(from, message.sessionIds);
         if (refusedSessionIds === null) return;
         this.host.consensus.notices.onReport(from, message.commitsUnhurried);
-        if (message.valuesWanted) this.host.values.arise();
-        this.host.shortage.hear(from, message.shortage);
-        const valuesWanted = this.host.values.isThere;
+        if (message.valuesWanted) this.host.values.activate();
+        this.host.shortage.recordReport(from, message.shortage);
+        const valuesWanted = this.host.values.isActive;
         const { round } = message;
         this.host.transport.send(
           from,
@@ -205,15 +205,15 @@ export class PeerInbox {
       case 'sessionReportReply':
         // Only the current term's leader can confirm sessions. Ignore late replies from a deposed leader.
         if (from !== this.host.leader() || message.term !== raft.term) return;
-        if (message.valuesWanted) this.host.values.arise();
-        this.host.shortage.onTold({ shortage: message.shortage, shortReplicas: message.shortReplicas });
+        if (message.valuesWanted) this.host.values.activate();
+        this.host.shortage.onDecision({ shortage: message.shortage, shortReplicas: message.shortReplicas });
         this.host.sessions.reports.onConfirmed(message.round, message.refusedSessionIds);
         return;
       case 'probe': {
         // A leader that has not applied its latest configuration would reply with an outdated membership.
         if (raft.role === 'leader' && this.host.appliedIndex() < raft.configIndex) return;
         // Send only a committed configuration, because a joining replica stores it as its initial one.
-        this.host.transport.send(from, 'control', this.host.membership.asTold(from));
+        this.host.transport.send(from, 'control', this.host.membership.encodeAnnouncement(from));
         if (message.replica === from && (incarnation === '' || incarnation === message.incarnation)) this.host.membership.onProbe(message);
         return;
       }

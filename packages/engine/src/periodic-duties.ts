@@ -1,8 +1,8 @@
 import type { ClientEviction } from './client-eviction';
 import type { ClientServices } from './client-services';
 import type { KnownLeader } from './clients/known-leader';
-import type { PromiseMemory } from './consensus/promise-memory';
-import { DutyTimer } from './duty-timer';
+import type { RollbackDetector } from './consensus/promise-memory';
+import { PeriodicTimer } from './duty-timer';
 import { promotion } from './membership/configuration-rules';
 import type { MembershipService } from './membership/membership-service';
 import type { EngineOptions, EnginePorts } from './ports';
@@ -18,23 +18,23 @@ const LATE_ROUNDS_MAX = 10;
 /** Interval between leadership transfer attempts when the leader's disk is nearly full. Each attempt briefly stalls writes. */
 const HANDOVER_EVERY_MS = 10_000;
 /** Timer rounds between cleanups, such as dropping abandoned read waiters. */
-const ROUNDS_PER_FORGETTING = 20;
+const ROUNDS_PER_CLEANUP = 20;
 
-export interface DutyParts {
+export interface PeriodicTasksDeps {
   readonly clients: ClientServices;
   readonly writes: WritePath;
   readonly membership: MembershipService;
   readonly leader: KnownLeader;
   readonly eviction: ClientEviction;
-  readonly promises: PromiseMemory;
+  readonly rollbackDetector: RollbackDetector;
   /** Disconnects removed peers whose grace period has ended. */
-  lookAtPeers(nowMs: number): void;
+  checkPeers(nowMs: number): void;
   wantFlush(): void;
 }
 
 /** Housekeeping that runs every 50 ms. Some tasks run only on the leader. */
-export class PeriodicDuties {
-  private readonly timer: DutyTimer;
+export class PeriodicTasks {
+  private readonly timer: PeriodicTimer;
   private readonly reaper: Reaper;
   private readonly quotas: QuotaWarnings;
   private lateRounds = 0;
@@ -45,10 +45,10 @@ export class PeriodicDuties {
     options: EngineOptions,
     private readonly ports: EnginePorts,
     private readonly recovered: Recovered,
-    private readonly parts: DutyParts,
+    private readonly deps: PeriodicTasksDeps,
   ) {
     const { clock, host } = ports;
-    const { clients } = parts;
+    const { clients } = deps;
     this.damaged = recovered.damaged;
     this.reaper = new Reaper({
       forwarder: clients.forwarder,
@@ -62,8 +62,8 @@ export class PeriodicDuties {
         host.log('warn', message, fields);
       },
     });
-    this.timer = new DutyTimer(clock, (round, late) => {
-      this.look(round, late);
+    this.timer = new PeriodicTimer(clock, (round, late) => {
+      this.runRound(round, late);
     });
   }
 
@@ -76,17 +76,17 @@ export class PeriodicDuties {
   }
 
   beginLeading(): void {
-    this.parts.clients.shortage.beginLeading();
+    this.deps.clients.shortage.beginLeading();
     this.reaper.beginLeading();
   }
 
   endLeading(): void {
-    this.parts.clients.shortage.endLeading();
+    this.deps.clients.shortage.endLeading();
     this.reaper.endLeading();
   }
 
-  private look(round: number, late: boolean): void {
-    const { clients, leader, membership, writes } = this.parts;
+  private runRound(round: number, late: boolean): void {
+    const { clients, leader, membership, writes } = this.deps;
     const nowMs = this.ports.clock.nowMs();
     if (round % ROUNDS_PER_REPORT === 0) {
       clients.sessions.report(leader.id);
@@ -96,61 +96,61 @@ export class PeriodicDuties {
     this.settleRepair();
     // A damaged log may hold an outdated configuration.
     if (!this.damaged) this.recovered.log.noteSoleVoter(writes.consensus.raft.isSoleVoter);
-    if (round % ROUNDS_PER_FORGETTING === 0) {
-      this.recovered.log.writeCommittedWhereIdle();
-      clients.barrier.forgetGone();
+    if (round % ROUNDS_PER_CLEANUP === 0) {
+      this.recovered.log.writeCommittedIfIdle();
+      clients.barrier.dropAbandoned();
       clients.sessions.endUnread();
-      if (leader.leadsReadily) this.noteAcknowledged();
+      if (leader.isReadyLeader) this.noteAcknowledged();
     }
     clients.barrier.retry();
     clients.unary.sweep(nowMs);
-    membership.look();
-    this.parts.lookAtPeers(nowMs);
-    clients.disk.look(nowMs);
+    membership.poll();
+    this.deps.checkPeers(nowMs);
+    clients.disk.poll(nowMs);
     clients.tree().compact();
-    clients.memory.look();
-    clients.shortage.look();
-    if (clients.watchStreams.size > 0) this.parts.wantFlush();
-    if (leader.leadsReadily) this.lead(nowMs, late);
+    clients.memory.poll();
+    clients.shortage.poll();
+    if (clients.watchStreams.size > 0) this.deps.wantFlush();
+    if (leader.isReadyLeader) this.runLeaderTasks(nowMs, late);
     if (!late) {
-      leader.judge(nowMs, clients.sessions);
-      this.parts.eviction.check(nowMs);
+      leader.evaluate(nowMs, clients.sessions);
+      this.deps.eviction.check(nowMs);
     }
     writes.proposer.pump();
   }
 
-  private lead(nowMs: number, late: boolean): void {
-    const { clients, writes } = this.parts;
+  private runLeaderTasks(nowMs: number, late: boolean): void {
+    const { clients, writes } = this.deps;
     clients.freshness.touch(nowMs);
     // Skip session expiry after the event loop was blocked, because reports may still be unread. Run it occasionally anyway if every round
     // is late.
     this.lateRounds = late ? this.lateRounds + 1 : 0;
     if (this.lateRounds % LATE_ROUNDS_MAX === 0) clients.sessions.expire();
-    this.reaper.look();
-    this.quotas.look(nowMs);
-    this.leaveToOneWithSpace(nowMs);
+    this.reaper.poll();
+    this.quotas.poll(nowMs);
+    this.transferIfDiskLow(nowMs);
     const config = promotion(writes.consensus.raft);
     if (config !== null) writes.consensus.step({ type: 'proposeConfig', config });
   }
 
   /** Transfers leadership if this disk is nearly full. Unlike a follower, a leader cannot pause its log. */
-  private leaveToOneWithSpace(nowMs: number): void {
+  private transferIfDiskLow(nowMs: number): void {
     if (nowMs < this.handoverDueMs) return;
-    const { raft } = this.parts.writes.consensus;
-    const to = this.parts.clients.shortage.successor((id) => raft.matchIndexOf(id));
+    const { raft } = this.deps.writes.consensus;
+    const to = this.deps.clients.shortage.successor((id) => raft.matchIndexOf(id));
     if (to === null) return;
     this.handoverDueMs = nowMs + HANDOVER_EVERY_MS;
-    this.parts.writes.consensus.step({ type: 'transferLeadership', to });
+    this.deps.writes.consensus.step({ type: 'transferLeadership', to });
   }
 
   private noteAcknowledged(): void {
-    const { raft } = this.parts.writes.consensus;
-    for (const { id } of raft.config.members) this.parts.promises.onAcknowledged(id, raft.matchIndexOf(id));
+    const { raft } = this.deps.writes.consensus;
+    for (const { id } of raft.config.members) this.deps.rollbackDetector.onAcknowledged(id, raft.matchIndexOf(id));
   }
 
   /** Durably marks a damaged log as repaired once it has caught up. */
   private settleRepair(): void {
-    if (!this.damaged || this.parts.writes.consensus.raft.damaged) return;
+    if (!this.damaged || this.deps.writes.consensus.raft.damaged) return;
     this.damaged = false;
     this.recovered.log.markRepaired((error) => {
       if (error !== null) this.ports.host.fatal('failed to mark the log as repaired', error);

@@ -1,5 +1,5 @@
 import type { ReplicaId, ClusterConfig } from '@grove/raft';
-import type { JournalFile, KeyValueStore, WitnessFile } from '@grove/storage';
+import type { JournalFile, KeyValueStore, TailMarkerFile } from '@grove/storage';
 import type { Auditor } from '@grove/tree';
 import type { Lineage, Membership, MembershipChange, QuotaUse, SessionsPage, SessionsQuery, Traffic } from '@grove/wire';
 import type { Inspection } from './inspection';
@@ -33,7 +33,7 @@ export interface Random {
 export type PeerChannel = 'control' | 'append' | 'snapshot';
 
 /** Progress counters of a data directory. They fall below acknowledged values only if it is replaced by an older copy. */
-export interface VolumeAge {
+export interface DataDirProgress {
   readonly starts: number;
   readonly term: number;
   /** The last log index. */
@@ -47,7 +47,7 @@ export interface PeerIdentity {
   /** The random ID of this process start, or empty for older versions. */
   readonly process: string;
   /** Null if unknown or if the log is damaged. */
-  readonly volumeAge: VolumeAge | null;
+  readonly volumeAge: DataDirProgress | null;
   /**
    * The cluster that the data directory belongs to. Null if it has none yet; undefined for a cluster that was never recovered or restored.
    */
@@ -67,7 +67,7 @@ export interface PeerIdentity {
  *
  * All messages from `superseded` and `foreign` processes are dropped. Other unaccepted processes may send only probes and probe replies.
  */
-export type PeerStanding = 'counts' | 'copy' | 'other' | 'unreached' | 'forgotten' | 'superseded' | 'foreign';
+export type PeerStatus = 'counts' | 'copy' | 'other' | 'unreached' | 'forgotten' | 'superseded' | 'foreign';
 
 /**
  * Carries messages between replicas. Messages on one channel to one peer arrive in order. The most recent ones may be lost when a
@@ -84,7 +84,7 @@ export interface PeerTransport {
    * Opens a separate connection to identify the process at the peer's address. The result is null if no process with that replica ID
    * responds, or if `peer` is unknown.
    */
-  identify(peer: ReplicaId, done: (there: PeerIdentity | null) => void): void;
+  identify(peer: ReplicaId, done: (identity: PeerIdentity | null) => void): void;
   /** Declares that `process` is at the peer's address. Connections to any other process are re-established. */
   leave(peer: ReplicaId, process: string): void;
 }
@@ -92,11 +92,11 @@ export interface PeerTransport {
 /** Callbacks from the transport to the engine. */
 export interface PeerEvents {
   /** Called when a process connects with this peer's ID. The connection is established after the callback reports the verdict. */
-  onPeerHello(from: ReplicaId, dialler: PeerIdentity, judged: (standing: PeerStanding) => void): void;
+  onPeerHello(from: ReplicaId, dialer: PeerIdentity, done: (standing: PeerStatus) => void): void;
   /** `incarnation` and `process` identify the sender, if it reports them. */
   onPeerMessage(from: ReplicaId, channel: PeerChannel, bytes: Uint8Array, incarnation?: string, process?: string): void;
   /** Called when a channel to the peer is connected. `standing` is the peer's verdict on this process, and defaults to `counts`. */
-  onPeerConnected(peer: ReplicaId, channel: PeerChannel, standing?: PeerStanding): void;
+  onPeerConnected(peer: ReplicaId, channel: PeerChannel, standing?: PeerStatus): void;
   /** Called when a connection to the peer, or from the given process of the peer, is reset or refused. */
   onPeerReset(peer: ReplicaId, process?: string): void;
 }
@@ -201,7 +201,7 @@ export interface EnginePorts {
   readonly transport: PeerTransport;
   readonly log: KeyValueStore;
   readonly snapshots: KeyValueStore;
-  readonly witness: WitnessFile;
+  readonly witness: TailMarkerFile;
   /** Makes small log writes durable ahead of the key-value store. If absent, the store syncs them itself. */
   readonly journal?: JournalFile;
   /** If absent, free space is not monitored. */
@@ -236,7 +236,7 @@ export interface Credential {
 }
 
 /** Per-stream options for front ends of other protocols, such as ZooKeeper's. The defaults are those for Grove's own clients. */
-export interface StreamManner {
+export interface StreamOptions {
   /** Writes that exceed a hard quota cause a warning instead of failing. */
   readonly quotaWarnsOnly?: boolean;
   /** The front end applies backpressure with `EngineApi.hasRoomFor`, so its writes are not rejected when the pending queue is full. */
@@ -419,7 +419,7 @@ export type DiagnosisCaller = Pick<MembershipCall, 'sessionId' | 'sessionSecret'
 /** Diagnostics for operators. These methods use only local state, so they work without a leader. */
 export interface DiagnosisApi {
   /** Authorizes a diagnostic call. Passes the error to `done`, or null if the call is allowed. `operation` is its name in the audit log. */
-  judge(
+  authorize(
     call: DiagnosisCaller,
     operation: string,
     done: (refusal: { readonly code: number; readonly message: string } | null) => void,
@@ -429,7 +429,7 @@ export interface DiagnosisApi {
   /** Returns the top `limit` clients and paths on this replica. A limit of 0 selects the default. */
   traffic(limit: number): Traffic;
   /** Returns the other members that are reachable and caught up, or an empty list if this replica is not the leader. */
-  inStep(): readonly ReplicaId[];
+  caughtUpMembers(): readonly ReplicaId[];
   /** Returns all quotas and their usage. */
   quotas(): readonly QuotaUse[];
   /** Returns the highest watch count of any session on this replica. */
@@ -441,13 +441,13 @@ export interface EngineApi extends PeerEvents {
   /** The random ID of the data directory, or empty until it is opened. */
   readonly incarnation: string;
   /** Null until the data directory is opened, and while the log is damaged. */
-  readonly volumeAge: VolumeAge | null;
+  readonly volumeAge: DataDirProgress | null;
   /** The cluster that the data directory belongs to, or null until it has joined one. */
   readonly lineage: Lineage | null;
   /** True if the replica is waiting to join an existing cluster that it has found, so it will not bootstrap one. */
-  readonly hasHeardCluster: boolean;
+  readonly hasFoundCluster: boolean;
   start(done: (error: Error | null) => void): void;
-  openStream(sink: ClientSink, caller?: Caller, manner?: StreamManner): SessionStream;
+  openStream(sink: ClientSink, caller?: Caller, options?: StreamOptions): SessionStream;
   /**
    * Returns true if a write of this `OperationField` can be queued for the leader now. Used by front ends that apply backpressure. Memory
    * and disk pressure are not covered; they cause errors instead.

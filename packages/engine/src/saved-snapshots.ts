@@ -4,7 +4,7 @@ import { summaryOf } from '@grove/tree';
 import type { TreeApi } from '@grove/tree';
 import { ErrorCode, encodeSavedSnapshotChunk, encodeSavedSnapshotEnd, encodeSavedSnapshotHeader } from '@grove/wire';
 import type { Lineage } from '@grove/wire';
-import { NEWEST } from './clients/unary-calls';
+import { LINEARIZABLE } from './clients/unary-calls';
 import type { UnaryCalls } from './clients/unary-calls';
 import { clusterMembers } from './membership/configuration-rules';
 import type { Clock, Host, MembershipCall, PartSink, TimerHandle } from './ports';
@@ -13,21 +13,21 @@ import type { SnapshotSchedule } from './state/snapshot-schedule';
 import type { Snapshots } from './state/snapshots';
 
 /** Maximum concurrent snapshot streams. Each one reads from disk and pins a snapshot. */
-const SAVED_AT_ONCE_MAX = 4;
+const CONCURRENT_STREAMS_MAX = 4;
 /** Reading from disk pauses while the caller's backlog is at least this large. */
 const BACKLOG_BYTES = 1024 * 1024;
 /** Polling interval for a backlogged caller. With the backlog limit, this caps throughput at about 100 MB/s. */
-const LOOK_EVERY_MS = 10;
+const POLL_INTERVAL_MS = 10;
 /** The stream is ended if the caller reads nothing for this long. */
 const SILENCE_MS_MAX = 60_000;
 /** After this long without a leader, callers are sent to another replica. A normal election takes less time. */
 const LEADERLESS_MS = 2_000;
 
-const SUPERUSER_ALONE =
+const SUPERUSER_REQUIRED =
   'only a superuser can save a snapshot, because it contains all data regardless of ACLs: authenticate with a credential, a client certificate ' +
   'or a superuser session (see --superuser-digest and --superuser-x509)';
 
-export interface SavingReplica {
+export interface SavedSnapshotsDeps {
   readonly clusterName: string;
   readonly lineage: Lineage;
   readonly unary: Pick<UnaryCalls, 'whoCalls' | 'permitsSuperuser' | 'whenFresh'>;
@@ -45,61 +45,61 @@ export interface SavingReplica {
  * memory and concurrent callers can share a snapshot.
  */
 export class SavedSnapshots {
-  private readonly savings = new Set<Saving>();
+  private readonly streams = new Set<SnapshotStream>();
 
-  constructor(private readonly replica: SavingReplica) {}
+  constructor(private readonly replica: SavedSnapshotsDeps) {}
 
   open(call: MembershipCall, sink: PartSink): { cancel(): void } {
-    const saving = new Saving(this.replica, sink, () => this.savings.delete(saving));
+    const stream = new SnapshotStream(this.replica, sink, () => this.streams.delete(stream));
     const fail = (code: number, message: string, retryAfterMs = 0): void => {
-      saving.end(code, message, retryAfterMs);
+      stream.end(code, message, retryAfterMs);
     };
-    this.replica.unary.whoCalls(call, fail, (caller) => {
-      if (saving.isOver) return;
+    this.replica.unary.resolveCaller(call, fail, (caller) => {
+      if (stream.isEnded) return;
       if (!this.replica.unary.permitsSuperuser('saveSnapshot', caller)) {
-        fail(ErrorCode.NOAUTH, SUPERUSER_ALONE);
-      } else if (this.savings.size >= SAVED_AT_ONCE_MAX) {
+        fail(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
+      } else if (this.streams.size >= CONCURRENT_STREAMS_MAX) {
         fail(
           ErrorCode.THROTTLEDOP,
-          `this replica is already streaming ${SAVED_AT_ONCE_MAX} snapshots; retry later or on another replica`,
+          `this replica is already streaming ${CONCURRENT_STREAMS_MAX} snapshots; retry later or on another replica`,
           RETRY_AFTER_MS,
         );
       } else {
-        this.savings.add(saving);
-        saving.begin(() => this.replica.unary.permitsSuperuser('saveSnapshot', caller, true));
+        this.streams.add(stream);
+        stream.begin(() => this.replica.unary.permitsSuperuser('saveSnapshot', caller, true));
       }
     });
     return {
       cancel: () => {
-        saving.leave();
+        stream.dispose();
       },
     };
   }
 
   /** Ends all streams, for example on shutdown or divergence. */
   endAll(message: string): void {
-    for (const saving of [...this.savings]) saving.end(ErrorCode.CONNECTIONLOSS, message, RETRY_AFTER_MS);
+    for (const stream of [...this.streams]) stream.end(ErrorCode.CONNECTIONLOSS, message, RETRY_AFTER_MS);
   }
 }
 
 /** One SaveSnapshot call. */
-class Saving {
-  isOver = false;
+class SnapshotStream {
+  isEnded = false;
   private stopWaiting = (): void => undefined;
   private unpin = (): void => undefined;
   private timer: TimerHandle = null;
   private startMs = 0;
   private chunks = 0;
   private bytes = 0;
-  private isWhole = false;
+  private isFullySent = false;
   /** The caller's backlog at the last poll, and when it last changed. */
   private backlog = 0;
   private movedMs = 0;
 
   constructor(
-    private readonly replica: SavingReplica,
+    private readonly replica: SavedSnapshotsDeps,
     private readonly sink: PartSink,
-    private readonly over: () => void,
+    private readonly onEnded: () => void,
   ) {}
 
   begin(isPermitted: () => boolean): void {
@@ -110,10 +110,10 @@ class Saving {
     };
     this.awaitLeader();
     // The snapshot must include every write acknowledged before the call.
-    replica.unary.whenFresh(NEWEST, fail, () => {
-      if (this.isOver) return;
+    replica.unary.whenFresh(LINEARIZABLE, fail, () => {
+      if (this.isEnded) return;
       if (!isPermitted()) {
-        fail(ErrorCode.NOAUTH, SUPERUSER_ALONE);
+        fail(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
         return;
       }
       this.clearTimer();
@@ -145,7 +145,7 @@ class Saving {
     const { index } = stored.meta;
     const chunk = this.chunks;
     snapshots.readChunk(index, chunk, (error, raw) => {
-      if (this.isOver) return;
+      if (this.isEnded) return;
       if (error !== null) {
         host.fatal('failed to read a snapshot', error);
         return;
@@ -161,7 +161,7 @@ class Saving {
         this.sink.send(encodeSavedSnapshotChunk(opened.payload));
         this.chunks += 1;
         this.bytes += opened.payload.length;
-        this.goOn(stored);
+        this.advance(stored);
       }
     });
   }
@@ -202,21 +202,21 @@ class Saving {
   }
 
   /** Reads the next chunk, or finishes, once the caller's backlog allows it. */
-  private goOn(stored: SnapshotInfo): void {
-    if (this.isOver) return;
+  private advance(stored: SnapshotInfo): void {
+    if (this.isEnded) return;
     const { clock } = this.replica;
     const nowMs = clock.nowMs();
     const backlog = this.sink.backlogBytes();
     if (backlog !== this.backlog) this.movedMs = nowMs;
     this.backlog = backlog;
-    if (!this.isWhole && backlog < BACKLOG_BYTES) {
+    if (!this.isFullySent && backlog < BACKLOG_BYTES) {
       if (this.chunks < stored.chunks) {
         this.readNext(stored);
         return;
       }
-      this.isWhole = true;
+      this.isFullySent = true;
       this.sink.send(encodeSavedSnapshotEnd(this.chunks, this.bytes));
-    } else if (this.isWhole && backlog === 0) {
+    } else if (this.isFullySent && backlog === 0) {
       const durationMs = Math.round(nowMs - this.startMs);
       this.replica.host.log('info', 'snapshot sent to client', { zxid: stored.meta.index, bytes: this.bytes, durationMs });
       this.end(ErrorCode.OK, '');
@@ -226,25 +226,25 @@ class Saving {
       this.end(ErrorCode.OPERATIONTIMEOUT, `the client has not read any data for ${SILENCE_MS_MAX / 1000} s`);
       return;
     }
-    this.timer = clock.setTimer(LOOK_EVERY_MS, () => {
-      this.goOn(stored);
+    this.timer = clock.setTimer(POLL_INTERVAL_MS, () => {
+      this.advance(stored);
     });
   }
 
   end(code: number, message: string, retryAfterMs = 0): void {
-    if (this.isOver) return;
-    this.leave();
+    if (this.isEnded) return;
+    this.dispose();
     this.sink.end(code, message, retryAfterMs);
   }
 
   /** Releases all resources without notifying the caller. */
-  leave(): void {
-    if (this.isOver) return;
-    this.isOver = true;
+  dispose(): void {
+    if (this.isEnded) return;
+    this.isEnded = true;
     this.clearTimer();
     this.stopWaiting();
     this.unpin();
-    this.over();
+    this.onEnded();
   }
 
   private clearTimer(): void {

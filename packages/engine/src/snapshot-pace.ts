@@ -14,9 +14,9 @@ const LOG_SHARE_WHEN_CLOSE = 1 / 8;
 /** A scheduled snapshot starts only if it would leave this fraction of the reserve free. */
 const LEFT_SHARE_MIN = 1 / 4;
 /** Number of polls after a snapshot in which disk space is reclaimed, because obsolete data is deleted incrementally. */
-const RECLAIM_LOOKS = 10;
+const RECLAIM_POLLS = 10;
 
-export interface PaceSources {
+export interface SnapshotPaceDeps {
   readonly log: Pick<LogStore, 'byteLength' | 'logStart' | 'logEnd'>;
   /** Returns null until disk monitoring has started. */
   disk(): Pick<DiskReserve, 'isReached' | 'leftBytes' | 'reserveBytes'> | null;
@@ -38,18 +38,18 @@ export class SnapshotPace {
 
   constructor(
     options: EngineOptions,
-    private readonly sources: PaceSources,
+    private readonly sources: SnapshotPaceDeps,
   ) {
-    const whereItFits = (usual: number): number => (this.fits ? usual : Infinity);
+    const ifItFits = (usual: number): number => (this.fits ? usual : Infinity);
     const logBytes = (): number => Math.min(options.snapshotEveryBytes, this.logBytesMax);
     const keptEntries = (): number => this.keptEntries(options);
     this.options = {
       ...options,
       get snapshotEveryEntries() {
-        return whereItFits(options.snapshotEveryEntries);
+        return ifItFits(options.snapshotEveryEntries);
       },
       get snapshotEveryBytes() {
-        return whereItFits(logBytes());
+        return ifItFits(logBytes());
       },
       get logKeepEntries() {
         return keptEntries();
@@ -79,10 +79,10 @@ export class SnapshotPace {
   }
 
   /** Must be called once per second. */
-  look(): void {
+  poll(): void {
     const { sources } = this;
     const isTaking = sources.isTaking();
-    if (this.wasTaking && !isTaking && sources.disk()?.isReached === true) this.reclaimsLeft = RECLAIM_LOOKS;
+    if (this.wasTaking && !isTaking && sources.disk()?.isReached === true) this.reclaimsLeft = RECLAIM_POLLS;
     this.wasTaking = isTaking;
     if (this.reclaimsLeft === 0) return;
     this.reclaimsLeft -= 1;

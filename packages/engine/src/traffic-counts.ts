@@ -18,7 +18,7 @@ export class TrafficCounts {
   }
 
   /** Reports and resets the counts. `hasPending` is true if writes are still in flight. */
-  tell(observe: EngineObserver, nowMs: number, hasPending: boolean): void {
+  report(observe: EngineObserver, nowMs: number, hasPending: boolean): void {
     if (this.reads > 0) observe.reads(this.reads);
     if (this.writes > 0) observe.writesReceived(this.writes);
     if (this.answered > 0) observe.writesAnswered(this.answered, nowMs - this.oldestWriteMs);

@@ -1,7 +1,7 @@
 import type { Clock } from './ports';
 
 /** Schedules one flush at the end of an event loop iteration (tick), so that the tick's output is batched. */
-export class TurnEnd {
+export class FlushScheduler {
   private flushWanted = false;
   private stopped = false;
 

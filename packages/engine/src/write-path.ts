@@ -17,7 +17,7 @@ import { VoterClocks } from './log/voter-clocks';
 import type { EngineOptions, EnginePorts } from './ports';
 import { epochAbove } from './state/startup';
 import type { Recovered } from './state/startup';
-import type { TurnEnd } from './turn-end';
+import type { FlushScheduler } from './turn-end';
 
 /** Per-block callbacks from the write path. */
 export interface BlockEvents {
@@ -55,7 +55,7 @@ export class WritePath implements LogEvents, ApplyEvents {
     isNewCluster: boolean,
     private readonly clients: ClientServices,
     private readonly leader: KnownLeader,
-    private readonly turn: TurnEnd,
+    private readonly turn: FlushScheduler,
     private readonly times: BlockTimes,
     private readonly rest: ConsensusEvents & BlockEvents,
   ) {
@@ -122,8 +122,8 @@ export class WritePath implements LogEvents, ApplyEvents {
         clients.sessions.drainAll();
       },
       wantFlush: turn.wantFlush,
-      defer: (goOn) => {
-        turn.defer(goOn);
+      defer: (callback) => {
+        turn.defer(callback);
       },
     });
   }
@@ -177,7 +177,7 @@ export class WritePath implements LogEvents, ApplyEvents {
     else this.turn.wantFlush();
   }
 
-  isOnlyAwaitedElsewhere(): boolean {
+  hasOnlyRemoteWaiters(): boolean {
     return this.forwarder.pendingCount === 0 && this.proposer.bytesWaiting === 0;
   }
 
@@ -191,7 +191,7 @@ export class WritePath implements LogEvents, ApplyEvents {
 
   // Applying and responding.
 
-  onStamp(timeMs: number, term: number): void {
+  onTimestamp(timeMs: number, term: number): void {
     // A timestamp from an earlier term may predate a downtime of any length.
     if (term === this.consensus.raft.term && this.leader.id !== null) this.logClock.observe(timeMs);
   }
@@ -201,7 +201,7 @@ export class WritePath implements LogEvents, ApplyEvents {
     const isOfThisRun = isOwn && origin.epoch === this.forwarder.epoch;
     const { audit } = this.ports;
     // Each write is audited once, by the replica that received it.
-    if (audit !== undefined) this.tree.audit.isOn = isOfThisRun || (isOwn && this.tree.appliedZxid >= audit.recordedZxid);
+    if (audit !== undefined) this.tree.audit.isEnabled = isOfThisRun || (isOwn && this.tree.appliedZxid >= audit.recordedZxid);
     return !isOfThisRun || this.forwarder.beforeOwnEntry(origin.number);
   }
 
@@ -215,12 +215,12 @@ export class WritePath implements LogEvents, ApplyEvents {
     for (const change of this.tree.takeSessionChanges()) this.clients.sessions.onChange(change, origin.replica);
     if (outcome.disposition === 'gap' && this.leader.id === replica) this.proposer.forget(origin.replica);
     if (origin.replica !== replica) return;
-    this.lookAtEpoch();
+    this.checkEpoch();
     if (origin.epoch !== this.forwarder.epoch) return;
     if (this.forwarder.onOwnEntry(origin.number, outcome.disposition, zxid, outcome, this.clients.nowMs())) this.resendLater();
   }
 
-  onOwnChange(): void {
+  onConfigBlock(): void {
     this.delivery.onOwnChange();
   }
 
@@ -253,7 +253,7 @@ export class WritePath implements LogEvents, ApplyEvents {
   }
 
   /** Restarts forwarding if another incarnation has used this replica's ID with a higher epoch. */
-  private lookAtEpoch(): void {
+  private checkEpoch(): void {
     const { forwarder } = this;
     if (!forwarder.hasBegun || this.tree.lastOriginEpoch(this.options.replica) <= forwarder.epoch) return;
     this.clients.endAll('another process has used the ID of this replica: reattach the session');
@@ -270,8 +270,8 @@ export class WritePath implements LogEvents, ApplyEvents {
     this.delivery.restart();
     this.apply.restart(tree, { index: meta.index, term: meta.term, chain: meta.chain });
     this.clients.endAll('the replica installed a snapshot: reconnect and resume from the last cursor');
-    this.onStamp(tree.lastTimeMs - tree.clockOffsetMs, meta.term);
-    this.lookAtEpoch();
+    this.onTimestamp(tree.lastTimeMs - tree.clockOffsetMs, meta.term);
+    this.checkEpoch();
     this.forwarder.skipTo(tree.lastOriginNumber(this.options.replica, this.forwarder.epoch));
     this.clients.barrier.onApplied(tree.appliedZxid);
   }

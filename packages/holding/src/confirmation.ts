@@ -1,5 +1,5 @@
 import { ErrorCode } from '@grove/wire';
-import type { HoldingPorts, Result } from './ports';
+import type { RecipeServicePorts, Result } from './ports';
 
 export interface SessionKey {
   readonly sessionId: number;
@@ -14,17 +14,17 @@ export interface Confirmation {
 }
 
 /** Polling interval while waiting for a confirmation. Replicas report active sessions to the leader every 100 ms. */
-const ASK_AGAIN_MS = 40;
+const POLL_INTERVAL_MS = 40;
 /** A confirmation younger than this fraction of the timeout is accepted without waiting for a new one. */
-const RECENT_PART = 0.1;
+const RECENT_FRACTION = 0.1;
 /** The engine reports ages rounded up to whole milliseconds. */
-const ROUNDED_MS = 1;
+const ROUNDING_MS = 1;
 /** After this long, assume that the replica has no leader and fail, so that the caller still has time to try another replica. */
-export const CONFIRMED_WITHIN_MS = 1_500;
+export const CONFIRMATION_TIMEOUT_MS = 1_500;
 
 /** Renews a session and calls `done` once there is a recent confirmation from the leader. Stops early if `isWanted` returns false. */
 export function confirmSession(
-  { engine, clock }: HoldingPorts,
+  { engine, clock }: RecipeServicePorts,
   session: SessionKey,
   isWanted: () => boolean,
   done: (result: Result<Confirmation>) => void,
@@ -37,10 +37,10 @@ export function confirmSession(
     clock.clearTimer(limit);
     if (isWanted()) done(result);
   };
-  const limit = clock.setTimer(CONFIRMED_WITHIN_MS, () =>
+  const limit = clock.setTimer(CONFIRMATION_TIMEOUT_MS, () =>
     settle({ ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'the leader did not confirm the session in time; retry on another replica' }),
   );
-  const ask = (): void => {
+  const poll = (): void => {
     if (isDone) return;
     if (!isWanted()) {
       isDone = true;
@@ -54,9 +54,9 @@ export function confirmSession(
       }
       const { confirmedMsAgo, timeoutMs } = result.value;
       const atMs = clock.nowMs() - confirmedMsAgo;
-      if (confirmedMsAgo <= timeoutMs * RECENT_PART || atMs + ROUNDED_MS >= sinceMs) settle({ ok: true, value: { atMs, timeoutMs } });
-      else if (!isDone) clock.setTimer(ASK_AGAIN_MS, ask);
+      if (confirmedMsAgo <= timeoutMs * RECENT_FRACTION || atMs + ROUNDING_MS >= sinceMs) settle({ ok: true, value: { atMs, timeoutMs } });
+      else if (!isDone) clock.setTimer(POLL_INTERVAL_MS, poll);
     });
   };
-  ask();
+  poll();
 }

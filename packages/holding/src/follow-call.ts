@@ -1,16 +1,16 @@
 import type { PartSink, TimerHandle } from '@grove/engine';
 import { encodeHoldersList, type FollowHoldersRequest } from '@grove/wire';
-import type { HoldingParts } from './parts';
+import type { RecipeServiceDeps } from './parts';
 import { childOf, type DetailedList, type PathQueue, type QueueListener } from './path-queue';
-import { PlaceOrder } from './place-order';
-import type { Failure, Result, Who } from './ports';
+import { QueueSnapshot } from './place-order';
+import type { Failure, Result, CallerAuth } from './ports';
 
 /** The minimum interval between two lists. It grows with the list: 10,000 holders are sent at most every two seconds. */
-const GAP_MS = 100;
+const SEND_INTERVAL_MS_MIN = 100;
 const HOLDERS_PER_MS = 5;
 /** The maximum interval between two lists. A list also serves as a heartbeat and carries changes to lock node data. */
-const EVERY_MS = 5_000;
-const LOOK_AGAIN_MS = 500;
+const SEND_INTERVAL_MS_MAX = 5_000;
+const BACKLOG_POLL_MS = 500;
 const NO_BYTES = new Uint8Array(0);
 
 /**
@@ -20,66 +20,66 @@ const NO_BYTES = new Uint8Array(0);
 export class FollowCall implements QueueListener {
   private queue: PathQueue | null = null;
   private timer: TimerHandle | null = null;
-  private isOver = false;
+  private isDone = false;
   private isReading = false;
-  private hasNews = true;
+  private hasChanges = true;
   private sentMs = -Infinity;
-  private gapMs = GAP_MS;
+  private gapMs = SEND_INTERVAL_MS_MIN;
 
   constructor(
-    private readonly parts: HoldingParts,
+    private readonly deps: RecipeServiceDeps,
     private readonly request: FollowHoldersRequest,
-    private readonly who: Who,
+    private readonly who: CallerAuth,
     private readonly sink: PartSink,
   ) {}
 
   start(): void {
-    const { request, who, parts } = this;
+    const { request, who, deps: parts } = this;
     const { path, minZxid } = request;
-    const look = (): void => {
-      parts.queues.look(
+    const readQueue = (): void => {
+      parts.queues.read(
         path,
         minZxid,
         who,
-        this.wanted(({ queue }) => {
+        this.onSuccess(({ queue }) => {
           this.queue = queue;
           queue.subscribe(this);
-          this.tell();
+          this.sendIfDue();
         }),
       );
     };
-    parts.calls.reach(minZxid, path, who, this.wanted(look));
+    parts.calls.waitForZxid(minZxid, path, who, this.onSuccess(readQueue));
   }
 
   cancel(): void {
-    this.isOver = true;
-    if (this.timer !== null) this.parts.ports.clock.clearTimer(this.timer);
+    this.isDone = true;
+    if (this.timer !== null) this.deps.ports.clock.clearTimer(this.timer);
     this.queue?.unsubscribe(this);
   }
 
   onOrder(): void {
-    this.hasNews = true;
-    this.tell();
+    this.hasChanges = true;
+    this.sendIfDue();
   }
 
   onFailure({ code, message, retryAfterMs }: Failure): void {
-    if (this.isOver) return;
+    if (this.isDone) return;
     this.cancel();
     this.sink.end(code, message, retryAfterMs);
   }
 
-  private tell(): void {
-    if (this.isOver || this.isReading || this.queue === null) return;
-    const dueInMs = this.sentMs + (this.hasNews ? this.gapMs : EVERY_MS) - this.parts.ports.clock.nowMs();
+  private sendIfDue(): void {
+    if (this.isDone || this.isReading || this.queue === null) return;
+    const dueInMs = this.sentMs + (this.hasChanges ? this.gapMs : SEND_INTERVAL_MS_MAX) - this.deps.ports.clock.nowMs();
     if (dueInMs > 0 || this.sink.backlogBytes() > 0) {
-      this.tellIn(Math.max(dueInMs, this.sink.backlogBytes() > 0 ? LOOK_AGAIN_MS : 0));
+      this.scheduleSend(Math.max(dueInMs, this.sink.backlogBytes() > 0 ? BACKLOG_POLL_MS : 0));
       return;
     }
     this.isReading = true;
-    this.hasNews = false;
+    this.hasChanges = false;
     this.queue.details((result) => {
       this.isReading = false;
-      this.wanted((list: DetailedList) => this.send(list))(result);
+      this.onSuccess((list: DetailedList) => this.send(list))(result);
     });
   }
 
@@ -87,38 +87,38 @@ export class FollowCall implements QueueListener {
     const { path, limit } = this.request;
     let message = list.messages.get(limit);
     if (message === undefined) {
-      message = messageOf(path, limit, list);
+      message = encodeList(path, limit, list);
       list.messages.set(limit, message);
     }
-    this.sentMs = this.parts.ports.clock.nowMs();
-    this.gapMs = Math.max(GAP_MS, list.children.length / HOLDERS_PER_MS);
+    this.sentMs = this.deps.ports.clock.nowMs();
+    this.gapMs = Math.max(SEND_INTERVAL_MS_MIN, list.children.length / HOLDERS_PER_MS);
     this.sink.send(message);
-    this.tell();
+    this.sendIfDue();
   }
 
-  private tellIn(ms: number): void {
-    const { clock } = this.parts.ports;
+  private scheduleSend(ms: number): void {
+    const { clock } = this.deps.ports;
     if (this.timer !== null) clock.clearTimer(this.timer);
     this.timer = clock.setTimer(ms, () => {
       this.timer = null;
-      this.tell();
+      this.sendIfDue();
     });
   }
 
-  private wanted<T>(then: (value: T) => void): (result: Result<T>) => void {
+  private onSuccess<T>(then: (value: T) => void): (result: Result<T>) => void {
     return (result) => {
-      if (this.isOver) return;
+      if (this.isDone) return;
       if (result.ok) then(result.value);
       else this.onFailure(result);
     };
   }
 }
 
-function messageOf(path: string, limit: number, { children, zxid }: DetailedList): Uint8Array {
+function encodeList(path: string, limit: number, { children, zxid }: DetailedList): Uint8Array {
   const byName = new Map(children.map((child) => [child.name, child]));
-  const order = new PlaceOrder([...byName.keys()], zxid, true);
-  const told = limit > 0 ? order.nodes.slice(0, limit) : order.nodes;
-  const holders = told.map(({ name }, at) => {
+  const order = new QueueSnapshot([...byName.keys()], zxid, true);
+  const included = limit > 0 ? order.nodes.slice(0, limit) : order.nodes;
+  const holders = included.map(({ name }, at) => {
     const { stat = null, data = NO_BYTES } = byName.get(name) ?? {};
     return {
       znode: childOf(path, name),

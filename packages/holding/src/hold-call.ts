@@ -1,24 +1,24 @@
 import type { TimerHandle } from '@grove/engine';
 import { canSharePath, parseLockNode } from '@grove/lock-rules';
 import { ErrorCode, type HoldRequest, type HoldResponse, type UnaryAnswer } from '@grove/wire';
-import { CONFIRMED_WITHIN_MS, confirmSession, type Confirmation } from './confirmation';
-import type { Place } from './known-places';
-import type { NewPlace, Taken } from './new-places';
-import type { HoldingParts } from './parts';
+import { CONFIRMATION_TIMEOUT_MS, confirmSession, type Confirmation } from './confirmation';
+import type { LockNodeRef } from './known-places';
+import type { CreatedLockNode, IdAlreadyUsed } from './new-places';
+import type { RecipeServiceDeps } from './parts';
 import { childOf, type PathQueue, type QueueListener } from './path-queue';
-import type { SeenQueue } from './path-queues';
-import { placeKeys, type PlaceKeys } from './place-keys';
-import type { PlaceOrder } from './place-order';
-import { asAuthenticated, type Failure, type Result, type Who } from './ports';
+import type { QueueView } from './path-queues';
+import { deriveLockNodeKeys, type LockNodeKeys } from './place-keys';
+import type { QueueSnapshot } from './place-order';
+import { asAuthenticated, type Failure, type Result, type CallerAuth } from './ports';
 
 type CallOutcome = Pick<UnaryAnswer<'exists'>, 'code' | 'message' | 'retryAfterMs'>;
 
 const ID_LENGTH = { least: 16, most: 128 };
 /** The default for `wait_ms`. Shorter than typical call deadlines. */
-const WAIT_MS = 1_000;
+const DEFAULT_WAIT_MS = 1_000;
 const RELEASED = 'released';
-const GONE = 'the lock node is gone: its session expired or it was deleted';
-const SPENT = 'this ID has already been used and has no lock node; retry with a new ID';
+const NODE_GONE = 'the lock node is gone: its session expired or it was deleted';
+const ID_ALREADY_USED = 'this ID has already been used and has no lock node; retry with a new ID';
 const NO_BYTES = new Uint8Array(0);
 
 /**
@@ -29,38 +29,38 @@ const NO_BYTES = new Uint8Array(0);
  * earlier moment at which it sent the request, so network delay can only shorten its validity.
  */
 export class HoldCall implements QueueListener {
-  private readonly keys: PlaceKeys;
+  private readonly keys: LockNodeKeys;
   private readonly arrivedMs: number;
-  private isOver = false;
-  private place: Place | null = null;
+  private isDone = false;
+  private place: LockNodeRef | null = null;
   private queue: PathQueue | null = null;
-  private order: PlaceOrder | null = null;
+  private order: QueueSnapshot | null = null;
   private confirmation: Confirmation | null = null;
   private holds = false;
   private timer: TimerHandle | null = null;
   private hasWaited = false;
 
   constructor(
-    private readonly parts: HoldingParts,
+    private readonly deps: RecipeServiceDeps,
     private readonly request: HoldRequest,
-    private readonly who: Who,
+    private readonly who: CallerAuth,
     private readonly reply: (result: Result<HoldResponse>) => void,
   ) {
-    this.keys = placeKeys(request.path, request.id);
-    this.arrivedMs = parts.ports.clock.nowMs();
+    this.keys = deriveLockNodeKeys(request.path, request.id);
+    this.arrivedMs = deps.ports.clock.nowMs();
   }
 
   start(): void {
-    const problem = problemOf(this.request);
+    const problem = validateRequest(this.request);
     if (problem !== null) {
       this.fail({ ok: false, code: ErrorCode.BADARGUMENTS, message: problem });
       return;
     }
-    const known = this.parts.knownPlaces.get(this.keys.prefix);
+    const known = this.deps.nodeCache.get(this.keys.prefix);
     if (known === undefined) this.find();
     else {
       this.holds = known.holds;
-      this.onPlace(known.place);
+      this.onNodeFound(known.place);
     }
   }
 
@@ -70,33 +70,33 @@ export class HoldCall implements QueueListener {
   }
 
   private find(): void {
-    const { calls } = this.parts;
+    const { calls } = this.deps;
     const { token, path } = this.request;
-    calls.reach(
+    calls.waitForZxid(
       token,
       path,
       this.who,
-      this.wanted(() => this.look(token, (seen) => this.onSeen(seen))),
+      this.onSuccess(() => this.readQueue(token, (seen) => this.onQueueRead(seen))),
     );
   }
 
-  private look(zxid: number, then: (seen: SeenQueue) => void): void {
-    this.parts.queues.look(this.request.path, zxid, this.who, this.wanted(then));
+  private readQueue(zxid: number, then: (seen: QueueView) => void): void {
+    this.deps.queues.read(this.request.path, zxid, this.who, this.onSuccess(then));
   }
 
-  private onSeen({ order }: SeenQueue): void {
-    const { request, keys, parts } = this;
+  private onQueueRead({ order }: QueueView): void {
+    const { request, keys, deps: parts } = this;
     const name = order.find(keys.prefix);
-    if (name !== null) this.readPlace(name);
-    else if (request.token !== 0) this.lose(GONE);
+    if (name !== null) this.readLockNode(name);
+    else if (request.token !== 0) this.lose(NODE_GONE);
     else if (request.release) {
-      const spent = this.wanted((taken: Taken | null) => (taken === null ? this.lose(RELEASED) : this.findTaken(taken, RELEASED)));
-      parts.newPlaces.spend(request, keys, this.who, spent);
-    } else this.makePlace(order);
+      const spent = this.onSuccess((taken: IdAlreadyUsed | null) => (taken === null ? this.lose(RELEASED) : this.findExistingNode(taken, RELEASED)));
+      parts.nodeCreator.consumeId(request, keys, this.who, spent);
+    } else this.createNode(order);
   }
 
-  private makePlace(order: PlaceOrder): void {
-    const { request, keys, who, parts } = this;
+  private createNode(order: QueueSnapshot): void {
+    const { request, keys, who, deps: parts } = this;
     const kind = request.kind ?? 'exclusive';
     const other = order.nodes.find((node) => !canSharePath(kind, node));
     if (other !== undefined) {
@@ -104,41 +104,41 @@ export class HoldCall implements QueueListener {
       this.fail({ ok: false, code: ErrorCode.BADARGUMENTS, message });
       return;
     }
-    const done = this.wanted((made: NewPlace | Taken) => ('place' in made ? this.onMade(made) : this.findTaken(made, SPENT)));
-    parts.newPlaces.make({ request, keys, who, exists: order.exists, isWanted: () => !this.isOver, done });
+    const done = this.onSuccess((made: CreatedLockNode | IdAlreadyUsed) => ('place' in made ? this.onCreated(made) : this.findExistingNode(made, ID_ALREADY_USED)));
+    parts.nodeCreator.make({ request, keys, who, exists: order.exists, isWanted: () => !this.isDone, done });
   }
 
-  private onMade({ place, confirmation }: NewPlace): void {
-    this.parts.knownPlaces.add(this.keys.prefix, place);
+  private onCreated({ place, confirmation }: CreatedLockNode): void {
+    this.deps.nodeCache.add(this.keys.prefix, place);
     this.place = place;
     this.confirmation = confirmation;
-    this.queueUp(place);
+    this.waitForLock(place);
   }
 
   /** Looks for the lock node of an ID that has already been used, possibly through another replica. */
-  private findTaken({ takenZxid }: Taken, reason: string): void {
-    this.look(takenZxid, ({ order }) => {
+  private findExistingNode({ takenZxid }: IdAlreadyUsed, reason: string): void {
+    this.readQueue(takenZxid, ({ order }) => {
       const name = order.find(this.keys.prefix);
       if (name === null) this.lose(reason);
-      else this.readPlace(name);
+      else this.readLockNode(name);
     });
   }
 
-  private readPlace(name: string): void {
+  private readLockNode(name: string): void {
     const znode = childOf(this.request.path, name);
-    this.parts.calls.do({ type: 'getData', path: znode, watch: false }, this.who, ({ code, message, retryAfterMs, result }) => {
-      if (this.isOver) return;
+    this.deps.calls.do({ type: 'getData', path: znode, watch: false }, this.who, ({ code, message, retryAfterMs, result }) => {
+      if (this.isDone) return;
       if (result !== null) {
         const place = { znode, token: result.stat.czxid, sessionId: result.stat.ownerSessionId };
-        this.parts.knownPlaces.add(this.keys.prefix, place);
-        this.onPlace(place);
-      } else if (code === ErrorCode.NONODE) this.lose(GONE);
+        this.deps.nodeCache.add(this.keys.prefix, place);
+        this.onNodeFound(place);
+      } else if (code === ErrorCode.NONODE) this.lose(NODE_GONE);
       else this.fail({ ok: false, code, message, retryAfterMs });
     });
   }
 
-  private onPlace(place: Place): void {
-    const { request, parts } = this;
+  private onNodeFound(place: LockNodeRef): void {
+    const { request, deps: parts } = this;
     if (request.token !== 0 && request.token !== place.token) {
       this.fail({
         ok: false,
@@ -151,7 +151,7 @@ export class HoldCall implements QueueListener {
     const session = { sessionId: place.sessionId, sessionSecret: this.keys.secret };
     if (request.release) {
       parts.ports.engine.closeSession(session, (result) => {
-        if (this.isOver) return;
+        if (this.isDone) return;
         if (result.ok || result.code === ErrorCode.SESSIONEXPIRED) this.lose(RELEASED);
         else this.fail(result);
       });
@@ -162,15 +162,15 @@ export class HoldCall implements QueueListener {
     parts.ports.engine.authenticate(
       caller,
       credentials,
-      this.wanted((authenticated) => this.verify(place, asAuthenticated(this.who, authenticated))),
+      this.onSuccess((authenticated) => this.verify(place, asAuthenticated(this.who, authenticated))),
     );
   }
 
   /** The first read is linearizable: a replica that lags must not miss a deletion or a revocation that was acknowledged before this call. */
-  private verify(place: Place, who: Who): void {
+  private verify(place: LockNodeRef, who: CallerAuth): void {
     const { request } = this;
-    const { calls, ports } = this.parts;
-    this.timer = ports.clock.setTimer(CONFIRMED_WITHIN_MS, () =>
+    const { calls, ports } = this.deps;
+    this.timer = ports.clock.setTimer(CONFIRMATION_TIMEOUT_MS, () =>
       this.fail({ ok: false, code: ErrorCode.CONNECTIONLOSS, message: 'this replica cannot reach the leader; retry on another replica' }),
     );
     const readNode = (): void => {
@@ -179,7 +179,7 @@ export class HoldCall implements QueueListener {
         if (!this.succeeded(answer) || answer.result === null) return;
         // A znode that was deleted and created again under the same name is not this caller's.
         if (answer.result.stat.czxid === place.token) this.storeData(place, answer.result.data);
-        else this.lose(GONE);
+        else this.lose(NODE_GONE);
       });
     };
     const onPathRead = (answer: CallOutcome): void => {
@@ -188,27 +188,27 @@ export class HoldCall implements QueueListener {
     calls.do({ type: 'exists', path: request.path, watch: false }, who, onPathRead, { linearizable: true });
   }
 
-  private storeData(place: Place, stored: Uint8Array): void {
+  private storeData(place: LockNodeRef, stored: Uint8Array): void {
     const { data } = this.request;
     if (data === null || (data.length === stored.length && data.every((byte, at) => byte === stored[at]))) {
       this.renew(place);
       return;
     }
-    this.parts.calls.do({ type: 'setData', path: place.znode, data, version: null }, this.who, (answer) => {
+    this.deps.calls.do({ type: 'setData', path: place.znode, data, version: null }, this.who, (answer) => {
       if (this.succeeded(answer)) this.renew(place);
     });
   }
 
-  private renew(place: Place): void {
+  private renew(place: LockNodeRef): void {
     this.confirm();
-    if (!this.isOver) this.queueUp(place);
+    if (!this.isDone) this.waitForLock(place);
   }
 
   /** Returns false if the call is over, and ends it if the operation failed. */
   private succeeded({ code, message, retryAfterMs }: CallOutcome): boolean {
-    if (code === ErrorCode.NONODE) this.lose(GONE);
+    if (code === ErrorCode.NONODE) this.lose(NODE_GONE);
     else if (code !== ErrorCode.OK) this.fail({ ok: false, code, message, retryAfterMs });
-    return !this.isOver;
+    return !this.isDone;
   }
 
   private confirm(): void {
@@ -217,40 +217,40 @@ export class HoldCall implements QueueListener {
     this.confirmation = null;
     const session = { sessionId: place.sessionId, sessionSecret: this.keys.secret };
     confirmSession(
-      this.parts.ports,
+      this.deps.ports,
       session,
-      () => !this.isOver,
+      () => !this.isDone,
       (result) => {
         if (result.ok) {
           this.confirmation = result.value;
           this.answer();
-        } else if (result.code === ErrorCode.SESSIONEXPIRED) this.lose(GONE);
+        } else if (result.code === ErrorCode.SESSIONEXPIRED) this.lose(NODE_GONE);
         else this.fail(result);
       },
     );
   }
 
-  private queueUp(place: Place): void {
+  private waitForLock(place: LockNodeRef): void {
     if (this.holds || parseLockNode(place.znode)?.kind === 'instance') {
       this.holds = true;
       this.answer();
       return;
     }
-    this.look(place.token, ({ queue, order }) => {
+    this.readQueue(place.token, ({ queue, order }) => {
       this.onOrder(order);
-      if (this.isOver || this.holds) return;
+      if (this.isDone || this.holds) return;
       this.queue = queue;
       queue.subscribe(this);
     });
   }
 
-  onOrder(order: PlaceOrder): void {
+  onOrder(order: QueueSnapshot): void {
     const { place } = this;
     // Ignore a list that was read before the lock node was created.
-    if (this.isOver || place === null || order.zxid < place.token) return;
+    if (this.isDone || place === null || order.zxid < place.token) return;
     const ahead = order.aheadOf(this.keys.prefix);
     if (ahead === null) {
-      this.lose(GONE);
+      this.lose(NODE_GONE);
       return;
     }
     this.order = order;
@@ -266,12 +266,12 @@ export class HoldCall implements QueueListener {
   /** Responds once the leader has confirmed the session and either the lock is granted or the wait time has elapsed. */
   private answer(): void {
     const { confirmation, place, order, request } = this;
-    if (this.isOver || confirmation === null || place === null) return;
-    const { clock } = this.parts.ports;
+    if (this.isDone || confirmation === null || place === null) return;
+    const { clock } = this.deps.ports;
     const nowMs = clock.nowMs();
     const { atMs, timeoutMs } = confirmation;
     if (this.holds) {
-      const known = this.parts.knownPlaces.get(this.keys.prefix);
+      const known = this.deps.nodeCache.get(this.keys.prefix);
       if (known !== undefined) known.holds = true;
       // Confirm again if too little validity would remain for the caller's next renewal.
       if (nowMs - atMs > timeoutMs / 3) this.confirm();
@@ -286,14 +286,14 @@ export class HoldCall implements QueueListener {
     if (this.hasWaited) {
       const ahead = order.aheadOf(this.keys.prefix) ?? 0;
       const queue = this.queue;
-      const tell = (holder: Uint8Array): void => {
+      const respondQueued = (holder: Uint8Array): void => {
         this.settle({ ok: true, value: { state: 'queued', token: place.token, ahead, holder, znode: place.znode } });
       };
-      if (queue === null) tell(NO_BYTES);
-      else queue.holderData(order, tell);
+      if (queue === null) respondQueued(NO_BYTES);
+      else queue.holderData(order, respondQueued);
       return;
     }
-    const waitMs = Math.min(request.waitMs > 0 ? request.waitMs : WAIT_MS, timeoutMs / 2);
+    const waitMs = Math.min(request.waitMs > 0 ? request.waitMs : DEFAULT_WAIT_MS, timeoutMs / 2);
     this.timer ??= clock.setTimer(Math.max(0, this.arrivedMs + waitMs - nowMs), () => {
       this.hasWaited = true;
       this.answer();
@@ -301,16 +301,16 @@ export class HoldCall implements QueueListener {
   }
 
   /** Wraps the callback of a step: a failure ends the call, and nothing runs after the call has ended. */
-  private wanted<T>(then: (value: T) => void): (result: Result<T>) => void {
+  private onSuccess<T>(then: (value: T) => void): (result: Result<T>) => void {
     return (result) => {
-      if (this.isOver) return;
+      if (this.isDone) return;
       if (result.ok) then(result.value);
       else this.fail(result);
     };
   }
 
   private lose(reason: string): void {
-    this.parts.knownPlaces.forget(this.keys.prefix);
+    this.deps.nodeCache.forget(this.keys.prefix);
     this.settle({ ok: true, value: { state: 'lost', reason } });
   }
 
@@ -319,25 +319,25 @@ export class HoldCall implements QueueListener {
   }
 
   private settle(result: Result<HoldResponse>): void {
-    if (this.isOver) return;
+    if (this.isDone) return;
     this.end();
     this.reply(result);
   }
 
   private clearTimer(): void {
-    if (this.timer !== null) this.parts.ports.clock.clearTimer(this.timer);
+    if (this.timer !== null) this.deps.ports.clock.clearTimer(this.timer);
     this.timer = null;
   }
 
   private end(): void {
-    this.isOver = true;
+    this.isDone = true;
     this.clearTimer();
     this.queue?.unsubscribe(this);
     this.queue = null;
   }
 }
 
-function problemOf({ id, kind, permits, timeoutMs, waitMs }: HoldRequest): string | null {
+function validateRequest({ id, kind, permits, timeoutMs, waitMs }: HoldRequest): string | null {
   if (id.length < ID_LENGTH.least || id.length > ID_LENGTH.most) {
     return `id must be ${ID_LENGTH.least} to ${ID_LENGTH.most} characters long, not ${id.length}; generate a random ID for each attempt`;
   }

@@ -1,6 +1,6 @@
 import { ErrorCode, decodeHoldersList, type HoldersList } from '@grove/wire';
-import type { Who } from './index';
-import { ANYBODY, World, idOf, tokenOf } from './world.testkit';
+import type { CallerAuth } from './index';
+import { ANONYMOUS_CALLER, RecipeTestCluster, idOf, tokenOf } from './world.testkit';
 
 const NO_BYTES = new Uint8Array(0);
 const bytes = (text: string): Uint8Array => Uint8Array.from(text, (char) => char.charCodeAt(0));
@@ -8,7 +8,7 @@ const text = (data: Uint8Array): string => String.fromCharCode(...data);
 
 describe('a lock', () => {
   test('is granted in request order, regardless of the replica called', () => {
-    const world = new World();
+    const world = new RecipeTestCluster();
     const first = world.held(1, { id: idOf('a'), data: bytes('one') });
     expect(first).toMatchObject({
       state: 'held',
@@ -33,7 +33,7 @@ describe('a lock', () => {
   });
 
   test("is valid for at most two thirds of the timeout after the leader's confirmation, and expires without renewal", () => {
-    const world = new World();
+    const world = new RecipeTestCluster();
     const first = world.held(1, { timeoutMs: 3_000 });
     // The session was requested just after the call arrived.
     expect(first.state === 'held' && Math.round(first.validMs / 10)).toBe(200);
@@ -56,7 +56,7 @@ describe('a lock', () => {
   });
 
   test('creates one lock node and leaks no session if several replicas receive the same first call', () => {
-    const world = new World();
+    const world = new RecipeTestCluster();
     const calls = [1, 2, 3, 1].map((replica) => world.hold(replica, {}));
     const answers = calls.map((call) => world.answerOf(call));
     const [first] = answers;
@@ -68,7 +68,7 @@ describe('a lock', () => {
   });
 
   test('creates no lock node for a first call that arrives after the release', () => {
-    const world = new World();
+    const world = new RecipeTestCluster();
     expect(world.held(1, { release: true })).toMatchObject({ state: 'lost' });
     expect(world.held(2, {})).toMatchObject({ state: 'lost' });
     world.cluster.clock.run(100);
@@ -77,7 +77,7 @@ describe('a lock', () => {
   });
 
   test('leaks nothing if the caller disconnects while its lock node is being created', () => {
-    const world = new World();
+    const world = new RecipeTestCluster();
     world.held(1, { id: idOf('b'), path: '/other' });
     const call = world.hold(1, {});
     call.cancel();
@@ -88,7 +88,7 @@ describe('a lock', () => {
   });
 
   test('respects the locks of Curator and kazoo on the same path', () => {
-    const world = new World();
+    const world = new RecipeTestCluster();
     const foreign = ['_c_6f1d2c3b-0000-4000-8000-000000000000-lock-', '0123456789abcdef0123456789abcdef__lock__', 'config-'];
     for (const name of foreign)
       world.do({ type: 'create', path: `/lock/${name}`, data: NO_BYTES, kind: 'persistent', sequential: true, parents: true });
@@ -100,7 +100,7 @@ describe('a lock', () => {
   });
 
   test('creates missing parents as containers, which are deleted when unused', () => {
-    const world = new World();
+    const world = new RecipeTestCluster();
     const path = '/a/b/c';
     const held = world.held(1, { path });
     world.held(1, { path, token: tokenOf(held), release: true });
@@ -109,7 +109,7 @@ describe('a lock', () => {
   });
 
   test('with 1,000 waiters, a release causes a few listings and an immediate response only to the next holder', () => {
-    const world = new World();
+    const world = new RecipeTestCluster();
     const wait = (id: string) => ({ id, call: world.hold(1, { id, timeoutMs: 40_000, waitMs: 20_000 }) });
     let callers = Array.from({ length: 1_000 }, (_, at) => wait(idOf(`w${at}`)));
     world.cluster.clock.run(1_000);
@@ -130,7 +130,7 @@ describe('a lock', () => {
 
 describe('other kinds', () => {
   test('a read-write lock admits several readers or one writer', () => {
-    const world = new World();
+    const world = new RecipeTestCluster();
     const one = world.held(1, { id: idOf('r1'), kind: 'read' });
     const two = world.held(2, { id: idOf('r2'), kind: 'read' });
     expect([one.state, two.state]).toEqual(['held', 'held']);
@@ -144,7 +144,7 @@ describe('other kinds', () => {
   });
 
   test('a semaphore admits as many holders as it has permits', () => {
-    const world = new World();
+    const world = new RecipeTestCluster();
     const states = ['a', 'b', 'c', 'd'].map((name) => world.held(1, { id: idOf(name), kind: 'semaphore', permits: 2 }));
     expect(states).toMatchObject([{ state: 'held' }, { state: 'held' }, { state: 'queued', ahead: 1 }, { state: 'queued', ahead: 2 }]);
     world.held(1, { id: idOf('b'), kind: 'semaphore', permits: 2, release: true });
@@ -152,7 +152,7 @@ describe('other kinds', () => {
   });
 
   test('instances hold concurrently and can update their data', () => {
-    const world = new World();
+    const world = new RecipeTestCluster();
     for (const name of ['a', 'b'])
       expect(world.held(1, { id: idOf(name), kind: 'instance', data: bytes(name) })).toMatchObject({ state: 'held' });
     world.held(2, { id: idOf('b'), kind: 'instance', data: bytes('new') });
@@ -169,7 +169,7 @@ describe('other kinds', () => {
   });
 });
 
-function follow(world: World, replica: number, limit = 0) {
+function follow(world: RecipeTestCluster, replica: number, limit = 0) {
   const lists: HoldersList[] = [];
   const reader = { backlogBytes: 0, ended: null as number | null };
   const sink = {
@@ -180,12 +180,12 @@ function follow(world: World, replica: number, limit = 0) {
     backlogBytes: () => reader.backlogBytes,
     end: (code: number) => (reader.ended = code),
   };
-  return { lists, reader, stream: world.holding(replica).follow({ path: '/lock', limit, minZxid: 0, credentials: [] }, ANYBODY, sink) };
+  return { lists, reader, stream: world.holding(replica).follow({ path: '/lock', limit, minZxid: 0, credentials: [] }, ANONYMOUS_CALLER, sink) };
 }
 
 describe('FollowHolders', () => {
   test('sends the full list immediately, after changes at a limited rate, and periodically', () => {
-    const world = new World();
+    const world = new RecipeTestCluster();
     const { lists, stream } = follow(world, 2);
     world.cluster.clock.until(() => lists.length === 1);
     expect(lists[0]).toMatchObject({ holders: [], count: 0 });
@@ -205,7 +205,7 @@ describe('FollowHolders', () => {
   });
 
   test('truncates the list to the requested limit', () => {
-    const world = new World();
+    const world = new RecipeTestCluster();
     for (const name of ['a', 'b', 'c']) world.held(1, { id: idOf(name), data: bytes(name), waitMs: 1 });
     const { lists, stream } = follow(world, 2, 2);
     world.cluster.clock.until(() => lists.length === 1);
@@ -218,7 +218,7 @@ describe('FollowHolders', () => {
   });
 
   test('pauses for a slow client and then sends the latest list', () => {
-    const world = new World();
+    const world = new RecipeTestCluster();
     const { lists, reader, stream } = follow(world, 2);
     world.cluster.clock.until(() => lists.length === 1);
     reader.backlogBytes = 1;
@@ -235,7 +235,7 @@ describe('FollowHolders', () => {
   });
 
   test('fails, as do waiting Hold calls, when the replica loses its leader', () => {
-    const world = new World();
+    const world = new RecipeTestCluster();
     world.held(1, { timeoutMs: 40_000 });
     world.cluster.clock.until(() => world.cluster.leader !== undefined);
     const cutOff = world.cluster.replicas.find((replica) => replica !== world.cluster.leader)?.id ?? 0;
@@ -251,7 +251,7 @@ describe('FollowHolders', () => {
 
 describe('rejected calls', () => {
   test('invalid arguments fail with a descriptive message', () => {
-    const world = new World();
+    const world = new RecipeTestCluster();
     expect(world.refused({ id: 'short' })).toMatchObject({
       code: ErrorCode.BADARGUMENTS,
       message: expect.stringContaining('16 to 128') as string,
@@ -274,16 +274,16 @@ describe('rejected calls', () => {
   });
 
   test('callers without READ or CREATE are rejected, and authorized callers share a queue', () => {
-    const world = new World();
+    const world = new RecipeTestCluster();
     world.do({ type: 'create', path: '/lock', data: NO_BYTES, kind: 'persistent', sequential: false });
     const made = world.do(
       { type: 'setAcl', path: '/lock', acl: [{ rights: 31, identity: { scheme: 'auth', id: '' } }], aversion: null },
       'ann:secret',
     );
     expect(made?.code).toBe(0);
-    const ann: Who = { credentials: [{ scheme: 'digest', credential: bytes('ann:secret') }] };
-    const from = (address: string, who: Who): Who => ({ ...who, caller: { identities: [`ip:${address}`] } });
-    expect(world.refused({}, from('10.0.0.1', ANYBODY))).toMatchObject({ code: ErrorCode.NOAUTH });
+    const ann: CallerAuth = { credentials: [{ scheme: 'digest', credential: bytes('ann:secret') }] };
+    const from = (address: string, who: CallerAuth): CallerAuth => ({ ...who, caller: { identities: [`ip:${address}`] } });
+    expect(world.refused({}, from('10.0.0.1', ANONYMOUS_CALLER))).toMatchObject({ code: ErrorCode.NOAUTH });
     expect(world.held(1, { id: idOf('b') }, from('10.0.0.1', ann))).toMatchObject({ state: 'held' });
     expect(world.held(1, { id: idOf('c') }, from('10.0.0.2', ann))).toMatchObject({ state: 'queued', ahead: 1 });
     expect(world.holding(1).pathsInUse).toBeLessThanOrEqual(2);

@@ -1,2 +1,2 @@
-export { Holding } from './holding';
-export type { Failure, HoldingEngine, HoldingPorts, Result, Who } from './ports';
+export { RecipeService } from './holding';
+export type { Failure, RecipeServiceEngine, RecipeServicePorts, Result, CallerAuth } from './ports';

@@ -1,41 +1,41 @@
 /** The immutable properties of a lock node. `token` is its fencing token. */
-export interface Place {
+export interface LockNodeRef {
   readonly znode: string;
   readonly token: number;
   readonly sessionId: number;
 }
 
-interface KnownPlace {
-  readonly place: Place;
+interface CachedLockNode {
+  readonly place: LockNodeRef;
   /** True once the lock is granted. It stays granted until the node is deleted, because no node can be inserted ahead of it. */
   holds: boolean;
 }
 
-const KNOWN_MAX = 20_000;
+const CACHE_ENTRIES_MAX = 20_000;
 /** Longer paths are not cached, which bounds the cache in bytes. */
 const ZNODE_LENGTH_MAX = 512;
 
 /** An LRU cache of lock nodes by name prefix, which lets a renewal skip listing the path. */
-export class KnownPlaces {
+export class LockNodeCache {
   /** Ordered from least to most recently used. */
-  private readonly places = new Map<string, KnownPlace>();
+  private readonly entries = new Map<string, CachedLockNode>();
 
-  get(prefix: string): KnownPlace | undefined {
-    const known = this.places.get(prefix);
+  get(prefix: string): CachedLockNode | undefined {
+    const known = this.entries.get(prefix);
     if (known === undefined) return undefined;
-    this.places.delete(prefix);
-    this.places.set(prefix, known);
+    this.entries.delete(prefix);
+    this.entries.set(prefix, known);
     return known;
   }
 
-  add(prefix: string, place: Place): void {
+  add(prefix: string, place: LockNodeRef): void {
     if (place.znode.length > ZNODE_LENGTH_MAX) return;
-    this.places.set(prefix, { place, holds: false });
-    const [oldest] = this.places.size > KNOWN_MAX ? this.places.keys() : [];
-    if (oldest !== undefined) this.places.delete(oldest);
+    this.entries.set(prefix, { place, holds: false });
+    const [oldest] = this.entries.size > CACHE_ENTRIES_MAX ? this.entries.keys() : [];
+    if (oldest !== undefined) this.entries.delete(oldest);
   }
 
   forget(prefix: string): void {
-    this.places.delete(prefix);
+    this.entries.delete(prefix);
   }
 }

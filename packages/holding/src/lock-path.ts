@@ -1,6 +1,6 @@
 import { CREATED_PARENTS_MAX } from '@grove/engine';
 import { ErrorCode } from '@grove/wire';
-import type { Failure, Who } from './ports';
+import type { Failure, CallerAuth } from './ports';
 import type { TreeCalls } from './tree-calls';
 
 const NO_BYTES = new Uint8Array(0);
@@ -17,7 +17,7 @@ const TOO_DEEP: Failure = {
 export function createLockPath(
   calls: TreeCalls,
   path: string,
-  who: Who,
+  who: CallerAuth,
   isWanted: () => boolean,
   done: (failure: Failure | null) => void,
 ): void {

@@ -1,14 +1,14 @@
-import type { KnownPlaces } from './known-places';
-import type { NewPlaces } from './new-places';
+import type { LockNodeCache } from './known-places';
+import type { LockNodeCreator } from './new-places';
 import type { PathQueues } from './path-queues';
-import type { HoldingPorts } from './ports';
+import type { RecipeServicePorts } from './ports';
 import type { TreeCalls } from './tree-calls';
 
 /** Dependencies shared by all calls on a replica. */
-export interface HoldingParts {
-  readonly ports: HoldingPorts;
+export interface RecipeServiceDeps {
+  readonly ports: RecipeServicePorts;
   readonly calls: TreeCalls;
   readonly queues: PathQueues;
-  readonly newPlaces: NewPlaces;
-  readonly knownPlaces: KnownPlaces;
+  readonly nodeCreator: LockNodeCreator;
+  readonly nodeCache: LockNodeCache;
 }

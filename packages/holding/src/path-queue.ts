@@ -1,12 +1,12 @@
 import type { TimerHandle } from '@grove/engine';
 import { ErrorCode, WatchEventTypeNumber, decodeWatchResponse, type Child, type GetChildrenResult, type UnaryAnswer } from '@grove/wire';
-import { PlaceOrder } from './place-order';
-import type { Failure, HoldingPorts, Result, Who } from './ports';
+import { QueueSnapshot } from './place-order';
+import type { Failure, RecipeServicePorts, Result, CallerAuth } from './ports';
 import type { TreeCalls } from './tree-calls';
 
 /** A subscriber to changes in the lock queue of a path. */
 export interface QueueListener {
-  onOrder(order: PlaceOrder): void;
+  onOrder(order: QueueSnapshot): void;
   /** Ends the subscription, for example because the replica has lost its leader or is shutting down. */
   onFailure(failure: Failure): void;
 }
@@ -19,16 +19,16 @@ export interface DetailedList {
   readonly messages: Map<number, Uint8Array>;
 }
 
-type Look = (result: Result<PlaceOrder>) => void;
+type ReadCallback = (result: Result<QueueSnapshot>) => void;
 
 /** Rate limit for listings. Each child costs a few microseconds, so a pause proportional to the queue length bounds the CPU share. */
 const CHILDREN_PER_PAUSE_MS = 200;
 const PAGE_CHILDREN = 10_000;
 /** Waiters call again immediately, so the watch is kept this long after the last one unsubscribes. */
 const WATCH_KEPT_MS = 2_000;
-const LOOK_AGAIN_MS = 5_000;
+const RELIST_INTERVAL_MS = 5_000;
 const DETAILS_KEPT_MS = 1_000;
-const TYPES = [WatchEventTypeNumber.created, WatchEventTypeNumber.deleted, WatchEventTypeNumber.childrenChanged];
+const WATCHED_EVENT_TYPES = [WatchEventTypeNumber.created, WatchEventTypeNumber.deleted, WatchEventTypeNumber.childrenChanged];
 const NO_BYTES = new Uint8Array(0);
 
 /**
@@ -36,62 +36,62 @@ const NO_BYTES = new Uint8Array(0);
  * of waiters. An uncontended lock needs no watch.
  */
 export class PathQueue {
-  private order: PlaceOrder | null = null;
+  private order: QueueSnapshot | null = null;
   /** True if no change has been observed since `order` was read. */
   private isCurrent = false;
   private listedMs = 0;
   /** The version of the access policy under which `order` was read. */
   private policyZxid = 0;
-  private looks: Look[] = [];
+  private pendingReads: ReadCallback[] = [];
   private isListing = false;
   private readonly listeners = new Set<QueueListener>();
   private watch: { cancel(): void } | null = null;
   /** True once the watch is established and reports every change. */
   private isWatching = false;
-  private ending: TimerHandle | null = null;
+  private watchLingerTimer: TimerHandle | null = null;
   private first: { readonly name: string; readonly data: Uint8Array } | null = null;
-  private detailed: { readonly list: DetailedList; readonly order: PlaceOrder | null; readonly atMs: number } | null = null;
+  private detailed: { readonly list: DetailedList; readonly order: QueueSnapshot | null; readonly atMs: number } | null = null;
 
   /** `idle` is called when the queue is no longer in use and can be discarded. */
   constructor(
     private readonly path: string,
-    private readonly who: Who,
+    private readonly who: CallerAuth,
     /** True if the queue is read on behalf of several callers, using a subset of their identities. */
     private readonly isShared: boolean,
-    private readonly ports: HoldingPorts,
+    private readonly ports: RecipeServicePorts,
     private readonly calls: TreeCalls,
     private readonly idle: () => void,
   ) {}
 
   /** Returns the current queue, at least as new as `zxid`, which this replica must already have applied. */
-  look(zxid: number, done: Look): void {
+  read(zxid: number, done: ReadCallback): void {
     if (this.isValid && this.isWatching && this.order !== null && this.order.zxid >= zxid) {
       done({ ok: true, value: this.order });
       return;
     }
-    this.looks.push(done);
+    this.pendingReads.push(done);
     this.list();
   }
 
   /** Notifies the listener of later changes. Must be called in the same event loop iteration as the preceding read. */
   subscribe(listener: QueueListener): void {
     this.listeners.add(listener);
-    if (this.ending !== null) this.ports.clock.clearTimer(this.ending);
-    this.ending = null;
+    if (this.watchLingerTimer !== null) this.ports.clock.clearTimer(this.watchLingerTimer);
+    this.watchLingerTimer = null;
     if (this.watch === null) this.openWatch();
   }
 
   unsubscribe(listener: QueueListener): void {
     if (!this.listeners.delete(listener) || this.listeners.size > 0 || this.watch === null) return;
-    this.ending ??= this.ports.clock.setTimer(WATCH_KEPT_MS, () => {
-      this.ending = null;
+    this.watchLingerTimer ??= this.ports.clock.setTimer(WATCH_KEPT_MS, () => {
+      this.watchLingerTimer = null;
       this.endWatch();
-      this.rest();
+      this.releaseIfIdle();
     });
   }
 
   /** Returns the data of the first lock node; empty if there is none or it is unreadable. */
-  holderData(order: PlaceOrder, done: (data: Uint8Array) => void): void {
+  holderData(order: QueueSnapshot, done: (data: Uint8Array) => void): void {
     const name = order.nodes[0]?.name;
     if (name === undefined || (this.first?.name === name && this.policyZxid === this.ports.engine.policyZxid)) {
       done(this.first?.data ?? NO_BYTES);
@@ -111,7 +111,7 @@ export class PathQueue {
       done({ ok: true, value: detailed.list });
       return;
     }
-    this.pages(
+    this.listAllPages(
       true,
       ({ entries }) => entries ?? [],
       (result) => {
@@ -132,14 +132,14 @@ export class PathQueue {
   }
 
   private openWatch(): void {
-    const call = { path: this.path, recursive: false, startCursor: NO_BYTES, types: TYPES, minZxid: 0, ...this.who };
+    const call = { path: this.path, recursive: false, startCursor: NO_BYTES, types: WATCHED_EVENT_TYPES, minZxid: 0, ...this.who };
     let hasEnded = false;
     const watch = this.ports.engine.openWatch(call, {
       send: (response) => {
         // The first response has no events and marks the start of the watch. Later empty responses trigger an occasional listing, because a
         // reader that has lost READ receives no events.
         const hasEvents = decodeWatchResponse(response)?.events.length !== 0;
-        const isOld = this.ports.clock.nowMs() - this.listedMs >= LOOK_AGAIN_MS;
+        const isOld = this.ports.clock.nowMs() - this.listedMs >= RELIST_INTERVAL_MS;
         if (hasEnded || (this.isWatching && !hasEvents && !isOld)) return;
         this.isWatching = true;
         this.isCurrent = false;
@@ -173,7 +173,7 @@ export class PathQueue {
     const listeners = [...this.listeners];
     this.listeners.clear();
     for (const listener of listeners) listener.onFailure(failure);
-    this.rest();
+    this.releaseIfIdle();
   }
 
   /** Schedules one listing for all pending readers, at the end of this event loop iteration or after the listing in progress. */
@@ -187,36 +187,36 @@ export class PathQueue {
   }
 
   private listNow(): void {
-    const { looks } = this;
-    this.looks = [];
+    const { pendingReads: looks } = this;
+    this.pendingReads = [];
     this.isCurrent = true;
     this.policyZxid = this.ports.engine.policyZxid;
     this.listedMs = this.ports.clock.nowMs();
-    this.pages(
+    this.listAllPages(
       false,
       ({ children }) => children,
       (result) => {
         this.isListing = false;
-        if (result.ok) this.onListed(new PlaceOrder(result.value.children, result.value.zxid, result.value.exists), looks);
-        else this.onNotListed(result, looks);
-        if (this.looks.length > 0 || (this.isWatching && !this.isCurrent)) this.list(result.ok ? 0 : result.retryAfterMs);
-        else this.rest();
+        if (result.ok) this.onListed(new QueueSnapshot(result.value.children, result.value.zxid, result.value.exists), looks);
+        else this.onListFailed(result, looks);
+        if (this.pendingReads.length > 0 || (this.isWatching && !this.isCurrent)) this.list(result.ok ? 0 : result.retryAfterMs);
+        else this.releaseIfIdle();
       },
     );
   }
 
-  private onListed(order: PlaceOrder, looks: readonly Look[]): void {
+  private onListed(order: QueueSnapshot, pendingReads: readonly ReadCallback[]): void {
     const before = this.order;
     this.order = order;
     this.first = null;
     const listeners = before?.isSame(order) === true ? [] : [...this.listeners];
-    for (const done of looks) done({ ok: true, value: order });
+    for (const done of pendingReads) done({ ok: true, value: order });
     for (const listener of listeners) listener.onOrder(order);
   }
 
-  private onNotListed(failure: Failure, looks: readonly Look[]): void {
+  private onListFailed(failure: Failure, pendingReads: readonly ReadCallback[]): void {
     this.isCurrent = false;
-    for (const done of looks) done(failure);
+    for (const done of pendingReads) done(failure);
     // Do not fail waiters on throttling: they would all retry at once.
     if (failure.code !== ErrorCode.THROTTLEDOP && this.listeners.size > 0) this.fail(failure);
   }
@@ -224,7 +224,7 @@ export class PathQueue {
   /**
    * Lists all children, newest first. A single page is a consistent snapshot; across pages, every child that exists throughout is included.
    */
-  private pages<T>(
+  private listAllPages<T>(
     withDetails: boolean,
     take: (result: GetChildrenResult) => readonly T[],
     done: (result: Result<{ readonly children: readonly T[]; readonly zxid: number; readonly exists: boolean }>) => void,
@@ -258,8 +258,8 @@ export class PathQueue {
     read();
   }
 
-  private rest(): void {
-    if (this.watch === null && !this.isListing && this.looks.length === 0 && this.listeners.size === 0) this.idle();
+  private releaseIfIdle(): void {
+    if (this.watch === null && !this.isListing && this.pendingReads.length === 0 && this.listeners.size === 0) this.idle();
   }
 }
 

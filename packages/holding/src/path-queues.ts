@@ -1,24 +1,24 @@
 import { sha256 } from '@noble/hashes/sha2';
 import { ErrorCode, encodeUtf8 } from '@grove/wire';
 import { PathQueue } from './path-queue';
-import type { PlaceOrder } from './place-order';
-import { asAuthenticated, type HoldingPorts, type Result, type Who } from './ports';
+import type { QueueSnapshot } from './place-order';
+import { asAuthenticated, type RecipeServicePorts, type Result, type CallerAuth } from './ports';
 import type { TreeCalls } from './tree-calls';
 
 /** A queue and a snapshot of its contents. */
-export interface SeenQueue {
+export interface QueueView {
   readonly queue: PathQueue;
-  readonly order: PlaceOrder;
+  readonly order: QueueSnapshot;
 }
 
 interface Reader {
   readonly key: string;
-  readonly who: Who;
+  readonly who: CallerAuth;
   /** True if the reader has all identities of each of its callers. */
   readonly isOwn?: boolean;
 }
 
-const NOBODY: Reader = { key: '', who: { credentials: [] } };
+const ANONYMOUS: Reader = { key: '', who: { credentials: [] } };
 
 /**
  * The path queues in use, shared as widely as permissions allow. A world-readable path has one queue. Otherwise callers with the same
@@ -28,7 +28,7 @@ export class PathQueues {
   private readonly queues = new Map<string, PathQueue>();
 
   constructor(
-    private readonly ports: HoldingPorts,
+    private readonly ports: RecipeServicePorts,
     private readonly calls: TreeCalls,
   ) {}
 
@@ -37,43 +37,43 @@ export class PathQueues {
     return this.queues.size;
   }
 
-  look(path: string, zxid: number, who: Who, done: (result: Result<SeenQueue>) => void): void {
+  read(path: string, zxid: number, who: CallerAuth, done: (result: Result<QueueView>) => void): void {
     // An access policy can deny one caller a path that all others may read, so anonymous sharing is unsafe.
     if (this.ports.engine.policyZxid !== 0 || who.caller?.authorization !== undefined) {
       // The queue outlives this call, so it keeps the verified identities: the password may change meanwhile.
       this.ports.engine.authenticate(who.caller, who.credentials, (result) => {
-        if (result.ok) this.lookAs(ownReader(who, result.value), path, zxid, done);
+        if (result.ok) this.readAs(ownReader(who, result.value), path, zxid, done);
         else done(result);
       });
       return;
     }
-    this.lookAs(NOBODY, path, zxid, (result) => {
+    this.readAs(ANONYMOUS, path, zxid, (result) => {
       // Compute credential digests only after an anonymous read is denied, which is rare.
-      if (isDenied(result)) this.lookAsAny(readersOf(who), path, zxid, result, done);
+      if (isDenied(result)) this.readAsAny(readersOf(who), path, zxid, result, done);
       else done(result);
     });
   }
 
-  private lookAsAny(
+  private readAsAny(
     [reader, ...narrower]: readonly Reader[],
     path: string,
     zxid: number,
-    denial: Result<SeenQueue>,
-    done: (result: Result<SeenQueue>) => void,
+    denial: Result<QueueView>,
+    done: (result: Result<QueueView>) => void,
   ): void {
     if (reader === undefined) {
       done(denial);
       return;
     }
-    this.lookAs(reader, path, zxid, (result) => {
-      if (isDenied(result)) this.lookAsAny(narrower, path, zxid, result, done);
+    this.readAs(reader, path, zxid, (result) => {
+      if (isDenied(result)) this.readAsAny(narrower, path, zxid, result, done);
       else done(result);
     });
   }
 
-  private lookAs(reader: Reader, path: string, zxid: number, done: (result: Result<SeenQueue>) => void): void {
+  private readAs(reader: Reader, path: string, zxid: number, done: (result: Result<QueueView>) => void): void {
     const queue = this.queueOf(path, reader);
-    queue.look(zxid, (result) => done(result.ok ? { ok: true, value: { queue, order: result.value } } : result));
+    queue.read(zxid, (result) => done(result.ok ? { ok: true, value: { queue, order: result.value } } : result));
   }
 
   private queueOf(path: string, { key, who, isOwn = false }: Reader): PathQueue {
@@ -90,29 +90,29 @@ export class PathQueues {
   }
 }
 
-function isDenied(result: Result<SeenQueue>): boolean {
+function isDenied(result: Result<QueueView>): boolean {
   return !result.ok && result.code === ErrorCode.NOAUTH;
 }
 
 /** Returns the identities under which the caller can try to read, from the most widely shared to the most specific. */
-function readersOf({ caller, credentials }: Who): Reader[] {
+function readersOf({ caller, credentials }: CallerAuth): Reader[] {
   const identities = caller?.identities ?? [];
-  const proven = identities.filter((identity) => !identity.startsWith('ip:'));
+  const authenticatedIdentities = identities.filter((identity) => !identity.startsWith('ip:'));
   const secrets = secretsOf(credentials);
   const readers: Reader[] = [];
-  if (proven.length + secrets.length > 0)
-    readers.push({ key: keyOf(proven, secrets), who: { caller: { identities: proven }, credentials } });
-  if (proven.length < identities.length) {
+  if (authenticatedIdentities.length + secrets.length > 0)
+    readers.push({ key: keyOf(authenticatedIdentities, secrets), who: { caller: { identities: authenticatedIdentities }, credentials } });
+  if (authenticatedIdentities.length < identities.length) {
     readers.push({ key: keyOf(identities, secrets), who: { caller: { identities }, credentials } });
   }
   return readers;
 }
 
-function ownReader(who: Who, authenticated: readonly string[]): Reader {
+function ownReader(who: CallerAuth, authenticated: readonly string[]): Reader {
   return { key: `own ${keyOf(authenticated, [])}`, who: asAuthenticated(who, authenticated), isOwn: true };
 }
 
-function secretsOf(credentials: Who['credentials']): string[] {
+function secretsOf(credentials: CallerAuth['credentials']): string[] {
   return credentials.map(({ scheme, credential }) => `${scheme}:${sha256(credential).join()}`);
 }
 

@@ -5,7 +5,7 @@ import { encodeUtf8 } from '@grove/wire';
  * Keys derived deterministically from the path and the caller's ID, so that any replica can continue an attempt. The ID itself is never
  * stored, so reading a lock node's name does not allow renewing or releasing it.
  */
-export interface PlaceKeys {
+export interface LockNodeKeys {
   /** The lock node's name prefix: `_c_`, a UUID and a hyphen, as in Curator's protected znodes. */
   readonly prefix: string;
   /** The 16-byte secret of the session that owns the lock node. */
@@ -20,7 +20,7 @@ const PART_BYTES = 16;
 /** The end offsets of a UUID's groups of hexadecimal digits. */
 const UUID_CUTS = [8, 12, 16, 20, 32] as const;
 
-export function placeKeys(path: string, id: string): PlaceKeys {
+export function deriveLockNodeKeys(path: string, id: string): LockNodeKeys {
   const name = sha256(encodeUtf8(`grove place\0${path}\0${id}`));
   const secrets = sha256(encodeUtf8(`grove place secrets\0${path}\0${id}`));
   return {

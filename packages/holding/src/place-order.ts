@@ -2,7 +2,7 @@ import { LockQueue } from '@grove/lock-rules';
 import { PREFIX_LENGTH } from './place-keys';
 
 /** The lock queue of a path at one zxid, indexed by the name prefixes that Hold derives from callers' ids. */
-export class PlaceOrder extends LockQueue {
+export class QueueSnapshot extends LockQueue {
   private readonly byPrefix = new Map(this.nodes.map(({ name }, at) => [name.slice(0, PREFIX_LENGTH), at]));
 
   constructor(
@@ -20,7 +20,7 @@ export class PlaceOrder extends LockQueue {
   }
 
   /** Whether both have the same lock nodes. */
-  isSame({ nodes, exists }: PlaceOrder): boolean {
+  isSame({ nodes, exists }: QueueSnapshot): boolean {
     return exists === this.exists && nodes.length === this.nodes.length && nodes.every(({ name }, at) => name === this.nodes[at]?.name);
   }
 

@@ -2,13 +2,13 @@ import type { Caller, Clock, EngineApi } from '@grove/engine';
 import type { Credential } from '@grove/wire';
 
 /** The part of the engine's API that the service uses. */
-export type HoldingEngine = Pick<
+export type RecipeServiceEngine = Pick<
   EngineApi,
   'call' | 'authenticate' | 'openSession' | 'keepAlive' | 'closeSession' | 'openWatch' | 'policyZxid'
 >;
 
 /** The connection identities and credentials used to authorize a call. */
-export interface Who {
+export interface CallerAuth {
   readonly caller?: Caller;
   readonly credentials: readonly Credential[];
 }
@@ -23,13 +23,13 @@ export interface Failure {
 
 export type Result<T> = { readonly ok: true; readonly value: T } | Failure;
 
-export interface HoldingPorts {
-  readonly engine: HoldingEngine;
+export interface RecipeServicePorts {
+  readonly engine: RecipeServiceEngine;
   readonly clock: Clock;
 }
 
 /** Returns the same caller with the result of `engine.authenticate` in place of its credentials. */
-export function asAuthenticated({ caller }: Who, authenticated: readonly string[]): Who {
+export function asAuthenticated({ caller }: CallerAuth, authenticated: readonly string[]): CallerAuth {
   return {
     caller: { identities: caller?.identities ?? [], ...(caller?.address !== undefined && { address: caller.address }), authenticated },
     credentials: [],

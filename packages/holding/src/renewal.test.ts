@@ -1,11 +1,11 @@
 import { ErrorCode, decodeUtf8, encodeUtf8, type HoldResponse } from '@grove/wire';
-import { World, idOf, tokenOf } from './world.testkit';
+import { RecipeTestCluster, idOf, tokenOf } from './world.testkit';
 
 const NO_BYTES = new Uint8Array(0);
 const znodeOf = (response: HoldResponse): string => (response.state === 'lost' ? '' : response.znode);
 
 test.each([0, 10, 200, 1_000])('P12 the renewal %i ms after the lock node was deleted returns LOST', (delayMs) => {
-  const world = new World();
+  const world = new RecipeTestCluster();
   const held = world.held(1, {});
   world.held(1, { token: tokenOf(held) });
   world.do({ type: 'delete', path: znodeOf(held), version: null });
@@ -14,7 +14,7 @@ test.each([0, 10, 200, 1_000])('P12 the renewal %i ms after the lock node was de
 });
 
 test('P12 a replica that has not applied the deletion does not return HELD', () => {
-  const world = new World();
+  const world = new RecipeTestCluster();
   const stale = world.cluster.leader?.id === 2 ? 3 : 2;
   const held = world.held(stale, {});
   world.held(stale, { token: tokenOf(held) });
@@ -24,7 +24,7 @@ test('P12 a replica that has not applied the deletion does not return HELD', () 
 });
 
 test('P12 a znode that was created again under the name of the lock node does not renew the lock', () => {
-  const world = new World();
+  const world = new RecipeTestCluster();
   const held = world.held(1, {});
   const path = znodeOf(held);
   world.do({
@@ -38,14 +38,14 @@ test('P12 a znode that was created again under the name of the lock node does no
 });
 
 test('P12 a waiter does not get the lock by changing its kind to instance', () => {
-  const world = new World();
+  const world = new RecipeTestCluster();
   world.held(1, {});
   const token = tokenOf(world.held(1, { id: idOf('b'), waitMs: 10 }));
   expect(world.held(1, { id: idOf('b'), token, kind: 'instance', waitMs: 10 }).state).toBe('queued');
 });
 
 test('an immediate renewal stores changed data', () => {
-  const world = new World();
+  const world = new RecipeTestCluster();
   const held = world.held(1, { data: encodeUtf8('one') });
   world.held(1, { token: tokenOf(held) });
   world.held(1, { token: tokenOf(held), data: encodeUtf8('two') });
@@ -53,15 +53,15 @@ test('an immediate renewal stores changed data', () => {
 });
 
 test('a lock node whose path would exceed the limit is rejected, not reported as LOST', () => {
-  const world = new World({ maxPathBytes: 1_024 });
+  const world = new RecipeTestCluster({ maxPathBytes: 1_024 });
   expect(world.refused({ path: `/${'k'.repeat(1_000)}` }).code).toBe(ErrorCode.BADARGUMENTS);
 });
 
 describe('missing parents', () => {
-  const logged = (world: World): number => world.cluster.leader?.engine?.status().appliedIndex ?? NaN;
+  const logged = (world: RecipeTestCluster): number => world.cluster.leader?.engine?.status().appliedIndex ?? NaN;
 
   test('up to 100 are created, and more are rejected without a log entry', () => {
-    const world = new World();
+    const world = new RecipeTestCluster();
     const before = logged(world);
     for (const depth of [102, 3_000]) expect(world.refused({ path: '/a'.repeat(depth) }).code).toBe(ErrorCode.BADARGUMENTS);
     expect(logged(world)).toBe(before);
@@ -69,7 +69,7 @@ describe('missing parents', () => {
   });
 
   test('are no longer created after the caller disconnects', () => {
-    const world = new World();
+    const world = new RecipeTestCluster();
     const before = logged(world);
     const call = world.hold(1, { path: '/a'.repeat(100) });
     world.cluster.clock.until(() => logged(world) >= before + 3);

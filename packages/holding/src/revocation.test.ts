@@ -1,22 +1,22 @@
 import { ErrorCode, POLICY_ACL, POLICY_PATH, decodeUtf8, encodePolicy, encodeUtf8, rightNames, type AccessUser } from '@grove/wire';
 import type { SessionResult } from '@grove/engine';
 import { TestClient, create } from '../../engine/src/testing/test-cluster';
-import type { Who } from './index';
-import { World, idOf, tokenOf } from './world.testkit';
+import type { CallerAuth } from './index';
+import { RecipeTestCluster, idOf, tokenOf } from './world.testkit';
 
 const TIMEOUT_MS = 4_000;
-const ROOT: Who = { caller: { identities: ['x509:CN=root'] }, credentials: [] };
+const ROOT: CallerAuth = { caller: { identities: ['x509:CN=root'] }, credentials: [] };
 const hashOf = (password: string): string => `$scrypt$ln=10,r=8,p=1$${'A'.repeat(22)}$${password.padEnd(43, 'A')}`;
 const annWith = (password: string, id = '0123456789abcdef'): AccessUser => ({ name: 'ann', id, password: hashOf(password) });
-const withHeader = (scheme: string, credential: string): Who => ({
+const withHeader = (scheme: string, credential: string): CallerAuth => ({
   caller: { identities: [], authorization: { scheme, credential: encodeUtf8(credential) } },
   credentials: [],
 });
 const ANN = withHeader('password', 'ann:one');
 
 /** A cluster whose access policy lets only the role `workers` use /lock. A bearer token encodes the virtual time at which it expires. */
-function closedWorld() {
-  const world = new World(
+function restrictedCluster() {
+  const world = new RecipeTestCluster(
     { superuserX509: 'CN=root' },
     {
       takesTokens: true,
@@ -57,9 +57,9 @@ function closedWorld() {
   return { world, change, resultOf, engine };
 }
 
-type Closed = ReturnType<typeof closedWorld>;
+type Closed = ReturnType<typeof restrictedCluster>;
 
-test.each<[string, Who, (closed: Closed) => void, number]>([
+test.each<[string, CallerAuth, (closed: Closed) => void, number]>([
   ['its user is removed', ANN, ({ change }) => change([], []), ErrorCode.AUTHFAILED],
   [
     'its user is replaced by one with the same name and password',
@@ -75,7 +75,7 @@ test.each<[string, Who, (closed: Closed) => void, number]>([
     ErrorCode.AUTHFAILED,
   ],
 ])('a holder is rejected, renews nothing and loses the lock after %s', (_, who, revoke, code) => {
-  const closed = closedWorld();
+  const closed = restrictedCluster();
   const { world } = closed;
   const token = tokenOf(world.held(1, {}, who));
   expect(world.held(1, { token }, who).state).toBe('held');
@@ -90,7 +90,7 @@ test.each<[string, Who, (closed: Closed) => void, number]>([
 });
 
 test('a session from OpenSession grants nothing, and expires after its user is removed although KeepAlive is called', () => {
-  const { world, change, resultOf, engine } = closedWorld();
+  const { world, change, resultOf, engine } = restrictedCluster();
   const opened = resultOf<{ sessionId: number; sessionSecret: Uint8Array }>((done) => engine.openSession(TIMEOUT_MS, done, ANN.caller));
   if (!opened.ok) throw new Error(opened.message);
   const session = opened.value;
@@ -116,7 +116,7 @@ test('a session from OpenSession grants nothing, and expires after its user is r
 });
 
 test('a removed user cannot keep its session by attaching repeatedly', () => {
-  const { world, change } = closedWorld();
+  const { world, change } = restrictedCluster();
   const client = new TestClient(world.cluster, { identities: [] }).open(2, TIMEOUT_MS);
   client.do({ type: 'addAuth', credential: { scheme: 'password', credential: encodeUtf8('ann:one') } });
   expect(client.do(create('/lock/a-lock-', '', 'ephemeral', true)).code).toBe(0);
@@ -130,7 +130,7 @@ test('a removed user cannot keep its session by attaching repeatedly', () => {
 });
 
 test('FollowHolders survives a password change, and ends when the user is removed', () => {
-  const { world, change } = closedWorld();
+  const { world, change } = restrictedCluster();
   let lists = 0;
   const ends: number[] = [];
   const sink = { send: () => void (lists += 1), backlogBytes: () => 0, end: (code: number) => void ends.push(code) };

@@ -1,5 +1,5 @@
 import { ErrorCode, decodeUnaryAnswer, encodeOperation, isWrite, type Operation, type UnaryAnswer, type UnaryKind } from '@grove/wire';
-import type { HoldingPorts, Result, Who } from './ports';
+import type { RecipeServicePorts, Result, CallerAuth } from './ports';
 
 export interface CallDetails {
   readonly session?: { readonly sessionId: number; readonly sessionSecret: Uint8Array };
@@ -12,11 +12,11 @@ const NO_BYTES = new Uint8Array(0);
 
 /** Executes tree operations on behalf of a caller and decodes the responses. */
 export class TreeCalls {
-  constructor(private readonly ports: HoldingPorts) {}
+  constructor(private readonly ports: RecipeServicePorts) {}
 
   do<Kind extends UnaryKind>(
     operation: Operation & { readonly type: Kind },
-    who: Who,
+    who: CallerAuth,
     done: (answer: UnaryAnswer<Kind>) => void,
     { session, requestId, minZxid = 0, linearizable = false }: CallDetails = {},
   ): void {
@@ -30,17 +30,17 @@ export class TreeCalls {
       ...(requestId === undefined ? {} : { requestId }),
       ...who,
     };
-    const isLate = isWrite(operation.type);
+    const isDeferred = isWrite(operation.type);
     engine.call(call, (bytes) => {
       const answer = decodeUnaryAnswer(operation.type, bytes) ?? unreadable;
       // A write completes while its block is still being applied. Defer the callback so that it cannot read a partly applied block.
-      if (isLate) clock.defer(() => done(answer));
+      if (isDeferred) clock.defer(() => done(answer));
       else done(answer);
     });
   }
 
   /** Waits until this replica has applied `zxid`, using a read of `path` whose result is ignored. */
-  reach(zxid: number, path: string, who: Who, done: (result: Result<null>) => void): void {
+  waitForZxid(zxid: number, path: string, who: CallerAuth, done: (result: Result<null>) => void): void {
     if (zxid === 0) {
       done(reached);
       return;

@@ -2,17 +2,17 @@ import { decodeUnaryAnswer, encodeOperation, encodeUtf8 } from '@grove/wire';
 import type { HoldRequest, HoldResponse, Operation, UnaryAnswer, UnaryKind } from '@grove/wire';
 import type { Clock, EngineOptions, Verifier } from '@grove/engine';
 import { TestCluster } from '../../engine/src/testing/test-cluster';
-import { Holding, type Result, type Who } from './index';
+import { RecipeService, type Result, type CallerAuth } from './index';
 
-export const ANYBODY: Who = { credentials: [] };
+export const ANONYMOUS_CALLER: CallerAuth = { credentials: [] };
 const NO_BYTES = new Uint8Array(0);
 
 /** A three-replica test cluster with a RecipeService on each replica. */
-export class World {
+export class RecipeTestCluster {
   readonly cluster: TestCluster;
   /** The number of child listings on all replicas. */
   lists = 0;
-  private readonly holdings = new Map<number, Holding>();
+  private readonly holdings = new Map<number, RecipeService>();
 
   constructor(options: Partial<EngineOptions> = {}, verifier?: Verifier) {
     this.cluster = new TestCluster(3, { sessionTimeoutMsMin: 1_000, reapIntervalMs: 1_000, ...options });
@@ -22,14 +22,14 @@ export class World {
     for (const { id } of this.cluster.replicas) this.holdings.set(id, this.holdingOf(id));
   }
 
-  holding(replica: number): Holding {
+  holding(replica: number): RecipeService {
     const holding = this.holdings.get(replica);
     if (holding === undefined) throw new Error(`no replica ${replica}`);
     return holding;
   }
 
-  hold(replica: number, request: Partial<HoldRequest>, who = ANYBODY): { answer: Result<HoldResponse> | null; cancel(): void } {
-    const whole: HoldRequest = {
+  hold(replica: number, request: Partial<HoldRequest>, who = ANONYMOUS_CALLER): { answer: Result<HoldResponse> | null; cancel(): void } {
+    const fullRequest: HoldRequest = {
       path: '/lock',
       id: idOf('a'),
       kind: 'exclusive',
@@ -43,7 +43,7 @@ export class World {
       ...request,
     };
     const call = { answer: null as Result<HoldResponse> | null, cancel: () => held.cancel() };
-    const held = this.holding(replica).hold(whole, who, (answer) => {
+    const held = this.holding(replica).hold(fullRequest, who, (answer) => {
       if (call.answer !== null) throw new Error('received two responses');
       call.answer = answer;
     });
@@ -51,13 +51,13 @@ export class World {
   }
 
   /** Calls Hold and waits for a successful response. */
-  held(replica: number, request: Partial<HoldRequest>, who = ANYBODY): HoldResponse {
+  held(replica: number, request: Partial<HoldRequest>, who = ANONYMOUS_CALLER): HoldResponse {
     const answer = this.answerOf(this.hold(replica, request, who));
     if (!answer.ok) throw new Error(`${answer.code}: ${answer.message}`);
     return answer.value;
   }
 
-  refused(request: Partial<HoldRequest>, who = ANYBODY): { readonly code: number; readonly message: string } {
+  refused(request: Partial<HoldRequest>, who = ANONYMOUS_CALLER): { readonly code: number; readonly message: string } {
     const answer = this.answerOf(this.hold(1, request, who));
     if (answer.ok) throw new Error(`expected an error, got ${answer.value.state}`);
     return answer;
@@ -97,7 +97,7 @@ export class World {
     return this.cluster.replica(1).engine?.status().sessions ?? NaN;
   }
 
-  private holdingOf(id: number): Holding {
+  private holdingOf(id: number): RecipeService {
     const { clock } = this.cluster;
     const ports: Clock = {
       nowMs: () => clock.nowMs,
@@ -108,7 +108,7 @@ export class World {
     };
     const engine = this.cluster.replica(id).engine;
     if (engine === null) throw new Error('not started');
-    return new Holding({
+    return new RecipeService({
       clock: ports,
       engine: {
         call: (call, done) => {

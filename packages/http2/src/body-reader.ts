@@ -1,8 +1,8 @@
 import type { MessageEvents, MessageFault } from './message-reader';
-import type { UnfinishedShare } from './unfinished';
+import type { ReassemblyShare } from './unfinished';
 
 /** The buffer grows to this multiple of the bytes received so far. */
-const AHEAD = 2;
+const GROWTH_FACTOR = 2;
 
 /** Reassembles a plain HTTP body: a single message of unknown length that ends with the stream. */
 export class BodyReader {
@@ -14,7 +14,7 @@ export class BodyReader {
   constructor(
     readonly bytesMax: number,
     private readonly events: MessageEvents,
-    private readonly unfinished: UnfinishedShare,
+    private readonly budget: ReassemblyShare,
   ) {}
 
   /** @throws ProtocolError if the reassembly budget is exhausted and this connection holds a large share of it */
@@ -23,7 +23,7 @@ export class BodyReader {
     const length = this.length + part.length;
     if (length > this.bytesMax) {
       this.refuse('too long', length);
-    } else if (!this.makeRoom(length)) {
+    } else if (!this.ensureCapacity(length)) {
       this.refuse('no room', length);
     } else {
       part.copy(this.body, this.length);
@@ -41,16 +41,16 @@ export class BodyReader {
 
   /** Discards the partial body and ignores further data. */
   drop(): void {
-    this.unfinished.release(this.body.length);
+    this.budget.release(this.body.length);
     this.body = Buffer.alloc(0);
     this.isOver = true;
   }
 
   /** Grows the buffer. Returns false if the reassembly budget is exhausted. */
-  private makeRoom(length: number): boolean {
+  private ensureCapacity(length: number): boolean {
     if (length <= this.body.length) return true;
-    const bytes = Math.min(this.bytesMax, AHEAD * length);
-    if (!this.unfinished.take(bytes - this.body.length)) return false;
+    const bytes = Math.min(this.bytesMax, GROWTH_FACTOR * length);
+    if (!this.budget.take(bytes - this.body.length)) return false;
     const larger = Buffer.allocUnsafeSlow(bytes);
     this.body.copy(larger, 0, 0, this.length);
     this.body = larger;

@@ -5,7 +5,7 @@ const REMEMBERED_MAX = 1_000;
  * Streams that this side reset recently. The peer may keep sending on them until it receives the RST_STREAM, which is not an error (RFC
  * 9113, section 5.1).
  */
-export class BrokenStreams {
+export class ResetStreams {
   private readonly streams = new Set<number>();
 
   add(stream: number): void {

@@ -11,7 +11,7 @@ import { errorCode } from './protocol-error';
 const options: ConnectionOptions = {
   receiveWindowBytes: 1024 * 1024,
   messageBytesMax: 16 * 1024 * 1024,
-  promisedBytesMax: 16 * 1024 * 1024,
+  preallocatedBytesMax: 16 * 1024 * 1024,
   callsMax: 4,
   keepaliveMs: 60_000,
   keepaliveTimeoutMs: 60_000,
@@ -28,7 +28,7 @@ const request = encodeHeaders([
 const emptySettings = smallFrame(frameType.settings, 0, 0, Buffer.alloc(0));
 
 /** Records the events of a call. */
-class Told implements CallEvents {
+class CallRecorder implements CallEvents {
   readonly headers: Headers[] = [];
   readonly messages: Buffer[] = [];
   readonly words: string[] = [];
@@ -60,7 +60,7 @@ afterEach(() => {
 
 /** An echo server that records its calls. */
 class Echo {
-  readonly calls: Told[] = [];
+  readonly calls: CallRecorder[] = [];
   readonly paths: string[] = [];
   readonly closed: string[] = [];
   readonly open: ByteCall[] = [];
@@ -78,21 +78,21 @@ class Echo {
         { ...options, ...ours },
         {
           onCall: (call, headers) => {
-            const told = new Told();
-            this.calls.push(told);
+            const recorder = new CallRecorder();
+            this.calls.push(recorder);
             this.open.push(call);
             this.paths.push(headers.get(':path') ?? '');
             call.sendHeaders(answer);
-            told.onMessage = (message) => {
-              told.messages.push(message);
+            recorder.onMessage = (message) => {
+              recorder.messages.push(message);
               call.sendMessage(message);
             };
-            const end = told.onEnd.bind(told);
-            told.onEnd = () => {
+            const end = recorder.onEnd.bind(recorder);
+            recorder.onEnd = () => {
               end();
               call.end([{ name: 'grpc-status', value: '0' }]);
             };
-            return told;
+            return recorder;
           },
           onClosed: (reason) => this.closed.push(reason),
         },
@@ -118,7 +118,7 @@ function dial(port: number, ours: Partial<ConnectionOptions> = {}): { connection
     connect(port, '127.0.0.1'),
     'client',
     { ...options, callsMax: 0, ...ours },
-    { onCall: () => new Told(), onClosed: (reason) => closed.push(reason) },
+    { onCall: () => new CallRecorder(), onClosed: (reason) => closed.push(reason) },
   );
   toClose.push(() => connection.destroy());
   return { connection, closed };
@@ -171,49 +171,49 @@ describe('Connection', () => {
   test('echoes messages of every size in order, and runs each written callback once and in order', async () => {
     const echo = new Echo();
     const { connection } = dial(await echo.listen());
-    const told = new Told();
-    const call = connection.call('/x.Y/Z', 'somebody', 'http', told);
+    const recorder = new CallRecorder();
+    const call = connection.call('/x.Y/Z', 'somebody', 'http', recorder);
     const sent = sizes.map((size, i) => Buffer.alloc(size, i + 1));
     const written: number[] = [];
     sent.forEach((message, i) => call.sendMessage(message, () => written.push(i)));
-    await until(() => told.messages.length === sizes.length && written.length === sizes.length);
+    await until(() => recorder.messages.length === sizes.length && written.length === sizes.length);
     expect(echo.paths).toEqual(['/x.Y/Z']);
-    expect(told.messages.map((message, i) => message.equals(sent[i] ?? Buffer.alloc(0)))).toEqual(sizes.map(() => true));
+    expect(recorder.messages.map((message, i) => message.equals(sent[i] ?? Buffer.alloc(0)))).toEqual(sizes.map(() => true));
     expect(written).toEqual(sizes.map((_, i) => i));
     call.end();
-    await until(() => told.words.includes('end'));
-    expect(told.headers.map((headers) => headers.get('grpc-status'))).toEqual([undefined, '0']);
+    await until(() => recorder.words.includes('end'));
+    expect(recorder.headers.map((headers) => headers.get('grpc-status'))).toEqual([undefined, '0']);
     connection.destroy();
     // Closing the connection does not report a finished call as lost.
-    expect(told.words).toEqual(['headers', 'headers', 'end']);
+    expect(recorder.words).toEqual(['headers', 'headers', 'end']);
   });
 
   test('calls on one connection are independent, and ending one does not affect the others', async () => {
     const echo = new Echo();
     const { connection } = dial(await echo.listen());
-    const told = [new Told(), new Told(), new Told()];
-    const calls = told.map((each, i) => connection.call(`/x.Y/${i}`, '', 'http', each));
+    const recorder = [new CallRecorder(), new CallRecorder(), new CallRecorder()];
+    const calls = recorder.map((each, i) => connection.call(`/x.Y/${i}`, '', 'http', each));
     calls.forEach((call, i) => call.sendMessage(Buffer.of(i)));
-    await until(() => told.every(({ messages }) => messages.length === 1));
+    await until(() => recorder.every(({ messages }) => messages.length === 1));
     calls[0]?.cancel();
     await until(() => echo.calls[0]?.words.includes('lost') === true);
     echo.open[1]?.cancel();
-    await until(() => told[1]?.words.includes('lost') === true);
+    await until(() => recorder[1]?.words.includes('lost') === true);
     calls[2]?.sendMessage(Buffer.of(9));
-    await until(() => told[2]?.messages.length === 2);
-    expect(told.map(({ words }) => words.join(' '))).toEqual(['headers', 'headers lost', 'headers']);
+    await until(() => recorder[2]?.messages.length === 2);
+    expect(recorder.map(({ words }) => words.join(' '))).toEqual(['headers', 'headers lost', 'headers']);
   });
 
   test('refuses calls above the concurrency limit until one finishes', async () => {
     const echo = new Echo({ callsMax: 1 });
     const { connection } = dial(await echo.listen());
-    const first = new Told();
-    const second = new Told();
+    const first = new CallRecorder();
+    const second = new CallRecorder();
     const call = connection.call('/x.Y/Z', '', 'http', first);
     connection.call('/x.Y/Z', '', 'http', second);
     await until(() => second.words.includes('lost'));
     call.cancel();
-    const third = new Told();
+    const third = new CallRecorder();
     connection.call('/x.Y/Z', '', 'http', third).sendMessage(Buffer.of(1));
     await until(() => third.messages.length === 1);
   });
@@ -221,11 +221,11 @@ describe('Connection', () => {
   test('reports a closed connection to both sides, to the calls first', async () => {
     const echo = new Echo();
     const { connection, closed } = dial(await echo.listen());
-    const told = new Told();
-    connection.call('/x.Y/Z', '', 'http', told);
-    await until(() => told.words.includes('headers'));
+    const recorder = new CallRecorder();
+    connection.call('/x.Y/Z', '', 'http', recorder);
+    await until(() => recorder.words.includes('headers'));
     connection.destroy();
-    expect([told.words, closed]).toEqual([['headers', 'lost'], ['connection closed locally']]);
+    expect([recorder.words, closed]).toEqual([['headers', 'lost'], ['connection closed locally']]);
     await until(() => echo.closed.length === 1);
     expect(echo.calls[0]?.words).toEqual(['lost']);
   });
@@ -254,16 +254,16 @@ describe('interoperability with node:http2', () => {
     toClose.push(() => server.close());
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const { connection } = dial((server.address() as AddressInfo).port);
-    const told = new Told();
-    const call = connection.call('/x.Y/Z', 'somebody', 'http', told);
+    const recorder = new CallRecorder();
+    const call = connection.call('/x.Y/Z', 'somebody', 'http', recorder);
     const sent = sizes.map((size, i) => Buffer.alloc(size, i + 1));
     for (const message of sent) call.sendMessage(message);
     call.end();
-    await until(() => told.words.includes('end'));
-    expect(told.messages.map((message, i) => message.equals(sent[i] ?? Buffer.alloc(0)))).toEqual(sizes.map(() => true));
-    expect(told.headers[0]?.get('path')).toBe('/x.Y/Z');
-    expect(told.headers[0]?.get('x-long')).toBe(printable);
-    expect(told.headers[1]?.get('grpc-message')).toBe('well');
+    await until(() => recorder.words.includes('end'));
+    expect(recorder.messages.map((message, i) => message.equals(sent[i] ?? Buffer.alloc(0)))).toEqual(sizes.map(() => true));
+    expect(recorder.headers[0]?.get('path')).toBe('/x.Y/Z');
+    expect(recorder.headers[0]?.get('x-long')).toBe(printable);
+    expect(recorder.headers[1]?.get('grpc-message')).toBe('well');
   });
 
   test('delivers headers that span several frames', async () => {
@@ -455,10 +455,10 @@ describe('handcrafted frames', () => {
     const cut: boolean[] = [];
     const server = createServer((socket) => {
       const connection = new Connection(socket, 'server', options, {
-        onCall: (_call, told, isCut) => {
+        onCall: (_call, recorder, isCut) => {
           cut.push(isCut);
-          words.push(told.get('x-kept') ?? '');
-          return new Told();
+          words.push(recorder.get('x-kept') ?? '');
+          return new CallRecorder();
         },
         onClosed: (reason) => words.push(reason),
       });
@@ -535,7 +535,7 @@ describe('handcrafted frames', () => {
     const connection = new Connection(client, 'server', options, {
       onCall: (call) => {
         call.end(answer);
-        return new Told();
+        return new CallRecorder();
       },
       onClosed: (reason) => closed.push(reason),
     });
@@ -556,14 +556,14 @@ describe('handcrafted frames', () => {
   });
 
   test('limits the memory of partial messages across connections and releases it when they end', async () => {
-    const unfinished = { bytes: 0, bytesMax: 100_000 };
-    const echo = new Echo({ unfinished, promisedBytesMax: 1_000 });
+    const budget = { bytes: 0, bytesMax: 100_000 };
+    const echo = new Echo({ unfinished: budget, preallocatedBytesMax: 1_000 });
     const port = await echo.listen();
     const [first, second] = [await raw(port), await raw(port)];
     const begun = Buffer.concat([Buffer.of(0, 0, 1, 0, 0), Buffer.alloc(20_000)]);
     first.socket.write(Buffer.concat([PREFACE, call(1), smallFrame(frameType.data, 0, 1, begun)]));
-    await until(() => unfinished.bytes > 0);
-    expect(unfinished.bytes).toBe(65_536);
+    await until(() => budget.bytes > 0);
+    expect(budget.bytes).toBe(65_536);
     second.socket.write(Buffer.concat([PREFACE, call(1), smallFrame(frameType.data, 0, 1, begun)]));
     await until(() => echo.calls[1]?.words.includes('lost') === true);
     expect(echo.closed).toEqual([]);
@@ -574,13 +574,13 @@ describe('handcrafted frames', () => {
     await until(() => third.isClosed());
     expect(echo.closed).toEqual(['too much memory held by partially received messages']);
     first.socket.write(numberFrame(frameType.rstStream, 1, 8));
-    await until(() => unfinished.bytes === 0);
+    await until(() => budget.bytes === 0);
     // A completed message also releases its share.
     first.socket.write(
       Buffer.concat([call(3), smallFrame(frameType.data, 0, 3, begun), smallFrame(frameType.data, 0, 3, Buffer.alloc(45_536))]),
     );
     await until(() => echo.calls.at(-1)?.messages.length === 1);
-    expect(unfinished.bytes).toBe(0);
+    expect(budget.bytes).toBe(0);
   });
 
   test('tolerates frames on a recently reset stream and still decodes their headers', async () => {
@@ -634,7 +634,7 @@ describe('handcrafted frames', () => {
     const connection = new Connection(client, 'server', options, {
       onCall: (call) => {
         answered = call;
-        return new Told();
+        return new CallRecorder();
       },
       onClosed: (reason) => closed.push(reason),
     });
@@ -697,7 +697,7 @@ describe('handcrafted frames', () => {
           call.sendHeaders(answer);
           call.sendMessage(large);
           call.end(answer);
-          return new Told();
+          return new CallRecorder();
         },
         onClosed: () => undefined,
       },

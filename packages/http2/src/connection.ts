@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import { BrokenStreams } from './broken-streams';
+import { ResetStreams } from './broken-streams';
 import type { ByteCall, CallEvents } from './call';
 import {
   flag,
@@ -22,10 +22,10 @@ import { Keepalive } from './keepalive';
 import { OpenCall, type CallOwner } from './open-call';
 import { Outbox } from './outbox';
 import { errorCode, ProtocolError, type ErrorCode } from './protocol-error';
-import type { Reader, ReadingTurns } from './reading-turns';
-import { isRequest } from './request-fields';
+import type { Reader, ReadScheduler } from './reading-turns';
+import { isValidRequest } from './request-fields';
 import { SendLimits, SendQueue } from './send-queue';
-import { UnfinishedShare, type Unfinished } from './unfinished';
+import { ReassemblyShare, type ReassemblyBudget } from './unfinished';
 
 export interface ConnectionOptions {
   /** Flow-control window, per stream and for the connection, in bytes. At least 65,535. */
@@ -36,11 +36,11 @@ export interface ConnectionOptions {
    * Maximum memory allocated up front for a partially received message, in bytes. Larger buffers grow as data arrives (see
    * `message-reader.ts`).
    */
-  readonly promisedBytesMax: number;
+  readonly preallocatedBytesMax: number;
   /**
    * Memory budget for partial messages and header blocks, shared by all connections that are given the same object. Unlimited by default.
    */
-  readonly unfinished?: Unfinished;
+  readonly unfinished?: ReassemblyBudget;
   /** Maximum size of a received frame, from 16,384 to 16,777,215 bytes. Defaults to the largest, so that messages are rarely split. */
   readonly frameBytesMax?: number;
   /** Maximum number of concurrent calls from the peer. 0 on a client. */
@@ -49,14 +49,14 @@ export interface ConnectionOptions {
   readonly keepaliveMs: number;
   readonly keepaliveTimeoutMs: number;
   /** Shares read time fairly among untrusted connections. By default, all input is processed immediately. */
-  readonly turns?: ReadingTurns;
+  readonly turns?: ReadScheduler;
   /** Receives exceptions thrown while input is handled; the connection then closes with INTERNAL_ERROR. Without it, they propagate. */
   readonly onException?: (error: unknown) => void;
 }
 
 export interface ConnectionEvents {
   /** Handles an incoming call on a server. `isCut` is true if the headers exceeded the size limit and were truncated. */
-  onCall(call: ByteCall, headers: Headers, isCut: boolean): CallEvents;
+  onCall(call: ByteCall, headers: Headers, isTruncated: boolean): CallEvents;
   /** Called once when the connection closes, after `onLost` of its calls. */
   onClosed(reason: string): void;
 }
@@ -75,9 +75,9 @@ const RESETS_MAX = 10_000;
 const RESETS_PER_SECOND = 1_000;
 const PING_BYTES = 8;
 /** Payload of the PING that follows the first GOAWAY. Its ACK shows that the client has received the GOAWAY. */
-const FAREWELL = Buffer.from('farewell', 'latin1');
+const DRAIN_PING = Buffer.from('farewell', 'latin1');
 /** Maximum time to wait for that PING's ACK. */
-const FAREWELL_MS = 1_000;
+const DRAIN_PING_TIMEOUT_MS = 1_000;
 /** Parser steps that run without checking the clock. Two cover one frame's header and data, which is all that most reads contain. */
 const STEPS_WITHOUT_CLOCK = 2;
 const PRIORITY_BYTES = 5;
@@ -90,9 +90,9 @@ const noBytes = Buffer.alloc(0);
  */
 export class Connection implements FrameEvents, Reader, CallOwner {
   readonly outbox: Outbox;
-  readonly unfinished: UnfinishedShare;
+  readonly reassembly: ReassemblyShare;
   private readonly calls = new Map<number, OpenCall>();
-  private readonly broken = new BrokenStreams();
+  private readonly resetStreams = new ResetStreams();
   private readonly limits = new SendLimits();
   private readonly reader: FrameReader;
   private readonly decoder = new HeaderDecoder();
@@ -103,10 +103,10 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   private unread: Buffer | null = null;
   /** Reasons for pausing reads: active `hold` calls, a full socket buffer, or waiting for the read scheduler. */
   private holds = 0;
-  private isHeldBack = false;
-  private isWaitingForTurn = false;
+  private isWaitingForDrain = false;
+  private isReadScheduled = false;
   /** True if a send window has grown. Blocked data is sent once after the read, not after each of possibly many frames. */
-  private hasOpened = false;
+  private windowGrew = false;
   private resets = RESETS_MAX;
   private resetsMs = performance.now();
   /** Bytes received but not yet credited back with a WINDOW_UPDATE. */
@@ -114,8 +114,8 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   private lastCall: number;
   private isClosed = false;
   /** Graceful shutdown state of a server: 'told' after the first GOAWAY, 'heard' once the client has acknowledged it. */
-  private leaving: 'no' | 'told' | 'heard' = 'no';
-  private farewellTimer: NodeJS.Timeout | null = null;
+  private drainState: 'no' | 'told' | 'heard' = 'no';
+  private drainTimer: NodeJS.Timeout | null = null;
   private readonly whenDrained: (() => void)[] = [];
   private readonly keepalive: Keepalive;
 
@@ -127,7 +127,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     private readonly events: ConnectionEvents,
   ) {
     this.outbox = new Outbox(socket);
-    this.unfinished = new UnfinishedShare(options.unfinished ?? null);
+    this.reassembly = new ReassemblyShare(options.unfinished ?? null);
     this.reader = new FrameReader(this, options.frameBytesMax ?? FRAME_BYTES_MAX);
     this.prefaceLeft = role === 'server' ? PREFACE : PREFACE.subarray(PREFACE.length);
     this.lastCall = role === 'server' ? 0 : -1;
@@ -179,25 +179,25 @@ export class Connection implements FrameEvents, Reader, CallOwner {
    */
   drain(drained?: () => void): void {
     if (drained !== undefined) this.whenDrained.push(drained);
-    if (this.isClosed) this.tellDrained();
-    if (this.isClosed || this.leaving !== 'no') return;
-    this.leaving = 'told';
-    this.sayGoodbye(errorCode.noError, WINDOW_BYTES_MAX);
-    this.outbox.push(smallFrame(frameType.ping, 0, 0, FAREWELL));
-    this.farewellTimer = setTimeout(() => this.onFarewellHeard(), FAREWELL_MS);
-    this.farewellTimer.unref();
+    if (this.isClosed) this.notifyDrained();
+    if (this.isClosed || this.drainState !== 'no') return;
+    this.drainState = 'told';
+    this.sendGoaway(errorCode.noError, WINDOW_BYTES_MAX);
+    this.outbox.push(smallFrame(frameType.ping, 0, 0, DRAIN_PING));
+    this.drainTimer = setTimeout(() => this.onDrainAcknowledged(), DRAIN_PING_TIMEOUT_MS);
+    this.drainTimer.unref();
   }
 
   /** Every call sent before the first GOAWAY has now arrived. The client must retry later streams elsewhere. */
-  private onFarewellHeard(): void {
-    if (this.leaving !== 'told' || this.isClosed) return;
-    this.leaving = 'heard';
-    if (this.farewellTimer !== null) clearTimeout(this.farewellTimer);
-    this.sayGoodbye(errorCode.noError);
+  private onDrainAcknowledged(): void {
+    if (this.drainState !== 'told' || this.isClosed) return;
+    this.drainState = 'heard';
+    if (this.drainTimer !== null) clearTimeout(this.drainTimer);
+    this.sendGoaway(errorCode.noError);
     this.endIfDrained();
   }
 
-  private tellDrained(): void {
+  private notifyDrained(): void {
     for (const drained of this.whenDrained.splice(0)) drained();
   }
 
@@ -214,16 +214,16 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     this.unreturnedBytes = this.received(0, this.unreturnedBytes + bytes);
     const call = this.calls.get(stream);
     if (call === undefined) return;
-    if (call.unreturnedBytes + bytes > this.options.receiveWindowBytes) this.breakOff(call, errorCode.flowControlError);
+    if (call.unreturnedBytes + bytes > this.options.receiveWindowBytes) this.resetCall(call, errorCode.flowControlError);
     else call.unreturnedBytes = this.received(stream, call.unreturnedBytes + bytes);
   }
 
   onData(stream: number, part: Buffer, isEnd: boolean): void {
     const call = this.calls.get(stream);
     if (call === undefined) {
-      if (!this.broken.has(stream)) this.refuse(stream, errorCode.streamClosed);
+      if (!this.resetStreams.has(stream)) this.refuse(stream, errorCode.streamClosed);
     } else if (call.isRemoteEnded) {
-      this.breakOff(call, errorCode.streamClosed);
+      this.resetCall(call, errorCode.streamClosed);
     } else {
       call.take(part);
       if (isEnd) this.remoteEnd(call);
@@ -250,30 +250,30 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   private onPriority(stream: number, payload: Buffer): void {
     if (stream === 0) throw new ProtocolError(errorCode.protocolError, 'PRIORITY frame on stream 0');
     // The frame may refer to an idle stream, which cannot be reset.
-    if (payload.length !== PRIORITY_BYTES && stream <= this.lastCall) this.refuseOrBreakOff(stream, errorCode.frameSizeError);
+    if (payload.length !== PRIORITY_BYTES && stream <= this.lastCall) this.resetStream(stream, errorCode.frameSizeError);
   }
 
   private take(chunk: Buffer): void {
     if (this.isClosed) return;
-    this.keepalive.hasHeard = true;
+    this.keepalive.hasReceived = true;
     this.unread = this.unread === null ? chunk : Buffer.concat([this.unread, chunk]);
     const { turns } = this.options;
-    if (turns === undefined) this.readOn();
-    else if (turns.isFree && !this.isWaitingForTurn) turns.read(this);
-    else this.waitForTurn();
+    if (turns === undefined) this.resumeReading();
+    else if (turns.isFree && !this.isReadScheduled) turns.read(this);
+    else this.scheduleRead();
   }
 
   /** Processes buffered input until reading is paused or the time slice ends. */
-  readOn(): void {
-    this.isWaitingForTurn = false;
+  resumeReading(): void {
+    this.isReadScheduled = false;
     if (this.isClosed) return;
     const { turns } = this.options;
     let steps = 0;
-    const mayGoOn = (): boolean => this.holds === 0 && !this.isClosed && (steps++ < STEPS_WITHOUT_CLOCK || turns?.isOver !== true);
+    const shouldContinue = (): boolean => this.holds === 0 && !this.isClosed && (steps++ < STEPS_WITHOUT_CLOCK || turns?.isOver !== true);
     try {
       let rest = this.unread ?? noBytes;
       if (this.prefaceLeft.length > 0) rest = this.takePreface(rest);
-      const taken = this.holds === 0 ? this.reader.take(rest, mayGoOn) : 0;
+      const taken = this.holds === 0 ? this.reader.take(rest, shouldContinue) : 0;
       this.unread = taken < rest.length ? rest.subarray(taken) : null;
     } catch (error) {
       if (error instanceof ProtocolError) {
@@ -283,9 +283,9 @@ export class Connection implements FrameEvents, Reader, CallOwner {
         this.fail(errorCode.internalError, 'internal error');
       }
     }
-    this.sendOpened();
-    if (this.role === 'server' && this.outbox.waitingBytes > UNSENT_BYTES_MAX) this.holdBack();
-    this.goOn();
+    this.sendUnblocked();
+    if (this.role === 'server' && this.outbox.waitingBytes > UNSENT_BYTES_MAX) this.pauseUntilDrained();
+    this.updateReadState();
   }
 
   private report(error: unknown): void {
@@ -294,19 +294,19 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   }
 
   /** Resumes the socket if reading is not paused and no buffered input remains. */
-  private goOn(): void {
+  private updateReadState(): void {
     if (this.isClosed) return;
-    if (this.holds > 0 || this.isHeldBack) this.socket.pause();
-    else if (this.unread !== null) this.waitForTurn();
+    if (this.holds > 0 || this.isWaitingForDrain) this.socket.pause();
+    else if (this.unread !== null) this.scheduleRead();
     else if (this.socket.isPaused()) this.socket.resume();
   }
 
-  private waitForTurn(): void {
+  private scheduleRead(): void {
     this.socket.pause();
-    if (this.isWaitingForTurn || this.holds > 0 || this.isHeldBack) return;
-    this.isWaitingForTurn = true;
+    if (this.isReadScheduled || this.holds > 0 || this.isWaitingForDrain) return;
+    this.isReadScheduled = true;
     const { turns } = this.options;
-    if (turns === undefined) setImmediate(() => this.readOn());
+    if (turns === undefined) setImmediate(() => this.resumeReading());
     else turns.later(this);
   }
 
@@ -318,18 +318,18 @@ export class Connection implements FrameEvents, Reader, CallOwner {
       if (!isHeld) return;
       isHeld = false;
       this.holds -= 1;
-      if (this.holds === 0) this.goOn();
+      if (this.holds === 0) this.updateReadState();
     };
   };
 
   /** Applies backpressure to a peer that is not reading: stops reading from it until the socket drains. */
-  private holdBack(): void {
+  private pauseUntilDrained(): void {
     this.outbox.flush();
-    if (this.isClosed || this.isHeldBack || !this.socket.writableNeedDrain) return;
-    this.isHeldBack = true;
+    if (this.isClosed || this.isWaitingForDrain || !this.socket.writableNeedDrain) return;
+    this.isWaitingForDrain = true;
     this.socket.once('drain', () => {
-      this.isHeldBack = false;
-      this.goOn();
+      this.isWaitingForDrain = false;
+      this.updateReadState();
     });
   }
 
@@ -364,7 +364,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   }
 
   private open(stream: number, events: CallEvents): OpenCall {
-    const { messageBytesMax, promisedBytesMax } = this.options;
+    const { messageBytesMax, preallocatedBytesMax: promisedBytesMax } = this.options;
     const call = new OpenCall(stream, events, new SendQueue(stream, this.limits, this.outbox), this, messageBytesMax, promisedBytesMax);
     this.calls.set(stream, call);
     return call;
@@ -373,7 +373,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   private forget(stream: number): OpenCall | undefined {
     const call = this.calls.get(stream);
     if (call === undefined) return undefined;
-    call.isGone = true;
+    call.isClosed = true;
     call.drop();
     this.calls.delete(stream);
     this.endIfDrained();
@@ -381,16 +381,16 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   }
 
   private endIfDrained(): void {
-    if (this.leaving !== 'heard' || this.calls.size > 0 || this.isClosed) return;
+    if (this.drainState !== 'heard' || this.calls.size > 0 || this.isClosed) return;
     // Close the outbox first: a write after `end` would destroy the socket and lose its unsent data.
     this.outbox.flush();
     this.outbox.close();
     this.socket.end();
-    this.tellDrained();
+    this.notifyDrained();
   }
 
   private remoteEnd(call: OpenCall): void {
-    if (call.isRemoteEnded || call.isGone) return;
+    if (call.isRemoteEnded || call.isClosed) return;
     call.isRemoteEnded = true;
     if (call.isLocalEnded && !call.queue.isWaiting) this.forget(call.stream);
     call.takeEnd();
@@ -398,29 +398,29 @@ export class Connection implements FrameEvents, Reader, CallOwner {
 
   readonly localEnd = (call: OpenCall): void => {
     if (!call.isRemoteEnded) {
-      if (!call.isGone && this.role === 'client') return;
-      this.broken.add(call.stream);
-      if (!call.isGone) this.outbox.push(numberFrame(frameType.rstStream, call.stream, errorCode.noError));
+      if (!call.isClosed && this.role === 'client') return;
+      this.resetStreams.add(call.stream);
+      if (!call.isClosed) this.outbox.push(numberFrame(frameType.rstStream, call.stream, errorCode.noError));
     }
     this.forget(call.stream);
   };
 
   /** Resets one stream. A stream error does not affect the connection (RFC 9113, section 5.4.2). */
-  private breakOff(call: OpenCall, code: ErrorCode): void {
-    call.breakOff(code);
+  private resetCall(call: OpenCall, code: ErrorCode): void {
+    call.reset(code);
     if (this.role === 'server') this.countReset();
   }
 
-  private refuseOrBreakOff(stream: number, code: ErrorCode): void {
+  private resetStream(stream: number, code: ErrorCode): void {
     const call = this.calls.get(stream);
     if (call === undefined) this.refuse(stream, code);
-    else this.breakOff(call, code);
+    else this.resetCall(call, code);
   }
 
   /** Resets a stream that has no open call. */
   private refuse(stream: number, code: ErrorCode): void {
     this.outbox.push(numberFrame(frameType.rstStream, stream, code));
-    this.broken.add(stream);
+    this.resetStreams.add(stream);
     if (this.role === 'server') this.countReset();
   }
 
@@ -442,7 +442,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     }
     const isEnd = (flags & flag.endStream) !== 0;
     if ((flags & flag.endHeaders) !== 0) this.onHeaders(stream, isEnd, this.decoder.decode(bytes));
-    else this.block = new HeaderBlock(stream, isEnd, bytes, this.unfinished);
+    else this.block = new HeaderBlock(stream, isEnd, bytes, this.reassembly);
   }
 
   private continueBlock(flags: number, stream: number, payload: Buffer): void {
@@ -462,9 +462,9 @@ export class Connection implements FrameEvents, Reader, CallOwner {
       call.events.onHeaders?.(headers);
       if (isEnd) this.remoteEnd(call);
     } else if (call.isRemoteEnded) {
-      this.breakOff(call, errorCode.streamClosed);
+      this.resetCall(call, errorCode.streamClosed);
     } else if (!isEnd || this.decoder.isMalformed || this.decoder.pseudoFields > 0) {
-      this.breakOff(call, errorCode.protocolError);
+      this.resetCall(call, errorCode.protocolError);
     } else {
       this.remoteEnd(call);
     }
@@ -473,22 +473,22 @@ export class Connection implements FrameEvents, Reader, CallOwner {
   private onNewCall(stream: number, isEnd: boolean, headers: Headers): void {
     const { decoder } = this;
     if (stream <= this.lastCall) {
-      if (this.role === 'client' || this.broken.has(stream)) return;
+      if (this.role === 'client' || this.resetStreams.has(stream)) return;
       throw new ProtocolError(errorCode.streamClosed, `HEADERS frame on closed stream ${stream}`);
     }
     if (this.role === 'client' || stream % 2 === 0) throw new ProtocolError(errorCode.protocolError, `the peer may not open stream ${stream}`);
     this.lastCall = stream;
-    if (this.leaving === 'heard' || this.calls.size >= this.options.callsMax || this.unsentBytes > WAITING_BYTES_MAX) {
+    if (this.drainState === 'heard' || this.calls.size >= this.options.callsMax || this.unsentBytes > WAITING_BYTES_MAX) {
       this.outbox.push(numberFrame(frameType.rstStream, stream, errorCode.refusedStream));
-      this.broken.add(stream);
+      this.resetStreams.add(stream);
       return;
     }
-    if (decoder.isMalformed || (!decoder.isCut && !isRequest(headers, decoder.pseudoFields))) {
+    if (decoder.isMalformed || (!decoder.isTruncated && !isValidRequest(headers, decoder.pseudoFields))) {
       this.refuse(stream, errorCode.protocolError);
       return;
     }
-    const call = this.open(stream, nobody);
-    call.events = this.events.onCall(call, headers, decoder.isCut);
+    const call = this.open(stream, noopEvents);
+    call.events = this.events.onCall(call, headers, decoder.isTruncated);
     if (isEnd) this.remoteEnd(call);
   }
 
@@ -517,21 +517,21 @@ export class Connection implements FrameEvents, Reader, CallOwner {
       this.refuseIdle(stream, 'WINDOW_UPDATE');
       const call = this.calls.get(stream);
       if (call === undefined) return;
-      if (bytes === 0) this.breakOff(call, errorCode.protocolError);
+      if (bytes === 0) this.resetCall(call, errorCode.protocolError);
       else if (call.queue.addWindow(bytes)) call.queue.pump();
-      else this.breakOff(call, errorCode.flowControlError);
+      else this.resetCall(call, errorCode.flowControlError);
       return;
     }
     if (bytes === 0) throw new ProtocolError(errorCode.protocolError, 'WINDOW_UPDATE with an increment of 0');
     this.limits.windowBytes += bytes;
     if (this.limits.windowBytes > WINDOW_BYTES_MAX)
       throw new ProtocolError(errorCode.flowControlError, 'connection flow-control window overflow');
-    this.hasOpened = true;
+    this.windowGrew = true;
   }
 
-  private sendOpened(): void {
-    if (!this.hasOpened || this.isClosed) return;
-    this.hasOpened = false;
+  private sendUnblocked(): void {
+    if (!this.windowGrew || this.isClosed) return;
+    this.windowGrew = false;
     this.limits.pump();
   }
 
@@ -544,7 +544,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     for (let at = 0; at < payload.length; at += 6) this.onSetting(payload.readUInt16BE(at), payload.readUInt32BE(at + 2));
     // The peer applies its new window size once it receives the ACK, so send the ACK before any newly unblocked data.
     this.outbox.push(smallFrame(frameType.settings, flag.ack, 0, noBytes));
-    this.hasOpened = true;
+    this.windowGrew = true;
   }
 
   private onSetting(id: number, value: number): void {
@@ -565,7 +565,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     if (payload.length !== PING_BYTES) throw new ProtocolError(errorCode.frameSizeError, 'invalid PING frame length');
     if ((flags & flag.ack) !== 0) {
       this.keepalive.onPong();
-      if (payload.equals(FAREWELL)) this.onFarewellHeard();
+      if (payload.equals(DRAIN_PING)) this.onDrainAcknowledged();
       return;
     }
     this.outbox.push(smallFrame(frameType.ping, flag.ack, 0, payload));
@@ -581,12 +581,12 @@ export class Connection implements FrameEvents, Reader, CallOwner {
 
   private fail(code: ErrorCode, reason: string): void {
     if (this.isClosed) return;
-    this.sayGoodbye(code);
+    this.sendGoaway(code);
     this.closed(reason);
   }
 
   /** Sends GOAWAY. `last` is the highest stream ID that was or may still be processed. */
-  private sayGoodbye(code: ErrorCode, last = this.role === 'server' ? this.lastCall : 0): void {
+  private sendGoaway(code: ErrorCode, last = this.role === 'server' ? this.lastCall : 0): void {
     const payload = Buffer.alloc(8);
     payload.writeUInt32BE(last, 0);
     payload.writeUInt32BE(code, 4);
@@ -601,12 +601,12 @@ export class Connection implements FrameEvents, Reader, CallOwner {
     this.outbox.close();
     this.keepalive.stop();
     this.block?.drop();
-    if (this.farewellTimer !== null) clearTimeout(this.farewellTimer);
+    if (this.drainTimer !== null) clearTimeout(this.drainTimer);
     this.socket.destroy();
     const lost = [...this.calls.values()];
     this.calls.clear();
     for (const call of lost) {
-      call.isGone = true;
+      call.isClosed = true;
       call.drop();
     }
     for (const call of lost) {
@@ -617,7 +617,7 @@ export class Connection implements FrameEvents, Reader, CallOwner {
         this.report(error);
       }
     }
-    this.tellDrained();
+    this.notifyDrained();
     this.events.onClosed(reason);
   }
 }
@@ -632,4 +632,4 @@ function refuseStream(stream: number, what: string): void {
   if (stream !== 0) throw new ProtocolError(errorCode.protocolError, `${what} frame with a non-zero stream ID`);
 }
 
-const nobody: CallEvents = { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };
+const noopEvents: CallEvents = { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };

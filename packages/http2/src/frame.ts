@@ -81,7 +81,7 @@ export class FrameReader {
   private held: Buffer | null = null;
   private heldBytes = 0;
   /** True if `onDataHead` has already been called for the buffered frame. */
-  private isTold = false;
+  private isHeadReported = false;
   /** Bytes remaining in the current DATA frame, or -1 outside one. */
   private dataLeft = -1;
   private dataStream = 0;
@@ -97,24 +97,24 @@ export class FrameReader {
    * Parses input while `shouldContinue` returns true. Returns the number of bytes consumed.
    * @throws ProtocolError
    */
-  take(chunk: Buffer, mayGoOn: () => boolean): number {
+  take(chunk: Buffer, shouldContinue: () => boolean): number {
     let at = 0;
-    while (at < chunk.length && mayGoOn()) {
+    while (at < chunk.length && shouldContinue()) {
       if (this.dataLeft >= 0) {
         at += this.passData(at === 0 ? chunk : chunk.subarray(at));
       } else if (this.held !== null) {
         const { held } = this;
         at += this.hold(held, chunk.subarray(at, at + held.length - this.heldBytes));
-        if (this.heldBytes === held.length) this.frameIn(held);
+        if (this.heldBytes === held.length) this.parseFrame(held);
       } else {
-        at += this.frameIn(at === 0 ? chunk : chunk.subarray(at));
+        at += this.parseFrame(at === 0 ? chunk : chunk.subarray(at));
       }
     }
     return at;
   }
 
   /** Parses the frame at the start of `bytes`, or buffers it if it is incomplete. Returns the number of bytes consumed. */
-  private frameIn(bytes: Buffer): number {
+  private parseFrame(bytes: Buffer): number {
     if (bytes.length < FRAME_HEAD_BYTES) return this.hold(Buffer.allocUnsafe(FRAME_HEAD_BYTES), bytes);
     const length = lengthOf(bytes);
     const type = bytes[3] ?? 0;
@@ -133,9 +133,9 @@ export class FrameReader {
     if (type !== frameType.data && length > CONTROL_FRAME_BYTES_MAX)
       throw new ProtocolError(errorCode.enhanceYourCalm, `frame of type ${type} is too large: ${length} bytes`);
     const end = FRAME_HEAD_BYTES + length;
-    if (type === frameType.data && !this.isTold) this.events.onDataHead(stream, length);
+    if (type === frameType.data && !this.isHeadReported) this.events.onDataHead(stream, length);
     if (bytes.length < end) {
-      this.isTold = true;
+      this.isHeadReported = true;
       this.heldBytes = 0;
       return this.hold(Buffer.allocUnsafeSlow(end), bytes);
     }
@@ -165,7 +165,7 @@ export class FrameReader {
   private release(): void {
     this.held = null;
     this.heldBytes = 0;
-    this.isTold = false;
+    this.isHeadReported = false;
   }
 }
 

@@ -1,5 +1,5 @@
 import { errorCode, ProtocolError } from './protocol-error';
-import type { UnfinishedShare } from './unfinished';
+import type { ReassemblyShare } from './unfinished';
 
 /**
  * Far above the header size limit of a call. To reject only that call, the entire block must still be decoded, so that both HPACK tables
@@ -18,7 +18,7 @@ export class HeaderBlock {
     readonly stream: number,
     readonly isEnd: boolean,
     first: Buffer,
-    private readonly unfinished: UnfinishedShare,
+    private readonly budget: ReassemblyShare,
   ) {
     this.keep(first);
   }
@@ -39,12 +39,12 @@ export class HeaderBlock {
   }
 
   drop(): void {
-    this.unfinished.release(this.bytes);
+    this.budget.release(this.bytes);
     this.bytes = 0;
   }
 
   private keep(part: Buffer): void {
-    if (!this.unfinished.take(part.length)) throw tooMany();
+    if (!this.budget.take(part.length)) throw tooMany();
     this.bytes += part.length;
     // Copy the part, because the source buffer may be reused before the rest arrives.
     this.parts.push(Buffer.from(part));

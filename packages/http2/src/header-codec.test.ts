@@ -82,9 +82,9 @@ describe('HPACK', () => {
     remembered[0] = 0x40;
     expect(decoder.decode(remembered).get('a')).toBe(value);
     expect(decoder.decode(Buffer.alloc(10, 0x80 | 62)).get('a')?.length).toBe(10 * 3_000 + 9);
-    expect(decoder.isCut).toBe(false);
+    expect(decoder.isTruncated).toBe(false);
     expect(decoder.decode(Buffer.alloc(30, 0x80 | 62)).get('a')?.length).toBe(21 * 3_000 + 20);
-    expect(decoder.isCut).toBe(true);
-    expect([decoder.decode(Buffer.of(0x80 | 62)).size, decoder.isCut]).toEqual([1, false]);
+    expect(decoder.isTruncated).toBe(true);
+    expect([decoder.decode(Buffer.of(0x80 | 62)).size, decoder.isTruncated]).toEqual([1, false]);
   });
 });

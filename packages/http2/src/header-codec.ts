@@ -59,7 +59,7 @@ export class HeaderDecoder {
   private tableBytes = 0;
   private tableBytesMax = TABLE_BYTES_MAX;
   /** True if the last block exceeded the size limit and its excess fields were dropped. */
-  isCut = false;
+  isTruncated = false;
   /** True if the last block had invalid field names or field order (RFC 9113, sections 8.2.1 and 8.3). */
   isMalformed = false;
   /** Number of pseudo-header fields in the last block. */
@@ -72,7 +72,7 @@ export class HeaderDecoder {
   decode(block: Buffer): Headers {
     const headers = new Map<string, string>();
     const reader = new BlockReader(block);
-    this.isCut = false;
+    this.isTruncated = false;
     this.isMalformed = false;
     this.pseudoFields = 0;
     let bytes = 0;
@@ -81,7 +81,7 @@ export class HeaderDecoder {
       if (field === null) continue;
       bytes += sizeOf(field);
       if (bytes > LIST_BYTES_MAX) {
-        this.isCut = true;
+        this.isTruncated = true;
         continue;
       }
       const before = headers.get(field.name);
@@ -95,11 +95,11 @@ export class HeaderDecoder {
   }
 
   /** Decodes one field. Returns null for a dynamic table size update. */
-  private field(reader: BlockReader, isBehindFields: boolean): HeaderField | null {
+  private field(reader: BlockReader, isAfterField: boolean): HeaderField | null {
     const first = reader.peek();
     if ((first & 0x80) !== 0) return this.entry(reader.integer(7));
     if ((first & 0xe0) === 0x20) {
-      if (isBehindFields) throw new ProtocolError(errorCode.compressionError, 'HPACK table size update after a header field');
+      if (isAfterField) throw new ProtocolError(errorCode.compressionError, 'HPACK table size update after a header field');
       this.resize(reader.integer(5));
       return null;
     }
@@ -108,7 +108,7 @@ export class HeaderDecoder {
     const name = index === 0 ? this.newName(reader) : this.entry(index).name;
     const value = reader.string();
     if (!isKept) return { name, value };
-    const field = shared(name, value);
+    const field = intern(name, value);
     this.keep(field);
     return field;
   }
@@ -147,17 +147,17 @@ export class HeaderDecoder {
 }
 
 /** Interns recently indexed fields, so that thousands of connections from similar clients share one copy of each. */
-const known = new Map<string, HeaderField>();
-const KNOWN_MAX = 1_000;
-const KNOWN_LETTERS_MAX = 256;
+const internedFields = new Map<string, HeaderField>();
+const INTERNED_MAX = 1_000;
+const INTERNED_LENGTH_MAX = 256;
 
-function shared(name: string, value: string): HeaderField {
+function intern(name: string, value: string): HeaderField {
   // The length prefix makes the key unambiguous for any name.
   const key = `${name.length} ${name}${value}`;
-  const field = known.get(key) ?? { name, value };
-  if (key.length > KNOWN_LETTERS_MAX) return field;
-  if (known.size >= KNOWN_MAX) known.clear();
-  known.set(key, field);
+  const field = internedFields.get(key) ?? { name, value };
+  if (key.length > INTERNED_LENGTH_MAX) return field;
+  if (internedFields.size >= INTERNED_MAX) internedFields.clear();
+  internedFields.set(key, field);
   return field;
 }
 

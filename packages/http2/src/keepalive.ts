@@ -1,7 +1,7 @@
 /** Pings the peer periodically and reports it as lost if nothing is received in time. */
 export class Keepalive {
   /** True if any data has arrived since the timeout was last started. */
-  hasHeard = false;
+  hasReceived = false;
   private readonly interval: NodeJS.Timeout;
   private pongTimer: NodeJS.Timeout | null = null;
 
@@ -31,9 +31,9 @@ export class Keepalive {
 
   /** Any received data extends the timeout, because the ping's ACK may be queued behind a lot of data. */
   private waitForPong(): void {
-    this.hasHeard = false;
+    this.hasReceived = false;
     this.pongTimer = setTimeout(() => {
-      if (this.hasHeard) this.waitForPong();
+      if (this.hasReceived) this.waitForPong();
       else this.lost();
     }, this.timeoutMs);
     this.pongTimer.unref();

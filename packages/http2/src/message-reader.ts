@@ -1,10 +1,10 @@
-import type { UnfinishedShare } from './unfinished';
+import type { ReassemblyShare } from './unfinished';
 
 /** Each message is preceded by a 1-byte compressed flag and a 4-byte length (gRPC over HTTP/2, "Length-Prefixed-Message"). */
 export const MESSAGE_PREFIX_BYTES = 5;
 
 /** The buffer grows to this multiple of the bytes received so far. */
-const AHEAD = 4;
+const GROWTH_FACTOR = 4;
 
 /** Why a message was rejected: invalid gRPC framing, truncated, over the size limit, or no reassembly memory available. */
 export type MessageFault = 'malformed' | 'cut off' | 'too long' | 'no room';
@@ -32,9 +32,9 @@ export class MessageReader {
 
   constructor(
     readonly bytesMax: number,
-    private readonly promisedBytesMax: number,
+    private readonly preallocatedBytesMax: number,
     private readonly events: MessageEvents,
-    private readonly unfinished: UnfinishedShare,
+    private readonly budget: ReassemblyShare,
   ) {}
 
   /** True if a message has been partially received. */
@@ -44,7 +44,7 @@ export class MessageReader {
 
   /** Discards any partial message and ignores further data. */
   drop(): void {
-    if (this.message !== null) this.unfinished.release(this.message.length);
+    if (this.message !== null) this.budget.release(this.message.length);
     this.prefix = null;
     this.message = null;
     this.isOver = true;
@@ -81,8 +81,8 @@ export class MessageReader {
       this.events.onMessage(part.subarray(at, at + length), compressed === 1);
       return at + length;
     }
-    const bytes = Math.min(length, Math.max(this.promisedBytesMax, AHEAD * (part.length - at)));
-    if (!this.unfinished.take(bytes)) return this.refuse('no room', length, part);
+    const bytes = Math.min(length, Math.max(this.preallocatedBytesMax, GROWTH_FACTOR * (part.length - at)));
+    if (!this.budget.take(bytes)) return this.refuse('no room', length, part);
     this.message = Buffer.allocUnsafeSlow(bytes);
     this.length = length;
     this.filled = 0;
@@ -97,7 +97,7 @@ export class MessageReader {
     part.copy(message, this.filled, at, end);
     this.filled += end - at;
     if (this.filled === this.length) {
-      this.unfinished.release(message.length);
+      this.budget.release(message.length);
       this.message = null;
       this.events.onMessage(message, this.isCompressed);
     }
@@ -106,8 +106,8 @@ export class MessageReader {
 
   /** Returns a larger buffer, or null if the reassembly budget is exhausted. */
   private grown(message: Buffer, bytes: number): Buffer | null {
-    const length = Math.min(this.length, AHEAD * bytes);
-    if (!this.unfinished.take(length - message.length)) return null;
+    const length = Math.min(this.length, GROWTH_FACTOR * bytes);
+    if (!this.budget.take(length - message.length)) return null;
     const larger = Buffer.allocUnsafeSlow(length);
     message.copy(larger, 0, 0, this.filled);
     this.message = larger;

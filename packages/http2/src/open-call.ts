@@ -7,7 +7,7 @@ import { MessageReader, type MessageEvents, type MessageFault } from './message-
 import type { Outbox } from './outbox';
 import { errorCode, type ErrorCode } from './protocol-error';
 import type { SendQueue } from './send-queue';
-import type { UnfinishedShare } from './unfinished';
+import type { ReassemblyShare } from './unfinished';
 
 const noBytes = Buffer.alloc(0);
 const noTrailers: readonly HeaderField[] = [];
@@ -16,7 +16,7 @@ const noTrailers: readonly HeaderField[] = [];
 export interface CallOwner {
   readonly outbox: Outbox;
   readonly hasOneCall: boolean;
-  readonly unfinished: UnfinishedShare;
+  readonly reassembly: ReassemblyShare;
   /** Called when this side has half-closed or reset the stream. */
   readonly localEnd: (call: OpenCall) => void;
   readonly hold: () => () => void;
@@ -27,7 +27,7 @@ export class OpenCall implements ByteCall, MessageEvents {
   isLocalEnded = false;
   isRemoteEnded = false;
   /** True once the stream is reset or closed in both directions. */
-  isGone = false;
+  isClosed = false;
   unreturnedBytes = 0;
   readonly hold: () => () => void;
   private messages: MessageReader | BodyReader;
@@ -40,14 +40,14 @@ export class OpenCall implements ByteCall, MessageEvents {
     readonly queue: SendQueue,
     private readonly owner: CallOwner,
     messageBytesMax: number,
-    promisedBytesMax: number,
+    preallocatedBytesMax: number,
   ) {
     this.hold = owner.hold;
-    this.messages = new MessageReader(messageBytesMax, promisedBytesMax, this, owner.unfinished);
+    this.messages = new MessageReader(messageBytesMax, preallocatedBytesMax, this, owner.reassembly);
   }
 
   takeBody(): void {
-    this.body = new BodyReader(this.messages.bytesMax, this, this.owner.unfinished);
+    this.body = new BodyReader(this.messages.bytesMax, this, this.owner.reassembly);
     this.messages = this.body;
   }
 
@@ -73,25 +73,25 @@ export class OpenCall implements ByteCall, MessageEvents {
   }
 
   onMessage(message: Buffer, isCompressed: boolean): void {
-    if (this.isGone) return;
+    if (this.isClosed) return;
     if (!isCompressed) this.events.onMessage(message);
     else if (this.events.onCompressed !== undefined) this.events.onCompressed(message);
-    else this.breakOff(errorCode.protocolError);
+    else this.reset(errorCode.protocolError);
   }
 
   onFault(fault: MessageFault, bytes = 0): void {
-    if (this.isGone) return;
+    if (this.isClosed) return;
     if (this.events.onFault !== undefined) this.events.onFault(fault, bytes);
-    else this.breakOff(fault === 'too long' || fault === 'no room' ? errorCode.enhanceYourCalm : errorCode.protocolError);
+    else this.reset(fault === 'too long' || fault === 'no room' ? errorCode.enhanceYourCalm : errorCode.protocolError);
   }
 
   sendHeaders(fields: readonly HeaderField[]): void {
-    if (this.isGone || this.isLocalEnded) return;
+    if (this.isClosed || this.isLocalEnded) return;
     this.queue.frame(this.headersFrame(0, fields));
   }
 
   sendMessage(bytes: Uint8Array, written?: () => void): void {
-    if (this.isGone || this.isLocalEnded) return;
+    if (this.isClosed || this.isLocalEnded) return;
     this.queue.message(bytes, written);
   }
 
@@ -100,11 +100,11 @@ export class OpenCall implements ByteCall, MessageEvents {
   }
 
   sendBytes(bytes: Buffer, written?: () => void): void {
-    if (!this.isGone && !this.isLocalEnded) this.queue.bytes(bytes, written);
+    if (!this.isClosed && !this.isLocalEnded) this.queue.bytes(bytes, written);
   }
 
   end(trailers = noTrailers, sent?: () => void): void {
-    if (this.isGone || this.isLocalEnded) return;
+    if (this.isClosed || this.isLocalEnded) return;
     this.isLocalEnded = true;
     const frame =
       trailers.length > 0 ? this.headersFrame(flag.endStream, trailers) : smallFrame(frameType.data, flag.endStream, this.stream, noBytes);
@@ -115,15 +115,15 @@ export class OpenCall implements ByteCall, MessageEvents {
   }
 
   cancel(code: ErrorCode = errorCode.cancel): void {
-    if (this.isGone) return;
-    this.isGone = true;
+    if (this.isClosed) return;
+    this.isClosed = true;
     this.owner.outbox.push(numberFrame(frameType.rstStream, this.stream, code));
     this.owner.localEnd(this);
   }
 
   /** Resets the stream because of a stream error by the peer. Other calls are unaffected (RFC 9113, section 5.4.2). */
-  breakOff(code: ErrorCode): void {
-    if (this.isGone) return;
+  reset(code: ErrorCode): void {
+    if (this.isClosed) return;
     this.cancel(code);
     this.events.onLost();
   }

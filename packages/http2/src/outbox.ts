@@ -85,6 +85,6 @@ function whenDone(written: readonly (() => void)[]): () => void {
   return written.length === 1 && written[0] !== undefined
     ? written[0]
     : () => {
-        for (const tell of written) tell();
+        for (const callback of written) callback();
       };
 }

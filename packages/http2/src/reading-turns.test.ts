@@ -1,7 +1,7 @@
-import { ReadingTurns, type Reader } from './reading-turns';
+import { ReadScheduler, type Reader } from './reading-turns';
 
 test('a busy reader yields to the others, which run in arrival order', async () => {
-  const turns = new ReadingTurns();
+  const turns = new ReadScheduler();
   const read: string[] = [];
   const reader = (name: string, parts: number): Reader => {
     let left = parts;

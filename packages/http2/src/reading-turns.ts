@@ -1,10 +1,10 @@
 /** Time that all connections together may spend reading in one event loop iteration. */
-const TURN_MS = 10;
+const TIME_SLICE_MS = 10;
 
 /** A connection with buffered input. */
 export interface Reader {
   /** Reads until no input is left or the scheduler's `isOver` becomes true. */
-  readOn(): void;
+  resumeReading(): void;
 }
 
 /**
@@ -12,7 +12,7 @@ export interface Reader {
  * that input can take a long time. A connection with input left when the time slice ends goes to the back of the queue for the next
  * iteration.
  */
-export class ReadingTurns {
+export class ReadScheduler {
   private waiting: Reader[] = [];
   private usedMs = 0;
   private startMs = 0;
@@ -22,7 +22,7 @@ export class ReadingTurns {
   /** True if the current time slice is used up. Valid both before and during `read`. */
   get isOver(): boolean {
     const usedMs = this.isReading ? this.usedMs + performance.now() - this.startMs : this.usedMs;
-    return usedMs >= TURN_MS;
+    return usedMs >= TIME_SLICE_MS;
   }
 
   /** True if no reader is queued and time remains in the slice. */
@@ -35,11 +35,11 @@ export class ReadingTurns {
     this.isReading = true;
     this.startMs = performance.now();
     try {
-      reader.readOn();
+      reader.resumeReading();
     } finally {
       this.usedMs += performance.now() - this.startMs;
       this.isReading = false;
-      if (this.usedMs >= TURN_MS) this.schedule();
+      if (this.usedMs >= TIME_SLICE_MS) this.schedule();
     }
   }
 
@@ -52,10 +52,10 @@ export class ReadingTurns {
   private schedule(): void {
     if (this.isScheduled) return;
     this.isScheduled = true;
-    setImmediate(this.turn);
+    setImmediate(this.runQueued);
   }
 
-  private readonly turn = (): void => {
+  private readonly runQueued = (): void => {
     this.isScheduled = false;
     this.usedMs = 0;
     const { waiting } = this;

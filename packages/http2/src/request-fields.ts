@@ -1,14 +1,14 @@
 import type { Headers } from './header-fields';
 
 /** Connection-specific HTTP/1.1 headers, which HTTP/2 forbids. */
-const ofConnections = ['connection', 'proxy-connection', 'keep-alive', 'transfer-encoding', 'upgrade'];
+const connectionSpecificHeaders = ['connection', 'proxy-connection', 'keep-alive', 'transfer-encoding', 'upgrade'];
 
 /**
  * Returns true if the headers form a valid request (RFC 9113, sections 8.2.2 and 8.3.1). `pseudoFields` is the number of pseudo-headers.
  */
-export function isRequest(headers: Headers, pseudoFields: number): boolean {
+export function isValidRequest(headers: Headers, pseudoFields: number): boolean {
   const known = 3 + (headers.has(':authority') ? 1 : 0) + (headers.has(':protocol') ? 1 : 0);
   if (known !== pseudoFields || !headers.has(':method') || !headers.has(':scheme') || (headers.get(':path') ?? '') === '') return false;
   const te = headers.get('te');
-  return (te === undefined || te === 'trailers') && !ofConnections.some((name) => headers.has(name));
+  return (te === undefined || te === 'trailers') && !connectionSpecificHeaders.some((name) => headers.has(name));
 }

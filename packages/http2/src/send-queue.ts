@@ -33,7 +33,7 @@ export class SendLimits {
 }
 
 /** A queued item: a message, where `sent` counts the bytes already sent including the gRPC prefix, or a non-DATA frame. */
-type Waiting =
+type QueuedItem =
   | { readonly bytes: Buffer; sent: number; readonly written: (() => void) | undefined }
   | { readonly frame: Buffer; readonly sent: (() => void) | undefined };
 
@@ -42,7 +42,7 @@ export class SendQueue {
   /** The stream's window relative to the initial window, so that a SETTINGS change applies to all streams at once. */
   private windowBytes = 0;
   /** Queued items. Those before `head` have been sent. */
-  private waiting: Waiting[] = [];
+  private waiting: QueuedItem[] = [];
   private head = 0;
 
   constructor(
@@ -55,14 +55,14 @@ export class SendQueue {
     return this.waiting.length > 0;
   }
 
-  private get mayBytes(): number {
+  private get availableBytes(): number {
     return this.limits.callWindowBytes + this.windowBytes;
   }
 
   message(bytes: Uint8Array, written?: () => void): void {
     const length = MESSAGE_PREFIX_BYTES + bytes.length;
     const { limits } = this;
-    if (this.waiting.length > 0 || length > limits.frameBytesMax || length > limits.windowBytes || length > this.mayBytes) {
+    if (this.waiting.length > 0 || length > limits.frameBytesMax || length > limits.windowBytes || length > this.availableBytes) {
       this.waiting.push({ bytes: asBuffer(bytes), sent: 0, written });
       limits.waitingBytes += length;
       limits.waiting.add(this);
@@ -107,7 +107,7 @@ export class SendQueue {
   /** Grows the window; the next `pump` sends the unblocked data. Returns false if the window overflows. */
   addWindow(bytes: number): boolean {
     this.windowBytes += bytes;
-    return this.mayBytes <= WINDOW_BYTES_MAX;
+    return this.availableBytes <= WINDOW_BYTES_MAX;
   }
 
   /** Discards all queued items. */
@@ -132,7 +132,7 @@ export class SendQueue {
       this.head += 1;
     }
     this.forgetSent();
-    if (sent !== null) for (const tell of sent) tell();
+    if (sent !== null) for (const callback of sent) callback();
   }
 
   /** Removes sent items only once they make up half of the array, because each removal copies the rest. */
@@ -148,10 +148,10 @@ export class SendQueue {
   }
 
   /** Returns false if part of the message is still blocked. */
-  private sendSome(item: Exclude<Waiting, { frame: Buffer }>): boolean {
+  private sendSome(item: Exclude<QueuedItem, { frame: Buffer }>): boolean {
     const total = MESSAGE_PREFIX_BYTES + item.bytes.length;
     while (item.sent < total) {
-      const length = Math.min(total - item.sent, this.limits.frameBytesMax, this.limits.windowBytes, this.mayBytes);
+      const length = Math.min(total - item.sent, this.limits.frameBytesMax, this.limits.windowBytes, this.availableBytes);
       if (length <= 0) return false;
       this.limits.windowBytes -= length;
       this.limits.waitingBytes -= length;

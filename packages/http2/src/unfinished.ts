@@ -1,7 +1,7 @@
 import { errorCode, ProtocolError } from './protocol-error';
 
 /** Memory budget for partially received messages and header blocks, shared by several connections. */
-export interface Unfinished {
+export interface ReassemblyBudget {
   bytes: number;
   readonly bytesMax: number;
 }
@@ -10,18 +10,18 @@ export interface Unfinished {
 const SHARE = 1 / 64;
 
 /** One connection's share of the reassembly budget. */
-export class UnfinishedShare {
+export class ReassemblyShare {
   private bytes = 0;
 
   /** A null budget means no limit. */
-  constructor(private readonly all: Unfinished | null) {}
+  constructor(private readonly budget: ReassemblyBudget | null) {}
 
   /**
    * Reserves `bytes`. Returns false if the budget is exhausted.
    * @throws ProtocolError if the budget is exhausted and this connection holds too large a share of it
    */
   take(bytes: number): boolean {
-    const { all } = this;
+    const { budget: all } = this;
     if (all === null) return true;
     if (all.bytes + bytes > all.bytesMax) {
       if (this.bytes > all.bytesMax * SHARE)
@@ -34,8 +34,8 @@ export class UnfinishedShare {
   }
 
   release(bytes: number): void {
-    if (this.all === null) return;
+    if (this.budget === null) return;
     this.bytes -= bytes;
-    this.all.bytes -= bytes;
+    this.budget.bytes -= bytes;
   }
 }

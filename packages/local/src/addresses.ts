@@ -10,7 +10,7 @@ export const defaultBasePort = 7400;
 const zooKeeperBasePort = 2180;
 
 /** Settings that are stored with a cluster's data and cannot change unless the data is deleted. */
-export interface ClusterShape {
+export interface ClusterLayout {
   readonly replicas: number;
   readonly basePort: number;
 }
@@ -33,17 +33,17 @@ export function portsOf(basePort: number, replica: number): ReplicaPorts {
 }
 
 /** Returns the replica numbers, starting at 1. */
-export function numbersOf({ replicas }: ClusterShape): readonly number[] {
+export function replicaNumbers({ replicas }: ClusterLayout): readonly number[] {
   return Array.from({ length: replicas }, (_, index) => index + 1);
 }
 
 /** Returns the host:port address of every replica for one kind of port. */
-export function addressesOf(shape: ClusterShape, use: keyof ReplicaPorts): readonly string[] {
-  return numbersOf(shape).map((replica) => `${host}:${portsOf(shape.basePort, replica)[use]}`);
+export function addressesOf(shape: ClusterLayout, use: keyof ReplicaPorts): readonly string[] {
+  return replicaNumbers(shape).map((replica) => `${host}:${portsOf(shape.basePort, replica)[use]}`);
 }
 
 /** Returns the value of `--members`: N=HOST:PEERPORT/HOST:CLIENTPORT,… */
-export function membersOf(shape: ClusterShape): string {
+export function membersOf(shape: ClusterLayout): string {
   const clients = addressesOf(shape, 'client');
   return addressesOf(shape, 'peer')
     .map((peer, index) => `${index + 1}=${peer}/${clients[index]}`)
@@ -51,12 +51,12 @@ export function membersOf(shape: ClusterShape): string {
 }
 
 /** Returns the first of the cluster's ports that is in use, with its purpose, or null if all are free. */
-export async function firstTakenPort(
-  shape: ClusterShape,
+export async function firstPortInUse(
+  shape: ClusterLayout,
   zooKeeper: boolean,
 ): Promise<{ readonly port: number; readonly use: keyof ReplicaPorts } | null> {
   const uses: readonly (keyof ReplicaPorts)[] = zooKeeper ? ['client', 'peer', 'http', 'zooKeeper'] : ['client', 'peer', 'http'];
-  for (const replica of numbersOf(shape)) {
+  for (const replica of replicaNumbers(shape)) {
     const ports = portsOf(shape.basePort, replica);
     for (const use of uses) if (!(await isFree(ports[use]))) return { port: ports[use], use };
   }

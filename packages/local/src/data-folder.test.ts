@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { clusterIn } from './data-folder';
+import { readClusterLayout } from './data-folder';
 
 test.each(['{"replicas": "3", "basePort": 7410}', '{"Replicas": 3, "basePort": 7410}', 'null', ''])(
   'cluster.json with %j is an error',
@@ -9,7 +9,7 @@ test.each(['{"replicas": "3", "basePort": 7410}', '{"Replicas": 3, "basePort": 7
     const folder = mkdtempSync(join(tmpdir(), 'grove-local-'));
     try {
       writeFileSync(join(folder, 'cluster.json'), text);
-      expect(() => clusterIn(folder)).toThrow('must be JSON with the integers');
+      expect(() => readClusterLayout(folder)).toThrow('must be JSON with the integers');
     } finally {
       rmSync(folder, { recursive: true });
     }

@@ -1,16 +1,16 @@
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ClusterShape } from './addresses';
+import type { ClusterLayout } from './addresses';
 import { StartError } from './start-error';
 
-const markFile = 'cluster.json';
+const layoutFile = 'cluster.json';
 
 /** Returns the layout of the cluster stored in `dataDir`, or null if there is none. */
-export function clusterIn(dataDir: string): ClusterShape | null {
-  const mark = join(dataDir, markFile);
+export function readClusterLayout(dataDir: string): ClusterLayout | null {
+  const mark = join(dataDir, layoutFile);
   if (!existsSync(mark)) return null;
   const { replicas, basePort } = fieldsOf(readFileSync(mark, 'utf8'));
-  if (Number.isInteger(replicas) && Number.isInteger(basePort)) return { replicas, basePort } as ClusterShape;
+  if (Number.isInteger(replicas) && Number.isInteger(basePort)) return { replicas, basePort } as ClusterLayout;
   throw new StartError(`${mark} must be JSON with the integers "replicas" and "basePort": correct it, or use another data directory`);
 }
 
@@ -23,21 +23,21 @@ function fieldsOf(text: string): Readonly<Record<string, unknown>> {
 }
 
 /** Creates the data directory if needed and records the cluster's layout in it. */
-export function markFolder(dataDir: string, { replicas, basePort }: ClusterShape): void {
+export function writeClusterLayout(dataDir: string, { replicas, basePort }: ClusterLayout): void {
   const isNew = mkdirSync(dataDir, { recursive: true }) !== undefined;
   // The directory may be inside the user's Git repository.
   if (isNew) writeFileSync(join(dataDir, '.gitignore'), '*\n');
-  writeFileSync(join(dataDir, markFile), `${JSON.stringify({ replicas, basePort })}\n`);
+  writeFileSync(join(dataDir, layoutFile), `${JSON.stringify({ replicas, basePort })}\n`);
 }
 
 /** Deletes only the files that Grove created, in case the wrong directory was given. */
-export function emptyFolder(dataDir: string): void {
+export function deleteClusterData(dataDir: string): void {
   if (!existsSync(dataDir)) return;
   for (const name of readdirSync(dataDir)) {
-    if (/^replica-[1-9]$/.test(name) || name === markFile) rmSync(join(dataDir, name), { recursive: true });
+    if (/^replica-[1-9]$/.test(name) || name === layoutFile) rmSync(join(dataDir, name), { recursive: true });
   }
 }
 
-export function dataFolderOf(dataDir: string, replica: number): string {
+export function replicaDataDir(dataDir: string, replica: number): string {
   return join(dataDir, `replica-${replica}`);
 }

@@ -1,5 +1,5 @@
 import { createServer, type Server } from 'node:net';
-import { firstTakenPort, host, type ClusterShape } from './addresses';
+import { firstPortInUse, host, type ClusterLayout } from './addresses';
 import { StartError } from './start-error';
 
 /** Below the ephemeral port ranges of Linux and macOS, so that no outgoing connection takes the port of a stopped replica. */
@@ -28,13 +28,13 @@ export async function claimFreePorts(replicas: number): Promise<ClaimedPorts> {
 }
 
 /** Reserves a range by listening on its base port, which no replica uses. Returns null if any of its ports is in use. */
-export async function claimPorts(shape: ClusterShape, zooKeeper: boolean): Promise<ClaimedPorts | null> {
+export async function claimPorts(shape: ClusterLayout, zooKeeper: boolean): Promise<ClaimedPorts | null> {
   const { basePort } = shape;
   const claim = await listen(basePort);
   if (claim === null) return null;
   // The reservation must not keep the process alive.
   claim.unref();
-  if ((await firstTakenPort(shape, zooKeeper)) === null) return { basePort, release: () => claim.close() };
+  if ((await firstPortInUse(shape, zooKeeper)) === null) return { basePort, release: () => claim.close() };
   claim.close();
   return null;
 }

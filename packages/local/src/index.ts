@@ -3,5 +3,5 @@ export type { ClusterOptions, LocalCluster, LocalReplica, ReplicaOptions } from 
 export type { ReplicaSettings } from './replica-process';
 export { StartError } from './start-error';
 export { startAtTerminal } from './start-at-terminal';
-export type { StartCall, StartTerminal } from './start-at-terminal';
+export type { StartInvocation, StartTerminal } from './start-at-terminal';
 export { startUsage } from './start-options';

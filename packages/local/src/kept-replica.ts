@@ -1,14 +1,14 @@
-import { shortLine } from './log-lines';
-import { mistakeExitCode, ReplicaProcess, type ClusterSetup, type ProcessEnd } from './replica-process';
+import { formatLogLine } from './log-lines';
+import { configErrorExitCode, ReplicaProcess, type ClusterSetup, type ProcessExit } from './replica-process';
 
 /** Delay before restarting a replica that exited. It doubles after each exit that comes soon after startup. */
 const restartDelayMsMin = 300;
 const restartDelayMsMax = 5_000;
 /** A replica that has run this long counts as stable, which resets the restart delay. */
-const settledMs = 10_000;
+const stableAfterMs = 10_000;
 
 /** Runs one replica and restarts it whenever it exits, until `stop` is called. */
-export class KeptReplica {
+export class SupervisedReplica {
   /** Resolves when the replica first becomes ready to serve clients. */
   readonly ready: Promise<void>;
   private process: ReplicaProcess | null = null;
@@ -23,17 +23,17 @@ export class KeptReplica {
     private readonly setup: ClusterSetup,
     private readonly print: (line: string) => void,
     private readonly isColoured: boolean,
-    private readonly onMistake: () => void,
+    private readonly onConfigError: () => void,
   ) {
     this.ready = new Promise((resolve) => (this.becameReady = resolve));
   }
 
   start(): void {
     const startedAt = performance.now();
-    const process = new ReplicaProcess(this.replica, this.setup, (line) => this.print(shortLine(this.replica, line, this.isColoured)));
+    const process = new ReplicaProcess(this.replica, this.setup, (line) => this.print(formatLogLine(this.replica, line, this.isColoured)));
     this.process = process;
     void process.ready.then(this.becameReady);
-    void process.ended.then((end) => this.gone(end, performance.now() - startedAt));
+    void process.ended.then((end) => this.onExit(end, performance.now() - startedAt));
   }
 
   /** Resolves when the process has exited. */
@@ -43,15 +43,15 @@ export class KeptReplica {
     await this.process?.stop(signal);
   }
 
-  private gone({ code, signal, error }: ProcessEnd, ranMs: number): void {
+  private onExit({ code, signal, error }: ProcessExit, ranMs: number): void {
     this.process = null;
     if (error !== null) this.print(`replica ${this.replica} could not be started: ${error.message}`);
     if (this.isStopping || error !== null) return;
-    if (code === mistakeExitCode) {
-      this.onMistake();
+    if (code === configErrorExitCode) {
+      this.onConfigError();
       return;
     }
-    if (ranMs > settledMs) this.restartDelayMs = restartDelayMsMin;
+    if (ranMs > stableAfterMs) this.restartDelayMs = restartDelayMsMin;
     this.print(`replica ${this.replica} exited (${signal ?? `exit code ${code}`}); restarting in ${this.restartDelayMs} ms`);
     this.restartTimer = setTimeout(() => this.start(), this.restartDelayMs);
     this.restartDelayMs = Math.min(this.restartDelayMs * 2, restartDelayMsMax);

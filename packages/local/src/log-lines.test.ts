@@ -1,5 +1,5 @@
 import { PassThrough } from 'node:stream';
-import { eachLine, shortLine } from './log-lines';
+import { eachLine, formatLogLine } from './log-lines';
 
 test.each([
   ['{"level":"info","time":"2026-01-02T03:04:05.678Z","replica":2,"message":"ready"}', /^\d\d:\d\d:05\.678 2 {2}ready$/],
@@ -7,7 +7,7 @@ test.each([
   ['no JSON at all', /^ {12} 2 {2}no JSON at all$/],
   ['"a word"', /^ {12} 2 {2}"a word"$/],
 ])('formats %s as one short line', (line, short) => {
-  expect(shortLine(2, line, false)).toMatch(short);
+  expect(formatLogLine(2, line, false)).toMatch(short);
 });
 
 test('reassembles lines from arbitrary chunks, including an unterminated last line', async () => {

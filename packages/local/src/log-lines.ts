@@ -1,18 +1,18 @@
 import type { Readable } from 'node:stream';
 
 /** Fields that are not printed as name=value, because they are constant or shown elsewhere in the line. */
-const leftOut = new Set(['level', 'time', 'replica', 'message', 'error', 'pid', 'version', 'cluster']);
+const omittedFields = new Set(['level', 'time', 'replica', 'message', 'error', 'pid', 'version', 'cluster']);
 
 const colours: Readonly<Record<string, string>> = { debug: '\u001b[2m', warn: '\u001b[33m', error: '\u001b[31m' };
 const noTime = ' '.repeat(12);
 
 /** Formats a replica's JSON log line for the terminal: time, replica, message, fields. Other lines only get the replica prefix. */
-export function shortLine(replica: number, line: string, isColoured: boolean): string {
+export function formatLogLine(replica: number, line: string, isColoured: boolean): string {
   const entry = parsed(line);
   if (entry === null) return `${noTime} ${replica}  ${line}`;
   const { time, level, message, error } = entry;
   const fields = Object.entries(entry)
-    .filter(([name]) => !leftOut.has(name))
+    .filter(([name]) => !omittedFields.has(name))
     .map(([name, value]) => `${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`);
   const text = [
     `${typeof time === 'string' ? clockTime(new Date(time)) : noTime} ${replica} `,

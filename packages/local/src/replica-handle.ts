@@ -1,7 +1,7 @@
 import { host, portsOf } from './addresses';
 import type { LocalReplica } from './local-cluster';
-import { shortLine } from './log-lines';
-import { mistakeExitCode, ReplicaProcess, type ClusterSetup, type ProcessEnd } from './replica-process';
+import { formatLogLine } from './log-lines';
+import { configErrorExitCode, ReplicaProcess, type ClusterSetup, type ProcessExit } from './replica-process';
 import { replicaProgram } from './replica-program';
 import { StartError } from './start-error';
 
@@ -9,7 +9,7 @@ import { StartError } from './start-error';
 const linesKept = 12;
 
 /** The parts of a cluster that its replica handles use. */
-export interface HandledCluster {
+export interface ClusterContext {
   readonly setup: ClusterSetup;
   readonly startTimeoutMs: number;
   readonly log: (line: string) => void;
@@ -25,7 +25,7 @@ export class ReplicaHandle implements LocalReplica {
 
   constructor(
     readonly number: number,
-    private readonly cluster: HandledCluster,
+    private readonly cluster: ClusterContext,
   ) {
     this.endpoint = `${host}:${portsOf(cluster.setup.shape.basePort, number).client}`;
   }
@@ -44,7 +44,7 @@ export class ReplicaHandle implements LocalReplica {
 
   async start(): Promise<void> {
     this.launch();
-    if (this.cluster.hasMajority()) await this.served();
+    if (this.cluster.hasMajority()) await this.waitUntilReady();
   }
 
   /** Spawns the process without waiting for it to become ready. */
@@ -52,13 +52,13 @@ export class ReplicaHandle implements LocalReplica {
     if (this.process !== null) throw new StartError(`replica ${this.number} is already running`);
     const process = new ReplicaProcess(this.number, this.cluster.setup, (line) => this.onLine(line));
     // A forgotten `stop` must not keep this process alive.
-    process.keepsUsRunning(false);
+    process.setKeepAlive(false);
     this.process = process;
     void process.ended.then(() => (this.process = null));
   }
 
   /** Resolves when the replica serves clients. Rejects if it exits first or the start timeout expires. */
-  served(): Promise<void> {
+  waitUntilReady(): Promise<void> {
     const { process } = this;
     const { startTimeoutMs } = this.cluster;
     return new Promise((resolve, reject) => {
@@ -69,13 +69,13 @@ export class ReplicaHandle implements LocalReplica {
         startTimeoutMs,
       );
       void process.ready.then(resolve);
-      void process.ended.then((end) => reject(this.failure(endText(end))));
+      void process.ended.then((end) => reject(this.failure(describeExit(end))));
       void Promise.race([process.ready, process.ended]).then(() => clearTimeout(timer));
     });
   }
 
   private onLine(line: string): void {
-    const short = shortLine(this.number, line, false);
+    const short = formatLogLine(this.number, line, false);
     this.lastLines.push(short);
     if (this.lastLines.length > linesKept) this.lastLines.shift();
     this.cluster.log(short);
@@ -87,8 +87,8 @@ export class ReplicaHandle implements LocalReplica {
   }
 }
 
-function endText({ code, signal, error }: ProcessEnd): string {
+function describeExit({ code, signal, error }: ProcessExit): string {
   if (error !== null) return `could not be started: ${error.message}`;
-  if (code === mistakeExitCode) return `rejected its settings; run \`node ${replicaProgram()} --help\` to list the valid ones`;
+  if (code === configErrorExitCode) return `rejected its settings; run \`node ${replicaProgram()} --help\` to list the valid ones`;
   return `exited (${signal ?? `exit code ${code}`}) before it became ready`;
 }

@@ -1,8 +1,8 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import type { Socket } from 'node:net';
-import { host, membersOf, portsOf, type ClusterShape } from './addresses';
-import { dataFolderOf } from './data-folder';
+import { host, membersOf, portsOf, type ClusterLayout } from './addresses';
+import { replicaDataDir } from './data-folder';
 import { eachLine } from './log-lines';
 import { replicaProgram } from './replica-program';
 import { StartError } from './start-error';
@@ -13,7 +13,7 @@ export type ReplicaSettings = Readonly<Record<string, string | number | boolean>
 
 /** Configuration shared by all replicas of a cluster. */
 export interface ClusterSetup {
-  readonly shape: ClusterShape;
+  readonly shape: ClusterLayout;
   /** Parent of the replicas' data directories. */
   readonly dataDir: string;
   /** Whether to serve the ZooKeeper protocol. */
@@ -26,21 +26,21 @@ export interface ClusterSetup {
 }
 
 /** How a process ended: with an exit code, a signal or a spawn error. */
-export interface ProcessEnd {
+export interface ProcessExit {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
   readonly error: Error | null;
 }
 
 /** Exit code of a replica with an invalid configuration. Restarting it would not help. */
-export const mistakeExitCode = 2;
+export const configErrorExitCode = 2;
 
 /** Limits the memory that glibc's allocator reserves for mostly idle threads. The Dockerfile sets the same value. */
 const replicaEnvironment = { MALLOC_ARENA_MAX: '2' };
 
 /** One run of a replica process, from spawn to exit. */
 export class ReplicaProcess {
-  readonly ended: Promise<ProcessEnd>;
+  readonly ended: Promise<ProcessExit>;
   /** Resolves when the replica serves clients. Never settles if it exits first. */
   readonly ready: Promise<void>;
   private readonly child: ChildProcess;
@@ -71,14 +71,14 @@ export class ReplicaProcess {
   }
 
   /** Resolves when the process has exited. */
-  stop(signal: NodeJS.Signals): Promise<ProcessEnd> {
-    this.keepsUsRunning(true);
+  stop(signal: NodeJS.Signals): Promise<ProcessExit> {
+    this.setKeepAlive(true);
     this.child.kill(signal);
     return this.ended;
   }
 
   /** Sets whether the child process keeps this process alive. */
-  keepsUsRunning(keeps: boolean): void {
+  setKeepAlive(keeps: boolean): void {
     const { child } = this;
     for (const handle of [child, child.channel, child.stdout as Socket | null, child.stderr as Socket | null]) {
       if (keeps) handle?.ref();
@@ -89,7 +89,7 @@ export class ReplicaProcess {
 
 function argumentsOf(replica: number, { shape, dataDir, zooKeeper, settings }: ClusterSetup): readonly string[] {
   const ports = portsOf(shape.basePort, replica);
-  const folder = dataFolderOf(dataDir, replica);
+  const folder = replicaDataDir(dataDir, replica);
   const own: ReplicaSettings = {
     replica,
     members: membersOf(shape),

@@ -6,11 +6,11 @@ import { StartError } from './start-error';
  * Candidate locations of the replica program, relative to this file. The first three apply to the installed package and the last to the
  * repository.
  */
-const places = ['replica', '../replica', '../../replica', '../../../services/replica'];
+const candidates = ['replica', '../replica', '../../replica', '../../../services/replica'];
 
 /** Returns the path of the bundled replica program. */
 export function replicaProgram(): string {
-  const files = places.map((place) => join(__dirname, place, 'dist', 'replica.js'));
+  const files = candidates.map((place) => join(__dirname, place, 'dist', 'replica.js'));
   const found = files.find((file) => existsSync(file));
   if (found !== undefined) return found;
   throw new StartError(

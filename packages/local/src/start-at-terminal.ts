@@ -1,7 +1,7 @@
 import { ConsoleError, startConsole } from '@grove/console';
-import { addressesOf, defaultBasePort, firstTakenPort, numbersOf } from './addresses';
-import { clusterIn, emptyFolder, markFolder } from './data-folder';
-import { KeptReplica } from './kept-replica';
+import { addressesOf, defaultBasePort, firstPortInUse, replicaNumbers } from './addresses';
+import { readClusterLayout, deleteClusterData, writeClusterLayout } from './data-folder';
+import { SupervisedReplica } from './kept-replica';
 import { replicaProgram } from './replica-program';
 import { StartError } from './start-error';
 import { readStartOptions, startUsage, UsageError, type StartOptions } from './start-options';
@@ -21,7 +21,7 @@ export interface StartTerminal {
 }
 
 /** Describes how the command was invoked. */
-export interface StartCall {
+export interface StartInvocation {
   /** The command name shown in the usage line. */
   readonly command: string;
   /** Help lines for the caller's additional options. */
@@ -34,7 +34,7 @@ export interface StartCall {
  * Runs a local cluster until a signal stops it. Returns the exit code: 0 if it stopped normally, 1 on failure, 2 for invalid options or
  * settings.
  */
-export async function startAtTerminal(args: readonly string[], call: StartCall, terminal: StartTerminal): Promise<number> {
+export async function startAtTerminal(args: readonly string[], call: StartInvocation, terminal: StartTerminal): Promise<number> {
   try {
     const options = readStartOptions(args, call.directory);
     if (options.help) {
@@ -43,7 +43,7 @@ export async function startAtTerminal(args: readonly string[], call: StartCall, 
     }
     replicaProgram();
     await checkPorts(options);
-    prepareFolder(options);
+    prepareDataDirectory(options);
     return await supervise(options, terminal);
   } catch (error) {
     if (!(error instanceof StartError)) throw error;
@@ -53,7 +53,7 @@ export async function startAtTerminal(args: readonly string[], call: StartCall, 
 }
 
 async function checkPorts(options: StartOptions): Promise<void> {
-  const taken = await firstTakenPort(options, options.zooKeeper);
+  const taken = await firstPortInUse(options, options.zooKeeper);
   if (taken === null) return;
   const advice =
     taken.use === 'zooKeeper'
@@ -63,23 +63,23 @@ async function checkPorts(options: StartOptions): Promise<void> {
 }
 
 /** Refuses a data directory with a different cluster layout, because the members and their addresses are part of the data. */
-function prepareFolder(options: StartOptions): void {
+function prepareDataDirectory(options: StartOptions): void {
   const { dataDir, replicas, basePort, fresh } = options;
-  if (fresh) emptyFolder(dataDir);
-  const made = clusterIn(dataDir);
-  if (made !== null && (made.replicas !== replicas || made.basePort !== basePort)) {
+  if (fresh) deleteClusterData(dataDir);
+  const existing = readClusterLayout(dataDir);
+  if (existing !== null && (existing.replicas !== replicas || existing.basePort !== basePort)) {
     throw new StartError(
-      `${dataDir} contains a ${made.replicas}-replica cluster with base port ${made.basePort}: use --replicas ${made.replicas} --base-port ${made.basePort}, a different --data directory, or --fresh.`,
+      `${dataDir} contains a ${existing.replicas}-replica cluster with base port ${existing.basePort}: use --replicas ${existing.replicas} --base-port ${existing.basePort}, a different --data directory, or --fresh.`,
     );
   }
-  markFolder(dataDir, options);
+  writeClusterLayout(dataDir, options);
 }
 
 function supervise(options: StartOptions, terminal: StartTerminal): Promise<number> {
   const print = (line: string): void => terminal.out(`${line}\n`);
   return new Promise((end) => {
     let stoppedAt: number | null = null;
-    let page: Page | null = null;
+    let webConsole: ConsoleHandle | null = null;
     const stop = (exitCode: number): void => {
       const now = performance.now();
       if (stoppedAt !== null) {
@@ -91,7 +91,7 @@ function supervise(options: StartOptions, terminal: StartTerminal): Promise<numb
       }
       stoppedAt = now;
       print(`stopping ${options.replicas === 1 ? 'the replica' : 'all replicas'} (press Ctrl-C again to force)`);
-      page?.close();
+      webConsole?.close();
       void Promise.all(replicas.map((replica) => replica.stop('SIGTERM'))).then(() => {
         print('stopped');
         end(exitCode);
@@ -105,25 +105,25 @@ function supervise(options: StartOptions, terminal: StartTerminal): Promise<numb
       environment: process.env,
       lifeline: null,
     };
-    const replicas = numbersOf(options).map((number) => new KeptReplica(number, setup, print, terminal.isInteractive, () => stop(2)));
+    const replicas = replicaNumbers(options).map((number) => new SupervisedReplica(number, setup, print, terminal.isInteractive, () => stop(2)));
     for (const signal of stopSignals) process.on(signal, () => stop(0));
     for (const replica of replicas) replica.start();
     void Promise.all(replicas.map(({ ready }) => ready)).then(async () => {
-      page = await startPage(options);
-      if (stoppedAt === null) terminal.out(readyText(options, page));
-      else page?.close();
+      webConsole = await tryStartConsole(options);
+      if (stoppedAt === null) terminal.out(readyText(options, webConsole));
+      else webConsole?.close();
     });
   });
 }
 
 /** The web console. */
-interface Page {
+interface ConsoleHandle {
   /** The console's URL, or the reason why it could not start. The cluster runs either way. */
   readonly address: string;
   close(): void;
 }
 
-async function startPage(options: StartOptions): Promise<Page | null> {
+async function tryStartConsole(options: StartOptions): Promise<ConsoleHandle | null> {
   if (options.consolePort === null) return null;
   try {
     const { url, close } = await startConsole({ port: options.consolePort, endpoints: addressesOf(options, 'client') });
@@ -134,12 +134,12 @@ async function startPage(options: StartOptions): Promise<Page | null> {
   }
 }
 
-function readyText(options: StartOptions, page: Page | null): string {
+function readyText(options: StartOptions, webConsole: ConsoleHandle | null): string {
   const { replicas, basePort, dataDir, zooKeeper } = options;
   const endpoints = addressesOf(options, 'client').join(',');
   const http = addressesOf(options, 'http').map((address) => `http://${address}/status`);
   const zooKeeperLine = zooKeeper ? `  zookeeper ${addressesOf(options, 'zooKeeper').join(',')} (for ZooKeeper clients)\n` : '';
-  const consoleLine = page === null ? '' : `  console   ${page.address}\n`;
+  const consoleLine = webConsole === null ? '' : `  console   ${webConsole.address}\n`;
   const where = basePort === defaultBasePort && replicas === 3 ? '' : `  export GROVE_ENDPOINTS=${endpoints}\n`;
   return `
 Grove is ready: endpoints ${endpoints}

@@ -53,16 +53,16 @@ export function readStartOptions(args: readonly string[], directory: string): St
   const values = valuesOf(args);
   const logLevel = values['log-level'];
   if (!logLevels.includes(logLevel)) throw new UsageError(`--log-level '${logLevel}' is not one of ${logLevels.join(', ')}.`);
-  const basePort = wholeNumber('--base-port', values['base-port'], 1_024, 65_000);
+  const basePort = parseInteger('--base-port', values['base-port'], 1_024, 65_000);
   const consolePort = values['console-port'] ?? String(basePort + consoleOffset);
   return {
-    replicas: wholeNumber('--replicas', values.replicas, 1, 9),
+    replicas: parseInteger('--replicas', values.replicas, 1, 9),
     dataDir: resolve(directory, values.data),
     fresh: values.fresh,
     basePort,
     logLevel,
     zooKeeper: !values['no-zookeeper'],
-    consolePort: values['no-console'] ? null : wholeNumber('--console-port', consolePort, 0, 65_535),
+    consolePort: values['no-console'] ? null : parseInteger('--console-port', consolePort, 0, 65_535),
     help: values.help,
   };
 }
@@ -88,7 +88,7 @@ function valuesOf(args: readonly string[]) {
   }
 }
 
-function wholeNumber(name: string, text: string, min: number, max: number): number {
+function parseInteger(name: string, text: string, min: number, max: number): number {
   const value = /^[0-9]+$/.test(text) ? Number(text) : NaN;
   if (!(value >= min && value <= max)) throw new UsageError(`${name} '${text}' is not an integer from ${min} to ${max}.`);
   return value;

@@ -15,18 +15,18 @@ const script = 'read -r nothing; exec rm -rf -- "$0"';
  * A temporary directory that is deleted once this process and every holder of `lifeline` have exited. A killed process cannot clean up, so
  * a small helper process does it.
  */
-export class TemporaryFolder {
+export class TemporaryDirectory {
   readonly path = mkdtempSync(join(tmpdir(), 'grove-'));
   /** Null if no shell is available, in which case only `remove` deletes the directory. */
   readonly lifeline: Lifeline | null;
-  private readonly keeper: ChildProcess;
+  private readonly cleaner: ChildProcess;
 
   constructor() {
     // A separate process group lets the helper survive Ctrl-C.
-    this.keeper = spawn('sh', ['-c', script, this.path], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
-    this.keeper.on('error', () => undefined);
-    this.lifeline = this.keeper.pid === undefined ? null : (this.keeper.stdin as Lifeline);
-    this.keeper.unref();
+    this.cleaner = spawn('sh', ['-c', script, this.path], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
+    this.cleaner.on('error', () => undefined);
+    this.lifeline = this.cleaner.pid === undefined ? null : (this.cleaner.stdin as Lifeline);
+    this.cleaner.unref();
     this.lifeline?.unref();
   }
 

@@ -31,7 +31,7 @@ function append(term: number, prev: LogPosition, blocks: readonly Block[], commi
 }
 
 /** Returns a manually driven cluster in which replica 1 has this log. */
-function holding(blocks: readonly Block[], instantDisk = true): TestCluster {
+function clusterWithLog(blocks: readonly Block[], instantDisk = true): TestCluster {
   const cluster = new TestCluster({ instantDisk });
   const disk = emptyDisk(configOfIds([1, 2, 3]), 'volume-1');
   disk.blocks = [...blocks];
@@ -46,7 +46,7 @@ describe('append on the follower', () => {
       [1, 1],
       [1, 2],
     ]) as [Block, Block];
-    const cluster = holding([], false);
+    const cluster = clusterWithLog([], false);
     const first = cluster.receive(1, 2, append(1, start, [a]));
     const second = cluster.receive(1, 2, append(1, endOf(a), [b]));
     expect(sends(first)).toMatchObject([{ after: effectsOf(first, 'persist')[0]?.token, message: { accepted: true, index: 1 } }]);
@@ -60,7 +60,7 @@ describe('append on the follower', () => {
 
   it('acknowledges a duplicate block only after the original write is durable', () => {
     const [a] = chainOf([[1, 1]]) as [Block];
-    const cluster = holding([], false);
+    const cluster = clusterWithLog([], false);
     cluster.receive(1, 2, append(1, start, [a]));
     const again = cluster.receive(1, 2, append(1, start, [a]));
     expect(effectsOf(again, 'persist')).toEqual([]);
@@ -74,7 +74,7 @@ describe('append on the follower', () => {
       [1, 1],
       [1, 1],
     ]) as [Block, Block];
-    const cluster = holding([], false);
+    const cluster = clusterWithLog([], false);
     const effects = cluster.receive(1, 2, append(1, start, [a, b], 9));
     expect(effectsOf(effects, 'commit')).toEqual([]);
     cluster.sync(1);
@@ -83,7 +83,7 @@ describe('append on the follower', () => {
   });
 
   it('does not assume that the log matches because it is long enough (§3.5)', () => {
-    const cluster = holding(
+    const cluster = clusterWithLog(
       chainOf([
         [1, 1],
         [1, 1],
@@ -112,7 +112,7 @@ describe('append on the follower', () => {
       [1, 2],
       [3, 2],
     ]);
-    const cluster = holding(ours);
+    const cluster = clusterWithLog(ours);
     const effects = cluster.receive(1, 2, append(3, endOf(common[1] as Block), theirs.slice(2)));
     expect(effectsOf(effects, 'truncated')).toEqual([{ type: 'truncated', fromIndex: 4 }]);
     expect(effectsOf(effects, 'persist')).toMatchObject([
@@ -127,7 +127,7 @@ describe('append on the follower', () => {
       [1, 1],
       [1, 1],
     ]);
-    const cluster = holding(blocks);
+    const cluster = clusterWithLog(blocks);
     const effects = cluster.receive(1, 2, append(1, start, blocks.slice(0, 1)));
     expect(effectsOf(effects, 'truncated')).toEqual([]);
     expect(cluster.at(1).raft.lastIndex).toBe(3);
@@ -142,7 +142,7 @@ describe('append on the follower', () => {
       [1, 1],
       [2, 1],
     ]);
-    const cluster = holding(ours);
+    const cluster = clusterWithLog(ours);
     cluster.receive(1, 2, append(1, endOf(ours[1] as Block), [], 2));
     expect(cluster.at(1).raft.commitIndex).toBe(2);
     expect(() => cluster.receive(1, 3, append(2, endOf(theirs[0] as Block), theirs.slice(1)))).toThrow(
@@ -164,7 +164,7 @@ describe('append on the follower', () => {
       const last = kept[kept.length - 1];
       const prev = last === undefined ? start : endOf(last);
       const fresh = testSealer.seal(prev, 9, 'entries', 2, textBytes('new'));
-      const cluster = holding(ours);
+      const cluster = clusterWithLog(ours);
       cluster.receive(1, 2, append(9, prev, [fresh]));
       expect(cluster.at(1).disk.blocks).toEqual([...kept, fresh]);
     }
@@ -197,7 +197,7 @@ describe('append on the follower', () => {
       [1, 1],
       [1, 1],
     ]);
-    const cluster = holding([], false);
+    const cluster = clusterWithLog([], false);
     let prev = start;
     for (const block of blocks) {
       cluster.receive(1, 2, append(1, prev, [block], prev.index));
@@ -220,7 +220,7 @@ describe('append on the follower', () => {
       [1, 1],
       [1, 1],
     ]) as [Block, Block, Block];
-    const cluster = holding([]);
+    const cluster = clusterWithLog([]);
     const effects = cluster.receive(1, 2, append(1, start, [a, c]));
     expect(effectsOf(effects, 'persist').flatMap((persist) => persist.blocks)).toEqual([]);
     expect(sentOf(effects, 'appendReply')).toMatchObject([{ accepted: false }]);
@@ -265,7 +265,7 @@ describe('append on the follower', () => {
       [1, 1],
       [1, 1],
     ]);
-    const cluster = holding(blocks);
+    const cluster = clusterWithLog(blocks);
     const effects = cluster.receive(1, 2, append(1, { index: 2, term: 1, chain: 12345 }, []));
     expect(sentOf(effects, 'appendReply')).toMatchObject([{ accepted: false, refusedIndex: 2, index: 1 }]);
     expect(notes(effects)).toContain('corrupt');

@@ -11,16 +11,16 @@ type Append = Extract<Message, { type: 'append' }>;
 export function onAppend(core: Core, from: ReplicaId, append: Append): void {
   // The snapshot being installed replaces the entire log, so an append now would be written to the old log.
   if (core.incoming?.installing === true) return;
-  const flaw = gapIn(append);
-  if (flaw !== null) {
-    core.note(`rejected an append from replica ${from}: ${flaw}`);
-    refuse(core, from, append.prev.index, core.log.last);
+  const problem = validateAppend(append);
+  if (problem !== null) {
+    core.note(`rejected an append from replica ${from}: ${problem}`);
+    rejectAppend(core, from, append.prev.index, core.log.last);
     return;
   }
   const { following } = core;
   following.leaderCommit = Math.max(following.leaderCommit, append.commitIndex);
   following.learntCommit = append.commitIndex;
-  following.appendHeard = true;
+  following.appendReceived = true;
   const blocks = skipCompacted(core, append);
   if (blocks === null) {
     // The entire append lies in the compacted prefix, which is committed and therefore matches.
@@ -30,7 +30,7 @@ export function onAppend(core: Core, from: ReplicaId, append: Append): void {
   const prev = blocks.length < append.blocks.length ? core.log.start : append.prev;
   const mismatch = mismatchAt(core, from, prev);
   if (mismatch !== null) {
-    refuse(core, from, append.prev.index, mismatch);
+    rejectAppend(core, from, append.prev.index, mismatch);
     return;
   }
   store(core, from, blocks);
@@ -43,7 +43,7 @@ export function onAppend(core: Core, from: ReplicaId, append: Append): void {
  * Returns an error message if the blocks of an append are not contiguous and well formed, otherwise null. Both the sender and the receiver
  * check this, so a gap is never stored.
  */
-export function gapIn(append: Append): string | null {
+export function validateAppend(append: Append): string | null {
   let { index, term } = append.prev;
   for (const block of append.blocks) {
     if (block.firstIndex !== index + 1 || block.lastIndex < block.firstIndex) {
@@ -152,7 +152,7 @@ function acknowledge(core: Core, to: ReplicaId, index: number): void {
 }
 
 /** Sends a rejection, ordered after all earlier acknowledgements, because the leader trusts the most recent reply. */
-export function refuse(core: Core, to: ReplicaId, refusedIndex: number, hint: LogPosition): void {
+export function rejectAppend(core: Core, to: ReplicaId, refusedIndex: number, hint: LogPosition): void {
   core.send(
     to,
     { type: 'appendReply', term: core.term, accepted: false, index: hint.index, hintTerm: hint.term, hintChain: hint.chain, refusedIndex },
@@ -164,6 +164,6 @@ export function refuse(core: Core, to: ReplicaId, refusedIndex: number, hint: Lo
  * Prompts the leader to send an append by rejecting `index`. Used to verify that the logs match at `index`, or to learn the leader's commit
  * index.
  */
-export function askForAppend(core: Core, leader: ReplicaId, index: number): void {
-  refuse(core, leader, index, hintBefore(core, index, Number.MAX_SAFE_INTEGER));
+export function requestAppend(core: Core, leader: ReplicaId, index: number): void {
+  rejectAppend(core, leader, index, hintBefore(core, index, Number.MAX_SAFE_INTEGER));
 }

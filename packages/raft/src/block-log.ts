@@ -1,7 +1,7 @@
 import { fail } from './invariant';
 import type { Block, BlockType, LogPosition } from './types';
 
-interface HeldBlock {
+interface IndexedBlock {
   readonly type: BlockType;
   readonly term: number;
   readonly firstIndex: number;
@@ -18,7 +18,7 @@ interface HeldBlock {
  */
 export class BlockLog {
   private origin: LogPosition;
-  private held: HeldBlock[] = [];
+  private held: IndexedBlock[] = [];
   /** Index into `held` of the oldest block whose bytes are cached. */
   private cachedFrom = 0;
   private cachedBytes = 0;
@@ -56,19 +56,19 @@ export class BlockLog {
   /** Returns the position of the block that ends exactly at `index`, or null. */
   positionAt(index: number): LogPosition | null {
     if (index === this.origin.index) return this.origin;
-    const block = this.held[this.placeOf(index)];
+    const block = this.held[this.slotOf(index)];
     return block !== undefined && block.lastIndex === index ? endOf(block) : null;
   }
 
   /** Returns the term of the entry at `index`, or null if the index is outside the retained log. */
   termAt(index: number): number | null {
     if (index === this.origin.index) return this.origin.term;
-    return this.held[this.placeOf(index)]?.term ?? null;
+    return this.held[this.slotOf(index)]?.term ?? null;
   }
 
   /** Returns the end position of the block that starts at `firstIndex`, or null. */
   blockEndFrom(firstIndex: number): LogPosition | null {
-    const block = this.held[this.placeOf(firstIndex)];
+    const block = this.held[this.slotOf(firstIndex)];
     return block !== undefined && block.firstIndex === firstIndex ? endOf(block) : null;
   }
 
@@ -126,7 +126,7 @@ export class BlockLog {
 
   /** Removes the block that starts at `firstIndex` and all later blocks. */
   truncateFrom(firstIndex: number): void {
-    const place = this.placeOf(firstIndex);
+    const place = this.slotOf(firstIndex);
     if (this.held[place]?.firstIndex !== firstIndex) fail(`cannot truncate at index ${firstIndex}: no block starts there`);
     for (let at = Math.max(place, this.cachedFrom); at < this.held.length; at++) this.cachedBytes -= this.held[at]?.byteLength ?? 0;
     this.held.length = place;
@@ -140,7 +140,7 @@ export class BlockLog {
     if (own === null || own.term !== to.term || own.chain !== to.chain) {
       fail(`cannot compact to index ${to.index} of term ${to.term}: the log has ${own === null ? 'no block end' : `term ${own.term}`} at that index`);
     }
-    const place = this.placeOf(to.index) + 1;
+    const place = this.slotOf(to.index) + 1;
     for (let at = this.cachedFrom; at < place; at++) this.cachedBytes -= this.held[at]?.byteLength ?? 0;
     this.held = this.held.slice(place);
     this.cachedFrom = Math.max(0, this.cachedFrom - place);
@@ -162,7 +162,7 @@ export class BlockLog {
   read(firstIndex: number, maxBytes: number): Block[] | null {
     const blocks: Block[] = [];
     if (firstIndex > this.lastIndex) return blocks;
-    let place = this.placeOf(firstIndex);
+    let place = this.slotOf(firstIndex);
     if (this.held[place]?.firstIndex !== firstIndex) fail(`cannot read at index ${firstIndex}: no block starts there`);
     let bytes = 0;
     for (; place < this.held.length; place++) {
@@ -177,7 +177,7 @@ export class BlockLog {
   }
 
   /** Returns the index into `held` of the block that contains `index`, or `held.length` if there is none. */
-  private placeOf(index: number): number {
+  private slotOf(index: number): number {
     let low = 0;
     let high = this.held.length;
     while (low < high) {
@@ -191,7 +191,7 @@ export class BlockLog {
   }
 }
 
-function endOf(block: HeldBlock): LogPosition {
+function endOf(block: IndexedBlock): LogPosition {
   return { index: block.lastIndex, term: block.term, chain: block.chain };
 }
 

@@ -8,10 +8,10 @@ function settings(seed: number): ChaosSettings {
 }
 
 /** Returns the first violation caused by an injected bug, or null. */
-function hunt(planted: Partial<ChaosSettings>): string | null {
+function findViolation(injected: Partial<ChaosSettings>): string | null {
   for (let seed = 1; seed <= 300; seed++) {
     try {
-      new Chaos({ ...settings(seed), ...planted }).run();
+      new Chaos({ ...settings(seed), ...injected }).run();
     } catch (error) {
       return error instanceof Error ? error.message : String(error);
     }
@@ -31,6 +31,6 @@ describe('seeded random faults', () => {
   });
 
   it('expose an injected bug that reports unsynced writes as durable (§3.8)', () => {
-    expect(hunt({ skipSync: true })).toMatch(/lacks the committed|conflicting block|remove committed|stale read|matched/);
+    expect(findViolation({ skipSync: true })).toMatch(/lacks the committed|conflicting block|remove committed|stale read|matched/);
   });
 });

@@ -46,7 +46,7 @@ describe('commit', () => {
 
   it('S17 waits for the fsync in a single-replica cluster (etcd 14370)', () => {
     const cluster = new TestCluster({ voters: [1], instantDisk: false });
-    cluster.give(1, { type: 'tick' });
+    cluster.input(1, { type: 'tick' });
     cluster.sync(1);
     expect(cluster.at(1).raft.role).toBe('leader');
     cluster.sync(1);

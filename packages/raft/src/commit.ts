@@ -33,9 +33,9 @@ export function followCommit(core: Core): void {
  * when it is durable up to a commit index that the current leader reached in its own term, because that index covers everything committed
  * earlier.
  */
-export function proveWhole(core: Core): void {
+export function checkLogRepaired(core: Core): void {
   const { learntCommit } = core.following;
-  if (!core.damaged || learntCommit === 0 || core.toldCommit < learntCommit) return;
+  if (!core.damaged || learntCommit === 0 || core.reportedCommit < learntCommit) return;
   if (core.log.positionAt(learntCommit)?.term !== core.term) return;
   core.damaged = false;
   core.note(`the damaged log has been repaired up to index ${learntCommit}`);

@@ -23,8 +23,8 @@ export class ConfigHistory {
   }
 
   /** Returns true if an earlier configuration, which a truncation could restore, satisfies the predicate. */
-  mayReturnTo(isSuch: (config: ClusterConfig) => boolean): boolean {
-    return this.steps.some(({ config }, at) => at < this.steps.length - 1 && isSuch(config));
+  mayReturnTo(predicate: (config: ClusterConfig) => boolean): boolean {
+    return this.steps.some(({ config }, at) => at < this.steps.length - 1 && predicate(config));
   }
 
   push(index: number, config: ClusterConfig): void {
@@ -39,7 +39,7 @@ export class ConfigHistory {
   }
 
   /** Discards configurations that can no longer be restored, given that entries up to `index` will never be truncated. */
-  settleTo(index: number): void {
+  commitTo(index: number): void {
     while (this.steps.length > 1 && (this.steps[1]?.index ?? Infinity) <= index) this.steps.shift();
   }
 

@@ -34,7 +34,7 @@ export interface Candidacy {
 }
 
 /** State that exists only on the leader. */
-export interface Leadership {
+export interface LeaderState {
   /** Index of this term's no-op (Raft §6.4). Reads and configuration changes wait until it is committed. */
   readonly noopIndex: number;
   readonly peers: Map<ReplicaId, Progress>;
@@ -43,12 +43,12 @@ export interface Leadership {
   round: number;
   heartbeatDueMs: number;
   /** Check-quorum is suspended until this time, so that a new heartbeat round can complete after a local pause. */
-  quorumJudgeFromMs: number;
+  quorumCheckFromMs: number;
   transfer: { readonly to: ReplicaId; readonly deadlineMs: number; sent: boolean } | null;
 }
 
 /** A follower's view of its leader. Reset whenever the leader or the term changes. */
-export interface Following {
+export interface FollowerState {
   /** Highest index known to match the leader's log. Committed entries always match. */
   matched: number;
   /** Highest commit index received from this leader. */
@@ -56,7 +56,7 @@ export interface Following {
   /** The leader's full commit index, from its latest append, or 0 before the first append. */
   learntCommit: number;
   /** True if an append has arrived since the last heartbeat. */
-  appendHeard: boolean;
+  appendReceived: boolean;
 }
 
 /** A snapshot being received from the leader. */
@@ -93,35 +93,35 @@ export class Core {
   role: Role;
   leader: ReplicaId | null = null;
   candidacy: Candidacy | null = null;
-  leading: Leadership | null = null;
-  following: Following;
+  leading: LeaderState | null = null;
+  following: FollowerState;
   incoming: IncomingSnapshot | null = null;
 
   /** Highest index known to be committed. The commit index reported to the caller is capped at the local durable index. */
   commitIndex: number;
-  toldCommit: number;
-  private configToldCommitted: number;
+  reportedCommit: number;
+  private configReportedCommit: number;
 
   /** Time of the last message from the current leader, or -Infinity if its lease was dropped. */
-  leaderHeardMs = -Infinity;
+  leaderContactMs = -Infinity;
   electionDeadlineMs: number;
   private electionTimeoutMs: number;
   /** Use short election delays until a leader is heard from. Set after the leader's connection is reset, and in a new cluster. */
-  quick = false;
+  fastElection = false;
   redialled = false;
   /**
    * True if this replica has already yielded to another candidate in this term. It yields at most once, so a candidate that cannot win does
    * not block the election.
    */
-  gaveWay = false;
+  hasYielded = false;
   /** Peers that have sent nothing since their connection was reset. */
   readonly unreachable = new Set<ReplicaId>();
   /** Timeouts are not evaluated before this time, so that queued messages are processed first after a late tick. */
-  judgeFromMs = -Infinity;
+  timeoutsSuspendedUntilMs = -Infinity;
   damaged: boolean;
   snapshot: { readonly meta: SnapshotMeta; readonly chunks: number } | null;
 
-  private told: { role: Role; term: number; leader: ReplicaId | null; ready: boolean };
+  private reportedRole: { role: Role; term: number; leader: ReplicaId | null; ready: boolean };
   private readonly random: () => number;
   private electorate: Electorate = [];
   private voterIds: readonly ReplicaId[] = [];
@@ -142,31 +142,31 @@ export class Core {
     const snapshotIndex = start.snapshot?.meta.index ?? 0;
     this.log = new BlockLog(start.logStart, options.logCacheBytes);
     this.configs = new ConfigHistory(snapshotIndex, start.snapshot?.meta.config ?? start.config);
-    this.moved.follow(this.config, true, nowMs);
+    this.moved.update(this.config, true, nowMs);
     for (const block of start.blocks) {
       this.log.append(block, block.lastIndex);
       if (block.type !== 'config' || block.lastIndex <= snapshotIndex) continue;
       this.configs.push(block.lastIndex, configOf(block));
-      this.moved.follow(this.config, block.lastIndex <= (start.committed ?? 0), nowMs);
+      this.moved.update(this.config, block.lastIndex <= (start.committed ?? 0), nowMs);
     }
     if (this.log.last.term > this.term) fail(`the log ends in term ${this.log.last.term}, but the hard state has term ${this.term}`);
     if (this.log.lastIndex < snapshotIndex) fail(`the log ends at ${this.log.lastIndex}, before its snapshot at ${snapshotIndex}`);
-    this.toldCommit = Math.max(snapshotIndex, start.logStart.index);
-    this.configToldCommitted = this.toldCommit;
-    this.commitIndex = Math.max(this.toldCommit, start.committed ?? 0);
+    this.reportedCommit = Math.max(snapshotIndex, start.logStart.index);
+    this.configReportedCommit = this.reportedCommit;
+    this.commitIndex = Math.max(this.reportedCommit, start.committed ?? 0);
     if (this.commitIndex > this.log.lastIndex) fail(`the commit index is ${this.commitIndex}, but the log ends at ${this.log.lastIndex}`);
     this.persists = new PersistQueue(this.log.lastIndex);
     this.followerReads = new FollowerReads(Math.floor(start.random() * 2 ** 40));
-    this.following = { matched: this.commitIndex, leaderCommit: 0, learntCommit: 0, appendHeard: false };
+    this.following = { matched: this.commitIndex, leaderCommit: 0, learntCommit: 0, appendReceived: false };
     this.electionTimeoutMs = this.drawElectionTimeout();
     this.electionDeadlineMs = nowMs + this.electionTimeoutMs;
     this.countVoters();
     this.role = this.selfVotes ? 'follower' : 'learner';
-    this.told = { role: this.role, term: this.term, leader: null, ready: false };
+    this.reportedRole = { role: this.role, term: this.term, leader: null, ready: false };
     // A sole voter can elect itself immediately.
     if (this.isSoleVoter && this.canVote) this.electionDeadlineMs = nowMs;
     else if (start.isNewCluster === true && this.canVote) {
-      this.quick = true;
+      this.fastElection = true;
       this.scheduleElection();
     }
   }
@@ -200,7 +200,7 @@ export class Core {
    * True if this replica may campaign. That includes a replica whose removal as a voter is not yet known to be committed (§4.2.2): the
    * other voters may need its vote, which it would refuse them because their logs are shorter. Its own vote does not count in that case.
    */
-  get mayStand(): boolean {
+  get canCampaign(): boolean {
     const { id } = this.options;
     return !this.damaged && (this.selfVotes || (!this.voterIds.includes(id) && this.configs.mayReturnTo((config) => this.votesIn(config))));
   }
@@ -223,17 +223,17 @@ export class Core {
   configChanged(): void {
     this.countVoters();
     const index = this.configs.currentIndex;
-    const committed = index <= this.configToldCommitted;
-    this.moved.follow(this.config, committed, this.nowMs);
+    const committed = index <= this.configReportedCommit;
+    this.moved.update(this.config, committed, this.nowMs);
     this.effects.push({ type: 'configChanged', config: this.config, index, committed });
     if (this.role === 'learner' && this.selfVotes) {
       this.role = 'follower';
       this.restartElectionTimer();
-      this.tellRole();
+      this.reportRole();
     } else if (!this.selfVotes && (this.role === 'follower' || this.role === 'candidate')) {
       this.role = 'learner';
       this.candidacy = null;
-      this.tellRole();
+      this.reportRole();
     }
   }
 
@@ -264,25 +264,25 @@ export class Core {
 
   /** Schedules the next election: after a short delay if the leader has probably crashed, otherwise after a full timeout. */
   scheduleElection(): void {
-    if (this.quick) this.electionDeadlineMs = this.nowMs + this.random() * this.options.quickElectionDelayMsMax;
+    if (this.fastElection) this.electionDeadlineMs = this.nowMs + this.random() * this.options.quickElectionDelayMsMax;
     else this.restartElectionTimer();
   }
 
   /** Postpones this replica's campaign long enough for another candidate to win. */
-  giveWay(): void {
-    this.gaveWay = true;
-    if (!this.quick) return;
+  yieldToCandidate(): void {
+    this.hasYielded = true;
+    if (!this.fastElection) return;
     const waitMs = (2 + this.random()) * this.options.quickElectionDelayMsMax;
     this.electionDeadlineMs = Math.max(this.electionDeadlineMs, this.nowMs + waitMs);
   }
 
   /** Renews the leader's lease and resets the election timer. */
-  heardLeader(): void {
-    this.leaderHeardMs = this.nowMs;
+  recordLeaderContact(): void {
+    this.leaderContactMs = this.nowMs;
     this.electionDeadlineMs = this.nowMs + this.electionTimeoutMs;
-    this.quick = false;
+    this.fastElection = false;
     this.redialled = false;
-    this.gaveWay = false;
+    this.hasYielded = false;
   }
 
   /** Time for which pending writes have made no progress, or 0 if no write is pending. */
@@ -306,9 +306,9 @@ export class Core {
    * will never return to an earlier term. Pre-votes guarantee nothing, so they do not wait for the term.
    */
   send(to: ReplicaId, message: Message, after = 0): void {
-    const promises = !((message.type === 'vote' || message.type === 'voteReply') && message.preVote);
+    const needsDurableTerm = !((message.type === 'vote' || message.type === 'voteReply') && message.preVote);
     let token = this.persists.isDurable(after) ? 0 : after;
-    if (promises) {
+    if (needsDurableTerm) {
       this.flushHardState();
       token = Math.max(token, this.persists.hardStateToken);
     }
@@ -336,7 +336,7 @@ export class Core {
   }
 
   /** Seals `body` as the next block, appends it to the log and persists it. Leader only. */
-  appendOwn(type: BlockType, count: number, body: Uint8Array, config?: ClusterConfig): Block {
+  appendAsLeader(type: BlockType, count: number, body: Uint8Array, config?: ClusterConfig): Block {
     const prev = this.log.last;
     const sealed = this.sealer.seal(prev, this.term, type, count, body);
     if (sealed.firstIndex !== prev.index + 1 || sealed.lastIndex !== prev.index + count || sealed.term !== this.term) {
@@ -349,12 +349,12 @@ export class Core {
     return block;
   }
 
-  tellRole(): void {
+  reportRole(): void {
     const ready = this.ready;
-    const told = this.told;
-    if (told.role === this.role && told.term === this.term && told.leader === this.leader && told.ready === ready) return;
-    this.told = { role: this.role, term: this.term, leader: this.leader, ready };
-    this.effects.push({ type: 'roleChanged', ...this.told });
+    const reportedRole = this.reportedRole;
+    if (reportedRole.role === this.role && reportedRole.term === this.term && reportedRole.leader === this.leader && reportedRole.ready === ready) return;
+    this.reportedRole = { role: this.role, term: this.term, leader: this.leader, ready };
+    this.effects.push({ type: 'roleChanged', ...this.reportedRole });
   }
 
   /**
@@ -372,14 +372,14 @@ export class Core {
     if (term === this.term && leader !== null && leader === this.leader && this.leading === null) return;
     this.leaveRole(term, leader);
     this.role = this.selfVotes ? 'follower' : 'learner';
-    this.tellRole();
+    this.reportRole();
   }
 
   /** Becomes a candidate, in the current term for a pre-vote or in the next term for an election. */
   becomeCandidate(term: number): void {
     this.leaveRole(term, null);
     this.role = 'candidate';
-    this.tellRole();
+    this.reportRole();
   }
 
   /** Clears the state of the current role and fails its pending reads. */
@@ -389,14 +389,14 @@ export class Core {
       this.term = term;
       this.votedFor = null;
       this.hardStateDirty = true;
-      this.gaveWay = false;
+      this.hasYielded = false;
     }
     const led = this.leading;
     this.leading = null;
     this.candidacy = null;
     this.leader = leader;
-    this.leaderHeardMs = leader === null ? -Infinity : this.nowMs;
-    this.following = { matched: this.commitIndex, leaderCommit: 0, learntCommit: 0, appendHeard: false };
+    this.leaderContactMs = leader === null ? -Infinity : this.nowMs;
+    this.following = { matched: this.commitIndex, leaderCommit: 0, learntCommit: 0, appendReceived: false };
     if (led !== null) {
       this.restartElectionTimer();
       for (const read of led.reads.takeAll()) this.answerRead(read.origin, read.token, null);
@@ -424,21 +424,21 @@ export class Core {
   // --- commit ---
 
   /** Reports to the caller the highest index that is both committed and locally durable. */
-  tellCommit(): void {
+  reportCommit(): void {
     const index = Math.min(this.commitIndex, this.persists.durableIndex);
-    if (index > this.toldCommit) {
-      this.toldCommit = index;
+    if (index > this.reportedCommit) {
+      this.reportedCommit = index;
       this.effects.push({ type: 'commit', index });
     }
     const configIndex = this.configs.currentIndex;
-    if (this.commitIndex > this.configToldCommitted) {
-      const fresh = configIndex > this.configToldCommitted && configIndex <= this.commitIndex;
-      this.configToldCommitted = this.commitIndex;
+    if (this.commitIndex > this.configReportedCommit) {
+      const fresh = configIndex > this.configReportedCommit && configIndex <= this.commitIndex;
+      this.configReportedCommit = this.commitIndex;
       if (fresh) {
-        this.moved.follow(this.config, true, this.nowMs);
+        this.moved.update(this.config, true, this.nowMs);
         this.effects.push({ type: 'configChanged', config: this.config, index: configIndex, committed: true });
       }
-      this.configs.settleTo(this.commitIndex);
+      this.configs.commitTo(this.commitIndex);
     }
   }
 
@@ -453,8 +453,8 @@ export class Core {
     this.log.restartAt(meta);
     this.persists.restartAt(meta.index);
     this.commitIndex = meta.index;
-    this.toldCommit = meta.index;
-    this.configToldCommitted = meta.index;
+    this.reportedCommit = meta.index;
+    this.configReportedCommit = meta.index;
     this.snapshot = { meta, chunks };
     this.following.matched = Math.max(this.following.matched, meta.index);
     this.configs.restartAt(meta.index, meta.config);

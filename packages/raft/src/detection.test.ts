@@ -9,7 +9,7 @@ function advanceSlowly(cluster: TestCluster, ms: number, delayMs: number): void 
       for (let count = cluster.queue.length; count > 0; count--) cluster.deliverOne();
       for (const id of cluster.replicas.keys()) cluster.sync(id);
     }
-    for (const { id, raft } of cluster.replicas.values()) if (raft.nextDeadlineMs <= cluster.nowMs) cluster.give(id, { type: 'tick' });
+    for (const { id, raft } of cluster.replicas.values()) if (raft.nextDeadlineMs <= cluster.nowMs) cluster.input(id, { type: 'tick' });
   }
 }
 
@@ -23,9 +23,9 @@ function withoutLeader(): TestCluster {
 }
 
 /** Fires the replica's election timer without delivering its messages. */
-function ask(cluster: TestCluster, id: number) {
+function startCampaign(cluster: TestCluster, id: number) {
   cluster.nowMs = Math.max(cluster.nowMs, cluster.at(id).raft.nextDeadlineMs);
-  return cluster.give(id, { type: 'tick' });
+  return cluster.input(id, { type: 'tick' });
 }
 
 describe('a connection reset from the leader', () => {
@@ -44,8 +44,8 @@ describe('a connection reset from the leader', () => {
 
   it('causes no split vote if both survivors start a pre-vote simultaneously', () => {
     const cluster = withoutLeader();
-    ask(cluster, 2);
-    ask(cluster, 3);
+    startCampaign(cluster, 2);
+    startCampaign(cluster, 3);
     cluster.settle();
     expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term, leader.raft.ready])).toEqual([[3, 2, true]]);
   });
@@ -59,15 +59,15 @@ describe('a connection reset from the leader', () => {
     cluster.settle();
     cluster.lose = () => false;
     cluster.crash(1);
-    ask(cluster, 2);
-    ask(cluster, 3);
+    startCampaign(cluster, 2);
+    startCampaign(cluster, 3);
     cluster.settle();
     expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term, leader.raft.ready])).toEqual([[2, 2, true]]);
   });
 
   it('counts unreachable voters as rejections and retries a split election immediately', () => {
     const cluster = withoutLeader();
-    ask(cluster, 2);
+    startCampaign(cluster, 2);
     cluster.lose = () => true;
     cluster.receive(2, 3, { type: 'voteReply', term: 2, preVote: true, granted: true });
     expect(cluster.at(2).raft).toMatchObject({ role: 'candidate', term: 2 });
@@ -78,7 +78,7 @@ describe('a connection reset from the leader', () => {
 
   it('waits for the vote of a peer that has reconnected', () => {
     const cluster = withoutLeader();
-    ask(cluster, 2);
+    startCampaign(cluster, 2);
     cluster.receive(2, 3, { type: 'voteReply', term: 2, preVote: true, granted: true });
     cluster.receive(2, 1, { type: 'voteReply', term: 1, preVote: true, granted: false });
     cluster.receive(2, 3, { type: 'voteReply', term: 2, preVote: false, granted: false });
@@ -93,14 +93,14 @@ describe('a connection reset from the leader', () => {
     expect(sentOf(cluster.receive(2, 3, asked), 'voteReply')).toMatchObject([{ granted: true }]);
     expect(cluster.at(2).raft.nextDeadlineMs).toBeGreaterThanOrEqual(cluster.nowMs + 40);
     expect(cluster.at(2).raft.nextDeadlineMs).toBeLessThan(cluster.nowMs + 60);
-    ask(cluster, 2);
+    startCampaign(cluster, 2);
     expect(sentOf(cluster.receive(2, 3, asked), 'voteReply')).toMatchObject([{ granted: true }]);
     expect(cluster.at(2).raft.nextDeadlineMs).toBeLessThan(cluster.nowMs + 20);
   });
 
   it('does not immediately campaign against an election in progress', () => {
     const cluster = withoutLeader();
-    ask(cluster, 2);
+    startCampaign(cluster, 2);
     cluster.receive(2, 3, { type: 'voteReply', term: 2, preVote: true, granted: false });
     expect(cluster.at(2).raft).toMatchObject({ role: 'follower', term: 2 });
     expect(cluster.at(2).raft.nextDeadlineMs).toBeGreaterThanOrEqual(cluster.nowMs + 40);
@@ -109,7 +109,7 @@ describe('a connection reset from the leader', () => {
   it('starts a late pre-vote without the grace period for local pauses', () => {
     const cluster = withoutLeader();
     cluster.nowMs = cluster.at(2).raft.nextDeadlineMs + 200;
-    expect(sentOf(cluster.give(2, { type: 'tick' }), 'vote')).toHaveLength(2);
+    expect(sentOf(cluster.input(2, { type: 'tick' }), 'vote')).toHaveLength(2);
   });
 
   it('elects a new leader within tens of milliseconds if the leader has crashed', () => {
@@ -136,8 +136,8 @@ describe('a connection reset from the leader', () => {
       if (effect.type === 'redial') redials += 1;
       if (effect.type === 'send' && effect.message.type === 'vote' && effect.to === 3) rounds += 1;
     };
-    cluster.give(2, { type: 'peerReset', peer: 1 });
-    cluster.give(2, { type: 'peerReset', peer: 1 });
+    cluster.input(2, { type: 'peerReset', peer: 1 });
+    cluster.input(2, { type: 'peerReset', peer: 1 });
     cluster.advance(200);
     expect(redials).toBe(1);
     expect(rounds).toBeGreaterThan(10);
@@ -149,7 +149,7 @@ describe('a connection reset from the leader', () => {
     cluster.elect(1);
     cluster.advance(500);
     cluster.lose = (message) => (message.from === 1 && message.to === 2) || (message.from === 2 && message.to === 1);
-    cluster.give(2, { type: 'peerReset', peer: 1 });
+    cluster.input(2, { type: 'peerReset', peer: 1 });
     cluster.advance(2000);
     expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term])).toEqual([[1, 1]]);
     expect(cluster.at(2).raft.role).toBe('candidate');
@@ -161,7 +161,7 @@ describe('a connection reset from the leader', () => {
     cluster.advance(500);
     const { term } = cluster.at(2).raft;
     const asked = { type: 'vote', term: term + 1, preVote: true, lastIndex: 99, lastTerm: term, transfer: false } as const;
-    cluster.give(2, { type: 'peerReset', peer: 1 });
+    cluster.input(2, { type: 'peerReset', peer: 1 });
     expect(sentOf(cluster.receive(2, 3, asked), 'voteReply')).toMatchObject([{ granted: true }]);
     cluster.receive(2, 1, { type: 'heartbeat', term, commitIndex: 1, round: 99 });
     expect(sentOf(cluster.receive(2, 3, asked), 'voteReply')).toMatchObject([{ granted: false }]);
@@ -172,7 +172,7 @@ describe('a connection reset from the leader', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     const before = cluster.at(2).raft.nextDeadlineMs;
-    expect(cluster.give(2, { type: 'peerReset', peer: 3 })).toEqual([]);
+    expect(cluster.input(2, { type: 'peerReset', peer: 3 })).toEqual([]);
     expect(cluster.at(2).raft.nextDeadlineMs).toBe(before);
   });
 
@@ -201,7 +201,7 @@ describe('a connection reset from the leader', () => {
     cluster.propose('x', 1);
     cluster.settle();
     cluster.lose = () => false;
-    cluster.give(1, { type: 'peerReset', peer: 2 });
+    cluster.input(1, { type: 'peerReset', peer: 2 });
     cluster.advance(120);
     expect(cluster.at(2).appliedBodies).toEqual(['x']);
   });
@@ -271,6 +271,6 @@ describe('a hung disk', () => {
     three.hungDisks.add(2);
     three.receive(2, 1, { type: 'vote', term: 1, preVote: false, lastIndex: 0, lastTerm: 0, transfer: false });
     three.nowMs = three.at(2).raft.nextDeadlineMs;
-    expect(effectsOf(three.give(2, { type: 'tick' }), 'send')).toEqual([]);
+    expect(effectsOf(three.input(2, { type: 'tick' }), 'send')).toEqual([]);
   });
 });

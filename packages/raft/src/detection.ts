@@ -14,13 +14,13 @@ export function onPeerReset(core: Core, peer: ReplicaId): void {
     return;
   }
   if (peer !== core.leader) return;
-  core.leaderHeardMs = -Infinity;
+  core.leaderContactMs = -Infinity;
   if (!core.redialled) {
     core.redialled = true;
     core.effects.push({ type: 'redial', peer });
   }
-  if (!core.quick && core.mayStand) {
-    core.quick = true;
+  if (!core.fastElection && core.canCampaign) {
+    core.fastElection = true;
     core.scheduleElection();
   }
 }
@@ -30,17 +30,17 @@ export function onPeerReset(core: Core, peer: ReplicaId): void {
  * are suspended for one heartbeat interval. A leader that was paused for longer than an election timeout may have been replaced, so it
  * starts a heartbeat round immediately and checks its quorum after that round.
  */
-export function noticeOwnPause(core: Core, dueMs: number, lastStepMs: number): void {
+export function detectLocalPause(core: Core, dueMs: number, lastStepMs: number): void {
   const { heartbeatIntervalMs, electionTimeoutMsMin, electionTimeoutMsMax } = core.options;
   const late = core.nowMs - dueMs > heartbeatIntervalMs;
   // Allow at most one grace period per election timeout, so that a replica that is always late still detects failures.
-  if (late && core.nowMs - core.judgeFromMs > electionTimeoutMsMax) {
-    core.judgeFromMs = core.nowMs + heartbeatIntervalMs;
+  if (late && core.nowMs - core.timeoutsSuspendedUntilMs > electionTimeoutMsMax) {
+    core.timeoutsSuspendedUntilMs = core.nowMs + heartbeatIntervalMs;
     // A connection reset is direct evidence of failure, so a fast election is not delayed.
-    if (!core.quick) core.electionDeadlineMs = Math.max(core.electionDeadlineMs, core.judgeFromMs);
+    if (!core.fastElection) core.electionDeadlineMs = Math.max(core.electionDeadlineMs, core.timeoutsSuspendedUntilMs);
   }
   if (core.leading !== null && core.nowMs - lastStepMs > electionTimeoutMsMax) {
-    core.leading.quorumJudgeFromMs = core.nowMs + electionTimeoutMsMin;
+    core.leading.quorumCheckFromMs = core.nowMs + electionTimeoutMsMin;
     core.leading.heartbeatDueMs = core.nowMs;
   }
 }

@@ -6,7 +6,7 @@ import { testSealer, textBytes } from './testing/sealer';
 import { Trace } from './testing/trace';
 import type { Block } from './types';
 
-const folder = join(__dirname, 'golden');
+const directory = join(__dirname, 'golden');
 
 /** Each script drives a cluster, and its golden file holds the full trace. `GROVE_GOLDEN=write` regenerates the files. */
 const scripts: Record<string, () => string> = {
@@ -88,9 +88,9 @@ const scripts: Record<string, () => string> = {
     cluster.elect(1);
     const trace = new Trace(cluster);
     trace.heading('two reads at the leader, one at replica 2');
-    cluster.give(1, { type: 'readIndex', token: 1 });
-    cluster.give(1, { type: 'readIndex', token: 2 });
-    cluster.give(2, { type: 'readIndex', token: 3 });
+    cluster.input(1, { type: 'readIndex', token: 1 });
+    cluster.input(1, { type: 'readIndex', token: 2 });
+    cluster.input(2, { type: 'readIndex', token: 3 });
     cluster.settle();
     return trace.text;
   },
@@ -120,10 +120,10 @@ const scripts: Record<string, () => string> = {
     });
     const trace = new Trace(cluster);
     trace.heading('the new volume of replica 3 becomes a learner');
-    cluster.give(1, { type: 'proposeConfig', config: with3(false) });
+    cluster.input(1, { type: 'proposeConfig', config: with3(false) });
     cluster.settle();
     trace.heading('and a voter');
-    cluster.give(1, { type: 'proposeConfig', config: with3(true) });
+    cluster.input(1, { type: 'proposeConfig', config: with3(true) });
     cluster.settle();
     return trace.text;
   },
@@ -133,7 +133,7 @@ const scripts: Record<string, () => string> = {
     cluster.elect(1);
     const trace = new Trace(cluster);
     trace.heading('replica 1 hands over to replica 3');
-    cluster.give(1, { type: 'transferLeadership', to: 3 });
+    cluster.input(1, { type: 'transferLeadership', to: 3 });
     cluster.settle();
     return trace.text;
   },
@@ -141,10 +141,10 @@ const scripts: Record<string, () => string> = {
 
 describe('golden traces', () => {
   it.each(Object.keys(scripts))('%s', (name) => {
-    const file = join(folder, `${name.replaceAll(' ', '-')}.txt`);
+    const file = join(directory, `${name.replaceAll(' ', '-')}.txt`);
     const actual = scripts[name]?.() ?? '';
     if (process.env['GROVE_GOLDEN'] === 'write') {
-      mkdirSync(folder, { recursive: true });
+      mkdirSync(directory, { recursive: true });
       writeFileSync(file, actual);
     }
     expect(existsSync(file)).toBe(true);

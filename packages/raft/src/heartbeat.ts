@@ -1,5 +1,5 @@
-import { askForAppend } from './append';
-import type { Core, Leadership } from './core';
+import { requestAppend } from './append';
+import type { Core, LeaderState } from './core';
 import type { Message, ReplicaId } from './types';
 
 type Heartbeat = Extract<Message, { type: 'heartbeat' }>;
@@ -9,13 +9,13 @@ type HeartbeatReply = Extract<Message, { type: 'heartbeatReply' }>;
  * Sends a round of heartbeats to all members (Raft §3.4). Replies echo the round number, and a quorum of them confirms that this replica
  * was still the leader when the round began (§6.4). Waiting reads are attached to the round.
  */
-export function beginRound(core: Core, leading: Leadership): void {
+export function beginRound(core: Core, leading: LeaderState): void {
   leading.round += 1;
   leading.heartbeatDueMs = core.nowMs + core.options.heartbeatIntervalMs;
   if (core.ready) leading.reads.join(leading.round, core.commitIndex);
   for (const [id, progress] of leading.peers) {
     const commitIndex = Math.min(progress.match, core.commitIndex);
-    progress.toldCommit = Math.max(progress.toldCommit, commitIndex);
+    progress.sentCommit = Math.max(progress.sentCommit, commitIndex);
     core.send(id, { type: 'heartbeat', term: core.term, commitIndex, round: leading.round });
   }
 }
@@ -24,11 +24,11 @@ export function beginRound(core: Core, leading: Leadership): void {
  * Sends the new commit index to followers immediately instead of with the next block, because their clients are waiting for it. Round 0
  * requests no reply.
  */
-export function tellFollowersCommit(core: Core, leading: Leadership): void {
+export function broadcastCommit(core: Core, leading: LeaderState): void {
   for (const [id, progress] of leading.peers) {
     const commitIndex = Math.min(progress.match, core.commitIndex);
-    if (progress.state !== 'replicate' || commitIndex <= progress.toldCommit) continue;
-    progress.toldCommit = commitIndex;
+    if (progress.state !== 'replicate' || commitIndex <= progress.sentCommit) continue;
+    progress.sentCommit = commitIndex;
     core.send(id, { type: 'heartbeat', term: core.term, commitIndex, round: 0 });
   }
 }
@@ -42,23 +42,23 @@ export function onHeartbeat(core: Core, from: ReplicaId, heartbeat: Heartbeat): 
   core.send(from, { type: 'heartbeatReply', term: core.term, round: core.isVoter ? heartbeat.round : 0 });
   if (core.incoming !== null) return;
   // After a restart, the leader considers this log matched but the follower has not verified that. Request an append.
-  const forgotten = heartbeat.commitIndex > following.matched;
+  const matchUnverified = heartbeat.commitIndex > following.matched;
   // A replica with a damaged log needs the leader's full commit index, which only appends carry.
-  const unproven = core.damaged && !following.appendHeard;
-  following.appendHeard = false;
-  if (forgotten) askForAppend(core, from, heartbeat.commitIndex);
-  else if (unproven) askForAppend(core, from, following.matched);
+  const needsCommitIndex = core.damaged && !following.appendReceived;
+  following.appendReceived = false;
+  if (matchUnverified) requestAppend(core, from, heartbeat.commitIndex);
+  else if (needsCommitIndex) requestAppend(core, from, following.matched);
 }
 
 export function onHeartbeatReply(core: Core, from: ReplicaId, reply: HeartbeatReply): void {
   const progress = core.leading?.peers.get(from);
   if (progress === undefined || reply.term !== core.term) return;
-  progress.heard(core.nowMs);
+  progress.recordContact(core.nowMs);
   progress.ackedRound = Math.max(progress.ackedRound, reply.round);
 }
 
 /** Returns the latest heartbeat round acknowledged by a quorum, including the leader. */
-export function confirmedRound(core: Core, leading: Leadership): number {
+export function confirmedRound(core: Core, leading: LeaderState): number {
   return core.reachedByQuorum((voter) => {
     if (voter === core.options.id) return core.isVoter ? leading.round : 0;
     return leading.peers.get(voter)?.ackedRound ?? 0;

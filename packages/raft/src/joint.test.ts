@@ -14,7 +14,7 @@ function start(seed = 1): TestCluster {
 }
 
 function change(cluster: TestCluster, wanted: ClusterConfig, by = 1): readonly Effect[] {
-  return cluster.give(by, { type: 'proposeConfig', config: stepTowards(cluster.at(by).raft.config, wanted) });
+  return cluster.input(by, { type: 'proposeConfig', config: stepTowards(cluster.at(by).raft.config, wanted) });
 }
 
 function voterIds({ members }: ClusterConfig): number[] {
@@ -73,7 +73,7 @@ describe('joint consensus (§4.3)', () => {
       if (effect.type === 'readReady') answers.push(effect.index);
     };
     cluster.propose('x', 1);
-    cluster.give(1, { type: 'readIndex', token: 7 });
+    cluster.input(1, { type: 'readIndex', token: 7 });
     cluster.settle();
     expect(cluster.at(1).raft.commitIndex).toBe(1);
     expect(answers).toEqual([]);

@@ -1,4 +1,4 @@
-import type { Core, Leadership } from './core';
+import type { Core, LeaderState } from './core';
 import { beginRound } from './heartbeat';
 import { Progress } from './progress';
 import { LeaderReads } from './read-queue';
@@ -12,8 +12,8 @@ export function becomeLeader(core: Core): void {
   core.candidacy = null;
   core.role = 'leader';
   core.leader = core.options.id;
-  core.leaderHeardMs = -Infinity;
-  core.quick = false;
+  core.leaderContactMs = -Infinity;
+  core.fastElection = false;
   core.redialled = false;
   core.incoming = null;
   core.leading = {
@@ -22,18 +22,18 @@ export function becomeLeader(core: Core): void {
     reads: new LeaderReads(),
     round: 0,
     heartbeatDueMs: core.nowMs,
-    quorumJudgeFromMs: core.nowMs + core.options.electionTimeoutMsMax,
+    quorumCheckFromMs: core.nowMs + core.options.electionTimeoutMsMax,
     transfer: null,
   };
-  matchPeers(core, core.leading);
-  core.appendOwn('noop', 1, new Uint8Array(0));
-  core.tellRole();
+  syncPeers(core, core.leading);
+  core.appendAsLeader('noop', 1, new Uint8Array(0));
+  core.reportRole();
   // Send heartbeats immediately to stop competing elections. They use a connection that blocks cannot delay.
   beginRound(core, core.leading);
 }
 
 /** Updates the per-follower progress to match the current configuration. A member with a new incarnation starts with fresh progress. */
-export function matchPeers(core: Core, leading: Leadership): void {
+export function syncPeers(core: Core, leading: LeaderState): void {
   const { peers } = leading;
   const members = new Map(core.config.members.filter((member) => member.id !== core.options.id).map((member) => [member.id, member]));
   for (const [id, progress] of peers) {

@@ -70,7 +70,7 @@ describe('check-quorum', () => {
       cluster.advance(200);
       cluster.replicas.set(paused, replica);
       // On waking, the timer fires before the queued messages are processed.
-      cluster.give(paused, { type: 'tick' });
+      cluster.input(paused, { type: 'tick' });
       cluster.advance(1000);
       expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term])).toEqual([[1, 1]]);
     }
@@ -84,7 +84,7 @@ describe('check-quorum', () => {
     cluster.advance(2000);
     expect(cluster.leader.id).not.toBe(1);
     cluster.replicas.set(1, old);
-    cluster.give(1, { type: 'tick' });
+    cluster.input(1, { type: 'tick' });
     cluster.advance(100);
     expect(old.raft.role).toBe('follower');
     expect(old.raft.leader).toBe(cluster.leader.id);
@@ -95,9 +95,9 @@ describe('check-quorum', () => {
     cluster.elect(1);
     // All replicas pause together, so the leader has not been replaced.
     cluster.nowMs += 5000;
-    cluster.give(1, { type: 'tick' });
+    cluster.input(1, { type: 'tick' });
     cluster.settle();
-    for (const id of [2, 3]) cluster.give(id, { type: 'tick' });
+    for (const id of [2, 3]) cluster.input(id, { type: 'tick' });
     cluster.advance(1000);
     expect(cluster.leaders.map((leader) => [leader.id, leader.raft.term])).toEqual([[1, 1]]);
   });

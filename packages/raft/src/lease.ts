@@ -10,14 +10,14 @@ import type { ReplicaId } from './types';
  */
 export function holdsLease(core: Core): boolean {
   const since = core.nowMs - core.options.electionTimeoutMsMin;
-  if (core.leading !== null) return core.isQuorum((voter) => isHeard(core, voter, since));
-  return core.leader !== null && core.leaderHeardMs > since;
+  if (core.leading !== null) return core.isQuorum((voter) => isActiveSince(core, voter, since));
+  return core.leader !== null && core.leaderContactMs > since;
 }
 
 /** Returns true if the leader has heard from `voter` after `sinceMs`. The leader itself counts if it is a voter. */
-export function isHeard(core: Core, voter: ReplicaId, sinceMs: number): boolean {
+export function isActiveSince(core: Core, voter: ReplicaId, sinceMs: number): boolean {
   if (voter === core.options.id) return core.isVoter;
-  return (core.leading?.peers.get(voter)?.heardMs ?? -Infinity) > sinceMs;
+  return (core.leading?.peers.get(voter)?.lastContactMs ?? -Infinity) > sinceMs;
 }
 
 /**
@@ -26,9 +26,9 @@ export function isHeard(core: Core, voter: ReplicaId, sinceMs: number): boolean 
  */
 export function checkQuorum(core: Core): void {
   const { leading } = core;
-  if (leading === null || core.nowMs < leading.quorumJudgeFromMs) return;
+  if (leading === null || core.nowMs < leading.quorumCheckFromMs) return;
   const since = core.nowMs - core.options.electionTimeoutMsMax;
-  if (core.isQuorum((voter) => isHeard(core, voter, since))) return;
-  const heard = core.voters.filter((voter) => isHeard(core, voter, since)).length;
+  if (core.isQuorum((voter) => isActiveSince(core, voter, since))) return;
+  const heard = core.voters.filter((voter) => isActiveSince(core, voter, since)).length;
   core.stepDown(`only ${heard} of ${core.voters.length} voters responded within ${core.options.electionTimeoutMsMax} ms`);
 }

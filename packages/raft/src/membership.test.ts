@@ -26,7 +26,7 @@ describe('membership', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.start(4, emptyDisk({ members: [] }, 'volume-4'));
-    cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2, 3], [4]) });
+    cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2, 3], [4]) });
     cluster.propose('x', 1);
     cluster.settle();
     expect(cluster.at(4).appliedBodies).toEqual(['x']);
@@ -43,7 +43,7 @@ describe('membership', () => {
     const cluster = new TestCluster({ learners: [4] });
     cluster.elect(1);
     cluster.advance(100);
-    cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2, 3, 4]) });
+    cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2, 3, 4]) });
     cluster.advance(100);
     expect(cluster.at(4).raft).toMatchObject({ role: 'follower', canVote: true });
     cluster.crash(1);
@@ -61,8 +61,8 @@ describe('membership', () => {
     cluster.lose = (message) => message.to === 4;
     cluster.elect(1);
     cluster.advance(100);
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2, 3, 4]) }))).toContain('is not a caught-up learner');
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2, 3, 5], [4]) }))).toContain(
+    expect(notes(cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2, 3, 4]) }))).toContain('is not a caught-up learner');
+    expect(notes(cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2, 3, 5], [4]) }))).toContain(
       'is not a caught-up learner',
     );
   });
@@ -71,7 +71,7 @@ describe('membership', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.lose = () => true;
-    const effects = cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2]) });
+    const effects = cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2]) });
     expect(effectsOf(effects, 'configChanged')).toMatchObject([{ index: 2, committed: false }]);
     expect(voterIds(cluster, 1)).toEqual([1, 2]);
     expect(cluster.at(1).raft.commitIndex).toBe(1);
@@ -81,7 +81,7 @@ describe('membership', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.lose = (message) => message.from === 1 || message.to === 1;
-    cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2]) });
+    cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2]) });
     cluster.elect(2);
     cluster.propose('x', 2);
     cluster.settle();
@@ -95,7 +95,7 @@ describe('membership', () => {
     const cluster = new TestCluster({ voters: [1, 2, 3, 4, 5] });
     cluster.elect(1);
     cluster.advance(100);
-    const refused = (config: ClusterConfig): string => notes(cluster.give(1, { type: 'proposeConfig', config }));
+    const refused = (config: ClusterConfig): string => notes(cluster.input(1, { type: 'proposeConfig', config }));
     expect(refused(configOfIds([1, 2, 3]))).toContain('change one voter at a time');
     expect(refused(configOfIds([]))).toContain('no voter');
     expect(refused({ members: [...configOfIds([1, 2, 3, 4, 5]).members, member(5)] })).toContain('listed twice');
@@ -107,7 +107,7 @@ describe('membership', () => {
   it('accepts a change of addresses only', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: moved(cluster, [2]) }))).toBe('');
+    expect(notes(cluster.input(1, { type: 'proposeConfig', config: moved(cluster, [2]) }))).toBe('');
     cluster.settle();
     expect(cluster.at(2).raft.config.members[1]?.peerAddress).toBe('moved-2:7410');
   });
@@ -116,7 +116,7 @@ describe('membership', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.advance(100);
-    const refused = (ids: number[]): string => notes(cluster.give(1, { type: 'proposeConfig', config: moved(cluster, ids) }));
+    const refused = (ids: number[]): string => notes(cluster.input(1, { type: 'proposeConfig', config: moved(cluster, ids) }));
     expect(refused([1, 2])).toContain('would have no quorum');
     cluster.crash(3);
     cluster.advance(1_000);
@@ -126,11 +126,11 @@ describe('membership', () => {
     const two = new TestCluster({ voters: [1, 2] });
     two.elect(1);
     two.advance(100);
-    expect(notes(two.give(1, { type: 'proposeConfig', config: moved(two, [2]) }))).toContain('would have no quorum');
+    expect(notes(two.input(1, { type: 'proposeConfig', config: moved(two, [2]) }))).toContain('would have no quorum');
     const sole = new TestCluster({ voters: [1] });
     sole.elect(1);
     sole.advance(100);
-    expect(notes(sole.give(1, { type: 'proposeConfig', config: moved(sole, [1]) }))).toBe('');
+    expect(notes(sole.input(1, { type: 'proposeConfig', config: moved(sole, [1]) }))).toBe('');
   });
 
   it("S29 does not remove a voter until another voter's new address is confirmed", () => {
@@ -138,7 +138,7 @@ describe('membership', () => {
     cluster.elect(1);
     cluster.advance(100);
     // The same applies to the leader, because peers briefly keep using its old address.
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: moved(cluster, [1]) }))).toBe('');
+    expect(notes(cluster.input(1, { type: 'proposeConfig', config: moved(cluster, [1]) }))).toBe('');
     cluster.advance(100);
     const without = (id: number): ClusterConfig => change(cluster.at(1).raft.config, (members) => members.filter((one) => one.id !== id));
     expect(cluster.at(1).raft.objectionTo(without(2))).toMatchObject({ kind: 'settling' });
@@ -154,7 +154,7 @@ describe('membership', () => {
     cluster.watch = (replica, effect) => {
       if (effect.type === 'configChanged') told.push(`${replica.id} ${effect.committed}`);
     };
-    cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2, 3], [4]) });
+    cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2, 3], [4]) });
     cluster.settle();
     expect([...told].sort()).toEqual(['1 false', '1 true', '2 false', '2 true', '3 false', '3 true']);
   });
@@ -164,7 +164,7 @@ describe('membership', () => {
     const old = cluster.elect(1);
     cluster.advance(100);
     cluster.lose = () => true;
-    cluster.give(1, { type: 'proposeConfig', config: configOfIds([2, 3]) });
+    cluster.input(1, { type: 'proposeConfig', config: configOfIds([2, 3]) });
     cluster.settle();
     expect(old.raft.role).toBe('leader');
     cluster.lose = () => false;
@@ -179,7 +179,7 @@ describe('membership', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.lose = (message) => message.to === 3;
-    cluster.give(1, { type: 'proposeConfig', config: configOfIds([2, 3]) });
+    cluster.input(1, { type: 'proposeConfig', config: configOfIds([2, 3]) });
     cluster.settle();
     // Only one of the two voters has the entry, and the leader's copy does not count.
     expect(cluster.at(1).raft.commitIndex).toBe(1);
@@ -190,7 +190,7 @@ describe('membership', () => {
     cluster.elect(1);
     cluster.advance(100);
     cluster.lose = (message) => message.to === 3 && message.message.type === 'append';
-    cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2]) });
+    cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2]) });
     cluster.lose = () => false;
     cluster.advance(5000);
     expect(cluster.at(3).raft.role).toBe('candidate');
@@ -203,16 +203,16 @@ describe('membership', () => {
     cluster.crash(3);
     cluster.advance(2000);
     cluster.start(4, emptyDisk({ members: [] }, 'volume-4'));
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2, 3], [4]) }))).toBe('');
+    expect(notes(cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2, 3], [4]) }))).toBe('');
     cluster.advance(200);
     expect(cluster.at(4).raft).toMatchObject({ role: 'learner', canVote: false });
     // After the promotion, three of four voters are up, which is a quorum.
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2, 3, 4]) }))).toBe('');
+    expect(notes(cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2, 3, 4]) }))).toBe('');
     cluster.propose('x', 1);
     cluster.advance(200);
     expect(cluster.at(4).appliedBodies).toEqual(['x']);
     // The failed voter can then be removed.
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2, 4]) }))).toBe('');
+    expect(notes(cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2, 4]) }))).toBe('');
     cluster.advance(200);
     expect(voterIds(cluster, 4)).toEqual([1, 2, 4]);
   });
@@ -223,10 +223,10 @@ describe('membership', () => {
     cluster.advance(100);
     cluster.crash(3);
     cluster.advance(2000);
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 3]) }))).toContain('only 1 are known to be reachable');
+    expect(notes(cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 3]) }))).toContain('only 1 are known to be reachable');
     // A leader may remove itself, unless only one of the two remaining voters is up.
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([2, 3]) }))).toContain('only 1 are known to be reachable');
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2]) }))).toBe('');
+    expect(notes(cluster.input(1, { type: 'proposeConfig', config: configOfIds([2, 3]) }))).toContain('only 1 are known to be reachable');
+    expect(notes(cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2]) }))).toBe('');
     cluster.propose('x', 1);
     cluster.settle();
     expect(cluster.at(2).appliedBodies).toEqual(['x']);
@@ -239,7 +239,7 @@ describe('membership', () => {
     const moved = change(cluster.at(1).raft.config, (members) =>
       members.map((one) => (one.id === 4 ? { ...one, peerAddress: 'elsewhere:7410' } : one)),
     );
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: moved }))).toBe('');
+    expect(notes(cluster.input(1, { type: 'proposeConfig', config: moved }))).toBe('');
     cluster.advance(200);
     for (const id of [1, 2, 3, 4]) expect(voterIds(cluster, id)).toEqual([1, 2, 3]);
     expect(cluster.at(4).raft).toMatchObject({ role: 'learner', canVote: false });
@@ -249,7 +249,7 @@ describe('membership', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.advance(100);
-    cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2]) });
+    cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2]) });
     cluster.advance(500);
     for (const id of [1, 2, 3]) {
       cluster.crash(id);
@@ -259,8 +259,8 @@ describe('membership', () => {
     expect([1, 2]).toContain(cluster.leader.id);
     expect(voterIds(cluster, cluster.leader.id)).toEqual([1, 2]);
     const { id } = cluster.leader;
-    expect(notes(cluster.give(id, { type: 'proposeConfig', config: configOfIds([1, 2, 3]) }))).toContain('is not a caught-up learner');
-    expect(notes(cluster.give(id, { type: 'proposeConfig', config: configOfIds([1, 2], [3]) }))).toBe('');
+    expect(notes(cluster.input(id, { type: 'proposeConfig', config: configOfIds([1, 2, 3]) }))).toContain('is not a caught-up learner');
+    expect(notes(cluster.input(id, { type: 'proposeConfig', config: configOfIds([1, 2], [3]) }))).toBe('');
     cluster.advance(1000);
     expect(cluster.at(3).raft).toMatchObject({ role: 'learner', canVote: false });
   });
@@ -269,10 +269,10 @@ describe('membership', () => {
     const cluster = new TestCluster();
     cluster.lose = ({ message }) => message.type === 'append';
     cluster.elect(1);
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2]) }))).toContain('not yet committed an entry in its term');
+    expect(notes(cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2]) }))).toContain('not yet committed an entry in its term');
     cluster.lose = () => false;
     cluster.advance(200);
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: configOfIds([1, 2]) }))).toBe('');
+    expect(notes(cluster.input(1, { type: 'proposeConfig', config: configOfIds([1, 2]) }))).toBe('');
   });
 
   it('S21 treats a wiped replica with the same ID as a new member that must catch up before voting', () => {
@@ -292,16 +292,16 @@ describe('membership', () => {
     );
     // It cannot become a voter immediately, since that would remove one voter and add another.
     const atOnce = change(replaced, (members) => members.map((one) => ({ ...one, voter: true })));
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: atOnce }))).toContain('change one voter at a time');
+    expect(notes(cluster.input(1, { type: 'proposeConfig', config: atOnce }))).toContain('change one voter at a time');
     cluster.lose = ({ to, message }) => to === 3 && message.type === 'append';
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: replaced }))).toBe('');
+    expect(notes(cluster.input(1, { type: 'proposeConfig', config: replaced }))).toBe('');
     cluster.advance(200);
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: atOnce }))).toContain('is not a caught-up learner');
+    expect(notes(cluster.input(1, { type: 'proposeConfig', config: atOnce }))).toContain('is not a caught-up learner');
     cluster.lose = () => false;
     cluster.advance(200);
     expect(cluster.at(3).raft).toMatchObject({ role: 'learner', canVote: false });
     expect(cluster.at(3).appliedBodies).toEqual(['x']);
-    expect(notes(cluster.give(1, { type: 'proposeConfig', config: atOnce }))).toBe('');
+    expect(notes(cluster.input(1, { type: 'proposeConfig', config: atOnce }))).toBe('');
     cluster.advance(200);
     expect(cluster.at(3).raft).toMatchObject({ role: 'follower', canVote: true });
     expect(voterIds(cluster, 2)).toEqual([1, 2, 3]);
@@ -315,13 +315,13 @@ describe('leadership transfer', () => {
     cluster.advance(100);
     cluster.lose = (message) => message.to === 2 && message.message.type === 'append';
     cluster.propose('x', 1);
-    const effects = cluster.give(1, { type: 'transferLeadership', to: 2 });
+    const effects = cluster.input(1, { type: 'transferLeadership', to: 2 });
     expect(sentOf(effects, 'timeoutNow')).toEqual([]);
     expect(cluster.at(1).raft.canPropose).toBe(false);
     expect(cluster.propose('refused', 1)).toEqual([]);
     cluster.settle();
     cluster.lose = () => false;
-    cluster.give(1, { type: 'peerReset', peer: 2 });
+    cluster.input(1, { type: 'peerReset', peer: 2 });
     cluster.advance(120);
     expect(cluster.leader.id).toBe(2);
     expect(cluster.leader.appliedBodies).toEqual(['x']);
@@ -334,7 +334,7 @@ describe('leadership transfer', () => {
     cluster.hungDisks.add(2);
     cluster.propose('x', 1);
     cluster.settle();
-    cluster.give(1, { type: 'transferLeadership', to: null });
+    cluster.input(1, { type: 'transferLeadership', to: null });
     cluster.settle();
     expect(cluster.leaders.map((leader) => leader.id)).toEqual([3]);
   });
@@ -344,7 +344,7 @@ describe('leadership transfer', () => {
     cluster.elect(1);
     cluster.advance(100);
     cluster.lose = ({ message }) => message.type === 'timeoutNow';
-    cluster.give(1, { type: 'transferLeadership', to: 2 });
+    cluster.input(1, { type: 'transferLeadership', to: 2 });
     cluster.advance(500);
     expect(cluster.at(1).raft).toMatchObject({ role: 'leader', canPropose: true, term: 1 });
     expect(cluster.at(1).notes.join()).toContain('leadership transfer to replica 2 failed');
@@ -354,7 +354,7 @@ describe('leadership transfer', () => {
     const cluster = new TestCluster({ learners: [4] });
     cluster.elect(1);
     cluster.advance(100);
-    for (const to of [1, 4, 9]) expect(notes(cluster.give(1, { type: 'transferLeadership', to }))).toContain('is the current leader or not a voter');
+    for (const to of [1, 4, 9]) expect(notes(cluster.input(1, { type: 'transferLeadership', to }))).toContain('is the current leader or not a voter');
     expect(cluster.at(1).raft.canPropose).toBe(true);
   });
 });

@@ -1,12 +1,12 @@
-import type { Core, Leadership } from './core';
+import type { Core, LeaderState } from './core';
 import { completed, isJointWith, votesChanged } from './joint';
-import { matchPeers } from './leader';
-import { isHeard } from './lease';
+import { syncPeers } from './leader';
+import { isActiveSince } from './lease';
 import { electorateOf, isQuorum, votersOf } from './quorum';
 import type { ClusterConfig, ReplicaId } from './types';
 
 /** The reason why a configuration change is rejected. */
-export interface ConfigObjection {
+export interface ConfigRejection {
   /**
    * - `notLeading`: this replica is not the leader, or has not yet committed an entry in its term.
    * - `inProgress`: the previous change is uncommitted or incomplete.
@@ -27,8 +27,8 @@ export interface ConfigObjection {
 export function proposeConfig(core: Core, config: ClusterConfig): void {
   const { leading } = core;
   if (leading === null) return;
-  const objection = objectionTo(core, config);
-  if (objection === null) enter(core, leading, config);
+  const objection = checkConfigChange(core, config);
+  if (objection === null) appendConfig(core, leading, config);
   else core.note(`configuration change rejected: ${objection.text}`);
 }
 
@@ -36,20 +36,20 @@ export function proposeConfig(core: Core, config: ClusterConfig): void {
  * Second phase of a joint change (§4.3): once the joint configuration is committed, the leader appends the final one. A later leader does
  * the same after the first commit of its own term.
  */
-export function completeJoint(core: Core, leading: Leadership): void {
+export function completeJoint(core: Core, leading: LeaderState): void {
   if (core.config.joint === undefined || !core.ready || leading.transfer !== null) return;
-  if (core.configs.currentIndex <= core.commitIndex) enter(core, leading, completed(core.config));
+  if (core.configs.currentIndex <= core.commitIndex) appendConfig(core, leading, completed(core.config));
 }
 
-function enter(core: Core, leading: Leadership, config: ClusterConfig): void {
-  const block = core.appendOwn('config', 1, core.sealer.encodeConfig(config), config);
+function appendConfig(core: Core, leading: LeaderState, config: ClusterConfig): void {
+  const block = core.appendAsLeader('config', 1, core.sealer.encodeConfig(config), config);
   core.configs.push(block.lastIndex, config);
   core.configChanged();
-  matchPeers(core, leading);
+  syncPeers(core, leading);
 }
 
 /** Returns the reason why `proposeConfig` would reject this configuration, or null if it would be accepted. */
-export function objectionTo(core: Core, config: ClusterConfig): ConfigObjection | null {
+export function checkConfigChange(core: Core, config: ClusterConfig): ConfigRejection | null {
   const { leading } = core;
   if (leading === null) return { kind: 'notLeading', text: 'this replica is not the leader' };
   // An earlier leader may have committed a change without this replica knowing. Two changes from the same configuration need not have
@@ -60,12 +60,12 @@ export function objectionTo(core: Core, config: ClusterConfig): ConfigObjection 
   }
   if (core.config.joint !== undefined) return { kind: 'inProgress', text: `the configuration change at index ${core.configs.currentIndex} is not complete yet` };
   if (leading.transfer !== null) return { kind: 'handingOver', text: 'a leadership transfer is in progress' };
-  const text = breachOf(core, leading, config);
-  return text === null ? quorumObjection(core, config) : { kind: 'notAllowed', text };
+  const text = findRuleViolation(core, leading, config);
+  return text === null ? checkQuorumReachable(core, config) : { kind: 'notAllowed', text };
 }
 
 /** Describes the membership rule that `config` violates, or returns null. */
-function breachOf(core: Core, leading: Leadership, config: ClusterConfig): string | null {
+function findRuleViolation(core: Core, leading: LeaderState, config: ClusterConfig): string | null {
   const ids = new Set(config.members.map((member) => member.id));
   if (ids.size !== config.members.length) return 'a member is listed twice';
   if (!config.members.some(({ voter }) => voter)) return 'the configuration has no voters';
@@ -93,12 +93,12 @@ function breachOf(core: Core, leading: Leadership, config: ClusterConfig): strin
  *
  * The leader counts only if it remains a voter. A sole voter does not need to be reachable.
  */
-function quorumObjection(core: Core, config: ClusterConfig): ConfigObjection | null {
+function checkQuorumReachable(core: Core, config: ClusterConfig): ConfigRejection | null {
   const since = core.nowMs - core.options.electionTimeoutMsMax;
   const voters = votersOf(config);
   const isSole = voters.length === 1 && voters[0] === core.options.id;
-  const answers = (id: ReplicaId): boolean => id === core.options.id || core.leading?.peers.get(id)?.hasAnswered === true;
-  const isReached = (id: ReplicaId): boolean => (isSole || (!isMoved(core.config, config, id) && answers(id))) && isHeard(core, id, since);
+  const answers = (id: ReplicaId): boolean => id === core.options.id || core.leading?.peers.get(id)?.hasResponded === true;
+  const isReached = (id: ReplicaId): boolean => (isSole || (!isMoved(core.config, config, id) && answers(id))) && isActiveSince(core, id, since);
   if (isQuorum(electorateOf(config), isReached)) {
     const isSettled = (id: ReplicaId): boolean => isSole || core.moved.isSettled(id, core.options.electionTimeoutMsMax, core.nowMs);
     if (isQuorum(electorateOf(config), (id) => isReached(id) && isSettled(id))) return null;

@@ -13,7 +13,7 @@ export class MovedMembers {
   private readonly movedMs = new Map<ReplicaId, number>();
 
   /** Records the address changes in the configuration that has just taken effect. */
-  follow({ members }: ClusterConfig, isCommitted: boolean, nowMs: number): void {
+  update({ members }: ClusterConfig, isCommitted: boolean, nowMs: number): void {
     for (const { id, peerAddress } of members) {
       const before = this.addresses.get(id) ?? peerAddress;
       if (before !== peerAddress) this.movedMs.set(id, Infinity);
@@ -23,12 +23,12 @@ export class MovedMembers {
   }
 
   /**
-   * Returns true if recent contact with the member must have used its current address. `hearingMs` is how long a message counts as recent
+   * Returns true if recent contact with the member must have used its current address. `contactWindowMs` is how long a message counts as recent
    * contact.
    */
-  isSettled(id: ReplicaId, hearingMs: number, nowMs: number): boolean {
+  isSettled(id: ReplicaId, contactWindowMs: number, nowMs: number): boolean {
     const movedMs = this.movedMs.get(id);
     // Allow for other replicas learning of the commit slightly later.
-    return movedMs === undefined || nowMs - movedMs >= MOVED_GRACE_MS + 2 * hearingMs;
+    return movedMs === undefined || nowMs - movedMs >= MOVED_GRACE_MS + 2 * contactWindowMs;
   }
 }

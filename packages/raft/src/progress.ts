@@ -42,19 +42,19 @@ export class Progress {
    * Time of the follower's last message in this term, for check-quorum. Starts at the creation time so that the follower has a chance to
    * respond.
    */
-  heardMs: number;
+  lastContactMs: number;
   /** True once the follower has responded in this term. */
-  hasAnswered = false;
+  hasResponded = false;
   /** The latest heartbeat round that the follower has acknowledged. */
   ackedRound = 0;
   /** The latest commit index sent to the follower. */
-  toldCommit = 0;
+  sentCommit = 0;
   /** True while a `loadBlocks` request for this follower is pending. */
   loading = false;
   snapshot: SnapshotSend | null = null;
   /** Time of the last progress. In-flight data is considered lost after `retransmitTimeoutMs` without progress. */
   progressMs: number;
-  patienceMs: number;
+  retransmitTimeoutMs: number;
   private readonly inFlight: { lastIndex: number; bytes: number }[] = [];
   private bytesInFlight = 0;
 
@@ -63,18 +63,18 @@ export class Progress {
     readonly incarnation: string,
     next: number,
     nowMs: number,
-    private readonly patienceMsMin: number,
+    private readonly retransmitTimeoutMsMin: number,
   ) {
     this.next = next;
-    this.heardMs = nowMs;
+    this.lastContactMs = nowMs;
     this.progressMs = nowMs;
-    this.patienceMs = patienceMsMin;
+    this.retransmitTimeoutMs = retransmitTimeoutMsMin;
   }
 
   /** Records a message from the follower. */
-  heard(nowMs: number): void {
-    this.heardMs = nowMs;
-    this.hasAnswered = true;
+  recordContact(nowMs: number): void {
+    this.lastContactMs = nowMs;
+    this.hasResponded = true;
   }
 
   get inFlightBytes(): number {
@@ -108,7 +108,7 @@ export class Progress {
 
   madeProgress(nowMs: number): void {
     this.progressMs = nowMs;
-    this.patienceMs = this.patienceMsMin;
+    this.retransmitTimeoutMs = this.retransmitTimeoutMsMin;
   }
 
   /** Discards the in-flight state and resumes probing at `next`. */
@@ -117,17 +117,17 @@ export class Progress {
     this.next = next;
     this.probeSentMs = -Infinity;
     this.emptyProbe = false;
-    this.toldCommit = 0;
+    this.sentCommit = 0;
     this.snapshot = null;
     this.inFlight.length = 0;
     this.bytesInFlight = 0;
   }
 
   /** Returns true if the retransmission timeout has expired. Doubles the timeout so that a follower with a hung disk is not flooded. */
-  lostPatience(nowMs: number): boolean {
-    if (nowMs - this.progressMs < this.patienceMs) return false;
+  shouldRetransmit(nowMs: number): boolean {
+    if (nowMs - this.progressMs < this.retransmitTimeoutMs) return false;
     this.progressMs = nowMs;
-    this.patienceMs = Math.min(this.patienceMs * 2, this.patienceMsMin * 16);
+    this.retransmitTimeoutMs = Math.min(this.retransmitTimeoutMs * 2, this.retransmitTimeoutMsMin * 16);
     return true;
   }
 

@@ -1,15 +1,15 @@
 import { onAppend } from './append';
-import { advanceCommit, followCommit, proveWhole } from './commit';
+import { advanceCommit, followCommit, checkLogRepaired } from './commit';
 import { Core } from './core';
 import { checkOptions } from './defaults';
-import { noticeOwnPause, onPeerReset } from './detection';
-import { beginRound, onHeartbeat, onHeartbeatReply, tellFollowersCommit } from './heartbeat';
+import { detectLocalPause, onPeerReset } from './detection';
+import { beginRound, onHeartbeat, onHeartbeatReply, broadcastCommit } from './heartbeat';
 import { fail } from './invariant';
 import { checkQuorum } from './lease';
-import { completeJoint, objectionTo, proposeConfig } from './membership';
-import type { ConfigObjection } from './membership';
-import { askLeader, askReadIndex, onReadIndex, onReadIndexReply, serveReads } from './read-index';
-import { nudge, onAppendReply, onBlocksLoaded, releaseBlocks, replicate } from './replication';
+import { completeJoint, checkConfigChange, proposeConfig } from './membership';
+import type { ConfigRejection } from './membership';
+import { forwardReads, requestReadIndex, onReadIndex, onReadIndexReply, serveReads } from './read-index';
+import { retransmitIfDue, onAppendReply, onBlocksLoaded, releaseBlocks, replicate } from './replication';
 import { onChunkStored, onSnapshotChunk, onSnapshotInstalled } from './snapshot-receive';
 import { onChunkLoaded, onSnapshotChunkReply } from './snapshot-send';
 import { checkDisk, driveTransfer, handOver, transferLeadership } from './transfer';
@@ -55,10 +55,10 @@ export class Raft {
     const dueMs = this.nextDeadlineMs;
     core.nowMs = Math.max(nowMs, core.nowMs);
     core.effects = [];
-    if (input.type === 'tick' || core.leading !== null) noticeOwnPause(core, input.type === 'tick' ? dueMs : Infinity, this.lastStepMs);
+    if (input.type === 'tick' || core.leading !== null) detectLocalPause(core, input.type === 'tick' ? dueMs : Infinity, this.lastStepMs);
     this.lastStepMs = core.nowMs;
-    this.take(input);
-    this.settle();
+    this.dispatch(input);
+    this.advance();
     return core.effects;
   }
 
@@ -70,12 +70,12 @@ export class Raft {
       let due = leading.heartbeatDueMs;
       if (leading.transfer !== null) due = Math.min(due, leading.transfer.deadlineMs);
       if (core.persists.count > 0 && !core.isSoleVoter) {
-        due = Math.min(due, Math.max(core.persists.progressMs + core.options.persistStallMs, core.judgeFromMs));
+        due = Math.min(due, Math.max(core.persists.progressMs + core.options.persistStallMs, core.timeoutsSuspendedUntilMs));
       }
       return due;
     }
-    let due = core.mayStand ? core.electionDeadlineMs : Infinity;
-    if (core.followerReads.isAsking) due = Math.min(due, core.followerReads.sentMs + core.options.electionTimeoutMsMin);
+    let due = core.canCampaign ? core.electionDeadlineMs : Infinity;
+    if (core.followerReads.hasOutstanding) due = Math.min(due, core.followerReads.sentMs + core.options.electionTimeoutMsMin);
     return due;
   }
 
@@ -141,8 +141,8 @@ export class Raft {
   }
 
   /** Returns the reason why `proposeConfig` would reject this configuration, or null if it would be accepted. */
-  objectionTo(config: ClusterConfig): ConfigObjection | null {
-    return objectionTo(this.core, config);
+  objectionTo(config: ClusterConfig): ConfigRejection | null {
+    return checkConfigChange(this.core, config);
   }
 
   /** Number of writes issued but not yet confirmed. */
@@ -186,32 +186,32 @@ export class Raft {
   }
 
   /** Returns true if `peer` has responded within an election timeout. Leader only. */
-  hasHeard(peer: ReplicaId): boolean {
+  isPeerActive(peer: ReplicaId): boolean {
     const { leading, nowMs, options } = this.core;
-    return (leading?.peers.get(peer)?.heardMs ?? -Infinity) > nowMs - options.electionTimeoutMsMax;
+    return (leading?.peers.get(peer)?.lastContactMs ?? -Infinity) > nowMs - options.electionTimeoutMsMax;
   }
 
-  private take(input: Input): void {
+  private dispatch(input: Input): void {
     const { core } = this;
     switch (input.type) {
       case 'tick':
         this.tick();
         return;
       case 'message':
-        this.takeMessage(input.from, input.message);
+        this.dispatchMessage(input.from, input.message);
         return;
       case 'peerReset':
         onPeerReset(core, input.peer);
         return;
       case 'propose':
-        if (this.canPropose) core.appendOwn(input.blockType ?? 'entries', input.count, input.body);
+        if (this.canPropose) core.appendAsLeader(input.blockType ?? 'entries', input.count, input.body);
         return;
       case 'persisted':
         core.persists.confirm(core.nowMs, input.token);
         onOwnVotePersisted(core);
         return;
       case 'readIndex':
-        askReadIndex(core, input.token);
+        requestReadIndex(core, input.token);
         return;
       case 'transferLeadership':
         transferLeadership(core, input.to);
@@ -237,7 +237,7 @@ export class Raft {
     }
   }
 
-  private takeMessage(from: ReplicaId, message: Message): void {
+  private dispatchMessage(from: ReplicaId, message: Message): void {
     const { core } = this;
     if (from === core.options.id) fail(`received a ${message.type} message from this replica's own ID ${from}`);
     core.unreachable.delete(from);
@@ -249,17 +249,17 @@ export class Raft {
         onVoteReply(core, from, message);
         return;
       case 'append':
-        if (this.followsLeader(from, message)) onAppend(core, from, message);
+        if (this.acceptLeader(from, message)) onAppend(core, from, message);
         return;
       case 'heartbeat':
-        if (this.followsLeader(from, message)) onHeartbeat(core, from, message);
+        if (this.acceptLeader(from, message)) onHeartbeat(core, from, message);
         return;
       case 'snapshotChunk':
-        if (this.followsLeader(from, message)) onSnapshotChunk(core, from, message);
+        if (this.acceptLeader(from, message)) onSnapshotChunk(core, from, message);
         return;
       case 'timeoutNow':
         // Leadership transfer (§3.10): campaign immediately. The leader has waived its lease.
-        if (this.followsLeader(from, message)) campaign(core, true);
+        if (this.acceptLeader(from, message)) campaign(core, true);
         return;
       case 'appendReply':
         if (this.isOfThisTerm(message)) onAppendReply(core, from, message);
@@ -267,7 +267,7 @@ export class Raft {
       case 'heartbeatReply':
         if (!this.isOfThisTerm(message)) return;
         onHeartbeatReply(core, from, message);
-        nudge(core, from);
+        retransmitIfDue(core, from);
         return;
       case 'snapshotChunkReply':
         if (this.isOfThisTerm(message)) onSnapshotChunkReply(core, from, message);
@@ -283,7 +283,7 @@ export class Raft {
   }
 
   /** Returns true if the sender is the leader of the current term, and follows it. A deposed leader is sent the newer term (§3.3). */
-  private followsLeader(
+  private acceptLeader(
     from: ReplicaId,
     message: Extract<Message, { type: 'append' | 'heartbeat' | 'snapshotChunk' | 'timeoutNow' }>,
   ): boolean {
@@ -302,7 +302,7 @@ export class Raft {
       }
     }
     core.becomeFollower(message.term, from);
-    core.heardLeader();
+    core.recordLeaderContact();
     return true;
   }
 
@@ -315,10 +315,10 @@ export class Raft {
   private tick(): void {
     const { core } = this;
     if (core.leading === null) {
-      if (core.mayStand && core.nowMs >= core.electionDeadlineMs) campaign(core, false);
+      if (core.canCampaign && core.nowMs >= core.electionDeadlineMs) campaign(core, false);
       return;
     }
-    if (core.nowMs >= core.judgeFromMs) {
+    if (core.nowMs >= core.timeoutsSuspendedUntilMs) {
       checkDisk(core);
       checkQuorum(core);
     }
@@ -327,7 +327,7 @@ export class Raft {
 
   private snapshotTaken(meta: SnapshotMeta, chunks: number, compactTo: LogPosition): void {
     const { core } = this;
-    if (meta.index > core.toldCommit) fail(`the snapshot at ${meta.index} is beyond the reported commit index ${core.toldCommit}`);
+    if (meta.index > core.reportedCommit) fail(`the snapshot at ${meta.index} is beyond the reported commit index ${core.reportedCommit}`);
     if (compactTo.index > meta.index) fail(`cannot compact to ${compactTo.index}, which is beyond the snapshot at ${meta.index}`);
     // A newer snapshot may have been installed in the meantime.
     if (core.snapshot === null || meta.index >= core.snapshot.meta.index) core.snapshot = { meta, chunks };
@@ -335,20 +335,20 @@ export class Raft {
   }
 
   /** Does the work that any input may trigger: commits, reads and replication. */
-  private settle(): void {
+  private advance(): void {
     const { core } = this;
     if (core.leading === null) {
       // Report no commits while the caller is replacing its state with a snapshot.
       if (core.incoming?.installing !== true) {
         followCommit(core);
-        core.tellCommit();
-        proveWhole(core);
+        core.reportCommit();
+        checkLogRepaired(core);
       }
-      askLeader(core);
+      forwardReads(core);
     } else {
       advanceCommit(core);
-      core.tellCommit();
-      core.tellRole();
+      core.reportCommit();
+      core.reportRole();
       if (core.leading !== null) completeJoint(core, core.leading);
       // §4.2.2: a leader that is no longer a voter keeps leading until that change is committed.
       if (!core.isVoter && core.configs.currentIndex <= core.commitIndex) handOver(core, 'this replica is no longer a voter');
@@ -358,7 +358,7 @@ export class Raft {
       driveTransfer(core, leading);
       serveReads(core, leading);
       replicate(core, leading);
-      tellFollowersCommit(core, leading);
+      broadcastCommit(core, leading);
     }
     releaseBlocks(core);
     core.flushHardState();

@@ -6,7 +6,7 @@ describe('read index', () => {
     const cluster = new TestCluster();
     const leader = cluster.elect(1);
     cluster.advance(100);
-    const effects = cluster.give(1, { type: 'readIndex', token: 7 });
+    const effects = cluster.input(1, { type: 'readIndex', token: 7 });
     expect(effectsOf(effects, 'readReady')).toEqual([]);
     expect(sentOf(effects, 'heartbeat')).toHaveLength(2);
     cluster.settle();
@@ -16,7 +16,7 @@ describe('read index', () => {
   it('is returned immediately by a sole voter', () => {
     const cluster = new TestCluster({ voters: [1] });
     cluster.elect(1);
-    expect(effectsOf(cluster.give(1, { type: 'readIndex', token: 1 }), 'readReady')).toEqual([{ type: 'readReady', token: 1, index: 1 }]);
+    expect(effectsOf(cluster.input(1, { type: 'readIndex', token: 1 }), 'readReady')).toEqual([{ type: 'readReady', token: 1, index: 1 }]);
   });
 
   it('batches reads that arrive during a round into the next round (§6.4)', () => {
@@ -26,7 +26,7 @@ describe('read index', () => {
     cluster.watch = (_, effect) => {
       if (effect.type === 'send' && effect.message.type === 'heartbeat' && effect.message.round > 0) heartbeats += 1;
     };
-    for (let token = 1; token <= 100; token++) cluster.give(1, { type: 'readIndex', token });
+    for (let token = 1; token <= 100; token++) cluster.input(1, { type: 'readIndex', token });
     cluster.settle();
     expect(leader.reads.size).toBe(100);
     expect(heartbeats).toBe(4);
@@ -42,7 +42,7 @@ describe('read index', () => {
     cluster.propose('y');
     for (let token = 1; token <= 300; token++) {
       cluster.nowMs += 1;
-      cluster.give(1, { type: 'readIndex', token });
+      cluster.input(1, { type: 'readIndex', token });
       cluster.settle();
     }
     expect(cluster.at(2).raft.commitIndex).toBe(leader.raft.commitIndex);
@@ -57,7 +57,7 @@ describe('read index', () => {
     cluster.delivered = ({ message }) => {
       if (message.type === 'readIndex') questions += 1;
     };
-    for (let token = 1; token <= 50; token++) cluster.give(2, { type: 'readIndex', token });
+    for (let token = 1; token <= 50; token++) cluster.input(2, { type: 'readIndex', token });
     cluster.settle();
     expect([...cluster.at(2).reads.values()]).toEqual(Array.from({ length: 50 }, () => 2));
     expect(questions).toBe(2);
@@ -71,8 +71,8 @@ describe('read index', () => {
     cluster.crash(1, false);
     cluster.lose = ({ message }) => message.type === 'append';
     cluster.elect(2);
-    cluster.give(2, { type: 'readIndex', token: 1 });
-    cluster.give(3, { type: 'readIndex', token: 2 });
+    cluster.input(2, { type: 'readIndex', token: 1 });
+    cluster.input(3, { type: 'readIndex', token: 2 });
     cluster.settle();
     cluster.advance(200);
     expect(cluster.at(2).raft.ready).toBe(false);
@@ -85,7 +85,7 @@ describe('read index', () => {
 
   it('fails if no leader is known', () => {
     const cluster = new TestCluster();
-    expect(effectsOf(cluster.give(1, { type: 'readIndex', token: 5 }), 'readReady')).toEqual([
+    expect(effectsOf(cluster.input(1, { type: 'readIndex', token: 5 }), 'readReady')).toEqual([
       { type: 'readReady', token: 5, index: null },
     ]);
     expect(sentOf(cluster.receive(1, 2, { type: 'readIndex', term: 0, token: 9 }), 'readIndexReply')).toMatchObject([
@@ -97,8 +97,8 @@ describe('read index', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.lose = ({ message }) => message.type === 'readIndex';
-    cluster.give(2, { type: 'readIndex', token: 1 });
-    cluster.give(2, { type: 'readIndex', token: 2 });
+    cluster.input(2, { type: 'readIndex', token: 1 });
+    cluster.input(2, { type: 'readIndex', token: 2 });
     cluster.settle();
     cluster.crash(1);
     cluster.advance(1000);
@@ -112,7 +112,7 @@ describe('read index', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
     cluster.lose = ({ message }) => message.type === 'readIndex';
-    cluster.give(2, { type: 'readIndex', token: 1 });
+    cluster.input(2, { type: 'readIndex', token: 1 });
     cluster.settle();
     cluster.lose = () => false;
     cluster.advance(400);
@@ -122,13 +122,13 @@ describe('read index', () => {
   it('ignores a reply to a request from before a restart', () => {
     const cluster = new TestCluster();
     cluster.elect(1);
-    cluster.give(2, { type: 'readIndex', token: 1 });
+    cluster.input(2, { type: 'readIndex', token: 1 });
     const question = cluster.queue.find(({ message }) => message.type === 'readIndex')?.message;
     if (question?.type !== 'readIndex') throw new Error('not asked');
     cluster.crash(2, false);
     cluster.start(2);
     cluster.advance(60);
-    cluster.give(2, { type: 'readIndex', token: 1 });
+    cluster.input(2, { type: 'readIndex', token: 1 });
     const { term } = cluster.at(1).raft;
     const late = cluster.receive(2, 1, { type: 'readIndexReply', term, token: question.token, index: 1 });
     expect(effectsOf(late, 'readReady')).toEqual([]);
@@ -151,14 +151,14 @@ describe('read index', () => {
     cluster.replicas.set(1, stopped);
     // On resuming, it still considers itself the leader and gets a read before any message.
     cluster.lose = () => false;
-    cluster.give(1, { type: 'readIndex', token: 1 });
+    cluster.input(1, { type: 'readIndex', token: 1 });
     expect(old.raft.role).toBe('leader');
     expect(old.reads.has(1)).toBe(false);
     cluster.settle();
     expect(old.reads.get(1)).toBeNull();
     expect(old.raft.role).toBe('follower');
     cluster.advance(100);
-    cluster.give(1, { type: 'readIndex', token: 2 });
+    cluster.input(1, { type: 'readIndex', token: 2 });
     cluster.settle();
     expect(old.reads.get(2)).toBe(fresh.raft.commitIndex);
   });
@@ -167,7 +167,7 @@ describe('read index', () => {
     const cluster = new TestCluster();
     const old = cluster.elect(1);
     cluster.advance(200);
-    cluster.give(1, { type: 'readIndex', token: 1 });
+    cluster.input(1, { type: 'readIndex', token: 1 });
     // The followers reply to that round, but the leader pauses before processing the replies.
     for (let count = cluster.queue.length; count > 0; count--) cluster.deliverOne();
     const late = cluster.queue.splice(0);
@@ -177,7 +177,7 @@ describe('read index', () => {
     cluster.propose('newer', cluster.leader.id);
     cluster.settle();
     cluster.replicas.set(1, old);
-    cluster.give(1, { type: 'readIndex', token: 2 });
+    cluster.input(1, { type: 'readIndex', token: 2 });
     for (const { from, message } of late) cluster.receive(1, from, message);
     // The late replies confirm the read from before the pause, but not the new one.
     expect([...old.reads]).toEqual([[1, 1]]);
@@ -189,10 +189,10 @@ describe('read index', () => {
     const cluster = new TestCluster();
     const old = cluster.elect(1);
     cluster.lose = ({ message }) => message.type === 'heartbeatReply';
-    cluster.give(1, { type: 'readIndex', token: 1 });
+    cluster.input(1, { type: 'readIndex', token: 1 });
     cluster.settle();
     cluster.lose = () => false;
-    cluster.give(1, { type: 'transferLeadership', to: 2 });
+    cluster.input(1, { type: 'transferLeadership', to: 2 });
     cluster.settle();
     expect(cluster.leader.id).toBe(2);
     expect(old.reads.get(1)).toBeNull();
@@ -205,7 +205,7 @@ describe('read index', () => {
     cluster.elect(2);
     cluster.propose('newer', 2);
     cluster.settle();
-    cluster.give(1, { type: 'readIndex', token: 1 });
+    cluster.input(1, { type: 'readIndex', token: 1 });
     cluster.settle();
     expect(old.reads.has(1)).toBe(false);
     cluster.advance(1000);

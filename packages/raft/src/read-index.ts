@@ -1,4 +1,4 @@
-import type { Core, Leadership } from './core';
+import type { Core, LeaderState } from './core';
 import { beginRound, confirmedRound } from './heartbeat';
 import type { Message, ReplicaId } from './types';
 
@@ -6,7 +6,7 @@ type ReadIndex = Extract<Message, { type: 'readIndex' }>;
 type ReadIndexReply = Extract<Message, { type: 'readIndexReply' }>;
 
 /** Requests a read index for a local reader: an index that covers every acknowledged write (Raft §6.4). */
-export function askReadIndex(core: Core, token: number): void {
+export function requestReadIndex(core: Core, token: number): void {
   if (core.leading !== null) core.leading.reads.add(0, token);
   else if (core.leader === null) core.effects.push({ type: 'readReady', token, index: null });
   else core.followerReads.add(token);
@@ -20,7 +20,7 @@ export function onReadIndex(core: Core, from: ReplicaId, message: ReadIndex): vo
 
 export function onReadIndexReply(core: Core, from: ReplicaId, reply: ReadIndexReply): void {
   if (from !== core.leader || reply.term !== core.term) return;
-  const tokens = core.followerReads.answered(reply.token);
+  const tokens = core.followerReads.completeRequest(reply.token);
   if (tokens === null) return;
   for (const token of tokens) core.effects.push({ type: 'readReady', token, index: reply.index === 0 ? null : reply.index });
 }
@@ -29,24 +29,24 @@ export function onReadIndexReply(core: Core, from: ReplicaId, reply: ReadIndexRe
  * Completes confirmed reads on the leader, and starts a heartbeat round if reads are waiting and no round is in progress. Reads are held
  * until the term's no-op is committed, because the commit index may lag behind acknowledged writes until then.
  */
-export function serveReads(core: Core, leading: Leadership): void {
+export function serveReads(core: Core, leading: LeaderState): void {
   for (;;) {
-    if (leading.reads.roundUnderWay) {
+    if (leading.reads.roundInProgress) {
       for (const read of leading.reads.confirm(confirmedRound(core, leading))) core.answerRead(read.origin, read.token, read.index);
     }
-    if (!core.ready || !leading.reads.hasWaiting || leading.reads.roundUnderWay) return;
+    if (!core.ready || !leading.reads.hasWaiting || leading.reads.roundInProgress) return;
     beginRound(core, leading);
   }
 }
 
 /** Sends a follower's waiting reads to the leader. Only one request is outstanding at a time, and it is retried after a timeout. */
-export function askLeader(core: Core): void {
+export function forwardReads(core: Core): void {
   const { followerReads, leader } = core;
   if (leader === null || core.leading !== null) return;
-  if (followerReads.isAsking) {
+  if (followerReads.hasOutstanding) {
     if (core.nowMs < core.followerReads.sentMs + core.options.electionTimeoutMsMin) return;
-    core.send(leader, { type: 'readIndex', term: core.term, token: followerReads.askAgain(core.nowMs) });
+    core.send(leader, { type: 'readIndex', term: core.term, token: followerReads.retryRequest(core.nowMs) });
   } else if (followerReads.hasWaiting) {
-    core.send(leader, { type: 'readIndex', term: core.term, token: followerReads.ask(core.nowMs) });
+    core.send(leader, { type: 'readIndex', term: core.term, token: followerReads.startRequest(core.nowMs) });
   }
 }

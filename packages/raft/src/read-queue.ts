@@ -26,7 +26,7 @@ export class LeaderReads {
     return this.waiting.length > 0;
   }
 
-  get roundUnderWay(): boolean {
+  get roundInProgress(): boolean {
     return this.batches.length > 0;
   }
 
@@ -71,22 +71,22 @@ export class LeaderReads {
  */
 export class FollowerReads {
   private waiting: number[] = [];
-  private asked: { readonly question: number; readonly tokens: readonly number[] } | null = null;
-  private askedMs = 0;
+  private outstanding: { readonly requestId: number; readonly tokens: readonly number[] } | null = null;
+  private requestSentMs = 0;
 
-  constructor(private lastQuestion: number) {}
+  constructor(private lastRequestId: number) {}
 
   get hasWaiting(): boolean {
     return this.waiting.length > 0;
   }
 
-  get isAsking(): boolean {
-    return this.asked !== null;
+  get hasOutstanding(): boolean {
+    return this.outstanding !== null;
   }
 
   /** Time at which the outstanding request was last sent. */
   get sentMs(): number {
-    return this.askedMs;
+    return this.requestSentMs;
   }
 
   add(token: number): void {
@@ -94,31 +94,31 @@ export class FollowerReads {
   }
 
   /** Batches all waiting reads into a new request and returns its ID. */
-  ask(nowMs: number): number {
-    this.lastQuestion += 1;
-    this.asked = { question: this.lastQuestion, tokens: this.waiting };
+  startRequest(nowMs: number): number {
+    this.lastRequestId += 1;
+    this.outstanding = { requestId: this.lastRequestId, tokens: this.waiting };
     this.waiting = [];
-    this.askedMs = nowMs;
-    return this.lastQuestion;
+    this.requestSentMs = nowMs;
+    return this.lastRequestId;
   }
 
   /** Records a retry of the outstanding request and returns its ID. */
-  askAgain(nowMs: number): number {
-    this.askedMs = nowMs;
-    return this.lastQuestion;
+  retryRequest(nowMs: number): number {
+    this.requestSentMs = nowMs;
+    return this.lastRequestId;
   }
 
   /** Completes the outstanding request and returns its read tokens. Returns null if the ID does not match. */
-  answered(question: number): readonly number[] | null {
-    if (this.asked === null || this.asked.question !== question) return null;
-    const { tokens } = this.asked;
-    this.asked = null;
+  completeRequest(requestId: number): readonly number[] | null {
+    if (this.outstanding === null || this.outstanding.requestId !== requestId) return null;
+    const { tokens } = this.outstanding;
+    this.outstanding = null;
     return tokens;
   }
 
   takeAll(): number[] {
-    const all = [...(this.asked?.tokens ?? []), ...this.waiting];
-    this.asked = null;
+    const all = [...(this.outstanding?.tokens ?? []), ...this.waiting];
+    this.outstanding = null;
     this.waiting = [];
     return all;
   }

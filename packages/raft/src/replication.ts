@@ -1,5 +1,5 @@
-import { gapIn } from './append';
-import type { Core, Leadership } from './core';
+import { validateAppend } from './append';
+import type { Core, LeaderState } from './core';
 import { fail } from './invariant';
 import { resumeAt, type Progress } from './progress';
 import { beginSnapshot, driveSnapshot } from './snapshot-send';
@@ -11,7 +11,7 @@ type Append = Extract<Message, { type: 'append' }>;
 /**
  * Sends each follower its missing blocks, up to its flow control window. This runs in parallel with the leader's own fsync (Raft §10.2.1).
  */
-export function replicate(core: Core, leading: Leadership): void {
+export function replicate(core: Core, leading: LeaderState): void {
   for (const [id, progress] of leading.peers) replicateTo(core, id, progress);
 }
 
@@ -57,10 +57,10 @@ function sendAppend(core: Core, id: ReplicaId, progress: Progress): void {
 
 function sendBlocks(core: Core, id: ReplicaId, progress: Progress, prev: LogPosition, blocks: readonly Block[]): void {
   const append: Append = { type: 'append', term: core.term, prev, commitIndex: core.commitIndex, blocks };
-  const flaw = gapIn(append);
+  const flaw = validateAppend(append);
   if (flaw !== null) fail(`invalid append to replica ${id}: ${flaw}`);
   core.send(id, append);
-  progress.toldCommit = core.commitIndex;
+  progress.sentCommit = core.commitIndex;
   if (progress.state === 'probe') {
     progress.probeSentMs = core.nowMs;
     progress.emptyProbe = true;
@@ -81,7 +81,7 @@ export function onBlocksLoaded(core: Core, id: ReplicaId, blocks: readonly Block
   progress.loading = false;
   const prev = core.log.positionAt(progress.next - 1);
   if (progress.state === 'snapshot' || prev === null) return;
-  const fits = blocks.length > 0 && blocks.every((block) => isHeld(core, block)) && blocks[0]?.firstIndex === progress.next;
+  const fits = blocks.length > 0 && blocks.every((block) => isInLog(core, block)) && blocks[0]?.firstIndex === progress.next;
   if (fits) {
     sendBlocks(core, id, progress, prev, blocks);
     return;
@@ -91,7 +91,7 @@ export function onBlocksLoaded(core: Core, id: ReplicaId, blocks: readonly Block
   progress.probeSentMs = core.nowMs;
 }
 
-function isHeld(core: Core, block: Block): boolean {
+function isInLog(core: Core, block: Block): boolean {
   const own = core.log.blockEndFrom(block.firstIndex);
   return own !== null && own.index === block.lastIndex && own.term === block.term && own.chain === block.chain;
 }
@@ -99,7 +99,7 @@ function isHeld(core: Core, block: Block): boolean {
 export function onAppendReply(core: Core, from: ReplicaId, reply: AppendReply): void {
   const progress = core.leading?.peers.get(from);
   if (progress === undefined || reply.term !== core.term) return;
-  progress.heard(core.nowMs);
+  progress.recordContact(core.nowMs);
   if (!reply.accepted) {
     backtrack(core, from, progress, reply);
     return;
@@ -165,17 +165,17 @@ export function onFollowerReset(core: Core, peer: ReplicaId): void {
 }
 
 /** Retransmits overdue messages after a heartbeat reply has shown that the follower is reachable. */
-export function nudge(core: Core, id: ReplicaId): void {
+export function retransmitIfDue(core: Core, id: ReplicaId): void {
   const progress = core.leading?.peers.get(id);
   if (progress === undefined) return;
   if (progress.state === 'probe') {
     if (core.nowMs - progress.probeSentMs >= core.options.heartbeatIntervalMs) progress.probeSentMs = -Infinity;
   } else if (progress.state === 'replicate') {
-    if (progress.hasInFlight && progress.lostPatience(core.nowMs)) {
+    if (progress.hasInFlight && progress.shouldRetransmit(core.nowMs)) {
       progress.probeFrom(progress.match + 1);
       progress.emptyProbe = true;
     }
-  } else if (progress.snapshot !== null && progress.lostPatience(core.nowMs)) {
+  } else if (progress.snapshot !== null && progress.shouldRetransmit(core.nowMs)) {
     resumeAt(progress.snapshot, progress.snapshot.wanted);
   }
 }
@@ -186,7 +186,7 @@ const UNNEEDED_BYTES_KEPT = 256 * 1024;
 /** Evicts blocks that no follower needs. Releasing buffers early avoids major garbage collections. */
 export function releaseBlocks(core: Core): void {
   if (core.log.bytesInMemory <= UNNEEDED_BYTES_KEPT) return;
-  let index = core.toldCommit;
+  let index = core.reportedCommit;
   if (core.leading !== null) for (const { match } of core.leading.peers.values()) index = Math.min(index, match);
   core.log.release(index, UNNEEDED_BYTES_KEPT);
 }

@@ -6,7 +6,7 @@ import type { Message, ReplicaId } from './types';
 type ChunkReply = Extract<Message, { type: 'snapshotChunkReply' }>;
 
 /** Two chunks are in flight, so that one is read and sent while the other is stored. */
-const chunksUnderWay = 2;
+const maxChunksInFlight = 2;
 
 /**
  * Starts a snapshot transfer to a follower that needs compacted blocks (Raft §5). The follower's first reply determines the chunk at which
@@ -32,7 +32,7 @@ export function driveSnapshot(core: Core, id: ReplicaId, progress: Progress): vo
   const { snapshot } = progress;
   if (snapshot === null) return;
   // Send only one chunk until the follower replies, since it may already have most of them.
-  const ahead = snapshot.wanted === 0 ? 1 : chunksUnderWay;
+  const ahead = snapshot.wanted === 0 ? 1 : maxChunksInFlight;
   while (snapshot.nextLoad < Math.min(snapshot.chunks, snapshot.wanted + ahead)) {
     core.effects.push({ type: 'loadChunk', peer: id, lastIndex: snapshot.meta.index, chunk: snapshot.nextLoad });
     snapshot.nextLoad += 1;
@@ -77,7 +77,7 @@ function startOver(core: Core, id: ReplicaId, progress: Progress, gone: Snapshot
 export function onSnapshotChunkReply(core: Core, from: ReplicaId, reply: ChunkReply): void {
   const progress = core.leading?.peers.get(from);
   if (progress === undefined || reply.term !== core.term) return;
-  progress.heard(core.nowMs);
+  progress.recordContact(core.nowMs);
   const { snapshot } = progress;
   if (snapshot === null || snapshot.meta.index !== reply.lastIndex) return;
   progress.madeProgress(core.nowMs);

@@ -31,7 +31,7 @@ function chunkOf(chunk: number, at = endOf(first)): Message {
 function receiver(): {
   readonly raft: Raft;
   readonly step: (input: Input) => readonly Effect[];
-  readonly hear: (message: Message) => readonly Effect[];
+  readonly receive: (message: Message) => readonly Effect[];
 } {
   const { raft } = new TestCluster().at(3);
   let nowMs = 1000;
@@ -42,7 +42,7 @@ function receiver(): {
     'persist',
   )[0] ?? { token: 0 };
   step({ type: 'persisted', token });
-  return { raft, step, hear: (message) => step({ type: 'message', from: 1, message }) };
+  return { raft, step, receive: (message) => step({ type: 'message', from: 1, message }) };
 }
 
 describe('snapshots', () => {
@@ -83,7 +83,7 @@ describe('snapshots', () => {
     cluster.advance(200);
     expect(chunks).toEqual([0, 1]);
     cluster.lose = () => false;
-    cluster.give(1, { type: 'peerReset', peer: 3 });
+    cluster.input(1, { type: 'peerReset', peer: 3 });
     cluster.advance(300);
     expect(chunks).toEqual([0, 1, 2, 3]);
     expect(cluster.at(3).appliedIndex).toBe(21);
@@ -103,7 +103,7 @@ describe('snapshots', () => {
   });
 
   it('S05 are stored in chunk order, and the reply to an early chunk names the expected one', () => {
-    const { hear } = receiver();
+    const { receive: hear } = receiver();
     expect(hear(chunkOf(1))).toMatchObject([{ message: { nextChunk: 0, refused: false } }]);
     expect(hear(chunkOf(0))).toMatchObject([{ type: 'storeChunk', chunk: 0 }]);
     expect(hear(chunkOf(2))).toMatchObject([{ message: { nextChunk: 0, refused: false } }]);
@@ -112,7 +112,7 @@ describe('snapshots', () => {
   });
 
   it('S05 are abandoned if the log catches up during the transfer (ZK-3642, 2872)', () => {
-    const { raft, step, hear } = receiver();
+    const { raft, step, receive: hear } = receiver();
     for (const chunk of [0, 1, 2]) hear(chunkOf(chunk));
     for (const chunk of [0, 1]) step({ type: 'chunkStored', from: 1, lastIndex: 1, chunk, ok: true });
     // The blocks covered by the snapshot arrive and are committed through an append.
@@ -141,7 +141,7 @@ describe('snapshots', () => {
       if (effect.type === 'storeChunk' && effect.meta.index === 26) stored.push(effect.chunk);
     };
     cluster.lose = () => false;
-    cluster.give(1, { type: 'peerReset', peer: 3 });
+    cluster.input(1, { type: 'peerReset', peer: 3 });
     cluster.advance(500);
     expect(stored).toEqual([0, 1, 2, 3]);
     expect(cluster.at(3).disk.snapshot?.meta.index).toBe(26);
@@ -193,7 +193,7 @@ describe('snapshots', () => {
   });
 
   it('S04 suspend elections and commit reports during installation (ZK-3104)', () => {
-    const { raft, step, hear } = receiver();
+    const { raft, step, receive: hear } = receiver();
     const [persist] = effectsOf(hear({ type: 'append', term: 2, prev: origin, commitIndex: 0, blocks: [first] }), 'persist');
     step({ type: 'persisted', token: persist?.token ?? 0 });
     const at = { index: 7, term: 2, chain: 77 };
@@ -216,15 +216,15 @@ describe('snapshots', () => {
     const meta = { ...prev, config: raft.config };
     const block = testSealer.seal(prev, 2, 'noop', 1, new Uint8Array(0));
     const step = (input: Input): readonly Effect[] => raft.step(cluster.nowMs, input);
-    const hear = (message: Message): readonly Effect[] => step({ type: 'message', from: 1, message });
-    hear({ type: 'snapshotChunk', term: 2, meta, chunk: 0, chunks: 1, data: new Uint8Array(1) });
+    const receive = (message: Message): readonly Effect[] => step({ type: 'message', from: 1, message });
+    receive({ type: 'snapshotChunk', term: 2, meta, chunk: 0, chunks: 1, data: new Uint8Array(1) });
     expect(step({ type: 'chunkStored', from: 1, lastIndex: 7, chunk: 0, ok: true })).toMatchObject([{ type: 'installSnapshot' }]);
-    expect(hear({ type: 'append', term: 2, prev: { index: 0, term: 0, chain: 0 }, commitIndex: 8, blocks: [] })).toEqual([]);
-    expect(hear({ type: 'heartbeat', term: 2, commitIndex: 8, round: 0 })).toEqual([]);
+    expect(receive({ type: 'append', term: 2, prev: { index: 0, term: 0, chain: 0 }, commitIndex: 8, blocks: [] })).toEqual([]);
+    expect(receive({ type: 'heartbeat', term: 2, commitIndex: 8, round: 0 })).toEqual([]);
     const installed = step({ type: 'snapshotInstalled', meta, ok: true });
     expect(sentOf(installed, 'snapshotChunkReply')).toMatchObject([{ nextChunk: 1, refused: false }]);
     expect(raft).toMatchObject({ commitIndex: 7, lastIndex: 7, durableIndex: 7 });
-    expect(sentOf(hear({ type: 'append', term: 2, prev, commitIndex: 8, blocks: [block] }), 'appendReply')).toMatchObject([
+    expect(sentOf(receive({ type: 'append', term: 2, prev, commitIndex: 8, blocks: [block] }), 'appendReply')).toMatchObject([
       { accepted: true, index: 8 },
     ]);
   });

@@ -1,4 +1,4 @@
-import type { Core, Leadership } from './core';
+import type { Core, LeaderState } from './core';
 import type { ReplicaId } from './types';
 
 /**
@@ -17,7 +17,7 @@ export function transferLeadership(core: Core, to: ReplicaId | null): void {
 }
 
 /** Sends `timeoutNow` once the target has caught up, or aborts the transfer at its deadline. */
-export function driveTransfer(core: Core, leading: Leadership): void {
+export function driveTransfer(core: Core, leading: LeaderState): void {
   const { transfer } = leading;
   if (transfer === null) return;
   if (core.nowMs >= transfer.deadlineMs || !core.isOtherVoter(transfer.to)) {
@@ -49,11 +49,11 @@ export function checkDisk(core: Core): void {
 }
 
 /** Returns the other voter with the longest log among those that responded after `sinceMs`. */
-function mostCaughtUp(core: Core, leading: Leadership, sinceMs: number): ReplicaId | null {
+function mostCaughtUp(core: Core, leading: LeaderState, sinceMs: number): ReplicaId | null {
   let best: ReplicaId | null = null;
   let bestMatch = -1;
   for (const [id, progress] of leading.peers) {
-    if (!core.isOtherVoter(id) || progress.heardMs <= sinceMs || progress.match <= bestMatch) continue;
+    if (!core.isOtherVoter(id) || progress.lastContactMs <= sinceMs || progress.match <= bestMatch) continue;
     best = id;
     bestMatch = progress.match;
   }

@@ -86,7 +86,7 @@ describe('elections', () => {
   it("count the candidate's own vote and send requests only after that vote is durable (§3.8)", () => {
     const cluster = new TestCluster({ voters: [1], instantDisk: false });
     const replica = cluster.at(1);
-    cluster.give(1, { type: 'tick' });
+    cluster.input(1, { type: 'tick' });
     expect(replica.raft.role).toBe('candidate');
     cluster.sync(1);
     expect(replica.raft.role).toBe('leader');
@@ -95,7 +95,7 @@ describe('elections', () => {
   it('request pre-votes without incrementing the term (§9.6)', () => {
     const cluster = new TestCluster();
     cluster.nowMs = cluster.at(1).raft.nextDeadlineMs;
-    const effects = cluster.give(1, { type: 'tick' });
+    const effects = cluster.input(1, { type: 'tick' });
     expect(sentOf(effects, 'vote')).toMatchObject([
       { preVote: true, term: 1 },
       { preVote: true, term: 1 },
@@ -121,7 +121,7 @@ describe('elections', () => {
     const replica = cluster.at(1);
     for (const voter of [2, 3]) {
       cluster.nowMs = replica.raft.nextDeadlineMs;
-      cluster.give(1, { type: 'tick' });
+      cluster.input(1, { type: 'tick' });
       cluster.receive(1, voter, { type: 'voteReply', term: 1, preVote: true, granted: true });
     }
     expect(replica.raft.term).toBe(1);
@@ -130,10 +130,10 @@ describe('elections', () => {
   it('abandon a pre-vote after granting a vote, so a late pre-vote reply starts no election (§9.6)', () => {
     const cluster = new TestCluster();
     cluster.receive(1, 2, { type: 'heartbeat', term: 1, commitIndex: 0, round: 1 });
-    cluster.give(1, { type: 'peerReset', peer: 2 });
+    cluster.input(1, { type: 'peerReset', peer: 2 });
     cluster.receive(1, 3, { type: 'voteReply', term: 2, preVote: true, granted: false });
     cluster.nowMs = cluster.at(1).raft.nextDeadlineMs;
-    expect(sentOf(cluster.give(1, { type: 'tick' }), 'vote')).toMatchObject([{ term: 3 }, { term: 3 }]);
+    expect(sentOf(cluster.input(1, { type: 'tick' }), 'vote')).toMatchObject([{ term: 3 }, { term: 3 }]);
     expect(sentOf(cluster.receive(1, 3, vote(2, 0, 0)), 'voteReply')).toMatchObject([{ granted: true, term: 2 }]);
     cluster.receive(1, 3, { type: 'voteReply', term: 3, preVote: true, granted: true });
     expect(cluster.at(1).raft).toMatchObject({ role: 'follower', term: 2 });
@@ -239,7 +239,7 @@ describe('elections', () => {
       for (const id of order) {
         if (cluster.leaders.length > 0) break;
         cluster.nowMs = Math.max(cluster.nowMs, cluster.at(id).raft.nextDeadlineMs);
-        cluster.give(id, { type: 'tick' });
+        cluster.input(id, { type: 'tick' });
         cluster.settle();
       }
       cluster.advance(3000);

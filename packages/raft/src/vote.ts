@@ -8,7 +8,7 @@ type VoteReply = Extract<Message, { type: 'voteReply' }>;
 
 /** Starts a campaign after an election timeout, or for a leadership transfer. */
 export function campaign(core: Core, transfer: boolean): void {
-  if (!core.mayStand || core.incoming?.installing === true) {
+  if (!core.canCampaign || core.incoming?.installing === true) {
     core.scheduleElection();
     return;
   }
@@ -17,8 +17,8 @@ export function campaign(core: Core, transfer: boolean): void {
     core.scheduleElection();
     return;
   }
-  if (transfer) standForElection(core, true);
-  else askForPreVotes(core);
+  if (transfer) startElection(core, true);
+  else startPreVote(core);
 }
 
 /**
@@ -26,7 +26,7 @@ export function campaign(core: Core, transfer: boolean): void {
  * replica from returning with a term that deposes a healthy leader. Grants from earlier rounds for the same term still count, so fast
  * retries also work over slow networks.
  */
-function askForPreVotes(core: Core): void {
+function startPreVote(core: Core): void {
   const term = core.term + 1;
   const earlier = core.candidacy;
   const candidacy: Candidacy =
@@ -39,13 +39,13 @@ function askForPreVotes(core: Core): void {
   }
   core.scheduleElection();
   if (core.isQuorum((voter) => candidacy.granted.has(voter))) {
-    standForElection(core, false);
+    startElection(core, false);
     return;
   }
   const { index, term: lastTerm } = core.log.last;
   for (const voter of core.voters) {
     if (voter === core.options.id || candidacy.granted.has(voter)) continue;
-    ask(core, voter, { type: 'vote', term, preVote: true, lastIndex: index, lastTerm, transfer: false });
+    requestVote(core, voter, { type: 'vote', term, preVote: true, lastIndex: index, lastTerm, transfer: false });
   }
 }
 
@@ -53,7 +53,7 @@ function askForPreVotes(core: Core): void {
  * Starts an election (Raft §3.4). The candidate's own vote counts, and the requests are sent, only after that vote is durable. Otherwise a
  * crash could let this replica vote twice in one term.
  */
-function standForElection(core: Core, transfer: boolean): void {
+function startElection(core: Core, transfer: boolean): void {
   core.becomeCandidate(core.term + 1);
   core.vote(core.options.id);
   const token = core.persist([], null);
@@ -62,7 +62,7 @@ function standForElection(core: Core, transfer: boolean): void {
   const { index, term: lastTerm } = core.log.last;
   for (const voter of core.voters) {
     if (voter === core.options.id) continue;
-    ask(core, voter, { type: 'vote', term: core.term, preVote: false, lastIndex: index, lastTerm, transfer }, token);
+    requestVote(core, voter, { type: 'vote', term: core.term, preVote: false, lastIndex: index, lastTerm, transfer }, token);
   }
 }
 
@@ -70,7 +70,7 @@ function standForElection(core: Core, transfer: boolean): void {
  * Sends a vote request that names the recipient's incarnation, since an ID can be reused. A new voter may not have received its promotion
  * when the leader fails, and the election may need its vote, so the candidate's configuration decides who votes (§4.2.1).
  */
-function ask(core: Core, voter: ReplicaId, vote: Vote, after = 0): void {
+function requestVote(core: Core, voter: ReplicaId, vote: Vote, after = 0): void {
   const voterIncarnation = core.config.members.find(({ id }) => id === voter)?.incarnation ?? '';
   core.send(voter, voterIncarnation === '' ? vote : { ...vote, voterIncarnation }, after);
 }
@@ -97,7 +97,7 @@ export function onVote(core: Core, from: ReplicaId, vote: Vote): void {
   if (vote.preVote) {
     const granted = vote.term > core.term && mayVote(core, vote) && core.leading === null && !holdsLease(core) && isUpToDate(core, vote);
     core.send(from, { type: 'voteReply', term: granted ? vote.term : core.term, preVote: true, granted });
-    settleRivalry(core, from, vote, granted);
+    breakPreVoteTie(core, from, vote, granted);
     return;
   }
   // The lease blocks every election except a leadership transfer (§3.10, §4.2.3).
@@ -123,21 +123,21 @@ export function onVote(core: Core, from: ReplicaId, vote: Vote): void {
  * proceeds, and the higher ID breaks ties. It also counts its rival's request as a grant, because the rival is a voter without a lease and
  * would grant it.
  */
-function settleRivalry(core: Core, from: ReplicaId, vote: Vote, granted: boolean): void {
+function breakPreVoteTie(core: Core, from: ReplicaId, vote: Vote, granted: boolean): void {
   const { candidacy } = core;
   const rivals = candidacy !== null && candidacy.phase === 'pre' && candidacy.term === vote.term;
-  if (rivals && comesFirst(core, from, vote)) {
+  if (rivals && hasPriority(core, from, vote)) {
     if (!core.isOtherVoter(from)) return;
     candidacy.granted.add(from);
     countVotes(core, candidacy);
-  } else if (granted && candidacy?.phase !== 'real' && !core.gaveWay) {
+  } else if (granted && candidacy?.phase !== 'real' && !core.hasYielded) {
     core.candidacy = null;
-    core.giveWay();
+    core.yieldToCandidate();
   }
 }
 
 /** Returns true if this replica takes priority over a simultaneous candidate. */
-function comesFirst(core: Core, other: ReplicaId, vote: Vote): boolean {
+function hasPriority(core: Core, other: ReplicaId, vote: Vote): boolean {
   const { index, term } = core.log.last;
   if (vote.lastTerm !== term) return term > vote.lastTerm;
   return vote.lastIndex === index ? core.options.id > other : index > vote.lastIndex;
@@ -147,7 +147,7 @@ export function onVoteReply(core: Core, from: ReplicaId, reply: VoteReply): void
   if (reply.term > core.term && !(reply.preVote && reply.granted)) {
     core.becomeFollower(reply.term, null);
     // Another replica may be campaigning in the newer term.
-    core.giveWay();
+    core.yieldToCandidate();
     return;
   }
   const { candidacy } = core;
@@ -166,7 +166,7 @@ export function onVoteReply(core: Core, from: ReplicaId, reply: VoteReply): void
 
 function countVotes(core: Core, candidacy: Candidacy): void {
   if (core.isQuorum((voter) => candidacy.granted.has(voter))) {
-    if (candidacy.phase === 'pre') standForElection(core, false);
+    if (candidacy.phase === 'pre') startElection(core, false);
     else becomeLeader(core);
   } else if (candidacy.phase === 'real' && isLost(core, candidacy)) {
     // The election is lost. After a leader crash, this retries quickly instead of waiting for a full timeout.

@@ -3,13 +3,13 @@ import { ErrorCode } from '@grove/client';
 import type { DataInput, GroveClient } from '@grove/client';
 import { LockQueue } from '@grove/lock-rules';
 import { afterAccessChange } from './access-changes';
-import type { Rule } from './contenders';
+import type { LockType } from './contenders';
 import { endsSession, hasCode } from './errors';
 import { Hold } from './hold';
 import type { Sessions } from './sessions';
-import { Patience, nextChange, untilConfirmed, unless, whileAlive } from './waiting';
+import { Deadline, nextChange, untilConfirmed, abortable, whileAlive } from './waiting';
 import type { WaitOptions } from './waiting';
-import { checkedPath, createBelow, nameOf, remove } from './znodes';
+import { checkedPath, createWithParents, nameOf, remove } from './znodes';
 
 /** Options for acquiring a lock, permit or leadership. */
 export interface HoldOptions extends WaitOptions {
@@ -22,21 +22,21 @@ export interface HoldOptions extends WaitOptions {
  * lock node and a watch on its predecessor, so that a release wakes only one waiter. If the session ends, the caller rejoins at the end of
  * the queue.
  */
-export async function acquire(sessions: Sessions, path: string, rule: Rule, options: HoldOptions = {}): Promise<Hold> {
+export async function acquire(sessions: Sessions, path: string, rule: LockType, options: HoldOptions = {}): Promise<Hold> {
   checkedPath(path);
-  const patience = new Patience(path, options);
+  const deadline = new Deadline(path, options);
   try {
     for (;;) {
-      const client = await unless(patience.signal, sessions.client());
+      const client = await abortable(deadline.signal, sessions.client());
       try {
-        const hold = await new Attempt(sessions, client, path, rule, patience).run(options.data ?? null);
+        const hold = await new AcquireAttempt(sessions, client, path, rule, deadline).run(options.data ?? null);
         if (hold !== null) return hold;
       } catch (error) {
-        if (!endsSession(error) || patience.signal.aborted) throw error;
+        if (!endsSession(error) || deadline.signal.aborted) throw error;
       }
     }
   } finally {
-    patience.end();
+    deadline.end();
   }
 }
 
@@ -46,33 +46,33 @@ interface QueuePosition {
 }
 
 /** One attempt to acquire the lock, with one lock node in one session. */
-class Attempt {
+class AcquireAttempt {
   constructor(
     private readonly sessions: Sessions,
     private readonly client: GroveClient,
     private readonly path: string,
-    private readonly rule: Rule,
-    private readonly patience: Patience,
+    private readonly rule: LockType,
+    private readonly deadline: Deadline,
   ) {}
 
   /** Returns null if the lock node was deleted, in which case the caller tries again. */
   async run(data: DataInput | null): Promise<Hold | null> {
     const { sessions, client, path, rule } = this;
     // The client already creates the node exactly once. The UUID in the name is only for Curator compatibility.
-    const created = createBelow(sessions, client, `${path}/_c_${randomUUID()}-${rule.tag}`, data, { ephemeral: true, sequential: true });
+    const created = createWithParents(sessions, client, `${path}/_c_${randomUUID()}-${rule.tag}`, data, { ephemeral: true, sequential: true });
     try {
-      const { path: znode, stat } = await this.orUntilItEnds(created);
+      const { path: znode, stat } = await this.guarded(created);
       for (;;) {
         const position = await this.positionOf(znode);
         if (position === null) return null;
         if (position.queue.ahead(position.index) > 0) {
-          if (this.patience.isNone) throw this.patience.timeoutError();
+          if (this.deadline.isImmediate) throw this.deadline.timeoutError();
           await this.waitFor(position, znode);
         } else if (client.state === 'CONNECTED' || client.state === 'CONNECTING') {
           return new Hold(sessions, client, path, znode, stat.czxid);
         } else {
           // The list of children may predate a long process pause, so wait for the session to be confirmed.
-          await this.orUntilItEnds(untilConfirmed(client));
+          await this.guarded(untilConfirmed(client));
         }
       }
     } catch (error) {
@@ -84,7 +84,7 @@ class Attempt {
 
   /** Returns null if the znode was deleted. */
   private async positionOf(znode: string): Promise<QueuePosition | null> {
-    const queue = new LockQueue(await this.orUntilItEnds(namesBelow(this.client, this.path)));
+    const queue = new LockQueue(await this.guarded(listChildNames(this.client, this.path)));
     const index = queue.indexOf(nameOf(znode));
     return index < 0 ? null : { queue, index };
   }
@@ -92,44 +92,44 @@ class Attempt {
   private async waitFor({ queue, index }: QueuePosition, znode: string): Promise<void> {
     const nearest = queue.blocker(index);
     if (nearest !== null) {
-      await this.orUntilItEnds(nextChange(this.client, `${this.path}/${nearest.name}`, this.patience.signal));
+      await this.guarded(nextChange(this.client, `${this.path}/${nearest.name}`, this.deadline.signal));
       return;
     }
     // Semaphore: any predecessor can free a permit. Count their deletions, and re-read the list only once a permit is free.
     const counted = new Set<string>();
     let ahead = Infinity;
-    let look = (): void => undefined;
-    const change = new Promise<void>((resolve) => (look = resolve));
-    const watch = await this.orUntilItEnds(
+    let wake = (): void => undefined;
+    const change = new Promise<void>((resolve) => (wake = resolve));
+    const watch = await this.guarded(
       this.client.addWatch(
         this.path,
         ({ path }) => {
           if (counted.delete(path)) ahead -= 1;
-          if (ahead <= 0 || path === znode) look();
+          if (ahead <= 0 || path === znode) wake();
         },
-        { recursive: true, types: ['deleted'], onLost: () => look() },
+        { recursive: true, types: ['deleted'], onLost: () => wake() },
       ),
     );
-    const stop = afterAccessChange(this.client, this.path, look);
+    const stop = afterAccessChange(this.client, this.path, wake);
     try {
       const now = await this.positionOf(znode);
       if (now === null) return;
       for (const { name } of now.queue.nodes.slice(0, now.index)) counted.add(`${this.path}/${name}`);
       ahead = now.queue.ahead(now.index);
-      if (ahead > 0) await this.orUntilItEnds(change);
+      if (ahead > 0) await this.guarded(change);
     } finally {
       stop();
       watch.remove().catch(() => undefined);
     }
   }
 
-  private orUntilItEnds<T>(promise: Promise<T>): Promise<T> {
-    return whileAlive(this.client, this.patience.signal, promise);
+  private guarded<T>(promise: Promise<T>): Promise<T> {
+    return whileAlive(this.client, this.deadline.signal, promise);
   }
 }
 
 /** Returns the names of all children, paginating if they do not fit in one response. */
-export async function namesBelow(client: GroveClient, path: string): Promise<readonly string[]> {
+export async function listChildNames(client: GroveClient, path: string): Promise<readonly string[]> {
   try {
     return (await client.getChildren(path)).children;
   } catch (error) {

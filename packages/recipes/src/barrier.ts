@@ -2,9 +2,9 @@ import { ErrorCode } from '@grove/client';
 import { boundedCall } from './bounded-call';
 import { endsSession, hasCode } from './errors';
 import type { Sessions } from './sessions';
-import { Patience, nextChange, unless, whileAlive } from './waiting';
+import { Deadline, nextChange, abortable, whileAlive } from './waiting';
 import type { WaitOptions } from './waiting';
-import { checkedPath, createBelow, patiently } from './znodes';
+import { checkedPath, createWithParents, retryThrottled } from './znodes';
 
 /** A barrier that blocks all waiters for as long as its znode exists. */
 export class Barrier {
@@ -24,7 +24,7 @@ export class Barrier {
   async create(options: WaitOptions = {}): Promise<void> {
     try {
       await boundedCall(this.path, options, async (signal) =>
-        createBelow(this.sessions, await unless(signal, this.sessions.client()), this.path, null),
+        createWithParents(this.sessions, await abortable(signal, this.sessions.client()), this.path, null),
       );
     } catch (error) {
       if (!hasCode(error, ErrorCode.NODEEXISTS)) throw error;
@@ -35,8 +35,8 @@ export class Barrier {
   async remove(options: WaitOptions = {}): Promise<void> {
     try {
       await boundedCall(this.path, options, async (signal) => {
-        const client = await unless(signal, this.sessions.client());
-        await patiently(this.sessions, () => client.delete(this.path));
+        const client = await abortable(signal, this.sessions.client());
+        await retryThrottled(this.sessions, () => client.delete(this.path));
       });
     } catch (error) {
       if (!hasCode(error, ErrorCode.NONODE)) throw error;
@@ -48,23 +48,23 @@ export class Barrier {
    * @throws {@link WaitTimeoutError} after `timeoutMs`.
    */
   async wait(options: WaitOptions = {}): Promise<void> {
-    const patience = new Patience(this.path, options);
+    const deadline = new Deadline(this.path, options);
     try {
       for (;;) {
-        const client = await unless(patience.signal, this.sessions.client());
+        const client = await abortable(deadline.signal, this.sessions.client());
         try {
           // Linearizable, because the barrier may just have been created through another replica.
-          const stat = await whileAlive(client, patience.signal, client.exists(this.path, { consistency: 'linearizable' }));
+          const stat = await whileAlive(client, deadline.signal, client.exists(this.path, { consistency: 'linearizable' }));
           if (stat === null) return;
-          if (patience.isNone) throw patience.timeoutError();
-          while ((await whileAlive(client, patience.signal, nextChange(client, this.path, patience.signal))) !== 'deleted');
+          if (deadline.isImmediate) throw deadline.timeoutError();
+          while ((await whileAlive(client, deadline.signal, nextChange(client, this.path, deadline.signal))) !== 'deleted');
           return;
         } catch (error) {
-          if (!endsSession(error) || patience.signal.aborted) throw error;
+          if (!endsSession(error) || deadline.signal.aborted) throw error;
         }
       }
     } finally {
-      patience.end();
+      deadline.end();
     }
   }
 }

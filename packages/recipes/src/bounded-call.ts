@@ -1,14 +1,14 @@
-import { Patience, unless } from './waiting';
+import { Deadline, abortable } from './waiting';
 import type { WaitOptions } from './waiting';
 
 /** Runs `call` within the caller's timeout and signal. `call` receives a signal that is aborted when the caller gives up. */
 export async function boundedCall<T>(path: string, options: WaitOptions, call: (signal: AbortSignal) => Promise<T>): Promise<T> {
-  const patience = new Patience(path, options);
+  const deadline = new Deadline(path, options);
   try {
-    patience.signal.throwIfAborted();
-    return await unless(patience.signal, call(patience.signal));
+    deadline.signal.throwIfAborted();
+    return await abortable(deadline.signal, call(deadline.signal));
   } finally {
-    patience.end();
+    deadline.end();
   }
 }
 

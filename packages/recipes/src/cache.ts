@@ -5,13 +5,13 @@ import { CachedZnodes } from './cached-znodes';
 import type { CacheChange, CachedZnode } from './cached-znodes';
 import { hasCode } from './errors';
 import type { Sessions } from './sessions';
-import { Standing } from './standing';
-import { Patience, unless } from './waiting';
+import { SetupLoop } from './standing';
+import { Deadline, abortable } from './waiting';
 import type { WaitOptions } from './waiting';
 import { checkedPath } from './znodes';
 
 /** The maximum number of concurrent child listings. */
-const LISTS_AT_ONCE = 100;
+const CONCURRENT_LISTINGS_MAX = 100;
 
 /**
  * An in-memory copy of a subtree, kept current by one recursive watch. It reloads only after a new session, a compacted history or an
@@ -21,7 +21,7 @@ const LISTS_AT_ONCE = 100;
  */
 export class Cache implements AsyncDisposable {
   private znodes = new CachedZnodes();
-  private readonly standing: Standing;
+  private readonly setupLoop: SetupLoop;
   private readonly listeners = new Set<(change: CacheChange) => void>();
   private watch: WatchHandle | null = null;
   private isLoaded = false;
@@ -41,13 +41,13 @@ export class Cache implements AsyncDisposable {
   ) {
     if (path !== '/') checkedPath(path);
     setMaxListeners(0, this.closing.signal);
-    this.standing = new Standing(sessions, path, (client) => this.load(client));
+    this.setupLoop = new SetupLoop(sessions, path, (client) => this.load(client));
   }
 
   /** Resolves after the initial load. {@link Recipes.cache} already waits for it. */
   async ready(): Promise<this> {
     try {
-      await this.standing.ready;
+      await this.setupLoop.ready;
     } catch (error) {
       await this.close();
       throw error;
@@ -96,13 +96,13 @@ export class Cache implements AsyncDisposable {
    */
   async until(check: (cache: this) => boolean, options: WaitOptions = {}): Promise<void> {
     if (check(this)) return;
-    const patience = new Patience(this.path, options);
+    const deadline = new Deadline(this.path, options);
     let stop = (): void => undefined;
     // Settles the inner waits after a timeout, so that they remove their abort listeners.
     let end = (): void => undefined;
     const ended = new Promise<void>((resolve) => (end = resolve));
     try {
-      if (patience.isNone) throw patience.timeoutError();
+      if (deadline.isImmediate) throw deadline.timeoutError();
       const matched = new Promise<void>((resolve, reject) => {
         stop = this.onChange(() => {
           try {
@@ -112,11 +112,11 @@ export class Cache implements AsyncDisposable {
           }
         });
       });
-      await unless(patience.signal, unless(this.closing.signal, unless(this.sessions.closed, Promise.race([matched, ended]))));
+      await abortable(deadline.signal, abortable(this.closing.signal, abortable(this.sessions.closed, Promise.race([matched, ended]))));
     } finally {
       stop();
       end();
-      patience.end();
+      deadline.end();
     }
   }
 
@@ -124,7 +124,7 @@ export class Cache implements AsyncDisposable {
   close(): Promise<void> {
     this.isLoaded = false;
     this.closing.abort(new GroveError(ErrorCode.SESSIONEXPIRED, this.path, 'the cache was closed'));
-    this.standing.stop();
+    this.setupLoop.stop();
     this.listeners.clear();
     this.removeAccessListener();
     removeWatch(this.watch);
@@ -138,7 +138,7 @@ export class Cache implements AsyncDisposable {
 
   private reload(): void {
     this.isStale = true;
-    this.standing.again();
+    this.setupLoop.rerun();
   }
 
   private async load(client: GroveClient): Promise<void> {
@@ -167,7 +167,7 @@ export class Cache implements AsyncDisposable {
     const changes = this.znodes.changesTo(next);
     this.znodes = next;
     this.isLoaded = true;
-    for (const change of changes) this.tell(change);
+    for (const change of changes) this.notify(change);
   }
 
   private apply(client: GroveClient, znodes: CachedZnodes, event: SessionWatchEvent): void {
@@ -189,10 +189,10 @@ export class Cache implements AsyncDisposable {
 
   private changed(znodes: CachedZnodes, change: CacheChange | null): void {
     // Do not report changes to a copy that is still loading.
-    if (change !== null && znodes === this.znodes) this.tell(change);
+    if (change !== null && znodes === this.znodes) this.notify(change);
   }
 
-  private tell(change: CacheChange): void {
+  private notify(change: CacheChange): void {
     for (const listener of [...this.listeners]) listener(change);
   }
 }
@@ -214,7 +214,7 @@ async function readSubtree(client: GroveClient, path: string, znodes: CachedZnod
     throw error;
   }
   while (parents.length > 0) {
-    const found = await Promise.all(parents.splice(0, LISTS_AT_ONCE).map((parent) => readChildren(client, parent, znodes)));
+    const found = await Promise.all(parents.splice(0, CONCURRENT_LISTINGS_MAX).map((parent) => readChildren(client, parent, znodes)));
     parents.push(...found.flat());
   }
 }

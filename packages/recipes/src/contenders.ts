@@ -1,12 +1,12 @@
 import { nameTag } from '@grove/lock-rules';
 
 /** The kind of lock to acquire. It is encoded in the lock node's name, from which `@grove/lock-rules` determines the holders. */
-export interface Rule {
+export interface LockType {
   /** The part of the lock node's name that precedes its sequence number. */
   readonly tag: string;
 }
 
-export const exclusive: Rule = { tag: nameTag('exclusive', 1) };
-export const reading: Rule = { tag: nameTag('read', 1) };
-export const writing: Rule = { tag: nameTag('write', 1) };
-export const oneOf = (permits: number): Rule => ({ tag: nameTag('semaphore', permits) });
+export const exclusiveLock: LockType = { tag: nameTag('exclusive', 1) };
+export const readLockType: LockType = { tag: nameTag('read', 1) };
+export const writeLockType: LockType = { tag: nameTag('write', 1) };
+export const semaphoreLock = (permits: number): LockType => ({ tag: nameTag('semaphore', permits) });

@@ -5,7 +5,7 @@ import { textOf } from './cached-znodes';
 import { hasCode } from './errors';
 import type { Sessions } from './sessions';
 import type { WaitOptions } from './waiting';
-import { checkedPath, createBelow, patiently } from './znodes';
+import { checkedPath, createWithParents, retryThrottled } from './znodes';
 
 /** An atomic integer counter, stored as decimal text in a znode. Compatible with kazoo's Counter. */
 export class Counter {
@@ -48,8 +48,8 @@ export class Counter {
       const next = value + difference;
       if (!Number.isSafeInteger(next)) throw new RangeError(`${this.path}: ${value} + ${difference} is not a safe integer`);
       try {
-        if (version === null) await createBelow(this.sessions, client, this.path, String(next));
-        else await patiently(this.sessions, () => client.setData(this.path, String(next), { version }));
+        if (version === null) await createWithParents(this.sessions, client, this.path, String(next));
+        else await retryThrottled(this.sessions, () => client.setData(this.path, String(next), { version }));
         return next;
       } catch (error) {
         // Lost a race with another writer. The next read in this session reflects that write, so retry.

@@ -5,9 +5,9 @@ import { textOf } from './cached-znodes';
 import { endsSession, hasCode } from './errors';
 import { Hold } from './hold';
 import type { Sessions } from './sessions';
-import { Patience, nextChange, readAndWatch, unless, whileAlive } from './waiting';
+import { Deadline, nextChange, readAndWatch, abortable, whileAlive } from './waiting';
 import type { WaitOptions } from './waiting';
-import { checkedPath, createBelow, nameOf, remove } from './znodes';
+import { checkedPath, createWithParents, nameOf, remove } from './znodes';
 
 /**
  * Starts `work` once `members` participants have arrived, and resolves once all of them have finished. A participant that crashes counts as
@@ -26,19 +26,19 @@ export async function doubleBarrier<T>(
   checkFunction(work, 'the work');
   checkedPath(path);
   if (!Number.isInteger(members) || members < 1) throw new RangeError(`members must be a positive integer, not ${members}`);
-  const patience = new Patience(path, options);
+  const deadline = new Deadline(path, options);
   let group: Group | null = null;
   try {
     while (group === null) {
-      const client = await unless(patience.signal, sessions.client());
+      const client = await abortable(deadline.signal, sessions.client());
       try {
-        group = await gather(sessions, client, path, members, patience);
+        group = await joinGroup(sessions, client, path, members, deadline);
       } catch (error) {
-        if (!endsSession(error) || patience.signal.aborted) throw error;
+        if (!endsSession(error) || deadline.signal.aborted) throw error;
       }
     }
   } finally {
-    patience.end();
+    deadline.end();
   }
   const { client, membership, others } = group;
   let result: T;
@@ -49,7 +49,7 @@ export async function doubleBarrier<T>(
     await membership.release();
   }
   // The timeout starts again, so that the duration of the work does not count.
-  const leaving = new Patience(path, options);
+  const leaving = new Deadline(path, options);
   try {
     const { signal } = leaving;
     for (const other of others) while ((await whileAlive(client, signal, nextChange(client, `${path}/${other}`, signal))) !== 'deleted');
@@ -66,9 +66,9 @@ interface Group {
 }
 
 /** Waits until this participant is in a group. Returns null if its znode was deleted. */
-async function gather(sessions: Sessions, client: GroveClient, path: string, members: number, patience: Patience): Promise<Group | null> {
-  const until = <T>(promise: Promise<T>): Promise<T> => whileAlive(client, patience.signal, promise);
-  const created = createBelow(sessions, client, `${path}/_c_${randomUUID()}-member-`, null, { ephemeral: true, sequential: true });
+async function joinGroup(sessions: Sessions, client: GroveClient, path: string, members: number, deadline: Deadline): Promise<Group | null> {
+  const until = <T>(promise: Promise<T>): Promise<T> => whileAlive(client, deadline.signal, promise);
+  const created = createWithParents(sessions, client, `${path}/_c_${randomUUID()}-member-`, null, { ephemeral: true, sequential: true });
   try {
     const { path: znode, stat } = await until(created);
     for (;;) {
@@ -81,9 +81,9 @@ async function gather(sessions: Sessions, client: GroveClient, path: string, mem
       }
       const waiting = await until(waitingMembers(client, path));
       if (waiting.length < members) {
-        if (patience.isNone) throw patience.timeoutError();
+        if (deadline.isImmediate) throw deadline.timeoutError();
         await until(changed);
-      } else await until(begin(client, path, waiting.slice(0, members)));
+      } else await until(formGroup(client, path, waiting.slice(0, members)));
     }
   } catch (error) {
     created.then(({ path: znode }) => remove(sessions, client, znode)).catch(() => undefined);
@@ -100,7 +100,7 @@ async function waitingMembers(client: GroveClient, path: string): Promise<readon
   return waiting.sort((one, other) => one.czxid - other.czxid).map(({ name }) => name);
 }
 
-async function begin(client: GroveClient, path: string, names: readonly string[]): Promise<void> {
+async function formGroup(client: GroveClient, path: string, names: readonly string[]): Promise<void> {
   const data = JSON.stringify(names);
   try {
     await client.multi(names.map((name) => ({ type: 'setData', path: `${path}/${name}`, data, version: 0 })));

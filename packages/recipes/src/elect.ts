@@ -1,8 +1,8 @@
 import { ErrorCode, checkFunction } from '@grove/client';
 import { LockQueue } from '@grove/lock-rules';
-import { acquire, namesBelow } from './acquire';
+import { acquire, listChildNames } from './acquire';
 import type { HoldOptions } from './acquire';
-import { exclusive } from './contenders';
+import { exclusiveLock } from './contenders';
 import { hasCode } from './errors';
 import type { Hold } from './hold';
 import type { Sessions } from './sessions';
@@ -27,7 +27,7 @@ export async function elect<T>(
 ): Promise<T> {
   checkFunction(lead, 'the work');
   for (;;) {
-    const leadership = await acquire(sessions, path, exclusive, options);
+    const leadership = await acquire(sessions, path, exclusiveLock, options);
     const recall = (): void => leadership.recall();
     options.signal?.addEventListener('abort', recall, { once: true });
     try {
@@ -49,7 +49,7 @@ export async function leaderOf(sessions: Sessions, path: string): Promise<Leader
   const client = await sessions.client();
   await client.sync();
   for (;;) {
-    const first = new LockQueue(await namesBelow(client, path)).nodes.find(({ kind }) => kind !== 'instance');
+    const first = new LockQueue(await listChildNames(client, path)).nodes.find(({ kind }) => kind !== 'instance');
     if (first === undefined) return null;
     try {
       const { data, stat } = await client.getData(`${path}/${first.name}`);

@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import type { GroveClient } from '@grove/client';
 import { HoldLostError } from './errors';
 import type { LossReason } from './errors';
-import { isOver } from './sessions';
+import { isSessionEnded } from './sessions';
 import type { Sessions } from './sessions';
 import { readAndWatch } from './waiting';
 import { remove } from './znodes';
@@ -39,17 +39,17 @@ export class Hold implements AsyncDisposable {
      */
     readonly token: number,
   ) {
-    this.signal = this.lookedAt(this.controller.signal);
+    this.signal = this.withLiveAbortCheck(this.controller.signal);
     // The signal may be passed to any number of concurrent operations.
     setMaxListeners(0, this.signal, client.closing);
-    const check = (): void => this.look();
+    const check = (): void => this.checkSession();
     const removeStateListener = client.onState(check);
     client.closing.addEventListener('abort', check);
     this.stopListening = () => {
       removeStateListener();
       client.closing.removeEventListener('abort', check);
     };
-    this.look();
+    this.checkSession();
     void this.watchDeletion();
   }
 
@@ -78,9 +78,9 @@ export class Hold implements AsyncDisposable {
     return this.release();
   }
 
-  private lookedAt(signal: AbortSignal): AbortSignal {
+  private withLiveAbortCheck(signal: AbortSignal): AbortSignal {
     const isAborted = (): boolean => {
-      this.look();
+      this.checkSession();
       return this.isLost;
     };
     return Object.defineProperties(signal, {
@@ -93,11 +93,11 @@ export class Hold implements AsyncDisposable {
     });
   }
 
-  private look(): void {
+  private checkSession(): void {
     if (this.isLost) return;
     const { state } = this.client;
     // The cluster admits the next holder before it responds to a close.
-    if (isOver(state) || this.client.closing.aborted) this.lose('session over');
+    if (isSessionEnded(state) || this.client.closing.aborted) this.lose('session over');
     else if (state !== 'CONNECTED' && state !== 'CONNECTING') this.lose('in doubt');
   }
 
@@ -122,7 +122,7 @@ export class Hold implements AsyncDisposable {
 }
 
 /** Runs `work` under the acquired hold and then releases it. Rejects if the hold was lost before the work finished. */
-export async function holding<T>(acquired: Promise<Hold>, work: (hold: Hold) => Promise<T> | T): Promise<T> {
+export async function withHold<T>(acquired: Promise<Hold>, work: (hold: Hold) => Promise<T> | T): Promise<T> {
   const hold = await acquired;
   try {
     const result = await work(hold);

@@ -2,12 +2,12 @@ import { ErrorCode, checkFunction } from '@grove/client';
 import { acquire } from './acquire';
 import type { HoldOptions } from './acquire';
 import { textOf } from './cached-znodes';
-import { exclusive } from './contenders';
+import { exclusiveLock } from './contenders';
 import { endsSession, hasCode } from './errors';
-import { holding } from './hold';
+import { withHold } from './hold';
 import type { Hold } from './hold';
 import type { Sessions } from './sessions';
-import { Patience, unless } from './waiting';
+import { Deadline, abortable } from './waiting';
 import { checkedPath } from './znodes';
 
 /** The name of the child znode that stores the result as JSON. */
@@ -21,21 +21,21 @@ export async function once<T>(sessions: Sessions, path: string, work: (hold: Hol
   checkFunction(work, 'the work');
   checkedPath(path);
   // One deadline covers the first read and the wait for the lock.
-  const patience = new Patience(path, options);
+  const deadline = new Deadline(path, options);
   let acquired: Hold;
   try {
-    const known = await unless(patience.signal, resultInAnySession(sessions, path, patience.signal));
+    const known = await abortable(deadline.signal, resultInAnySession(sessions, path, deadline.signal));
     if (known !== null) return known.value as T;
-    acquired = await acquire(sessions, path, exclusive, { ...options, signal: patience.signal });
+    acquired = await acquire(sessions, path, exclusiveLock, { ...options, signal: deadline.signal });
   } finally {
-    patience.end();
+    deadline.end();
   }
-  return holding(Promise.resolve(acquired), async (hold) => {
-    const recorded = await unless(hold.signal, resultOf(sessions, path));
+  return withHold(Promise.resolve(acquired), async (hold) => {
+    const recorded = await abortable(hold.signal, resultOf(sessions, path));
     if (recorded !== null) return recorded.value as T;
     const value = await work(hold);
     hold.signal.throwIfAborted();
-    const client = await unless(hold.signal, sessions.client());
+    const client = await abortable(hold.signal, sessions.client());
     const acl = sessions.acl !== undefined && { acl: sessions.acl };
     const data = JSON.stringify({ value });
     // Checking the lock node in the same multi prevents a caller that has lost the lock from recording a result.
@@ -43,7 +43,7 @@ export async function once<T>(sessions: Sessions, path: string, work: (hold: Hol
       { type: 'check', path: hold.znode, version: null },
       { type: 'create', path: `${path}/${DONE}`, data, kind: 'persistent', sequential: false, ...acl },
     ]);
-    await unless(hold.signal, recording);
+    await abortable(hold.signal, recording);
     // Round-trip through JSON so that this caller gets the same value as all others.
     return (JSON.parse(data) as { readonly value?: unknown }).value as T;
   });

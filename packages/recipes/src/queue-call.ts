@@ -1,15 +1,15 @@
 import type { GroveClient } from '@grove/client';
 import { HoldLostError } from './errors';
-import { isOver } from './sessions';
+import { isSessionEnded } from './sessions';
 import type { Sessions } from './sessions';
-import { Patience, unless } from './waiting';
+import { Deadline, abortable } from './waiting';
 import type { WaitOptions } from './waiting';
 
 /** Bounds the waits of one call on a queue by the caller's signal, the timeout and `close()`. */
 export class QueueCall {
   /** Aborted with the error that the call rejects with. */
   readonly signal: AbortSignal;
-  readonly patience: Patience;
+  readonly deadline: Deadline;
   private readonly controller = new AbortController();
   private readonly sources: readonly AbortSignal[];
   private readonly abort = (): void => this.controller.abort(this.sources.find(({ aborted }) => aborted)?.reason);
@@ -20,8 +20,8 @@ export class QueueCall {
     options: WaitOptions,
   ) {
     this.signal = this.controller.signal;
-    this.patience = new Patience(path, options);
-    this.sources = [this.patience.signal, sessions.closed];
+    this.deadline = new Deadline(path, options);
+    this.sources = [this.deadline.signal, sessions.closed];
     for (const source of this.sources) {
       if (source.aborted) this.abort();
       else source.addEventListener('abort', this.abort);
@@ -33,7 +33,7 @@ export class QueueCall {
   }
 
   wait<T>(promise: Promise<T>): Promise<T> {
-    return unless(this.signal, promise);
+    return abortable(this.signal, promise);
   }
 
   /**
@@ -45,13 +45,13 @@ export class QueueCall {
     const check = (): void => {
       const { state } = client;
       if (!this.signal.aborted || state === 'CONNECTED' || state === 'CONNECTING') return;
-      lost.abort(new HoldLostError(path, isOver(state) ? 'session over' : 'in doubt'));
+      lost.abort(new HoldLostError(path, isSessionEnded(state) ? 'session over' : 'in doubt'));
     };
     const stopListening = client.onState(check);
     this.signal.addEventListener('abort', check);
     check();
     try {
-      await unless(lost.signal, writes);
+      await abortable(lost.signal, writes);
     } finally {
       stopListening();
       this.signal.removeEventListener('abort', check);
@@ -60,6 +60,6 @@ export class QueueCall {
 
   end(): void {
     for (const source of this.sources) source.removeEventListener('abort', this.abort);
-    this.patience.end();
+    this.deadline.end();
   }
 }

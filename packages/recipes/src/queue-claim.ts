@@ -5,7 +5,7 @@ import { Hold } from './hold';
 import { decodeAttempts } from './queue-retries';
 import type { AttemptRecord, Attempts } from './queue-retries';
 import type { Sessions } from './sessions';
-import { patiently } from './znodes';
+import { retryThrottled } from './znodes';
 
 /** Returns the attempt records of a queue by entry name, or null if the caller may not read all of them. */
 export async function readRecords(client: GroveClient, queuePath: string): Promise<Map<string, AttemptRecord> | null> {
@@ -56,7 +56,7 @@ export class Claim {
     if (isRecorded && previous === undefined) parts.push({ ...create, path, data, kind: 'persistent' });
     else if (isRecorded && previous !== undefined) parts.push({ type: 'setData', path, data, version: previous.stat.version });
     try {
-      const { zxid } = await patiently(sessions, () => client.multi(parts));
+      const { zxid } = await retryThrottled(sessions, () => client.multi(parts));
       const record = isRecorded ? { path, version: (previous?.stat.version ?? -1) + 1 } : null;
       return new Claim(sessions, client, new Hold(sessions, client, entry, znode, zxid), attempts, record);
     } catch (error) {
@@ -88,7 +88,7 @@ export class Claim {
     const { record } = this;
     if (record === null || delayMs === 0) return;
     const data = JSON.stringify({ ...this.attempts, delayMs });
-    await patiently(this.sessions, () => this.client.setData(record.path, data, { version: record.version })).catch(() => undefined);
+    await retryThrottled(this.sessions, () => this.client.setData(record.path, data, { version: record.version })).catch(() => undefined);
   }
 
   /** Deletes the record and releases the claim, for a record that belongs to no entry. */
@@ -104,6 +104,6 @@ export class Claim {
   }
 
   private deleteAll(paths: readonly string[]): Promise<unknown> {
-    return patiently(this.sessions, () => this.client.multi(paths.map((path) => ({ type: 'delete', path, version: null }))));
+    return retryThrottled(this.sessions, () => this.client.multi(paths.map((path) => ({ type: 'delete', path, version: null }))));
   }
 }

@@ -2,7 +2,7 @@ import { ErrorCode, GroveError } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import { endsSession, hasCode } from './errors';
 import type { Sessions } from './sessions';
-import { createBelow, patiently } from './znodes';
+import { createWithParents, retryThrottled } from './znodes';
 
 /** Number of queues per session whose check is cached. */
 const CACHED_QUEUES_MAX = 1_000;
@@ -36,7 +36,7 @@ export function ensureDirectories(sessions: Sessions, client: GroveClient, queue
 async function makePersistent(sessions: Sessions, client: GroveClient, path: string): Promise<'done' | 'check again'> {
   try {
     const stat = await client.exists(path);
-    if (stat === null) await createBelow(sessions, client, path, null, { parents: true });
+    if (stat === null) await createWithParents(sessions, client, path, null, { parents: true });
     else if (stat.kind === 'container') {
       if (stat.numChildren > 0) return 'check again';
       await replaceContainer(sessions, client, path);
@@ -57,7 +57,7 @@ async function replaceContainer(sessions: Sessions, client: GroveClient, path: s
   // Without ADMIN permission, digests are masked. A copy of that ACL would lock their users out.
   const isMasked = acl.some(({ identity }) => identity.scheme === 'digest' && identity.id.endsWith(':x'));
   if (isMasked || stat.kind !== 'container') return;
-  await patiently(sessions, () =>
+  await retryThrottled(sessions, () =>
     client.multi([
       // A waiting kazoo worker sets its watch again after a child event, but not after the deletion of the directory.
       { type: 'create', path: `${path}/replacing`, data: null, kind: 'persistent', sequential: false },

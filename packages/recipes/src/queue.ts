@@ -1,9 +1,9 @@
 import { ErrorCode } from '@grove/client';
 import type { DataInput, GroveClient, WatchHandle } from '@grove/client';
 import { afterAccessChange } from './access-changes';
-import { acquire, namesBelow } from './acquire';
+import { acquire, listChildNames } from './acquire';
 import { textOf } from './cached-znodes';
-import { exclusive } from './contenders';
+import { exclusiveLock } from './contenders';
 import { endsSession, hasCode } from './errors';
 import type { Hold } from './hold';
 import { QueueCall } from './queue-call';
@@ -19,7 +19,7 @@ import type { AttemptRecord } from './queue-retries';
 import type { Sessions } from './sessions';
 import { whileAlive } from './waiting';
 import type { WaitOptions } from './waiting';
-import { checkedPath, createBelow, remove } from './znodes';
+import { checkedPath, createWithParents, remove } from './znodes';
 
 export type { PutOptions, TakeOptions };
 
@@ -53,7 +53,7 @@ export class TakenItem {
   }
 }
 
-interface Found {
+interface ClaimedItem {
   readonly claim: Claim;
   readonly data: Uint8Array;
 }
@@ -101,7 +101,7 @@ export class Queue {
     await this.run(options, async (call) => {
       const client = await call.client();
       await call.wait(ensureDirectories(this.sessions, client, this.path));
-      await call.wait(createBelow(this.sessions, client, path, data, { sequential: true, parents: true }));
+      await call.wait(createWithParents(this.sessions, client, path, data, { sequential: true, parents: true }));
     });
   }
 
@@ -152,18 +152,18 @@ export class Queue {
     }
   }
 
-  private async next(call: QueueCall): Promise<Found> {
-    const { signal, patience } = call;
+  private async next(call: QueueCall): Promise<ClaimedItem> {
+    const { signal, deadline: patience } = call;
     for (;;) {
       const client = await call.client();
       try {
         await call.wait(ensureDirectories(this.sessions, client, this.path));
         // Only the first waiting worker searches for items, so that a new item does not wake all workers.
-        const turn = patience.isNone ? null : await acquire(this.sessions, `${this.path}/line`, exclusive, { signal });
+        const searchLock = patience.isImmediate ? null : await acquire(this.sessions, `${this.path}/line`, exclusiveLock, { signal });
         try {
           return await this.search(client, call);
         } finally {
-          turn?.release().catch(() => undefined);
+          searchLock?.release().catch(() => undefined);
         }
       } catch (error) {
         if (!endsSession(error) || signal.aborted) throw error;
@@ -171,7 +171,7 @@ export class Queue {
     }
   }
 
-  private async search(client: GroveClient, { signal, patience }: QueueCall): Promise<Found> {
+  private async search(client: GroveClient, { signal, deadline: patience }: QueueCall): Promise<ClaimedItem> {
     let watch: Promise<WatchHandle> | null = null;
     let wake = (): void => undefined;
     let change = new Promise<void>((resolve) => (wake = resolve));
@@ -186,7 +186,7 @@ export class Queue {
           throw error;
         });
         if ('claim' in found) return found;
-        if (patience.isNone) throw patience.timeoutError();
+        if (patience.isImmediate) throw patience.timeoutError();
         if (watch === null) {
           const options = { recursive: true, types: ['created', 'deleted'] as const, onLost: () => wake() };
           watch = client.addWatch(this.path, ({ path }) => path.startsWith(`${this.path}/line/`) || wake(), options);
@@ -210,11 +210,11 @@ export class Queue {
   }
 
   /** Claims the next available item. If there is none, returns the time until the first backoff ends, or Infinity. */
-  private async claimNext(client: GroveClient, signal: AbortSignal): Promise<Found | { readonly retryInMs: number }> {
+  private async claimNext(client: GroveClient, signal: AbortSignal): Promise<ClaimedItem | { readonly retryInMs: number }> {
     const [readable, names, takenNames] = await Promise.all([
       readRecords(client, this.path),
-      namesBelow(client, this.entries),
-      namesBelow(client, this.taken),
+      listChildNames(client, this.entries),
+      listChildNames(client, this.taken),
     ]);
     const records = readable ?? new Map<string, AttemptRecord>();
     const taken = new Set(takenNames);
@@ -241,7 +241,7 @@ export class Queue {
   }
 
   /** Returns null if another worker has the entry or has completed it. */
-  private async claim(client: GroveClient, request: ClaimRequest): Promise<Found | null> {
+  private async claim(client: GroveClient, request: ClaimRequest): Promise<ClaimedItem | null> {
     const claim = await Claim.create(this.sessions, client, request);
     if (claim === null) return null;
     try {
@@ -301,7 +301,7 @@ export class Queue {
   /** Returns a lower bound on the leader's clock, extrapolated from the creation time of a temporary znode. */
   private async leaderMs(client: GroveClient): Promise<number> {
     if (this.clock === null || performance.now() - this.clock.atMs > CLOCK_VALID_MS) {
-      const { path, stat } = await createBelow(this.sessions, client, `${this.path}/line/clock-`, null, {
+      const { path, stat } = await createWithParents(this.sessions, client, `${this.path}/line/clock-`, null, {
         ephemeral: true,
         sequential: true,
       });

@@ -4,14 +4,14 @@ import type { HoldOptions } from './acquire';
 import { Barrier } from './barrier';
 import { boundedCall, boundedStart } from './bounded-call';
 import { Cache } from './cache';
-import { exclusive, oneOf, reading, writing } from './contenders';
-import type { Rule } from './contenders';
+import { exclusiveLock, semaphoreLock, readLockType, writeLockType } from './contenders';
+import type { LockType } from './contenders';
 import { Counter } from './counter';
 import { Discovery } from './discover';
 import { doubleBarrier } from './double-barrier';
 import { elect, leaderOf } from './elect';
 import type { Leader } from './elect';
-import { holding } from './hold';
+import { withHold } from './hold';
 import type { Hold } from './hold';
 import { once } from './once';
 import { Queue } from './queue';
@@ -65,7 +65,7 @@ export class Recipes implements AsyncDisposable {
   /** Acquires an exclusive lock and returns the hold, which the caller must release. */
   lock(path: string, options?: HoldOptions): Promise<Hold>;
   lock<T>(path: string, work?: Work<T> | HoldOptions, options?: HoldOptions): Promise<T | Hold> {
-    return this.hold(path, exclusive, work, options);
+    return this.hold(path, exclusiveLock, work, options);
   }
 
   /** Like {@link Recipes.lock}, but shared with other readers. Waits for writers that are ahead in the queue. */
@@ -73,7 +73,7 @@ export class Recipes implements AsyncDisposable {
   /** Acquires a read lock and returns the hold, which the caller must release. */
   readLock(path: string, options?: HoldOptions): Promise<Hold>;
   readLock<T>(path: string, work?: Work<T> | HoldOptions, options?: HoldOptions): Promise<T | Hold> {
-    return this.hold(path, reading, work, options);
+    return this.hold(path, readLockType, work, options);
   }
 
   /** Like {@link Recipes.lock}, for the write side of a read-write lock. Waits for earlier readers and writers, and blocks later ones. */
@@ -81,7 +81,7 @@ export class Recipes implements AsyncDisposable {
   /** Acquires a write lock and returns the hold, which the caller must release. */
   writeLock(path: string, options?: HoldOptions): Promise<Hold>;
   writeLock<T>(path: string, work?: Work<T> | HoldOptions, options?: HoldOptions): Promise<T | Hold> {
-    return this.hold(path, writing, work, options);
+    return this.hold(path, writeLockType, work, options);
   }
 
   /**
@@ -94,7 +94,7 @@ export class Recipes implements AsyncDisposable {
   semaphore<T>(path: string, permits: number, work?: Work<T> | HoldOptions, options?: HoldOptions): Promise<T | Hold> {
     if (!Number.isInteger(permits) || permits < 1 || permits > 2 ** 31 - 1)
       return Promise.reject(new RangeError(`permits must be a positive 32-bit integer, not ${JSON.stringify(permits)}`));
-    return this.hold(path, oneOf(permits), work, options);
+    return this.hold(path, semaphoreLock(permits), work, options);
   }
 
   /**
@@ -178,11 +178,11 @@ export class Recipes implements AsyncDisposable {
     return once(this.sessions, path, work, options);
   }
 
-  private hold<T>(path: string, rule: Rule, work: Work<T> | HoldOptions | undefined, options: HoldOptions | undefined): Promise<T | Hold> {
+  private hold<T>(path: string, rule: LockType, work: Work<T> | HoldOptions | undefined, options: HoldOptions | undefined): Promise<T | Hold> {
     if (typeof work !== 'function' && (options !== undefined || (work !== undefined && typeof work !== 'object'))) {
       return Promise.reject(new TypeError(`invalid arguments for ${path}: pass the work function first, then the options`));
     }
     if (typeof work !== 'function') return acquire(this.sessions, path, rule, work);
-    return holding(acquire(this.sessions, path, rule, options), work);
+    return withHold(acquire(this.sessions, path, rule, options), work);
   }
 }

@@ -3,13 +3,13 @@ import { ErrorCode, bytesOf } from '@grove/client';
 import type { DataInput, GroveClient } from '@grove/client';
 import { endsSession, hasCode } from './errors';
 import type { Sessions } from './sessions';
-import { Standing } from './standing';
+import { SetupLoop } from './standing';
 import { readAndWatch } from './waiting';
-import { checkedPath, createBelow, patiently, remove } from './znodes';
+import { checkedPath, createWithParents, retryThrottled, remove } from './znodes';
 
 /** The registration of a service instance. If the session ends, the instance is registered again in the next session. */
 export class Registration implements AsyncDisposable {
-  private readonly standing: Standing;
+  private readonly setupLoop: SetupLoop;
   private at: { readonly client: GroveClient; readonly znode: string } | null = null;
   private isRemoved = false;
 
@@ -24,12 +24,12 @@ export class Registration implements AsyncDisposable {
     private data: DataInput | null,
   ) {
     checkedPath(path);
-    this.standing = new Standing(sessions, path, (client) => this.create(client));
+    this.setupLoop = new SetupLoop(sessions, path, (client) => this.create(client));
   }
 
   /** Resolves after the initial registration. {@link Recipes.register} already waits for it. */
   async ready(): Promise<this> {
-    await this.standing.ready;
+    await this.setupLoop.ready;
     return this;
   }
 
@@ -46,7 +46,7 @@ export class Registration implements AsyncDisposable {
     const { at } = this;
     if (at === null) return;
     try {
-      await patiently(this.sessions, () => at.client.setData(at.znode, data));
+      await retryThrottled(this.sessions, () => at.client.setData(at.znode, data));
     } catch (error) {
       // The instance is about to be registered again with the new data.
       if (!hasCode(error, ErrorCode.NONODE) && !endsSession(error)) throw error;
@@ -56,7 +56,7 @@ export class Registration implements AsyncDisposable {
   /** Deregisters the instance. Resolves once its znode is deleted, or the session is SUSPENDED or has ended. */
   async remove(): Promise<void> {
     this.isRemoved = true;
-    this.standing.stop();
+    this.setupLoop.stop();
     if (this.at !== null) await remove(this.sessions, this.at.client, this.at.znode);
   }
 
@@ -69,7 +69,7 @@ export class Registration implements AsyncDisposable {
   private async create(client: GroveClient): Promise<void> {
     this.at = null;
     const { data } = this;
-    const { path: znode } = await createBelow(this.sessions, client, `${this.path}/_c_${randomUUID()}-instance-`, data, {
+    const { path: znode } = await createWithParents(this.sessions, client, `${this.path}/_c_${randomUUID()}-instance-`, data, {
       ephemeral: true,
       sequential: true,
     });
@@ -82,7 +82,7 @@ export class Registration implements AsyncDisposable {
   private async watchDeletion(client: GroveClient, znode: string): Promise<void> {
     try {
       while ((await (await readAndWatch(client, znode)).changed) !== 'deleted');
-      if (!this.isRemoved) this.standing.again();
+      if (!this.isRemoved) this.setupLoop.rerun();
     } catch {
       // Without READ permission, a deletion cannot be detected. The setup loop handles the end of the session.
     }

@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { ErrorCode, GroveError, checkFunction } from '@grove/client';
 import type { Acl, GroveClient, SessionState } from '@grove/client';
 import { endsSession } from './errors';
-import { unless } from './unless';
+import { abortable } from './unless';
 
 /**
  * The I/O dependencies of {@link Sessions}. The simulator provides its own.
@@ -28,7 +28,7 @@ export type RecipeEvent =
 const RETRY_MS_MIN = 50;
 const RETRY_MS_MAX = 2_000;
 
-export function isOver(state: SessionState): boolean {
+export function isSessionEnded(state: SessionState): boolean {
   return state === 'EXPIRED' || state === 'CLOSED' || state === 'AUTH_FAILED';
 }
 
@@ -61,7 +61,7 @@ export class Sessions {
   /** Returns a client whose session is not known to have ended, opening a new session if necessary. */
   client(): Promise<GroveClient> {
     if (this.isClosed) return Promise.reject(closedError());
-    if (!isOver(this.current.state)) return Promise.resolve(this.current);
+    if (!isSessionEnded(this.current.state)) return Promise.resolve(this.current);
     this.opening ??= this.renew().finally(() => (this.opening = null));
     return this.opening;
   }
@@ -93,7 +93,7 @@ export class Sessions {
       let client: GroveClient | null = null;
       try {
         client = await this.ports.open(this.closed);
-        await unless(this.closed, seeAsMuch(client, previous.lastZxid));
+        await abortable(this.closed, waitForZxid(client, previous.lastZxid));
         this.current = client;
         this.tell({ type: 'renewed', sessionId: client.sessionId, previousSessionId: previous.sessionId });
         return client;
@@ -107,7 +107,7 @@ export class Sessions {
 }
 
 /** Waits until the new session's replica has applied `zxid`. The session never sees an older state after that. */
-async function seeAsMuch(client: GroveClient, zxid: number): Promise<void> {
+async function waitForZxid(client: GroveClient, zxid: number): Promise<void> {
   try {
     await client.exists('/', { minZxid: zxid });
   } catch (error) {

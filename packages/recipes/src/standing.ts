@@ -1,17 +1,17 @@
 import type { GroveClient } from '@grove/client';
 import { endsSession } from './errors';
-import { isOver } from './sessions';
+import { isSessionEnded } from './sessions';
 import type { Sessions } from './sessions';
 
 const RETRY_MS = 1_000;
 
 /** Runs a setup function, and reruns it after each session loss or `rerun` call, until stopped. */
-export class Standing {
+export class SetupLoop {
   /** Resolves after the first successful setup. If the first setup fails, it rejects and the loop stops. */
   readonly ready: Promise<void>;
   private isStopped = false;
   private wake = (): void => undefined;
-  private isWanted = false;
+  private isRerunRequested = false;
 
   constructor(
     private readonly sessions: Sessions,
@@ -22,8 +22,8 @@ export class Standing {
   }
 
   /** Requests another setup, because the result of the previous one is gone. */
-  again(): void {
-    this.isWanted = true;
+  rerun(): void {
+    this.isRerunRequested = true;
     this.wake();
   }
 
@@ -32,14 +32,14 @@ export class Standing {
     this.wake();
   }
 
-  private async run(begun: () => void, failed: (error: unknown) => void): Promise<void> {
+  private async run(onReady: () => void, failed: (error: unknown) => void): Promise<void> {
     let isFirst = true;
     while (!this.isStopped) {
       try {
-        const client = await this.sessions.client().finally(() => (this.isWanted = false));
+        const client = await this.sessions.client().finally(() => (this.isRerunRequested = false));
         await this.setUp(client);
         isFirst = false;
-        begun();
+        onReady();
         await this.untilLost(client);
       } catch (error) {
         if (endsSession(error) && !this.sessions.isClosed) continue;
@@ -49,21 +49,21 @@ export class Standing {
           return;
         }
         this.sessions.tell({ type: 'failed', path: this.path, error });
-        if (!this.isWanted) await Promise.race([this.sessions.sleep(RETRY_MS), new Promise<void>((resolve) => (this.wake = resolve))]);
+        if (!this.isRerunRequested) await Promise.race([this.sessions.sleep(RETRY_MS), new Promise<void>((resolve) => (this.wake = resolve))]);
       }
     }
   }
 
   private untilLost(client: GroveClient): Promise<void> {
     return new Promise((resolve) => {
-      const look = (): void => {
-        if (!this.isStopped && !this.isWanted && !isOver(client.state)) return;
+      const check = (): void => {
+        if (!this.isStopped && !this.isRerunRequested && !isSessionEnded(client.state)) return;
         stopListening();
         resolve();
       };
-      const stopListening = client.onState(look);
-      this.wake = look;
-      look();
+      const stopListening = client.onState(check);
+      this.wake = check;
+      check();
     });
   }
 }

@@ -1,5 +1,5 @@
 /** Settles like `promise`, or rejects with the signal's reason if the signal is aborted first. */
-export function unless<T>(signal: AbortSignal, promise: Promise<T>): Promise<T> {
+export function abortable<T>(signal: AbortSignal, promise: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const giveUp = (): void => reject(signal.reason as Error);
     if (signal.aborted) {

@@ -3,13 +3,13 @@ import { ErrorCode, GroveError, checkOptions, optionTypes } from '@grove/client'
 import type { GroveClient, Stat, WatchEventType } from '@grove/client';
 import { afterAccessChange } from './access-changes';
 import { WaitTimeoutError, hasCode } from './errors';
-import { isOver } from './sessions';
-import { unless } from './unless';
+import { isSessionEnded } from './sessions';
+import { abortable } from './unless';
 
-export { unless };
+export { abortable };
 
 /** With `timeoutMs: 0`, a call still needs responses from the cluster. This bounds the wait for them. */
-const NO_WAIT_ANSWER_MS = 2_000;
+const NO_WAIT_RESPONSE_MS = 2_000;
 
 /** Timeout and cancellation options for calls that wait. */
 export interface WaitOptions {
@@ -26,10 +26,10 @@ export interface WaitOptions {
 const waitTypes = { timeoutMs: optionTypes.unchecked, signal: optionTypes.signal };
 
 /** Combines the caller's timeout and abort signal into one signal. */
-export class Patience {
+export class Deadline {
   readonly signal: AbortSignal;
   /** True for `timeoutMs: 0`: the call must not wait for other clients. */
-  readonly isNone: boolean;
+  readonly isImmediate: boolean;
   private readonly controller = new AbortController();
   private readonly timer: NodeJS.Timeout | undefined;
   private readonly giveUp = (): void => this.controller.abort(this.options.signal?.reason);
@@ -44,9 +44,9 @@ export class Patience {
     this.signal = this.controller.signal;
     // One signal may be shared by any number of waiters.
     setMaxListeners(0, this.signal, ...(signal === undefined ? [] : [signal]));
-    this.isNone = timeoutMs === 0;
-    if (timeoutMs !== undefined && (this.isNone || timeoutMs > 0) && timeoutMs < 2 ** 31) {
-      this.timer = setTimeout(() => this.controller.abort(this.timeoutError()), this.isNone ? NO_WAIT_ANSWER_MS : timeoutMs);
+    this.isImmediate = timeoutMs === 0;
+    if (timeoutMs !== undefined && (this.isImmediate || timeoutMs > 0) && timeoutMs < 2 ** 31) {
+      this.timer = setTimeout(() => this.controller.abort(this.timeoutError()), this.isImmediate ? NO_WAIT_RESPONSE_MS : timeoutMs);
     }
     if (signal?.aborted === true) this.giveUp();
     else signal?.addEventListener('abort', this.giveUp, { once: true });
@@ -66,24 +66,24 @@ export class Patience {
 export function whileAlive<T>(client: GroveClient, signal: AbortSignal, promise: Promise<T>): Promise<T> {
   let stop = (): void => undefined;
   const end = new Promise<never>((_, reject) => {
-    const look = (): void => {
-      if (isOver(client.state)) reject(new GroveError(ErrorCode.SESSIONEXPIRED, '', 'the session ended while the call was waiting'));
+    const check = (): void => {
+      if (isSessionEnded(client.state)) reject(new GroveError(ErrorCode.SESSIONEXPIRED, '', 'the session ended while the call was waiting'));
     };
-    stop = client.onState(look);
-    look();
+    stop = client.onState(check);
+    check();
   });
-  return unless(signal, Promise.race([promise, end])).finally(stop);
+  return abortable(signal, Promise.race([promise, end])).finally(stop);
 }
 
 /** Resolves when the session is confirmed or has ended. */
 export function untilConfirmed(client: GroveClient): Promise<void> {
   return new Promise((resolve) => {
     const stop = client.onState((state) => {
-      if (state !== 'CONNECTED' && !isOver(state)) return;
+      if (state !== 'CONNECTED' && !isSessionEnded(state)) return;
       stop();
       resolve();
     });
-    if (client.state === 'CONNECTED' || isOver(client.state)) {
+    if (client.state === 'CONNECTED' || isSessionEnded(client.state)) {
       stop();
       resolve();
     }
@@ -147,13 +147,13 @@ export function nextChange(client: GroveClient, path: string, signal: AbortSigna
 
 function watch(client: GroveClient, path: string, paths: Map<string, Set<Waiter>>): Set<Waiter> {
   const waiters = new Set<Waiter>();
-  const tell: Waiter = (type, error) => {
+  const notify: Waiter = (type, error) => {
     paths.delete(path);
     for (const waiter of waiters) waiter(type, error);
   };
   paths.set(path, waiters);
   readAndWatch(client, path)
     .then(({ changed }) => changed)
-    .then(tell, (error: unknown) => tell(null, error));
+    .then(notify, (error: unknown) => notify(null, error));
   return waiters;
 }

@@ -12,7 +12,7 @@ export interface Created {
 }
 
 /** Retries `operation` for as long as it fails with THROTTLEDOP. */
-export async function patiently<T>(sessions: Sessions, operation: () => Promise<T>): Promise<T> {
+export async function retryThrottled<T>(sessions: Sessions, operation: () => Promise<T>): Promise<T> {
   for (;;) {
     try {
       return await operation();
@@ -24,7 +24,7 @@ export async function patiently<T>(sessions: Sessions, operation: () => Promise<
 }
 
 /** Creates a znode. Missing parents are created as containers or, with `parents`, as persistent znodes. */
-export async function createBelow(
+export async function createWithParents(
   sessions: Sessions,
   client: GroveClient,
   path: string,
@@ -34,11 +34,11 @@ export async function createBelow(
   const acl = sessions.acl !== undefined && { acl: sessions.acl };
   for (;;) {
     try {
-      return await patiently(sessions, () => client.create(path, data, { ...options, ...acl }));
+      return await retryThrottled(sessions, () => client.create(path, data, { ...options, ...acl }));
     } catch (error) {
       if (!hasCode(error, ErrorCode.NONODE)) throw error;
     }
-    await makeContainers(sessions, client, parentOf(path));
+    await createContainers(sessions, client, parentOf(path));
   }
 }
 
@@ -46,13 +46,13 @@ export async function createBelow(
  * Creates `path` and its missing ancestors as containers. An empty container can be deleted at any time, so callers must be prepared to
  * retry.
  */
-export async function makeContainers(sessions: Sessions, client: GroveClient, path: string): Promise<void> {
+export async function createContainers(sessions: Sessions, client: GroveClient, path: string): Promise<void> {
   const acl = sessions.acl !== undefined && { acl: sessions.acl };
   const names = path.split('/').slice(1);
   for (const [at] of names.entries()) {
     const each = `/${names.slice(0, at + 1).join('/')}`;
     try {
-      await patiently(sessions, () => client.create(each, null, { container: true, ...acl }));
+      await retryThrottled(sessions, () => client.create(each, null, { container: true, ...acl }));
     } catch (error) {
       if (hasCode(error, ErrorCode.NONODE)) return;
       // The caller may lack CREATE on this ancestor but have it further down.
@@ -80,7 +80,7 @@ export function remove(sessions: Sessions, client: GroveClient, path: string): P
 
 async function deleteOwn(sessions: Sessions, client: GroveClient, path: string): Promise<void> {
   try {
-    await patiently(sessions, () => client.delete(path));
+    await retryThrottled(sessions, () => client.delete(path));
   } catch (error) {
     // Ephemeral znodes are deleted with their session.
     if (hasCode(error, ErrorCode.NONODE) || endsSession(error)) return;

@@ -32,7 +32,7 @@ export const LOG_ORIGIN: LogPosition = { index: 0, term: 0, chain: 0 };
 
 export type OpenedBlock = { readonly ok: true; readonly block: Block } | { readonly ok: false; readonly reason: string };
 
-function refused(reason: string): OpenedBlock {
+function invalidBlock(reason: string): OpenedBlock {
   return { ok: false, reason };
 }
 
@@ -103,16 +103,16 @@ export function previousChainOf(block: Block): number {
  * throws: an invalid block yields a reason instead.
  */
 export function openBlock(bytes: Uint8Array, prev: LogPosition | null): OpenedBlock {
-  if (bytes.length < BLOCK_HEADER_BYTES) return refused(`block is too short: ${bytes.length} bytes`);
+  if (bytes.length < BLOCK_HEADER_BYTES) return invalidBlock(`block is too short: ${bytes.length} bytes`);
   const view = viewOf(bytes);
-  if (view.getUint32(0, true) !== MAGIC) return refused('invalid block magic number');
-  if (bytes[4] !== BLOCK_FORMAT_VERSION) return refused(`unsupported block format version ${String(bytes[4])}`);
+  if (view.getUint32(0, true) !== MAGIC) return invalidBlock('invalid block magic number');
+  if (bytes[4] !== BLOCK_FORMAT_VERSION) return invalidBlock(`unsupported block format version ${String(bytes[4])}`);
   const bodyLength = view.getUint32(28, true);
   if (bytes.length !== BLOCK_HEADER_BYTES + bodyLength)
-    return refused(`block body is ${bytes.length - BLOCK_HEADER_BYTES} bytes, expected ${bodyLength}`);
+    return invalidBlock(`block body is ${bytes.length - BLOCK_HEADER_BYTES} bytes, expected ${bodyLength}`);
   const chain = view.getUint32(CHAIN_OFFSET, true);
   const computed = chainOf(bytes);
-  if (computed !== chain) return refused(`block checksum is ${computed.toString(16)}, expected ${chain.toString(16)}`);
+  if (computed !== chain) return invalidBlock(`block checksum is ${computed.toString(16)}, expected ${chain.toString(16)}`);
 
   const type = TYPES[bytes[5] ?? 0] ?? null;
   const term = readUint64(view, 8);
@@ -120,22 +120,22 @@ export function openBlock(bytes: Uint8Array, prev: LogPosition | null): OpenedBl
   const count = view.getUint32(24, true);
   const lastIndex = firstIndex + count - 1;
   // The checksum matches, so an invalid field below indicates an incompatible writer, not corruption.
-  if (type === null || view.getUint16(6, true) !== 0) return refused(`unknown block type ${String(bytes[5])}`);
-  if (term < 0 || firstIndex < 1 || count < 1 || !Number.isSafeInteger(lastIndex)) return refused('block term, index or entry count is out of range');
-  if (!countFits(type, count, bodyLength)) return refused(`${count} entries do not fit in a block body of ${bodyLength} bytes`);
+  if (type === null || view.getUint16(6, true) !== 0) return invalidBlock(`unknown block type ${String(bytes[5])}`);
+  if (term < 0 || firstIndex < 1 || count < 1 || !Number.isSafeInteger(lastIndex)) return invalidBlock('block term, index or entry count is out of range');
+  if (!countFits(type, count, bodyLength)) return invalidBlock(`${count} entries do not fit in a block body of ${bodyLength} bytes`);
   if (prev !== null) {
-    if (firstIndex !== prev.index + 1) return refused(`first index ${firstIndex} does not follow index ${prev.index}`);
-    if (view.getUint32(32, true) !== prev.chain) return refused(`checksum chain broken at index ${firstIndex}`);
-    if (term < prev.term) return refused(`term ${term} is lower than the previous term ${prev.term}`);
+    if (firstIndex !== prev.index + 1) return invalidBlock(`first index ${firstIndex} does not follow index ${prev.index}`);
+    if (view.getUint32(32, true) !== prev.chain) return invalidBlock(`checksum chain broken at index ${firstIndex}`);
+    if (term < prev.term) return invalidBlock(`term ${term} is lower than the previous term ${prev.term}`);
   }
   const block: Block = { type, term, firstIndex, lastIndex, chain, bytes };
   if (type === 'level') {
     const level = decodeLevel(bytes.subarray(BLOCK_HEADER_BYTES));
-    return level === null ? refused('block body is not a valid feature level') : { ok: true, block: { ...block, level } };
+    return level === null ? invalidBlock('block body is not a valid feature level') : { ok: true, block: { ...block, level } };
   }
   if (type !== 'config') return { ok: true, block };
   const config = decodeConfig(bytes.subarray(BLOCK_HEADER_BYTES));
-  return config === null ? refused('block body is not a valid configuration') : { ok: true, block: { ...block, config } };
+  return config === null ? invalidBlock('block body is not a valid configuration') : { ok: true, block: { ...block, config } };
 }
 
 /** The block encoder used by the Raft core. */

@@ -1,7 +1,7 @@
 import { BLOCKS_END, BLOCKS_START } from './log-keys';
-import { OneAtATime } from './one-at-a-time';
-import type { KeyValueRow, KeyValueStore, ScanRange, StretchFolder } from './ports';
-import type { StretchList } from './stretch-list';
+import { SerialQueue } from './one-at-a-time';
+import type { KeyValueRow, KeyValueStore, ScanRange, SegmentDirectory } from './ports';
+import type { SegmentList } from './stretch-list';
 
 type Done = (error: Error | null) => void;
 
@@ -9,28 +9,28 @@ type Done = (error: Error | null) => void;
  * Segment number of the log's root store. That store stays open to hold the lock, and keeps its metadata records so that older versions
  * refuse the data directory.
  */
-export const FIRST_STRETCH = 0;
+export const FIRST_SEGMENT = 0;
 
 /** Reads and deletes closed log segments. Opening a segment loads all of it into memory, so at most one is open at a time. */
-export class ClosedStretches {
-  private readonly jobs = new OneAtATime();
+export class ClosedSegments {
+  private readonly jobs = new SerialQueue();
   private reader: { readonly number: number; readonly store: KeyValueStore } | null = null;
 
   constructor(
     private readonly first: KeyValueStore,
-    private readonly folder: StretchFolder,
+    private readonly directory: SegmentDirectory,
     private readonly onDisk: Set<number>,
     private readonly onFailure: (error: Error) => void,
   ) {}
 
   add(number: number, store: KeyValueStore): void {
     this.onDisk.add(number);
-    if (number !== FIRST_STRETCH) this.inBackground((done) => store.close(done));
+    if (number !== FIRST_SEGMENT) this.inBackground((done) => store.close(done));
   }
 
   /** Scans a segment. A deleted segment yields no rows. */
   scan(number: number, range: ScanRange, done: (error: Error | null, rows: readonly KeyValueRow[]) => void): void {
-    if (number === FIRST_STRETCH) return this.first.scan(range, done);
+    if (number === FIRST_SEGMENT) return this.first.scan(range, done);
     this.jobs.run((end) => {
       const answer: typeof done = (error, rows) => {
         end();
@@ -39,7 +39,7 @@ export class ClosedStretches {
       if (this.reader?.number === number) return this.reader.store.scan(range, answer);
       this.closeReader((closeError) => {
         if (closeError !== null) return answer(closeError, []);
-        this.folder.read(number, (error, store) => {
+        this.directory.read(number, (error, store) => {
           if (store === null) return answer(error, []);
           this.reader = { number, store };
           store.scan(range, answer);
@@ -49,18 +49,18 @@ export class ClosedStretches {
   }
 
   /** Closes the open segment to free its memory. Call it when no further reads are expected. */
-  rest(): void {
+  releaseReader(): void {
     this.inBackground((done) => this.closeReader(done));
   }
 
   /** Deletes the segments that are not in `list`. Call it only after `list` is durable. */
-  keepOnly(list: StretchList): void {
+  keepOnly(list: SegmentList): void {
     const kept = new Set(list.map(({ number }) => number));
     for (const number of this.onDisk) {
       if (kept.has(number)) continue;
       this.onDisk.delete(number);
-      this.rest();
-      this.inBackground((done) => (number === FIRST_STRETCH ? this.emptyFirst(done) : this.folder.remove(number, done)));
+      this.releaseReader();
+      this.inBackground((done) => (number === FIRST_SEGMENT ? this.emptyFirst(done) : this.directory.remove(number, done)));
     }
   }
 

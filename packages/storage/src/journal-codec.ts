@@ -29,7 +29,7 @@ export interface JournalRecord {
   /** Increases by one with each record. */
   readonly sequence: number;
   /** Identifies the process start that wrote the record: a checksum of the store's boot counter record. */
-  readonly life: number;
+  readonly bootId: number;
   /** Keys and values are views into the buffer that was read. */
   readonly ops: readonly KeyValueOp[];
 }
@@ -67,7 +67,7 @@ export function journalRecordBytes(ops: readonly KeyValueOp[]): number {
 }
 
 /** Writes the record at the start of `pages`, which must be large enough. The rest of the last page is left unchanged. */
-export function writeJournalRecord(pages: Uint8Array, generation: JournalGeneration, { sequence, life, ops }: JournalRecord): void {
+export function writeJournalRecord(pages: Uint8Array, generation: JournalGeneration, { sequence, bootId: life, ops }: JournalRecord): void {
   const view = viewOf(pages);
   let at = RECORD_HEADER_BYTES;
   for (const op of ops) {
@@ -133,7 +133,7 @@ function readRecord(content: Uint8Array, at: number, generation: JournalGenerati
   const end = RECORD_HEADER_BYTES + view.getUint32(24, true);
   if (end > bytes.length || crc32c(bytes, 8, end) !== view.getUint32(4, true)) return null;
   const ops = readOperations(bytes.subarray(RECORD_HEADER_BYTES, end), view.getUint32(28, true));
-  return ops === null ? null : { sequence: readUint64(view, 16), life: view.getUint32(32, true), ops };
+  return ops === null ? null : { sequence: readUint64(view, 16), bootId: view.getUint32(32, true), ops };
 }
 
 function readOperations(body: Uint8Array, count: number): readonly KeyValueOp[] | null {

@@ -12,7 +12,7 @@ const put = (n: number, value = n, bytes = 1): KeyValueOp => ({ type: 'put', key
 const remove = (n: number): KeyValueOp => ({ type: 'delete', key: key(n) });
 
 /** A scheduler in which reads overtake writes, as they can in a multithreaded store. */
-class Turns {
+class ReadsFirstScheduler {
   private readonly reads = new CallbackQueue();
   private readonly writes = new CallbackQueue();
 
@@ -31,7 +31,7 @@ class Turns {
 }
 
 interface Disk {
-  readonly queue: Turns;
+  readonly queue: ReadsFirstScheduler;
   readonly store: MemoryKeyValueStore;
   readonly journal: MemoryJournalFile;
 }
@@ -47,7 +47,7 @@ interface Opened extends Disk {
 let generations = 0;
 
 function newDisk(): Disk {
-  const queue = new Turns();
+  const queue = new ReadsFirstScheduler();
   const options = { schedule: queue.schedule, random: () => 0.5 };
   return { queue, store: new MemoryKeyValueStore(options), journal: new MemoryJournalFile(options, PAGES) };
 }
@@ -81,7 +81,7 @@ function write({ kv, queue }: Opened, ops: readonly KeyValueOp[], sync = true): 
 }
 
 /** Opens a store and activates its journal, which takes two synced batches. */
-function inUse(disk = newDisk()): Opened {
+function withActiveJournal(disk = newDisk()): Opened {
   const opened = open(disk);
   write(opened, []);
   write(opened, []);
@@ -89,7 +89,7 @@ function inUse(disk = newDisk()): Opened {
 }
 
 /** Maps each key to the first byte of its value, excluding the journal mark. */
-function shown({ kv, queue }: Opened): Record<string, number> {
+function readAll({ kv, queue }: Opened): Record<string, number> {
   const found: Record<string, number> = {};
   kv.scan({ gte: ALL_START, lt: ALL_END, limit: 100 }, (error, rows) => {
     if (error !== null) throw error;
@@ -105,7 +105,7 @@ function crash(disk: Disk, keep: 'all' | 'none', journalKeep: number | 'all' | '
 }
 
 test('writes small synced batches only to the journal and flushes them to the store together, unsynced', () => {
-  const opened = inUse();
+  const opened = withActiveJournal();
   const { store, journal, due, queue } = opened;
   const before = { writes: store.writes, syncs: store.syncs, journal: journal.writes };
   write(opened, [put(1)]);
@@ -116,18 +116,18 @@ test('writes small synced batches only to the journal and flushes them to the st
   due.shift()?.();
   queue.runAll();
   expect({ writes: store.writes, syncs: store.syncs }).toEqual({ writes: before.writes + 1, syncs: before.syncs });
-  expect(shown(opened)).toEqual({ 2: 2, 3: 3 });
+  expect(readAll(opened)).toEqual({ 2: 2, 3: 3 });
   expect({ writes: store.writes, due }).toEqual({ writes: before.writes + 1, due: [] });
 });
 
 test('reads include journaled batches and flushes in flight', () => {
-  const opened = inUse();
+  const opened = withActiveJournal();
   write(opened, [put(1)]);
-  expect(shown(opened)).toEqual({ 1: 1 });
+  expect(readAll(opened)).toEqual({ 1: 1 });
   write(opened, [put(2)]);
   // Start the read while the flush is in flight.
   opened.due.shift()?.();
-  expect(shown(opened)).toEqual({ 1: 1, 2: 2 });
+  expect(readAll(opened)).toEqual({ 1: 1, 2: 2 });
   write(opened, [put(3)]);
   let value: Uint8Array | null = null;
   opened.kv.get(key(3), (_, found) => (value = found));
@@ -139,7 +139,7 @@ test.each([
   ['too large for the journal', [put(2, 2, 20_000)], true],
   ['not synced', [put(2)], false],
 ])('a batch that is %s goes to the store after all journaled batches', (_, ops, sync) => {
-  const opened = inUse();
+  const opened = withActiveJournal();
   const { journal } = opened;
   write(opened, [put(1), put(2, 9)]);
   const { writes } = journal;
@@ -154,7 +154,7 @@ test.each([
 });
 
 test('syncs the store and wraps around when the journal is full', () => {
-  const opened = inUse();
+  const opened = withActiveJournal();
   const { store, journal } = opened;
   const before = { syncs: store.syncs, journal: journal.writes };
   // Fill every page after the header, overflow by one batch, then write two more.
@@ -162,7 +162,7 @@ test('syncs the store and wraps around when the journal is full', () => {
   expect({ syncs: store.syncs, journal: journal.writes }).toEqual({ syncs: before.syncs + 1, journal: before.journal + PAGES - 1 + 2 });
   for (const keep of ['all', 'none'] as const) {
     crash(opened, keep);
-    expect(shown(open(opened))).toEqual({ 1: 1, 2: 2, 3: 3, 4: 4, 5: 5, 6: 6, 7: 7 });
+    expect(readAll(open(opened))).toEqual({ 1: 1, 2: 2, 3: 3, 4: 4, 5: 5, 6: 6, 7: 7 });
   }
 });
 
@@ -171,7 +171,7 @@ test.each([
   ['a part', 1, false],
   ['all', 'all', true],
 ] as const)('a crash during a journal write keeps %s of that write, and all acknowledged writes', (_, journalKeep, isThere) => {
-  const opened = inUse();
+  const opened = withActiveJournal();
   write(opened, [put(1)]);
   // This record spans two pages.
   opened.kv.batch([put(2, 2, JOURNAL_PAGE_BYTES)], true, () => {
@@ -180,21 +180,21 @@ test.each([
   crash(opened, 'none', journalKeep);
   const again = open(opened);
   expect(again.lost).toBeNull();
-  expect(shown(again)).toEqual(isThere ? { 1: 1, 2: 2 } : { 1: 1 });
+  expect(readAll(again)).toEqual(isThere ? { 1: 1, 2: 2 } : { 1: 1 });
   write(again, [put(3)]);
   crash(again, 'none');
-  expect(shown(open(again))).toEqual(isThere ? { 1: 1, 2: 2, 3: 3 } : { 1: 1, 3: 3 });
+  expect(readAll(open(again))).toEqual(isThere ? { 1: 1, 2: 2, 3: 3 } : { 1: 1, 3: 3 });
 });
 
 test('the first error is fatal: a journal error goes to the caller, a flush error to onFailure', () => {
-  const opened = inUse();
+  const opened = withActiveJournal();
   opened.journal.failWrite(1, new Error('EIO'));
   expect(() => write(opened, [put(1)])).toThrow('EIO');
   expect(() => write(opened, [put(2)])).toThrow('EIO');
   expect(() => write(opened, [put(2)], false)).toThrow('EIO');
-  expect(() => shown(opened)).toThrow('EIO');
+  expect(() => readAll(opened)).toThrow('EIO');
 
-  const other = inUse();
+  const other = withActiveJournal();
   write(other, [put(1)]);
   other.store.failWrite(1, new Error('ENOSPC'));
   other.due.shift()?.();
@@ -203,20 +203,20 @@ test('the first error is fatal: a journal error goes to the caller, a flush erro
   expect(() => write(other, [put(2)])).toThrow('ENOSPC');
   // The acknowledged batch is still in the journal.
   crash(other, 'none');
-  expect(shown(open(other))).toEqual({ 1: 1 });
+  expect(readAll(open(other))).toEqual({ 1: 1 });
 });
 
 test('a synced batch makes earlier unsynced batches durable', () => {
-  const opened = inUse();
+  const opened = withActiveJournal();
   write(opened, [put(1)], false);
   write(opened, [put(2)]);
   write(opened, [put(3)]);
   crash(opened, 'none');
-  expect(shown(open(opened))).toEqual({ 1: 1, 2: 2, 3: 3 });
+  expect(readAll(open(opened))).toEqual({ 1: 1, 2: 2, 3: 3 });
 });
 
 test('callbacks run in call order', () => {
-  const opened = inUse();
+  const opened = withActiveJournal();
   const answers: string[] = [];
   opened.kv.batch([put(1)], true, () => answers.push('small'));
   opened.kv.batch([put(2, 2, 20_000)], true, () => answers.push('large'));
@@ -228,21 +228,21 @@ test('callbacks run in call order', () => {
 });
 
 test('only writes made after a clear remain, before and after a restart', () => {
-  const opened = inUse();
+  const opened = withActiveJournal();
   write(opened, [put(1)]);
   opened.kv.clear(ALL_START, ALL_END, () => undefined);
   opened.queue.runAll();
-  expect(shown(opened)).toEqual({});
+  expect(readAll(opened)).toEqual({});
   for (const n of [2, 3, 4]) write(opened, [put(n)]);
   crash(opened, 'none');
   const again = open(opened);
   expect(again.lost).toBeNull();
-  expect(shown(again)).toEqual({ 2: 2, 3: 3, 4: 4 });
+  expect(readAll(again)).toEqual({ 2: 2, 3: 3, 4: 4 });
 });
 
 test('journaled records never reappear in a cleared store, regardless of when power is lost', () => {
   for (let turn = 0; ; turn++) {
-    const opened = inUse();
+    const opened = withActiveJournal();
     write(opened, [put(1)]);
     let cleared = false;
     opened.kv.clear(ALL_START, ALL_END, () => (cleared = true));
@@ -252,9 +252,9 @@ test('journaled records never reappear in a cleared store, regardless of when po
     expect({ turn, lost: again.lost }).toEqual({ turn, lost: null });
     // A clear alone is not synced.
     if (!cleared) continue;
-    expect([{}, { 1: 1 }]).toContainEqual(shown(again));
+    expect([{}, { 1: 1 }]).toContainEqual(readAll(again));
     if (turn % 2 === 1) {
-      expect(shown(again)).toEqual({});
+      expect(readAll(again)).toEqual({});
       return;
     }
   }
@@ -264,9 +264,9 @@ test.each([
   ['', false],
   [', including a flush in flight,', true],
 ])('after a graceful shutdown the store durably contains everything%s without the journal', (_, isMoved) => {
-  const opened = inUse();
+  const opened = withActiveJournal();
   write(opened, [put(1)]);
-  if (isMoved) expect(shown(opened)).toEqual({ 1: 1 });
+  if (isMoved) expect(readAll(opened)).toEqual({ 1: 1 });
   const { syncs } = opened.store;
   opened.kv.close((error) => expect(error).toBeNull());
   opened.queue.runAll();
@@ -282,12 +282,12 @@ test('opens a store written by a version without a journal unchanged', () => {
   disk.queue.runAll();
   const opened = open(disk);
   expect(opened.lost).toBeNull();
-  expect(shown(opened)).toEqual({ 1: 1 });
+  expect(readAll(opened)).toEqual({ 1: 1 });
 });
 
 /** Returns a disk with key 1 synced in the store and keys 2, 3 and 4 in the journal. */
 function volume(): Opened {
-  const opened = inUse();
+  const opened = withActiveJournal();
   write(opened, [put(1, 1, 20_000)]);
   for (const n of [2, 3, 4]) write(opened, [put(n)]);
   crash(opened, 'none');
@@ -303,7 +303,7 @@ test('S23 corrupting any journal byte keeps the data or reports the loss, except
     content[at] = (content[at] ?? 0) ^ (1 << (at % 8));
     const again = open(disk);
     const page = Math.floor(at / JOURNAL_PAGE_BYTES);
-    const rows = shown(again);
+    const rows = readAll(again);
     const verdict = again.lost !== null ? 'told' : Object.keys(rows).length === 4 ? 'whole' : 'newest missing';
     if (verdict === 'newest missing') expect({ at, page, rows }).toEqual({ at, page: 3, rows: { 1: 1, 2: 2, 3: 3 } });
     expect({ at, rows }).toEqual({ at, rows: expect.objectContaining({ 1: 1, ...(page > 1 ? { 2: 2 } : {}) }) as object });
@@ -317,14 +317,14 @@ test.each<[string, (disk: Disk) => void, RegExp]>([
   ['the journal of another data directory', ({ journal }) => journal.content.set(volume().journal.content), /does not belong to this log/],
   ['a lost mark', ({ store }) => void store.dropRange(LogKey.journal, Uint8Array.of(...LogKey.journal, 0)), /journal checkpoint is missing/],
   ['a damaged mark', ({ store }) => void store.flipByte(LogKey.journal, 3), /journal checkpoint is corrupted/],
-])('S23 %s is reported at every startup until the store has been synced', (_, damage, told) => {
+])('S23 %s is reported at every startup until the store has been synced', (_, damage, expectedLoss) => {
   const disk = volume();
   damage(disk);
   const opened = open(disk);
-  expect(opened.lost).toMatch(told);
+  expect(opened.lost).toMatch(expectedLoss);
   crash(disk, 'all');
   const again = open(disk);
-  expect(again.lost).toMatch(told);
+  expect(again.lost).toMatch(expectedLoss);
   write(again, [put(9)]);
   const healed = open(disk);
   expect(healed.lost).toBeNull();
@@ -333,11 +333,11 @@ test.each<[string, (disk: Disk) => void, RegExp]>([
   crash(disk, 'none');
   const last = open(disk);
   expect(last.lost).toBeNull();
-  expect(shown(last)).toMatchObject({ 1: 1, 9: 9, 10: 10, 11: 11 });
+  expect(readAll(last)).toMatchObject({ 1: 1, 9: 9, 10: 10, 11: 11 });
 });
 
 test('S23 records superseded by a version without a journal are reported and not replayed', () => {
-  const opened = inUse();
+  const opened = withActiveJournal();
   const boots = (value: number): KeyValueOp => ({ type: 'put', key: LogKey.boots, value: encodeCounter(value) });
   write(opened, [boots(7), put(1)]);
   write(opened, [put(2)]);
@@ -346,15 +346,15 @@ test('S23 records superseded by a version without a journal are reported and not
   opened.queue.runAll();
   const again = open(opened);
   expect(again.lost).toMatch(/modified without its journal/);
-  expect(shown(again)).toMatchObject({ 1: 1, 2: 99 });
+  expect(readAll(again)).toMatchObject({ 1: 1, 2: 99 });
 });
 
 test('a boot counter update goes to the store, and later records carry the new boot ID', () => {
-  const opened = inUse();
+  const opened = withActiveJournal();
   const boots = (value: number): KeyValueOp => ({ type: 'put', key: LogKey.boots, value: encodeCounter(value) });
   write(opened, [put(1)]);
   write(opened, [boots(1)]);
-  expect(shown(opened)).toMatchObject({ 1: 1 });
+  expect(readAll(opened)).toMatchObject({ 1: 1 });
   write(opened, [put(2)]);
   crash(opened, 'all');
   const again = open(opened);
@@ -364,11 +364,11 @@ test('a boot counter update goes to the store, and later records carry the new b
   crash(again, 'none');
   const last = open(opened);
   expect(last.lost).toBeNull();
-  expect(shown(last)).toMatchObject({ 1: 1, 2: 2, 3: 3 });
+  expect(readAll(last)).toMatchObject({ 1: 1, 2: 2, 3: 3 });
 });
 
 test('S23 a gap between the store and the journal is reported, and the journal is not replayed', () => {
-  const opened = inUse();
+  const opened = withActiveJournal();
   for (const n of [1, 2, 3, 4]) write(opened, [put(n)]);
   // The journal is full, so the store is synced and the journal wraps around.
   write(opened, [put(5)]);
@@ -377,7 +377,7 @@ test('S23 a gap between the store and the journal is reported, and the journal i
   crash(opened, 'none');
   const again = open(opened);
   expect(again.lost).toMatch(/missing between the end of the log and the start of the journal/);
-  expect(shown(again)).toEqual({});
+  expect(readAll(again)).toEqual({});
 });
 
 test('a record replayed from a corrupted journal is not replayed again over newer writes', () => {
@@ -392,45 +392,45 @@ test('a record replayed from a corrupted journal is not replayed again over newe
   opened.queue.runOne();
   crash(disk, 'none', 'none');
   const again = open(disk);
-  expect(shown(again)).toEqual({ 1: 1, 2: 77 });
+  expect(readAll(again)).toEqual({ 1: 1, 2: 77 });
   // Once the journal has been reset, records after the corruption no longer cause a loss report.
   for (const n of [5, 6]) write(again, [put(n)]);
   crash(disk, 'none');
   const healed = open(disk);
   expect(healed.lost).toBeNull();
-  expect(shown(healed)).toEqual({ 1: 1, 2: 77, 5: 5, 6: 6 });
+  expect(readAll(healed)).toEqual({ 1: 1, 2: 77, 5: 5, 6: 6 });
 });
 
 /** Returns a disk whose journal is full of records that the store already has. */
-function takenIn(): Opened {
-  const opened = inUse();
+function fullyFlushed(): Opened {
+  const opened = withActiveJournal();
   for (const n of [1, 2, 3, 4, 5]) write(opened, [put(n)]);
   return opened;
 }
 
 test('S23 corruption of already flushed records is not reported as a loss', () => {
   for (const page of [1, 2, 3, 4]) {
-    const disk = takenIn();
+    const disk = fullyFlushed();
     const at = page * JOURNAL_PAGE_BYTES + 33;
     disk.journal.content[at] = (disk.journal.content[at] ?? 0) ^ 1;
     crash(disk, 'none');
     const again = open(disk);
     expect({ page, lost: again.lost }).toEqual({ page, lost: null });
-    expect(shown(again)).toEqual({ 1: 1, 2: 2, 3: 3, 4: 4, 5: 5 });
+    expect(readAll(again)).toEqual({ 1: 1, 2: 2, 3: 3, 4: 4, 5: 5 });
   }
 });
 
 test('a torn record after a wraparound is not reported as a loss, although older records follow it', () => {
-  const disk = takenIn();
+  const disk = fullyFlushed();
   disk.kv.batch([put(6, 6, JOURNAL_PAGE_BYTES)], true, () => undefined);
   crash(disk, 'none', 1);
   const again = open(disk);
   expect(again.lost).toBeNull();
-  expect(shown(again)).toEqual({ 1: 1, 2: 2, 3: 3, 4: 4, 5: 5 });
+  expect(readAll(again)).toEqual({ 1: 1, 2: 2, 3: 3, 4: 4, 5: 5 });
 });
 
 test('S23 a stale page is reported if a newer record follows it', () => {
-  const disk = takenIn();
+  const disk = fullyFlushed();
   const old = disk.journal.content.slice();
   for (const n of [6, 7, 8]) write(disk, [put(n)]);
   const second = 2 * JOURNAL_PAGE_BYTES;
@@ -438,5 +438,5 @@ test('S23 a stale page is reported if a newer record follows it', () => {
   crash(disk, 'none');
   const again = open(disk);
   expect(again.lost).toMatch(/a journal record is corrupted/);
-  expect(shown(again)).toMatchObject({ 5: 5, 6: 6 });
+  expect(readAll(again)).toMatchObject({ 5: 5, 6: 6 });
 });

@@ -13,7 +13,7 @@ import {
 } from './journal-codec';
 import { crc32c } from './crc32c';
 import { ALL_END, ALL_START, LogKey, sameKey } from './log-keys';
-import { OneAtATime } from './one-at-a-time';
+import { SerialQueue } from './one-at-a-time';
 import { JOURNAL_PAGE_BYTES, type JournalFile, type KeyValueOp, type KeyValueRow, type KeyValueStore, type ScanRange } from './ports';
 import { CHECKSUM_BYTES } from './record-codec';
 
@@ -56,7 +56,7 @@ export class JournaledStore implements KeyValueStore {
   /** Sequence number of the mark in the store, including writes in flight. */
   private markedSequence: number;
   /** See `JournalRecord.bootId`. */
-  private life: number;
+  private bootId: number;
   /** Offset of the next record. If it is the end of the file, the journal cannot be used until the store has been synced. */
   private position: number;
   /** True if the store has unsynced writes that are not in the journal. The next synced batch must make them durable too. */
@@ -68,25 +68,25 @@ export class JournaledStore implements KeyValueStore {
   private headerIsOnDisk = false;
   private readonly pages = new Uint8Array(RECORD_BYTES_MAX);
   /** Operations in the journal that have not been flushed to the store. */
-  private held: KeyValueOp[] = [];
-  private moveIsDue = false;
+  private unflushed: KeyValueOp[] = [];
+  private flushScheduled = false;
   /** Number of batches in flight to the underlying store. */
-  private moving = 0;
-  private readonly writes = new OneAtATime();
+  private batchesInFlight = 0;
+  private readonly writes = new SerialQueue();
   private failure: Error | null = null;
 
   private constructor(
     private readonly store: KeyValueStore,
     private readonly journal: JournalFile,
     private readonly options: JournaledStoreOptions,
-    { state, life, sequence, held }: Omit<Found, 'lost'>,
+    { state, bootId: life, sequence, unflushed: held }: Omit<JournalInspection, 'lost'>,
   ) {
     this.state = state;
-    this.life = life;
+    this.bootId = life;
     this.sequence = sequence;
     this.markedSequence = 0;
     this.position = journal.byteLength;
-    this.held = held;
+    this.unflushed = held;
   }
 
   /** Reads the journal records that the store lacks. Writes nothing. */
@@ -104,7 +104,7 @@ export class JournaledStore implements KeyValueStore {
           if (bootsError !== null) return done(bootsError, null);
           store.scan({ gte: ALL_START, lt: ALL_END, limit: 1 }, (scanError, rows) => {
             if (scanError !== null) return done(scanError, null);
-            const { lost, ...found } = judge(content, stored, lifeOf(boots), rows.length === 0);
+            const { lost, ...found } = inspectJournal(content, stored, bootIdOf(boots), rows.length === 0);
             done(null, { store: new JournaledStore(store, journal, options, found), lost });
           });
         });
@@ -113,30 +113,30 @@ export class JournaledStore implements KeyValueStore {
   }
 
   batch(ops: readonly KeyValueOp[], sync: boolean, done: Done): void {
-    this.inTurn((end) => {
+    this.enqueue((end) => {
       if (sync && !this.hasUnsynced && this.state.kind === 'active' && this.fits(ops))
-        return this.toJournal(this.state.generation, ops, end);
+        return this.writeToJournal(this.state.generation, ops, end);
       this.hasUnsynced = !sync;
-      this.toStore(ops, sync, end);
+      this.writeToStore(ops, sync, end);
     }, done);
   }
 
   /** Durably empties the journal first, so that its records are never replayed into a cleared store. */
   clear(gte: Uint8Array, lt: Uint8Array, done: Done): void {
-    this.inTurn((end) => {
+    this.enqueue((end) => {
       const clearNow = (error: Error | null): void => {
         if (error !== null) return end(error);
-        this.life = 0;
+        this.bootId = 0;
         this.hasUnsynced = true;
         this.store.clear(gte, lt, end);
       };
       if (this.state.kind !== 'active') {
         // The readable records of a corrupted journal must be applied before the clear.
-        if (this.held.length === 0) clearNow(null);
-        else this.toStore([], false, clearNow);
+        if (this.unflushed.length === 0) clearNow(null);
+        else this.writeToStore([], false, clearNow);
         return;
       }
-      this.toStore([], true, (error) => {
+      this.writeToStore([], true, (error) => {
         if (error === null) this.writeHeader(NO_GENERATION, clearNow);
         else end(error);
       });
@@ -153,13 +153,13 @@ export class JournaledStore implements KeyValueStore {
 
   /** Waits for earlier writes and flushes the journal to the store, then closes both. Every synced batch is then durable in the store. */
   close(done: Done): void {
-    this.inTurn((end) => {
+    this.enqueue((end) => {
       const closeBoth = (writeError: Error | null): void => {
         this.store.close((storeError) => this.journal.close((journalError) => end(writeError ?? storeError ?? journalError)));
       };
-      const isOnDisk = this.held.length === 0 && (this.state.kind !== 'active' || this.position === JOURNAL_PAGE_BYTES);
+      const isOnDisk = this.unflushed.length === 0 && (this.state.kind !== 'active' || this.position === JOURNAL_PAGE_BYTES);
       if (isOnDisk) closeBoth(null);
-      else this.toStore([], true, closeBoth);
+      else this.writeToStore([], true, closeBoth);
     }, done);
   }
 
@@ -173,33 +173,33 @@ export class JournaledStore implements KeyValueStore {
     return bytes <= RECORD_BYTES_MAX && this.position + bytes <= this.journal.byteLength;
   }
 
-  private toJournal(generation: JournalGeneration, ops: readonly KeyValueOp[], end: Done): void {
+  private writeToJournal(generation: JournalGeneration, ops: readonly KeyValueOp[], end: Done): void {
     const bytes = journalRecordBytes(ops);
-    writeJournalRecord(this.pages, generation, { sequence: this.sequence + 1, life: this.life, ops });
+    writeJournalRecord(this.pages, generation, { sequence: this.sequence + 1, bootId: this.bootId, ops });
     this.journal.write(this.pages.subarray(0, bytes), this.position, (error) => {
       if (error !== null) return end(error);
       this.position += bytes;
       this.sequence += 1;
-      for (const op of ops) this.held.push(op);
-      this.moveLater();
+      for (const op of ops) this.unflushed.push(op);
+      this.scheduleFlush();
       end(null);
     });
   }
 
-  private moveLater(): void {
-    if (this.moveIsDue) return;
-    this.moveIsDue = true;
+  private scheduleFlush(): void {
+    if (this.flushScheduled) return;
+    this.flushScheduled = true;
     this.options.later(() => {
-      this.moveIsDue = false;
-      if (this.failure === null && this.held.length > 0) this.toStore([], false, (error) => this.noteUnheard(error));
+      this.flushScheduled = false;
+      if (this.failure === null && this.unflushed.length > 0) this.writeToStore([], false, (error) => this.reportBackgroundError(error));
     });
   }
 
   /** Atomically writes the unflushed journal operations, then `ops`, then the updated mark. */
-  private toStore(ops: readonly KeyValueOp[], sync: boolean, end: Done): void {
-    const { state, held } = this;
-    this.held = [];
-    for (const op of ops) if (op.type === 'put' && sameKey(op.key, LogKey.boots)) this.life = lifeOf(op.value);
+  private writeToStore(ops: readonly KeyValueOp[], sync: boolean, end: Done): void {
+    const { state, unflushed: held } = this;
+    this.unflushed = [];
+    for (const op of ops) if (op.type === 'put' && sameKey(op.key, LogKey.boots)) this.bootId = bootIdOf(op.value);
     const whole = held.length === 0 ? [...ops] : held.concat(ops);
     // A synced batch activates a blank journal by starting a new generation.
     const generation = state.kind !== 'blank' ? state.generation : sync ? this.options.newGeneration() : null;
@@ -207,9 +207,9 @@ export class JournaledStore implements KeyValueStore {
       whole.push(markOf({ generation, sequence: this.sequence }));
       this.markedSequence = this.sequence;
     }
-    this.moving += 1;
+    this.batchesInFlight += 1;
     this.store.batch(whole, sync, (error) => {
-      this.moving -= 1;
+      this.batchesInFlight -= 1;
       if (error !== null || !sync) return end(error);
       if (state.kind === 'active') {
         if (!this.headerIsOnDisk) return this.writeHeader(state.generation, end);
@@ -233,27 +233,27 @@ export class JournaledStore implements KeyValueStore {
 
   /** Calls back once the store contains every completed write. Reads need this because they do not consult the journal. */
   private whole(then: Done): void {
-    if (this.failure !== null) return this.refuse(this.failure, then);
-    if (this.held.length === 0 && this.moving === 0) return then(null);
+    if (this.failure !== null) return this.failAsync(this.failure, then);
+    if (this.unflushed.length === 0 && this.batchesInFlight === 0) return then(null);
     // If everything is already in flight, this batch is empty and acts as a barrier.
-    this.toStore([], false, (error) => {
-      this.noteUnheard(error);
+    this.writeToStore([], false, (error) => {
+      this.reportBackgroundError(error);
       then(error);
     });
   }
 
-  private noteUnheard(error: Error | null): void {
+  private reportBackgroundError(error: Error | null): void {
     if (error === null || this.failure !== null) return;
     this.failure = error;
     this.options.onFailure(error);
   }
 
   /** Reports the failure through an empty batch, so that the callback is never synchronous. */
-  private refuse(failure: Error, done: Done): void {
+  private failAsync(failure: Error, done: Done): void {
     this.store.batch([], false, () => done(failure));
   }
 
-  private inTurn(run: (end: Done) => void, done: Done): void {
+  private enqueue(run: (end: Done) => void, done: Done): void {
     this.writes.run((next) => {
       const end: Done = (error) => {
         this.failure ??= error;
@@ -262,7 +262,7 @@ export class JournaledStore implements KeyValueStore {
         done(error);
       };
       if (this.failure === null) run(end);
-      else this.refuse(this.failure, end);
+      else this.failAsync(this.failure, end);
     });
   }
 }
@@ -272,21 +272,21 @@ function markOf(mark: JournalMark): KeyValueOp {
 }
 
 /** Excludes the record's trailing checksum, because the CRC of data followed by its own CRC is a constant. */
-function lifeOf(boots: Uint8Array | null): number {
+function bootIdOf(boots: Uint8Array | null): number {
   return boots === null ? 0 : crc32c(boots, 0, Math.max(0, boots.length - CHECKSUM_BYTES));
 }
 
-interface Found {
+interface JournalInspection {
   readonly state: JournalState;
-  readonly life: number;
+  readonly bootId: number;
   readonly sequence: number;
-  readonly held: KeyValueOp[];
+  readonly unflushed: KeyValueOp[];
   readonly lost: string | null;
 }
 
 /** Compares the journal with the store's mark to find unflushed records and detect data loss. */
-function judge(content: Uint8Array, stored: Uint8Array | null, life: number, storeIsEmpty: boolean): Found {
-  const stale: Found = { state: { kind: 'stale', generation: null }, life, sequence: 0, held: [], lost: null };
+function inspectJournal(content: Uint8Array, stored: Uint8Array | null, bootId: number, storeIsEmpty: boolean): JournalInspection {
+  const stale: JournalInspection = { state: { kind: 'stale', generation: null }, bootId, sequence: 0, unflushed: [], lost: null };
   const generation = readJournalHeader(content);
   const mark = stored === null ? null : decodeJournalMark(stored);
   if (generation !== null && sameGeneration(generation, NO_GENERATION)) return { ...stale, state: { kind: 'blank' } };
@@ -302,12 +302,12 @@ function judge(content: Uint8Array, stored: Uint8Array | null, life: number, sto
   if (hasGap) return { ...stale, lost: 'records are missing between the end of the log and the start of the journal' };
   const fresh = records.filter(({ sequence }) => sequence > mark.sequence);
   // The boot ID changed, so a version without a journal has written to the store since these records.
-  if (fresh.some((record) => record.life !== life)) return { ...stale, lost: 'the log was modified without its journal' };
+  if (fresh.some((record) => record.bootId !== bootId)) return { ...stale, lost: 'the log was modified without its journal' };
   return {
-    life,
+    bootId,
     state: { kind: isBroken ? 'stale' : 'active', generation },
     sequence: fresh[fresh.length - 1]?.sequence ?? mark.sequence,
-    held: fresh.flatMap(({ ops }) => ops),
+    unflushed: fresh.flatMap(({ ops }) => ops),
     lost: isBroken ? 'a journal record is corrupted' : null,
   };
 }

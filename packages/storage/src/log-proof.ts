@@ -1,9 +1,9 @@
 import type { Block, ClusterConfig, HardState, LogPosition } from '@grove/raft';
-import { FORMED_LINEAGE } from '@grove/wire';
+import { BOOTSTRAP_LINEAGE } from '@grove/wire';
 import type { Lineage } from '@grove/wire';
 import { endOf, LOG_ORIGIN, openBlock } from './block-codec';
 import { BLOCKS_END, BLOCKS_START, firstIndexOf, LogKey, RECORDS_END, RECORDS_START, sameKey } from './log-keys';
-import type { KeyValueRow, KeyValueStore, WitnessFile } from './ports';
+import type { KeyValueRow, KeyValueStore, TailMarkerFile } from './ports';
 import {
   decodeConfigRecord,
   decodeCounter,
@@ -13,25 +13,25 @@ import {
   decodeLogBase,
   decodeText,
   type LogBase,
-  type VolumeIdentity,
+  type DataDirectoryIdentity,
 } from './record-codec';
-import { decodeWitness, newerHardState, type Witness } from './witness-codec';
+import { decodeTailMarker, newerHardState, type TailMarker } from './witness-codec';
 
 /** The result of verifying the log in a data directory. Verification writes nothing. */
-export type ProvenLog =
+export type VerifiedLog =
   | { readonly kind: 'empty' }
   /** The data directory was in use, but its identity or vote is lost. The replica must not continue as the same member. */
   | {
       readonly kind: 'termLost';
       readonly reason: string;
       /** Set if the entire store is gone but the tail marker still has the identity, the term and the vote. */
-      readonly survivor?: Witness;
+      readonly survivor?: TailMarker;
     }
   /** The data directory is incompatible and must not be modified. */
   | { readonly kind: 'refused'; readonly reason: string }
   | {
       readonly kind: 'formed';
-      readonly identity: VolumeIdentity;
+      readonly identity: DataDirectoryIdentity;
       readonly hardState: HardState;
       readonly base: LogBase;
       /** The longest prefix of the log that passed verification. */
@@ -66,20 +66,20 @@ interface BlockWalk {
  * `lost` is any data loss that the store itself reported. `levelMax` is the highest supported feature level. `done` receives an error only
  * for I/O failures; corruption is reported in the result.
  */
-export function proveLog(
+export function verifyLog(
   kv: KeyValueStore,
-  witnessFile: WitnessFile,
+  tailMarkerFile: TailMarkerFile,
   lost: string | null,
   levelMax: number,
-  done: (error: Error | null, proven: ProvenLog | null, witness?: Witness | null) => void,
+  done: (error: Error | null, verified: VerifiedLog | null, tailMarker?: TailMarker | null) => void,
 ): void {
-  witnessFile.read((witnessError, content) => {
-    if (witnessError !== null) return done(witnessError, null);
-    const witness = content === null ? null : decodeWitness(content);
-    if (witness !== null && 'foreignVersion' in witness) {
+  tailMarkerFile.read((tailMarkerError, content) => {
+    if (tailMarkerError !== null) return done(tailMarkerError, null);
+    const tailMarker = content === null ? null : decodeTailMarker(content);
+    if (tailMarker !== null && 'foreignVersion' in tailMarker) {
       return done(null, {
         kind: 'refused',
-        reason: `the tail marker file has format version ${witness.foreignVersion}, which this release does not support`,
+        reason: `the tail marker file has format version ${tailMarker.foreignVersion}, which this release does not support`,
       });
     }
     kv.scan({ gte: RECORDS_START, lt: RECORDS_END, limit: 100 }, (recordsError, records) => {
@@ -92,11 +92,11 @@ export function proveLog(
           reason: `the cluster was raised to feature level ${identity.foreignVersion}, which this version does not support; start a newer version`,
         });
       }
-      if (identity === null) return proveEmpty(kv, records, witness, (error, proven) => done(error, proven, witness));
-      if (witness !== null && witness.incarnation !== identity.incarnation) {
+      if (identity === null) return verifyEmpty(kv, records, tailMarker, (error, verified) => done(error, verified, tailMarker));
+      if (tailMarker !== null && tailMarker.incarnation !== identity.incarnation) {
         return done(null, {
           kind: 'termLost',
-          reason: `the log belongs to incarnation ${identity.incarnation}, but the tail marker file belongs to incarnation ${witness.incarnation}`,
+          reason: `the log belongs to incarnation ${identity.incarnation}, but the tail marker file belongs to incarnation ${tailMarker.incarnation}`,
         });
       }
       const base = find(records, LogKey.base);
@@ -106,7 +106,7 @@ export function proveLog(
       if (knownBase === null) walk.broken = "the log's start position is missing or corrupted";
       walkBlocks(kv, knownBase?.start ?? LOG_ORIGIN, walk, BLOCKS_START, (walkError) => {
         if (walkError !== null) return done(walkError, null);
-        done(null, judge(identity, witness, records, knownBase, walk, lost), witness);
+        done(null, evaluateLog(identity, tailMarker, records, knownBase, walk, lost), tailMarker);
       });
     });
   });
@@ -117,23 +117,23 @@ function find(records: readonly KeyValueRow[], key: Uint8Array): Uint8Array | nu
 }
 
 /** Classifies a store without an identity record: it is new, its formatting was interrupted, or its contents were lost. */
-function proveEmpty(
+function verifyEmpty(
   kv: KeyValueStore,
   records: readonly KeyValueRow[],
-  witness: Witness | null,
-  done: (error: Error | null, proven: ProvenLog | null) => void,
+  tailMarker: TailMarker | null,
+  done: (error: Error | null, verified: VerifiedLog | null) => void,
 ): void {
   if (records.length > 0) return done(null, { kind: 'termLost', reason: "the data directory's identity record is missing or corrupted" });
-  if (witness?.formed === true) {
-    const reason = `the tail marker file belongs to incarnation ${witness.incarnation}, whose log is missing`;
+  if (tailMarker?.formed === true) {
+    const reason = `the tail marker file belongs to incarnation ${tailMarker.incarnation}, whose log is missing`;
     // At term 0 the replica has neither voted nor acknowledged anything, and may never have been a member.
-    if (witness.hardState.term === 0) return done(null, { kind: 'termLost', reason });
+    if (tailMarker.hardState.term === 0) return done(null, { kind: 'termLost', reason });
     return kv.scan({ gte: BLOCKS_START, lt: BLOCKS_END, limit: 1 }, (error, rows) => {
       if (error !== null) return done(error, null);
-      done(null, rows.length > 0 ? { kind: 'termLost', reason } : { kind: 'termLost', reason, survivor: witness });
+      done(null, rows.length > 0 ? { kind: 'termLost', reason } : { kind: 'termLost', reason, survivor: tailMarker });
     });
   }
-  if (witness?.replaced === true) return done(null, { kind: 'termLost', reason: 'reinitializing the data directory after its term was lost was interrupted' });
+  if (tailMarker?.replaced === true) return done(null, { kind: 'termLost', reason: 'reinitializing the data directory after its term was lost was interrupted' });
   kv.scan({ gte: BLOCKS_START, lt: BLOCKS_END, limit: 1 }, (error, rows) => {
     if (error !== null) return done(error, null);
     done(null, rows.length > 0 ? { kind: 'termLost', reason: 'the log has blocks but no identity record' } : { kind: 'empty' });
@@ -141,20 +141,20 @@ function proveEmpty(
 }
 
 /** Describes an empty log, marked as corrupted, that keeps the identity in the tail marker. The configuration must come from a peer. */
-export function emptyLogOf(witness: Witness, clusterName: string): ProvenLog {
+export function emptyLogOf(tailMarker: TailMarker, clusterName: string): VerifiedLog {
   return {
     kind: 'formed',
-    identity: { incarnation: witness.incarnation, clusterName, replaced: witness.replaced, level: 1 },
-    hardState: witness.hardState,
-    base: { start: LOG_ORIGIN, cuts: witness.cuts },
+    identity: { incarnation: tailMarker.incarnation, clusterName, replaced: tailMarker.replaced, level: 1 },
+    hardState: tailMarker.hardState,
+    base: { start: LOG_ORIGIN, cuts: tailMarker.cuts },
     blocks: [],
     strayKeys: [],
-    boots: witness.boots,
+    boots: tailMarker.boots,
     damage: 'the log store was lost or quarantined',
     damagedNow: true,
     initialConfig: null,
     startConfig: null,
-    lineage: FORMED_LINEAGE,
+    lineage: BOOTSTRAP_LINEAGE,
     committed: 0,
   };
 }
@@ -190,22 +190,22 @@ function visitBlock(start: LogPosition, walk: BlockWalk, row: KeyValueRow): void
   walk.strayKeys.push(row.key);
 }
 
-function judge(
-  identity: VolumeIdentity,
-  witness: Witness | null,
+function evaluateLog(
+  identity: DataDirectoryIdentity,
+  tailMarker: TailMarker | null,
   records: readonly KeyValueRow[],
   knownBase: LogBase | null,
   walk: BlockWalk,
   lost: string | null,
-): ProvenLog {
+): VerifiedLog {
   const read = <T>(key: Uint8Array, decode: (bytes: Uint8Array) => T | null): T | null => {
     const bytes = find(records, key);
     return bytes === null ? null : decode(bytes);
   };
   const recorded = read(LogKey.hardState, decodeHardState);
-  if (recorded === null && witness === null)
+  if (recorded === null && tailMarker === null)
     return { kind: 'termLost', reason: 'the term and vote are missing from both the log and the tail marker file' };
-  const hardState = recorded === null ? witness?.hardState : witness === null ? recorded : newerHardState(recorded, witness.hardState);
+  const hardState = recorded === null ? tailMarker?.hardState : tailMarker === null ? recorded : newerHardState(recorded, tailMarker.hardState);
   const lastTerm = walk.blocks[walk.blocks.length - 1]?.term ?? 0;
   // A term is always persisted before its blocks, so the record of a later term, and possibly a vote, has been lost.
   if (hardState === undefined || lastTerm > hardState.term) {
@@ -215,13 +215,13 @@ function judge(
     };
   }
 
-  const base = knownBase ?? { start: LOG_ORIGIN, cuts: witness?.cuts ?? 0 };
+  const base = knownBase ?? { start: LOG_ORIGIN, cuts: tailMarker?.cuts ?? 0 };
   const found =
     walk.broken ??
-    (witness === null ? 'the tail marker file is missing or corrupted, so the end of the log cannot be verified' : missingTail(witness, base, walk.blocks)) ??
+    (tailMarker === null ? 'the tail marker file is missing or corrupted, so the end of the log cannot be verified' : missingTail(tailMarker, base, walk.blocks)) ??
     lost;
   const remembered =
-    find(records, LogKey.damage) !== null || witness?.damaged === true
+    find(records, LogKey.damage) !== null || tailMarker?.damaged === true
       ? (read(LogKey.damage, decodeText) ?? 'corruption was detected at an earlier startup')
       : null;
   return {
@@ -229,16 +229,16 @@ function judge(
     identity,
     hardState,
     // The truncation count never decreases, so a tail marker for a lost history is never compared with a later history.
-    base: { start: base.start, cuts: Math.max(base.cuts, witness?.cuts ?? 0) },
+    base: { start: base.start, cuts: Math.max(base.cuts, tailMarker?.cuts ?? 0) },
     blocks: walk.blocks,
     strayKeys: walk.strayKeys,
-    boots: Math.max(read(LogKey.boots, decodeCounter) ?? 0, witness?.boots ?? 0),
+    boots: Math.max(read(LogKey.boots, decodeCounter) ?? 0, tailMarker?.boots ?? 0),
     damage: found ?? remembered,
     damagedNow: found !== null,
     initialConfig: read(LogKey.initialConfig, decodeConfigRecord),
     startConfig: read(LogKey.startConfig, decodeConfigRecord),
     // If the record is lost, assume the original lineage. Peers of a recovered cluster then report the mismatch.
-    lineage: read(LogKey.lineage, decodeLineage) ?? FORMED_LINEAGE,
+    lineage: read(LogKey.lineage, decodeLineage) ?? BOOTSTRAP_LINEAGE,
     committed: found === null && remembered === null ? committedIn(walk.blocks, read(LogKey.committed, decodeLogBase)) : 0,
   };
 }
@@ -254,15 +254,15 @@ function committedIn(blocks: readonly Block[], record: LogBase | null): number {
  * Describes the synced entries that the tail marker recorded but the log lacks, or returns null. A tail marker with a lower truncation
  * count predates the last truncation and is ignored.
  */
-function missingTail(witness: Witness, base: LogBase, blocks: readonly Block[]): string | null {
-  if (witness.cuts > base.cuts) return `the log records ${base.cuts} truncations, but the tail marker records ${witness.cuts}`;
-  if (witness.cuts < base.cuts) return null;
+function missingTail(tailMarker: TailMarker, base: LogBase, blocks: readonly Block[]): string | null {
+  if (tailMarker.cuts > base.cuts) return `the log records ${base.cuts} truncations, but the tail marker records ${tailMarker.cuts}`;
+  if (tailMarker.cuts < base.cuts) return null;
   const last = blocks[blocks.length - 1];
   const end = last === undefined ? base.start : endOf(last);
-  if (end.index < witness.lastIndex) return `the log ends at index ${end.index}, but the tail marker shows that index ${witness.lastIndex} was synced`;
+  if (end.index < tailMarker.lastIndex) return `the log ends at index ${end.index}, but the tail marker shows that index ${tailMarker.lastIndex} was synced`;
   // The recorded position has since been compacted away.
-  if (witness.lastIndex < base.start.index) return null;
+  if (tailMarker.lastIndex < base.start.index) return null;
   const chain =
-    witness.lastIndex === base.start.index ? base.start.chain : blocks.find((block) => block.lastIndex === witness.lastIndex)?.chain;
-  return chain === witness.lastChain ? null : `the log's checksum at index ${witness.lastIndex} does not match the tail marker`;
+    tailMarker.lastIndex === base.start.index ? base.start.chain : blocks.find((block) => block.lastIndex === tailMarker.lastIndex)?.chain;
+  return chain === tailMarker.lastChain ? null : `the log's checksum at index ${tailMarker.lastIndex} does not match the tail marker`;
 }

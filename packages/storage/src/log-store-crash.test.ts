@@ -10,7 +10,7 @@ import {
   CONFIG,
   crash,
   finish,
-  formedMachine,
+  formattedMachine,
   makeMachine,
   open,
   seededRandom,
@@ -143,7 +143,7 @@ function runFor(
   pipelined: boolean,
   journaled: boolean,
 ): { machine: Machine; asked: number; answered: number; ran: number } {
-  const { store, ...machine } = formedMachine(undefined, journaled);
+  const { store, ...machine } = formattedMachine(undefined, journaled);
   const progress = { asked: 0, answered: 0 };
   const next = (): void => {
     const step = steps[progress.asked];
@@ -230,7 +230,7 @@ test.each([
     for (const keep of ['none', 'all'] as const) {
       for (const witnessKeep of WITNESS_KEEPS) {
         for (let turn = 0; ; turn++) {
-          const { store, ...machine } = formedMachine(undefined, journaled);
+          const { store, ...machine } = formattedMachine(undefined, journaled);
           finish(machine, (done) => store.persist(null, null, LOG, done));
           crash(machine, 'all', 'all', 'all');
           const lost = blockKey(CUT_AT.firstIndex);
@@ -276,7 +276,7 @@ test.each([
   (_, journaled, fail) => {
     const stoppedAt = new Set<string>();
     for (let nth = 1; ; nth++) {
-      const { store, ...machine } = formedMachine(undefined, journaled);
+      const { store, ...machine } = formattedMachine(undefined, journaled);
       crash(machine, 'all', 'all', 'all');
       const unheard: Error[] = [];
       const opened = open(machine, (error) => unheard.push(error));
@@ -310,7 +310,7 @@ test.each([
 );
 
 test('a journal left by a killed replica is not replayed over writes of a version without a journal', () => {
-  const { store, ...machine } = formedMachine(undefined, true);
+  const { store, ...machine } = formattedMachine(undefined, true);
   finish(machine, (done) => store.persist(null, null, LOG, done));
   crash(machine, 'none', 'none', 'none');
   const without = open({ ...machine, journal: null });
@@ -323,7 +323,7 @@ test('a journal left by a killed replica is not replayed over writes of a versio
 });
 
 test('skipping fsync loses acknowledged writes, and the tail marker detects the loss', () => {
-  const { store, ...machine } = formedMachine();
+  const { store, ...machine } = formattedMachine();
   machine.kv.skipSync = true;
   finish(machine, (done) => store.persist(null, null, LOG, done));
   machine.kv.crash('none');
@@ -361,7 +361,7 @@ test.each([
 });
 
 function withoutIdentity(journaled: boolean): Machine {
-  const { store, ...machine } = formedMachine(undefined, journaled);
+  const { store, ...machine } = formattedMachine(undefined, journaled);
   finish(machine, (done) => store.persist(null, null, LOG, done));
   machine.kv.dropRange(Uint8Array.of(0x6d), Uint8Array.of(0x6e));
   return machine;

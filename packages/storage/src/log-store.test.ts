@@ -1,11 +1,11 @@
 import type { Block } from '@grove/raft';
 import { endOf, LOG_ORIGIN } from './block-codec';
 import { blockKey, BLOCKS_END, BLOCKS_START, LogKey } from './log-keys';
-import { blocksAfter, CLUSTER, CONFIG, finish, formedMachine, LINEAGE, makeMachine, open, tryOpen } from './log-store.testkit';
+import { blocksAfter, CLUSTER, CONFIG, finish, formattedMachine, LINEAGE, makeMachine, open, tryOpen } from './log-store.testkit';
 import { LogStore, type OpenedLog } from './log-store';
 
 test('a formatted data directory keeps its identity and counts each boot', () => {
-  const machine = formedMachine();
+  const machine = formattedMachine();
   finish(machine, (done) => machine.store.saveInitialConfig(CONFIG, LINEAGE, done));
   expect(machine.store.boots).toBe(1);
   for (const boots of [2, 3]) {
@@ -29,7 +29,7 @@ test('a formatted data directory keeps its identity and counts each boot', () =>
 });
 
 test('refuses a data directory of another cluster or format version', () => {
-  const machine = formedMachine();
+  const machine = formattedMachine();
   machine.kv.reopen();
   let opened: OpenedLog | null = null;
   LogStore.open(machine.kv, machine.witness, { clusterName: 'other' }, (_, result) => (opened = result));
@@ -38,7 +38,7 @@ test('refuses a data directory of another cluster or format version', () => {
 });
 
 test('blocks and hard state survive a restart, and blocks can be read in batches', () => {
-  const machine = formedMachine();
+  const machine = formattedMachine();
   const blocks = blocksAfter(LOG_ORIGIN, 1, 12);
   finish(machine, (done) => machine.store.persist(null, null, blocks, done));
   expect(machine.store.byteLength).toBe(blocks.reduce((sum, block) => sum + block.bytes.length, 0));
@@ -59,7 +59,7 @@ test('blocks and hard state survive a restart, and blocks can be read in batches
 });
 
 test('writes queued during an fsync share the next one and complete in order', () => {
-  const machine = formedMachine();
+  const machine = formattedMachine();
   const blocks = blocksAfter(LOG_ORIGIN, 1, 10);
   const answered: number[] = [];
   const before = machine.kv.syncs;
@@ -73,7 +73,7 @@ test('writes queued during an fsync share the next one and complete in order', (
 test('S07 truncating at any block boundary keeps exactly the earlier blocks, also after a restart', () => {
   const blocks = blocksAfter(LOG_ORIGIN, 1, 9);
   for (let keep = 0; keep <= blocks.length; keep++) {
-    const machine = formedMachine();
+    const machine = formattedMachine();
     finish(machine, (done) => machine.store.persist(null, null, blocks, done));
     const prefix = blocks.slice(0, keep);
     const end = prefix[keep - 1] === undefined ? LOG_ORIGIN : endOf(prefix[keep - 1] ?? blocks[0] ?? fail());
@@ -93,7 +93,7 @@ function fail(): never {
 }
 
 test('S10 rejects a non-contiguous block, a truncation inside a block and a decreasing term without writing', () => {
-  const machine = formedMachine();
+  const machine = formattedMachine();
   const [first, second, third] = blocksAfter(LOG_ORIGIN, 1, 3);
   if (first === undefined || second === undefined || third === undefined) throw new Error('expected 3 blocks');
   const { store } = machine;
@@ -108,7 +108,7 @@ test('S10 rejects a non-contiguous block, a truncation inside a block and a decr
 });
 
 test('S18 compaction preserves the new start and later blocks across a crash', () => {
-  const machine = formedMachine();
+  const machine = formattedMachine();
   const blocks = blocksAfter(LOG_ORIGIN, 1, 1200);
   finish(machine, (done) => machine.store.persist(null, null, blocks, done));
   const middle = machine.store.blockEndAtOrBefore(blocks[1100]?.firstIndex ?? 0);
@@ -129,7 +129,7 @@ test('S18 compaction preserves the new start and later blocks across a crash', (
 });
 
 test('a long compaction does not block writes', () => {
-  const machine = formedMachine();
+  const machine = formattedMachine();
   const blocks = blocksAfter(LOG_ORIGIN, 1, 3000);
   finish(machine, (done) => machine.store.persist(null, null, blocks, done));
   const order: string[] = [];
@@ -140,7 +140,7 @@ test('a long compaction does not block writes', () => {
 });
 
 test('after a reset the log continues from the snapshot position', () => {
-  const machine = formedMachine();
+  const machine = formattedMachine();
   finish(machine, (done) => machine.store.persist(null, null, blocksAfter(LOG_ORIGIN, 1, 5), done));
   const position = { index: 500, term: 1, chain: 0x80000001 };
   finish(machine, (done) => machine.store.resetTo(position, CONFIG, done));
@@ -154,7 +154,7 @@ test('after a reset the log continues from the snapshot position', () => {
 });
 
 test('a read that races with truncation or compaction returns only blocks that are still valid', () => {
-  const machine = formedMachine();
+  const machine = formattedMachine();
   const blocks = blocksAfter(LOG_ORIGIN, 1, 6);
   finish(machine, (done) => machine.store.persist(null, null, blocks, done));
   const third = blocks[2] ?? fail();
@@ -172,7 +172,7 @@ test('a read that races with truncation or compaction returns only blocks that a
 });
 
 test('writes the tail marker at most once per fsync', () => {
-  const machine = formedMachine();
+  const machine = formattedMachine();
   const before = { writes: machine.witness.writes, syncs: machine.witness.syncs, logSyncs: machine.kv.syncs };
   let end = LOG_ORIGIN;
   for (let n = 0; n < 50; n++) {
@@ -189,7 +189,7 @@ test.each([
   ['an append', 1],
   ['the second append', 2],
 ])('S08 S09 S54 a disk failure at %s is reported once to every caller and stops all writes', (_, nth) => {
-  const machine = formedMachine();
+  const machine = formattedMachine();
   const blocks = blocksAfter(LOG_ORIGIN, 1, 6);
   const heard: string[] = [];
   machine.kv.failWrite(nth, new Error('EIO'));
@@ -208,7 +208,7 @@ test.each([
 });
 
 test('S08 a vote is not acknowledged if the tail marker write fails', () => {
-  const machine = formedMachine();
+  const machine = formattedMachine();
   const heard: string[] = [];
   machine.witness.failWrite(1, new Error('ENOSPC'));
   machine.store.persist({ term: 2, votedFor: 3 }, null, [], (error) => heard.push(error?.message ?? 'ok'));
@@ -217,7 +217,7 @@ test('S08 a vote is not acknowledged if the tail marker write fails', () => {
 });
 
 test('S54 reports a failed background write', () => {
-  const machine = formedMachine();
+  const machine = formattedMachine();
   machine.kv.crash('all');
   machine.witness.crash('all');
   const heard: string[] = [];
@@ -231,7 +231,7 @@ test('S54 reports a failed background write', () => {
 });
 
 test.each([false, true])('graceful shutdown finishes queued writes and ignores later ones (journal: %s)', (journaled) => {
-  const machine = formedMachine(undefined, journaled);
+  const machine = formattedMachine(undefined, journaled);
   const failures: string[] = [];
   machine.kv.crash('all');
   machine.witness.crash('all');
@@ -249,7 +249,7 @@ test.each([false, true])('graceful shutdown finishes queued writes and ignores l
 });
 
 test('S24 acknowledges nothing while the disk hangs', () => {
-  const machine = formedMachine();
+  const machine = formattedMachine();
   const heard: string[] = [];
   machine.kv.hang();
   machine.store.persist(null, null, blocksAfter(LOG_ORIGIN, 1, 1), () => heard.push('ok'));
@@ -262,7 +262,7 @@ test('S24 acknowledges nothing while the disk hangs', () => {
 
 describe('data loss detection', () => {
   function filled() {
-    const machine = formedMachine();
+    const machine = formattedMachine();
     const blocks = blocksAfter(LOG_ORIGIN, 1, 10);
     for (const block of blocks) finish(machine, (done) => machine.store.persist(null, null, [block], done));
     return { machine, blocks };
@@ -303,7 +303,7 @@ describe('data loss detection', () => {
   });
 
   test('S02 recovers a lost vote from the tail marker', () => {
-    const machine = formedMachine();
+    const machine = formattedMachine();
     finish(machine, (done) => machine.store.persist({ term: 7, votedFor: 2 }, null, [], done));
     machine.witness.crash('none');
     machine.kv.loseTail(1);
@@ -336,7 +336,7 @@ describe('data loss detection', () => {
     expect(opened).toMatchObject({ kind: 'termLost', reason: expect.stringContaining('log is missing') as string });
 
     // This holds without the tail marker too, as long as any records or blocks remain.
-    const unwritten = formedMachine();
+    const unwritten = formattedMachine();
     unwritten.witness.lose();
     unwritten.kv.dropRange(LogKey.identity, Uint8Array.of(...LogKey.identity, 0));
     expect(tryOpen(unwritten).kind).toBe('termLost');

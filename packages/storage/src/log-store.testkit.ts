@@ -6,7 +6,7 @@ import { LogStore, type LogStoreOptions, type OpenedLog } from './log-store';
 import { CallbackQueue } from './testing/scheduling';
 import { MemoryJournalFile } from './testing/memory-journal-file';
 import { MemoryKeyValueStore } from './testing/memory-key-value-store';
-import { MemoryWitnessFile } from './testing/memory-witness-file';
+import { MemoryTailMarkerFile } from './testing/memory-witness-file';
 
 /** Fixtures for the log store tests: a simulated machine and sample blocks. */
 
@@ -20,7 +20,7 @@ export const CONFIG: ClusterConfig = {
 export interface Machine {
   readonly queue: CallbackQueue;
   readonly kv: MemoryKeyValueStore;
-  readonly witness: MemoryWitnessFile;
+  readonly witness: MemoryTailMarkerFile;
   /** Null if the log writes directly to its store. */
   readonly journal: MemoryJournalFile | null;
 }
@@ -34,7 +34,7 @@ export function makeMachine(random = (): number => 0.5, journaled = false): Mach
   return {
     queue,
     kv: new MemoryKeyValueStore(options),
-    witness: new MemoryWitnessFile(options),
+    witness: new MemoryTailMarkerFile(options),
     journal: journaled ? new MemoryJournalFile(options, JOURNAL_PAGES) : null,
   };
 }
@@ -57,10 +57,10 @@ export function beginOpen(
   const { kv, witness, journal, queue } = machine;
   const options: LogStoreOptions = { clusterName: CLUSTER, onFailure };
   if (journal === null) return LogStore.open(kv, witness, options, done);
-  const { life } = journal;
+  const { epoch: life } = journal;
   const later = (run: () => void): void => {
     queue.schedule({ kind: 'batch', sync: false, bytes: 0 }, () => {
-      if (life === journal.life) run();
+      if (life === journal.epoch) run();
     });
   };
   const newGeneration = (): Uint8Array => Uint8Array.from({ length: 8 }, () => 1 + ((generation += 7) % 255));
@@ -105,7 +105,7 @@ export function finish(machine: Machine, call: (done: (error: Error | null) => v
 }
 
 /** Returns a machine with an open, formatted log at term 1. */
-export function formedMachine(random?: () => number, journaled = false): Machine & { readonly store: LogStore } {
+export function formattedMachine(random?: () => number, journaled = false): Machine & { readonly store: LogStore } {
   const machine = makeMachine(random, journaled);
   const opened = tryOpen(machine);
   if (opened.kind !== 'empty') throw new Error('expected a new data directory to be empty');

@@ -1,11 +1,11 @@
 import type { Block, ClusterConfig, HardState, LogPosition } from '@grove/raft';
-import { FORMED_LINEAGE } from '@grove/wire';
+import { BOOTSTRAP_LINEAGE } from '@grove/wire';
 import type { Lineage } from '@grove/wire';
 import { endOf, LOG_ORIGIN, openBlock, previousChainOf } from './block-codec';
 import { BlockIndex, indexed, type IndexedBlock } from './block-index';
 import { ALL_END, ALL_START, blockKey, LogKey } from './log-keys';
-import { emptyLogOf, proveLog, type ProvenLog } from './log-proof';
-import type { KeyValueOp, KeyValueStore, WitnessFile } from './ports';
+import { emptyLogOf, verifyLog, type VerifiedLog } from './log-proof';
+import type { KeyValueOp, KeyValueStore, TailMarkerFile } from './ports';
 import {
   encodeConfigRecord,
   encodeCounter,
@@ -14,10 +14,10 @@ import {
   encodeLineage,
   encodeLogBase,
   encodeText,
-  type VolumeIdentity,
+  type DataDirectoryIdentity,
 } from './record-codec';
-import type { Witness } from './witness-codec';
-import { WitnessWriter } from './witness-writer';
+import type { TailMarker } from './witness-codec';
+import { TailMarkerWriter } from './witness-writer';
 import { WriteQueue } from './write-queue';
 
 export interface LogStoreOptions {
@@ -88,23 +88,23 @@ const COMPACTION_SLICE = 512;
 export class LogStore {
   private readonly queue: WriteQueue;
   private index = new BlockIndex(LOG_ORIGIN, []);
-  private writer: WitnessWriter | null = null;
-  private identity: VolumeIdentity | null = null;
-  private hardStateNow: HardState = { term: 0, votedFor: null };
+  private writer: TailMarkerWriter | null = null;
+  private identity: DataDirectoryIdentity | null = null;
+  private currentHardState: HardState = { term: 0, votedFor: null };
   private cuts = 0;
-  private bootsNow = 0;
-  private damageNow: string | null = null;
+  private bootCount = 0;
+  private currentDamage: string | null = null;
   private replacing = false;
-  private soleVoterNow: boolean | undefined;
-  private lineageNow = FORMED_LINEAGE;
-  private committedNoted = 0;
+  private isSoleVoter: boolean | undefined;
+  private currentLineage = BOOTSTRAP_LINEAGE;
+  private lastWrittenCommitIndex = 0;
   /** Commit position to write with the next blocks. */
   private committed: LogPosition | null = null;
   private committedBefore: LogPosition | null = null;
 
   private constructor(
     private readonly kv: KeyValueStore,
-    private readonly witnessFile: WitnessFile,
+    private readonly tailMarkerFile: TailMarkerFile,
     private readonly options: LogStoreOptions,
   ) {
     this.queue = new WriteQueue(kv, (error) => options.onFailure?.(error));
@@ -113,15 +113,15 @@ export class LogStore {
   /** Verifies the log. If it is formatted, also increments the boot counter and deletes unverifiable blocks, in one synced batch. */
   static open(
     kv: KeyValueStore,
-    witness: WitnessFile,
+    tailMarker: TailMarkerFile,
     options: LogStoreOptions,
     done: (error: Error | null, opened: OpenedLog | null) => void,
   ): void {
-    const store = new LogStore(kv, witness, options);
-    proveLog(kv, witness, options.lost ?? null, options.levelMax ?? 1, (error, proven, found) => {
-      if (error !== null || proven === null) return done(error, null);
-      store.soleVoterNow = found?.soleVoter;
-      store.takeOver(proven, done);
+    const store = new LogStore(kv, tailMarker, options);
+    verifyLog(kv, tailMarker, options.lost ?? null, options.levelMax ?? 1, (error, verified, found) => {
+      if (error !== null || verified === null) return done(error, null);
+      store.isSoleVoter = found?.soleVoter;
+      store.finishOpen(verified, done);
     });
   }
 
@@ -135,7 +135,7 @@ export class LogStore {
   }
 
   get hardState(): HardState {
-    return this.hardStateNow;
+    return this.currentHardState;
   }
 
   /** Total size of the retained blocks, in bytes. */
@@ -148,33 +148,33 @@ export class LogStore {
   }
 
   get boots(): number {
-    return this.bootsNow;
+    return this.bootCount;
   }
 
   /** Lineage of the cluster that this data directory belongs to. */
   get lineage(): Lineage {
-    return this.lineageNow;
+    return this.currentLineage;
   }
 
   /** Describes the log's corruption, or null if the log is intact. */
   get damage(): string | null {
-    return this.damageNow;
+    return this.currentDamage;
   }
 
   get damaged(): boolean {
-    return this.damageNow !== null;
+    return this.currentDamage !== null;
   }
 
   /** The last value given to `noteSoleVoter`, also by an earlier process; undefined if unknown. It survives the loss of the store. */
   get soleVoter(): boolean | undefined {
-    return this.soleVoterNow;
+    return this.isSoleVoter;
   }
 
   /** Records whether this replica is the only voter, so that a start without a log knows whether a peer can repair it. */
   noteSoleVoter(soleVoter: boolean): void {
-    if (soleVoter === this.soleVoterNow) return;
-    this.soleVoterNow = soleVoter;
-    this.updateWitness({ soleVoter }, () => undefined);
+    if (soleVoter === this.isSoleVoter) return;
+    this.isSoleVoter = soleVoter;
+    this.updateTailMarker({ soleVoter }, () => undefined);
   }
 
   /** Returns the last block boundary at or before `index`, or the log's start. The result is a valid argument for `compactTo`. */
@@ -188,10 +188,10 @@ export class LogStore {
    */
   format(incarnation: string, clusterName: string, done: (error: Error | null) => void): void {
     const replaced = this.replacing || this.identity !== null;
-    this.lineageNow = FORMED_LINEAGE;
-    this.soleVoterNow = undefined;
-    const identity: VolumeIdentity = { incarnation, clusterName, replaced, level: 1 };
-    const witness: Witness = {
+    this.currentLineage = BOOTSTRAP_LINEAGE;
+    this.isSoleVoter = undefined;
+    const identity: DataDirectoryIdentity = { incarnation, clusterName, replaced, level: 1 };
+    const tailMarker: TailMarker = {
       incarnation,
       hardState: { term: 0, votedFor: null },
       lastIndex: 0,
@@ -202,25 +202,25 @@ export class LogStore {
       replaced,
       damaged: false,
     };
-    this.becomeFormed(identity, witness, new BlockIndex(LOG_ORIGIN, []), null);
+    this.initializeState(identity, tailMarker, new BlockIndex(LOG_ORIGIN, []), null);
     const job = this.queue.reserve(done);
-    this.updateWitness({}, () => {
+    this.updateTailMarker({}, () => {
       this.kv.clear(ALL_START, ALL_END, (clearError) => {
         if (clearError !== null) return this.queue.fail(clearError);
         const ops: KeyValueOp[] = [
           put(LogKey.identity, encodeIdentity(identity)),
-          put(LogKey.hardState, encodeHardState(this.hardStateNow)),
+          put(LogKey.hardState, encodeHardState(this.currentHardState)),
           put(LogKey.base, encodeLogBase({ start: LOG_ORIGIN, cuts: 0 })),
           put(LogKey.boots, encodeCounter(1)),
         ];
-        this.queue.write(ops, true, () => this.updateWitness({ formed: true }, () => this.queue.complete(job)), null);
+        this.queue.write(ops, true, () => this.updateTailMarker({ formed: true }, () => this.queue.complete(job)), null);
       });
     });
   }
 
   /** Persists the initial members of the cluster. Must complete before the replica uses them to bootstrap. */
   saveInitialConfig(config: ClusterConfig, lineage: Lineage, done: (error: Error | null) => void): void {
-    this.lineageNow = lineage;
+    this.currentLineage = lineage;
     const ops = [put(LogKey.initialConfig, encodeConfigRecord(config))];
     if (lineage.clusterId !== '') ops.push(put(LogKey.lineage, encodeLineage(lineage)));
     this.queue.write(ops, true, null, done);
@@ -238,9 +238,9 @@ export class LogStore {
     const cut = removed.length > 0;
     if (cut) this.cuts += 1;
     if (cut) ops.push(this.basePut());
-    const changed = hardState !== null && (hardState.term !== this.hardStateNow.term || hardState.votedFor !== this.hardStateNow.votedFor);
+    const changed = hardState !== null && (hardState.term !== this.currentHardState.term || hardState.votedFor !== this.currentHardState.votedFor);
     if (hardState !== null) {
-      this.hardStateNow = hardState;
+      this.currentHardState = hardState;
       ops.push(put(LogKey.hardState, encodeHardState(hardState)));
     }
     const appended: IndexedBlock[] = [];
@@ -263,14 +263,14 @@ export class LogStore {
         // Truncation invalidates the recorded tail, so sync the new tail marker before acknowledging.
         if (cut) {
           this.queue.wait(job);
-          this.updateWitness({ lastIndex: end.index, lastChain: end.chain, cuts }, () => this.queue.complete(job));
-        } else this.updateWitness({ lastIndex: end.index, lastChain: end.chain }, null);
+          this.updateTailMarker({ lastIndex: end.index, lastChain: end.chain, cuts }, () => this.queue.complete(job));
+        } else this.updateTailMarker({ lastIndex: end.index, lastChain: end.chain }, null);
       },
       done,
     );
     if (changed && hardState !== null) {
       this.queue.wait(job);
-      this.updateWitness({ hardState }, () => this.queue.complete(job));
+      this.updateTailMarker({ hardState }, () => this.queue.complete(job));
     }
   }
 
@@ -319,14 +319,14 @@ export class LogStore {
    */
   noteCommitted(index: number): void {
     const end = this.index.endAtOrBefore(index);
-    if (end.index > (this.committed?.index ?? this.committedNoted) && this.damageNow === null) this.committed = end;
+    if (end.index > (this.committed?.index ?? this.lastWrittenCommitIndex) && this.currentDamage === null) this.committed = end;
   }
 
   /**
    * Writes the pending commit index on its own, unsynced, if no blocks were written since the previous call. Called less often than
    * `noteCommitted`.
    */
-  writeCommittedWhereIdle(): void {
+  writeCommittedIfIdle(): void {
     if (this.committed !== null && this.committed === this.committedBefore) this.writeCommitted();
     this.committedBefore = this.committed;
   }
@@ -341,7 +341,7 @@ export class LogStore {
     const { committed } = this;
     if (committed === null) return;
     this.committed = null;
-    this.committedNoted = committed.index;
+    this.lastWrittenCommitIndex = committed.index;
     ops.push(put(LogKey.committed, encodeLogBase({ start: committed, cuts: this.cuts })));
   }
 
@@ -379,7 +379,7 @@ export class LogStore {
       true,
       () => {
         this.queue.wait(job);
-        this.updateWitness({ lastIndex: position.index, lastChain: position.chain, cuts }, () => this.queue.complete(job));
+        this.updateTailMarker({ lastIndex: position.index, lastChain: position.chain, cuts }, () => this.queue.complete(job));
       },
       done,
     );
@@ -390,13 +390,13 @@ export class LogStore {
    * `markRepaired` is called, even after a restart.
    */
   markDamaged(reason: string, done: (error: Error | null) => void): void {
-    this.damageNow = reason;
+    this.currentDamage = reason;
     const job = this.queue.write(
       [put(LogKey.damage, encodeText(reason))],
       true,
       () => {
         this.queue.wait(job);
-        this.updateWitness({ damaged: true }, () => this.queue.complete(job));
+        this.updateTailMarker({ damaged: true }, () => this.queue.complete(job));
       },
       done,
     );
@@ -411,8 +411,8 @@ export class LogStore {
       true,
       () => {
         this.queue.wait(job);
-        this.updateWitness({ damaged: false }, () => {
-          this.damageNow = null;
+        this.updateTailMarker({ damaged: false }, () => {
+          this.currentDamage = null;
           this.queue.complete(job);
         });
       },
@@ -421,7 +421,7 @@ export class LogStore {
   }
 
   /** Syncs pending tail marker updates. Called during graceful shutdown. */
-  settle(done: () => void): void {
+  syncTailMarker(done: () => void): void {
     if (this.writer === null) done();
     else this.writer.update({}, done);
   }
@@ -433,29 +433,29 @@ export class LogStore {
     });
   }
 
-  private takeOver(proven: ProvenLog, done: (error: Error | null, opened: OpenedLog | null) => void): void {
-    if (proven.kind === 'refused') return done(null, proven);
-    if (proven.kind === 'empty') return done(null, { kind: 'empty', store: this });
-    if (proven.kind === 'termLost') {
+  private finishOpen(verified: VerifiedLog, done: (error: Error | null, opened: OpenedLog | null) => void): void {
+    if (verified.kind === 'refused') return done(null, verified);
+    if (verified.kind === 'empty') return done(null, { kind: 'empty', store: this });
+    if (verified.kind === 'termLost') {
       this.replacing = true;
-      const { reason, survivor } = proven;
+      const { reason, survivor } = verified;
       if (survivor === undefined) return done(null, { kind: 'termLost', reason, store: this });
-      const resume = (resumed: typeof done): void => this.takeOver(emptyLogOf(survivor, this.options.clusterName), resumed);
+      const resume = (resumed: typeof done): void => this.finishOpen(emptyLogOf(survivor, this.options.clusterName), resumed);
       return done(null, { kind: 'termLost', reason, store: this, resume });
     }
-    const { identity, base, blocks, hardState, damage } = proven;
+    const { identity, base, blocks, hardState, damage } = verified;
     if (identity.clusterName !== this.options.clusterName) {
       return done(null, {
         kind: 'refused',
         reason: `the data directory belongs to cluster ${identity.clusterName}, not to ${this.options.clusterName}`,
       });
     }
-    this.lineageNow = proven.lineage;
+    this.currentLineage = verified.lineage;
     const index = new BlockIndex(base.start, blocks);
-    const boots = proven.boots + 1;
+    const boots = verified.boots + 1;
     // Deleting corrupted blocks counts as a truncation, which invalidates the previously recorded tail.
-    const cuts = base.cuts + (proven.damagedNow ? 1 : 0);
-    this.becomeFormed(
+    const cuts = base.cuts + (verified.damagedNow ? 1 : 0);
+    this.initializeState(
       identity,
       {
         incarnation: identity.incarnation,
@@ -467,12 +467,12 @@ export class LogStore {
         formed: true,
         replaced: identity.replaced,
         damaged: damage !== null,
-        ...(this.soleVoterNow === undefined ? {} : { soleVoter: this.soleVoterNow }),
+        ...(this.isSoleVoter === undefined ? {} : { soleVoter: this.isSoleVoter }),
       },
       index,
       damage,
     );
-    const ops: KeyValueOp[] = proven.strayKeys.map((key) => ({ type: 'delete', key }));
+    const ops: KeyValueOp[] = verified.strayKeys.map((key) => ({ type: 'delete', key }));
     ops.push(put(LogKey.boots, encodeCounter(boots)), put(LogKey.hardState, encodeHardState(hardState)), this.basePut());
     if (this.replacing) ops.push(put(LogKey.identity, encodeIdentity(identity)));
     if (damage !== null) ops.push(put(LogKey.damage, encodeText(damage)));
@@ -487,9 +487,9 @@ export class LogStore {
       blocks,
       damaged: damage !== null,
       damage,
-      initialConfig: proven.initialConfig,
-      startConfig: proven.startConfig,
-      committed: proven.committed,
+      initialConfig: verified.initialConfig,
+      startConfig: verified.startConfig,
+      committed: verified.committed,
       boots,
     };
     const job = this.queue.write(
@@ -497,24 +497,24 @@ export class LogStore {
       true,
       () => {
         this.queue.wait(job);
-        this.updateWitness({}, () => this.queue.complete(job));
+        this.updateTailMarker({}, () => this.queue.complete(job));
       },
       (error) => done(error, error === null ? opened : null),
     );
   }
 
-  private becomeFormed(identity: VolumeIdentity, witness: Witness, index: BlockIndex, damage: string | null): void {
+  private initializeState(identity: DataDirectoryIdentity, tailMarker: TailMarker, index: BlockIndex, damage: string | null): void {
     this.identity = identity;
     this.index = index;
-    this.hardStateNow = witness.hardState;
-    this.cuts = witness.cuts;
-    this.bootsNow = witness.boots;
-    this.damageNow = damage;
+    this.currentHardState = tailMarker.hardState;
+    this.cuts = tailMarker.cuts;
+    this.bootCount = tailMarker.boots;
+    this.currentDamage = damage;
     const atOnce = (run: () => void): void => run();
-    this.writer = new WitnessWriter(this.witnessFile, witness, (error) => this.queue.fail(error), this.options.later ?? atOnce);
+    this.writer = new TailMarkerWriter(this.tailMarkerFile, tailMarker, (error) => this.queue.fail(error), this.options.later ?? atOnce);
   }
 
-  private updateWitness(change: Partial<Witness>, synced: (() => void) | null): void {
+  private updateTailMarker(change: Partial<TailMarker>, synced: (() => void) | null): void {
     if (this.writer === null) throw new Error('the log store is not formatted');
     this.writer.update(change, synced);
   }
@@ -532,7 +532,7 @@ export class LogStore {
   private checkHardState(next: HardState | null): void {
     if (this.identity === null) throw new Error('the log store is not formatted');
     if (next === null) return;
-    const now = this.hardStateNow;
+    const now = this.currentHardState;
     if (next.term < now.term || (next.term === now.term && now.votedFor !== null && next.votedFor !== now.votedFor)) {
       throw new Error(`invalid hard state: term ${next.term} vote ${String(next.votedFor)} cannot follow term ${now.term} vote ${String(now.votedFor)}`);
     }
@@ -549,8 +549,8 @@ export class LogStore {
 
   private append(block: Block): IndexedBlock {
     const end = this.index.end;
-    if (block.term > this.hardStateNow.term)
-      throw new Error(`cannot append a block of term ${block.term}: the recorded term is ${this.hardStateNow.term}`);
+    if (block.term > this.currentHardState.term)
+      throw new Error(`cannot append a block of term ${block.term}: the recorded term is ${this.currentHardState.term}`);
     if (block.firstIndex !== end.index + 1 || previousChainOf(block) !== end.chain || block.term < end.term) {
       throw new Error(
         `block [${block.firstIndex}, ${block.lastIndex}] with term ${block.term} and previous chain ${previousChainOf(block)} does not follow index ${end.index} term ${end.term} chain ${end.chain}`,

@@ -1,5 +1,5 @@
 /** Runs jobs in call order. Each job starts after the previous one has called `end`. */
-export class OneAtATime {
+export class SerialQueue {
   private readonly waiting: ((end: () => void) => void)[] = [];
   private isBusy = false;
 

@@ -41,7 +41,7 @@ export interface KeyValueStore {
  * A small file, separate from the log, that records the term, the vote and the end of the log, so that a lost log tail can be detected. A
  * write replaces the content atomically: the file has two slots, and the newer valid one wins.
  */
-export interface WitnessFile {
+export interface TailMarkerFile {
   read(done: (error: Error | null, content: Uint8Array | null) => void): void;
   /** With `sync`, the callback runs after the content is durable. */
   write(content: Uint8Array, sync: boolean, done: (error: Error | null) => void): void;
@@ -63,7 +63,7 @@ export interface JournalFile {
 }
 
 /** The directory of log segments. Each segment is a key-value store, numbered from 1. */
-export interface StretchFolder {
+export interface SegmentDirectory {
   /** Segments that existed at startup. */
   readonly numbers: readonly number[];
   /** Opens a segment for writing, creating it durably if needed. Yields null if there is no space for a new segment. */

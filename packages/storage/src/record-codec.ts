@@ -37,7 +37,7 @@ function openFixed(bytes: Uint8Array, length: number): DataView | null {
 }
 
 /** The identity of a data directory. */
-export interface VolumeIdentity {
+export interface DataDirectoryIdentity {
   readonly incarnation: string;
   readonly clusterName: string;
   /** True if the data directory was reformatted after losing its term. The replica may join a cluster but never bootstrap one. */
@@ -53,7 +53,7 @@ export interface VolumeIdentity {
 const FORMAT_VERSION_MIN = 1;
 
 /** Format version (4 bytes), replaced (1), length of the incarnation (1), incarnation, cluster name. */
-export function encodeIdentity(identity: VolumeIdentity): Uint8Array {
+export function encodeIdentity(identity: DataDirectoryIdentity): Uint8Array {
   const incarnation = encodeUtf8(identity.incarnation);
   const clusterName = encodeUtf8(identity.clusterName);
   if (incarnation.length > 0xff) throw new RangeError(`incarnation is too long: ${incarnation.length} bytes`);
@@ -67,7 +67,7 @@ export function encodeIdentity(identity: VolumeIdentity): Uint8Array {
 }
 
 /** Distinguishes an unsupported version from corruption (null), because a data directory of another version must not be reformatted. */
-export function decodeIdentity(bytes: Uint8Array, levelMax: number): VolumeIdentity | { readonly foreignVersion: number } | null {
+export function decodeIdentity(bytes: Uint8Array, levelMax: number): DataDirectoryIdentity | { readonly foreignVersion: number } | null {
   const payload = openRecord(bytes);
   if (payload === null || payload.length < 6) return null;
   const level = viewOf(payload).getUint32(0, true);

@@ -17,7 +17,7 @@ const NAME_BYTES = 9;
 const META = 0x6d;
 const CHUNK = 0x63;
 const GARBAGE = 0x67;
-const RECEIPT = 0x72;
+const TRANSFER = 0x72;
 
 function key(prefix: number, name: SnapshotName, extraBytes: number): Uint8Array {
   const bytes = new Uint8Array(1 + NAME_BYTES + extraBytes);
@@ -37,8 +37,8 @@ export function garbageKey(name: SnapshotName): Uint8Array {
   return key(GARBAGE, name, 0);
 }
 
-export function receiptKey(name: SnapshotName): Uint8Array {
-  return key(RECEIPT, name, 0);
+export function transferKey(name: SnapshotName): Uint8Array {
+  return key(TRANSFER, name, 0);
 }
 
 export function chunkKey(name: SnapshotName, chunk: number): Uint8Array {
@@ -66,5 +66,5 @@ export const METAS_START = Uint8Array.of(META);
 export const METAS_END = Uint8Array.of(META + 1);
 export const GARBAGE_START = Uint8Array.of(GARBAGE);
 export const GARBAGE_END = Uint8Array.of(GARBAGE + 1);
-export const RECEIPTS_START = Uint8Array.of(RECEIPT);
-export const RECEIPTS_END = Uint8Array.of(RECEIPT + 1);
+export const TRANSFERS_START = Uint8Array.of(TRANSFER);
+export const TRANSFERS_END = Uint8Array.of(TRANSFER + 1);

@@ -54,9 +54,9 @@ function receive(store: SnapshotStore, index: number, done: Done): void {
 }
 
 /** Delivers one chunk as if from a leader, optionally corrupted in transit. */
-function chunkOf(store: SnapshotStore, index: number, chunk: number, spoilt: boolean, done: (ok: boolean) => void): void {
+function chunkOf(store: SnapshotStore, index: number, chunk: number, corrupted: boolean, done: (ok: boolean) => void): void {
   const data = sealChunk(index, chunk, digestOf(index), payload(index, chunk)).slice();
-  if (spoilt) data[data.length - 5] = (data[data.length - 5] ?? 0) ^ 1;
+  if (corrupted) data[data.length - 5] = (data[data.length - 5] ?? 0) ^ 1;
   store.storeChunk(metaAt(index), chunk, CHUNKS, data, (error, ok) => {
     if (error !== null) throw error;
     done(ok);
@@ -141,7 +141,7 @@ function runFor(turns: number, steps = STEPS): { readonly machine: Machine; read
 }
 
 /** Checks the contents of every listed snapshot and returns the indexes of the intact ones. */
-function wholeOnes(machine: Machine, store: SnapshotStore, at: string): number[] {
+function intactSnapshots(machine: Machine, store: SnapshotStore, at: string): number[] {
   return store.list().flatMap(({ meta, digest, chunks }) => {
     let valid = false;
     store.verify(meta.index, (error, right) => {
@@ -173,7 +173,7 @@ test('S04 S14 power loss at any callback of any operation keeps acknowledged sna
       machine.kv.crash(keep);
       const store = open(machine);
       const at = `turn ${turn}, keep ${keep}, ${acknowledged} acknowledged`;
-      const whole = wholeOnes(machine, store, at);
+      const whole = intactSnapshots(machine, store, at);
       // Every listed snapshot is complete.
       expect({ at, listed: store.list().map(({ meta }) => meta.index) }).toEqual({ at, listed: whole });
       const before = STEPS[acknowledged - 1]?.newest ?? 0;
@@ -184,7 +184,7 @@ test('S04 S14 power loss at any callback of any operation keeps acknowledged sna
       expect(whole.length).toBeLessThanOrEqual(3);
       finish(machine, (done) => take(store, 90, done));
       machine.kv.crash('none');
-      expect(wholeOnes(machine, open(machine), at)[0]).toBe(90);
+      expect(intactSnapshots(machine, open(machine), at)[0]).toBe(90);
     }
   }
 });
@@ -202,7 +202,7 @@ test('power loss at any callback of crash recovery keeps intact snapshots and ex
       machine.kv.crash(openTurn % 2 === 0 ? 'none' : 'all');
       const store = open(machine);
       const at = `turn ${turn}, turn ${openTurn} of the start`;
-      const whole = wholeOnes(machine, store, at);
+      const whole = intactSnapshots(machine, store, at);
       expect({ at, listed: store.list().map(({ meta }) => meta.index) }).toEqual({ at, listed: whole });
       const before = STEPS[acknowledged - 1]?.newest ?? 0;
       expect({ at, newest: (whole[0] ?? 0) >= Math.min(before, STEPS[acknowledged]?.newest ?? before) }).toEqual({ at, newest: true });
@@ -223,7 +223,7 @@ test('S14 S23 corrupting any byte or length of any row never yields a snapshot w
         const ops = rows.map((other) => ({ type: 'put' as const, key: other.key, value: other === row ? value : other.value }));
         finish(machine, (done) => machine.kv.batch(ops, true, done));
         // One of the two snapshots is corrupted. The other stays intact and is never pruned.
-        expect(wholeOnes(machine, open(machine), `byte ${offset}`)).toHaveLength(1);
+        expect(intactSnapshots(machine, open(machine), `byte ${offset}`)).toHaveLength(1);
       }
     }
   }
@@ -238,7 +238,7 @@ test('S23 swapping any two rows never yields a different state', () => {
       const machine = makeMachine();
       const ops = rows.map(({ key, value }) => ({ type: 'put' as const, key, value: key === one.key ? other.value : value }));
       finish(machine, (done) => machine.kv.batch(ops, true, done));
-      expect(wholeOnes(machine, open(machine), 'misdirected').length).toBeLessThan(2);
+      expect(intactSnapshots(machine, open(machine), 'misdirected').length).toBeLessThan(2);
     }
   }
 });
@@ -277,7 +277,7 @@ test('S08 any failed write is reported to the caller, stops acknowledgements and
     expect([nth, told]).toEqual([nth, ['ENOSPC']]);
     machine.kv.crash('none');
     const again = open(machine);
-    const whole = wholeOnes(machine, again, `write ${nth}`);
+    const whole = intactSnapshots(machine, again, `write ${nth}`);
     expect(again.list().map(({ meta }) => meta.index)).toEqual(whole);
     // The failed step may still have taken effect.
     expect(STEPS.slice(Math.max(0, acknowledged - 1), acknowledged + 1).map(({ newest }) => newest)).toContain(

@@ -11,9 +11,9 @@ import {
   METAS_END,
   METAS_START,
   nameOf,
-  receiptKey,
-  RECEIPTS_END,
-  RECEIPTS_START,
+  transferKey,
+  TRANSFERS_END,
+  TRANSFERS_START,
   type SnapshotName,
 } from './snapshot-keys';
 import { SnapshotWriter } from './snapshot-writer';
@@ -33,7 +33,7 @@ export interface PartialSnapshot {
   readonly nextChunk: number;
 }
 
-interface HeldSnapshot {
+interface StoredSnapshot {
   readonly name: SnapshotName;
   readonly info: SnapshotInfo;
   /** True if this process has verified every chunk. */
@@ -42,7 +42,7 @@ interface HeldSnapshot {
   readers: number;
 }
 
-interface Receipt {
+interface IncomingTransfer {
   readonly name: SnapshotName;
   readonly meta: SnapshotMeta;
   readonly digest: string;
@@ -62,8 +62,8 @@ const NAMES_MAX = 1000;
  * an incoming transfer, which can be resumed. Only one call of each kind may be in flight. The first I/O error is fatal.
  */
 export class SnapshotStore {
-  private held: HeldSnapshot[] = [];
-  private receipt: Receipt | null = null;
+  private snapshots: StoredSnapshot[] = [];
+  private transfer: IncomingTransfer | null = null;
   private pruning = false;
   private pruneAgain = false;
   private kept: number;
@@ -80,41 +80,41 @@ export class SnapshotStore {
     const store = new SnapshotStore(kv, options);
     store.readNames((error) => {
       if (error !== null) return done(error, null);
-      store.resumeReceipt((receiptError) => done(receiptError, receiptError === null ? store : null));
+      store.resumeTransfer((transferError) => done(transferError, transferError === null ? store : null));
     });
   }
 
   /** Returns the complete snapshots, newest first. Chunks are verified when read; `discard` a snapshot that fails verification. */
   list(): readonly SnapshotInfo[] {
-    return this.held.map((snapshot) => snapshot.info);
+    return this.snapshots.map((snapshot) => snapshot.info);
   }
 
   get newest(): SnapshotInfo | null {
-    return this.held[0]?.info ?? null;
+    return this.snapshots[0]?.info ?? null;
   }
 
   /** The incoming transfer that can be resumed, or null. */
   get partial(): PartialSnapshot | null {
-    return this.receipt === null ? null : { meta: this.receipt.meta, chunks: this.receipt.chunks, nextChunk: this.receipt.nextChunk };
+    return this.transfer === null ? null : { meta: this.transfer.meta, chunks: this.transfer.chunks, nextChunk: this.transfer.nextChunk };
   }
 
   /** Starts a local snapshot of the state at `meta`. Returns null if a snapshot at that index already exists. */
   begin(meta: SnapshotMeta, digest: string): SnapshotWriter | null {
     const name: SnapshotName = { lastIndex: meta.index, source: 'own' };
-    if (this.held.some((snapshot) => snapshot.info.meta.index === meta.index)) return null;
+    if (this.snapshots.some((snapshot) => snapshot.info.meta.index === meta.index)) return null;
     return new SnapshotWriter(
       this.kv,
       name,
       meta,
       digest,
-      (finishedName, info, done) => this.add(heldSnapshot(finishedName, info, true), done),
+      (finishedName, info, done) => this.add(storedSnapshot(finishedName, info, true), done),
       (abortedName, done) => this.removeChunks(abortedName, done),
     );
   }
 
   /** Reads a stored chunk, including its checksum, or null if it does not exist. Verify it with `openChunk`. */
   readChunk(lastIndex: number, chunk: number, done: (error: Error | null, stored: Uint8Array | null) => void): void {
-    const snapshot = this.held.find((candidate) => candidate.info.meta.index === lastIndex);
+    const snapshot = this.snapshots.find((candidate) => candidate.info.meta.index === lastIndex);
     // Read even if the snapshot is unknown, so that the callback is never synchronous.
     this.kv.get(chunkKey(snapshot?.name ?? { lastIndex, source: 'own' }, chunk), (error, stored) =>
       done(error, snapshot === undefined ? null : stored),
@@ -126,22 +126,22 @@ export class SnapshotStore {
    * invalid chunk discards the transfer, which must restart at chunk 0.
    */
   storeChunk(meta: SnapshotMeta, chunk: number, chunks: number, data: Uint8Array, done: (error: Error | null, ok: boolean) => void): void {
-    const answer = (ok: boolean): void => this.takeTurn((error) => done(error, ok));
-    const complete = this.held.find((snapshot) => snapshot.info.meta.index === meta.index);
-    if (complete !== undefined) return answer(complete.info.meta.chain === meta.chain && complete.info.meta.term === meta.term);
+    const respond = (ok: boolean): void => this.defer((error) => done(error, ok));
+    const complete = this.snapshots.find((snapshot) => snapshot.info.meta.index === meta.index);
+    if (complete !== undefined) return respond(complete.info.meta.chain === meta.chain && complete.info.meta.term === meta.term);
     const opened = openChunk(data, meta.index, chunk);
-    const current = this.receipt;
+    const current = this.transfer;
     const same =
       current !== null && samePosition(current.meta, meta) && current.chunks === chunks && opened.ok && current.digest === opened.digest;
     if (!opened.ok || chunk >= chunks || (!same && chunk !== 0)) {
-      if (current !== null && current.meta.index === meta.index) return this.dropReceipt((error) => done(error, false));
-      return answer(false);
+      if (current !== null && current.meta.index === meta.index) return this.dropTransfer((error) => done(error, false));
+      return respond(false);
     }
-    if (same && chunk !== current.nextChunk) return answer(chunk < current.nextChunk);
+    if (same && chunk !== current.nextChunk) return respond(chunk < current.nextChunk);
     if (same) return this.putChunk(current, data, [], done);
-    this.dropReceipt((error) => {
+    this.dropTransfer((error) => {
       if (error !== null) return done(error, false);
-      const receipt: Receipt = {
+      const transfer: IncomingTransfer = {
         name: { lastIndex: meta.index, source: 'received' },
         meta,
         digest: opened.digest,
@@ -149,35 +149,35 @@ export class SnapshotStore {
         nextChunk: 0,
         bytes: 0,
       };
-      this.receipt = receipt;
+      this.transfer = transfer;
       const record = encodeSnapshotInfo({ meta, digest: opened.digest, chunks, bytes: 0 });
-      this.putChunk(receipt, data, [{ type: 'put', key: receiptKey(receipt.name), value: record }], done);
+      this.putChunk(transfer, data, [{ type: 'put', key: transferKey(transfer.name), value: record }], done);
     });
   }
 
   /** Durably completes an incoming transfer. Yields null if chunks are missing. */
   finishReceive(lastIndex: number, done: (error: Error | null, info: SnapshotInfo | null) => void): void {
-    const complete = this.held.find((snapshot) => snapshot.info.meta.index === lastIndex);
-    const receipt = this.receipt;
-    if (complete !== undefined) return this.dropReceipt((error) => done(error, complete.info));
-    if (receipt === null || receipt.meta.index !== lastIndex || receipt.nextChunk < receipt.chunks)
-      return this.takeTurn((error) => done(error, null));
-    const info: SnapshotInfo = { meta: receipt.meta, digest: receipt.digest, chunks: receipt.chunks, bytes: receipt.bytes };
+    const complete = this.snapshots.find((snapshot) => snapshot.info.meta.index === lastIndex);
+    const transfer = this.transfer;
+    if (complete !== undefined) return this.dropTransfer((error) => done(error, complete.info));
+    if (transfer === null || transfer.meta.index !== lastIndex || transfer.nextChunk < transfer.chunks)
+      return this.defer((error) => done(error, null));
+    const info: SnapshotInfo = { meta: transfer.meta, digest: transfer.digest, chunks: transfer.chunks, bytes: transfer.bytes };
     const ops: KeyValueOp[] = [
-      { type: 'put', key: metaKey(receipt.name), value: encodeSnapshotInfo(info) },
-      { type: 'delete', key: receiptKey(receipt.name) },
+      { type: 'put', key: metaKey(transfer.name), value: encodeSnapshotInfo(info) },
+      { type: 'delete', key: transferKey(transfer.name) },
     ];
     this.kv.batch(ops, true, (error) => {
       if (error !== null) return done(error, null);
-      this.receipt = null;
-      this.add(heldSnapshot(receipt.name, info, true), (addError) => done(addError, info));
+      this.transfer = null;
+      this.add(storedSnapshot(transfer.name, info, true), (addError) => done(addError, info));
     });
   }
 
   /** Deletes a snapshot that failed verification. */
   discard(lastIndex: number, done: Done): void {
-    const snapshot = this.held.find((candidate) => candidate.info.meta.index === lastIndex);
-    if (snapshot === undefined) return this.takeTurn(done);
+    const snapshot = this.snapshots.find((candidate) => candidate.info.meta.index === lastIndex);
+    if (snapshot === undefined) return this.defer(done);
     this.removeSnapshot(snapshot, done);
   }
 
@@ -189,7 +189,7 @@ export class SnapshotStore {
 
   /** Protects a snapshot from pruning and returns a function that releases it. `discard` still deletes a pinned snapshot. */
   pin(lastIndex: number): () => void {
-    const snapshot = this.held.find((candidate) => candidate.info.meta.index === lastIndex);
+    const snapshot = this.snapshots.find((candidate) => candidate.info.meta.index === lastIndex);
     if (snapshot === undefined) return () => undefined;
     snapshot.readers += 1;
     let isPinned = true;
@@ -203,8 +203,8 @@ export class SnapshotStore {
 
   /** Checks that every chunk is present and intact, reading one chunk at a time. */
   verify(lastIndex: number, done: (error: Error | null, valid: boolean) => void): void {
-    const snapshot = this.held.find((candidate) => candidate.info.meta.index === lastIndex);
-    if (snapshot === undefined) return this.takeTurn((error) => done(error, false));
+    const snapshot = this.snapshots.find((candidate) => candidate.info.meta.index === lastIndex);
+    if (snapshot === undefined) return this.defer((error) => done(error, false));
     this.verifyFrom(snapshot, 0, done);
   }
 
@@ -215,10 +215,10 @@ export class SnapshotStore {
       for (const row of metas) {
         const name = nameOf(row.key);
         const info = decodeSnapshotInfo(row.value);
-        if (name !== null && info !== null && info.meta.index === name.lastIndex) this.held.push(heldSnapshot(name, info, false));
+        if (name !== null && info !== null && info.meta.index === name.lastIndex) this.snapshots.push(storedSnapshot(name, info, false));
         else if (name !== null) broken.push(name);
       }
-      this.held.sort((a, b) => b.info.meta.index - a.info.meta.index);
+      this.snapshots.sort((a, b) => b.info.meta.index - a.info.meta.index);
       this.kv.scan({ gte: GARBAGE_START, lt: GARBAGE_END, limit: NAMES_MAX }, (error, rows) => {
         if (error !== null) return done(error);
         const garbage = rows.flatMap((row) => nameOf(row.key) ?? []);
@@ -252,63 +252,63 @@ export class SnapshotStore {
     });
   }
 
-  private removeSnapshot(snapshot: HeldSnapshot, done: Done): void {
-    this.held = this.held.filter((candidate) => candidate !== snapshot);
+  private removeSnapshot(snapshot: StoredSnapshot, done: Done): void {
+    this.snapshots = this.snapshots.filter((candidate) => candidate !== snapshot);
     this.removeChunks(snapshot.name, done);
   }
 
-  private resumeReceipt(done: Done): void {
-    this.kv.scan({ gte: RECEIPTS_START, lt: RECEIPTS_END, limit: 1 }, (error, rows) => {
+  private resumeTransfer(done: Done): void {
+    this.kv.scan({ gte: TRANSFERS_START, lt: TRANSFERS_END, limit: 1 }, (error, rows) => {
       if (error !== null) return done(error);
       const row = rows[0];
       const name = row === undefined ? null : nameOf(row.key);
       if (row === undefined || name === null) return done(null);
       const record = decodeSnapshotInfo(row.value);
       if (record === null) return this.removeChunks(name, done, [{ type: 'delete', key: row.key }]);
-      const receipt: Receipt = { name, meta: record.meta, digest: record.digest, chunks: record.chunks, nextChunk: 0, bytes: 0 };
-      this.receipt = receipt;
-      this.countReceived(receipt, done);
+      const transfer: IncomingTransfer = { name, meta: record.meta, digest: record.digest, chunks: record.chunks, nextChunk: 0, bytes: 0 };
+      this.transfer = transfer;
+      this.countReceived(transfer, done);
     });
   }
 
   /** Finds the chunk at which to resume a transfer. A crash may have lost the most recent chunks. */
-  private countReceived(receipt: Receipt, done: Done): void {
-    if (receipt.nextChunk >= receipt.chunks) return done(null);
-    this.kv.get(chunkKey(receipt.name, receipt.nextChunk), (error, stored) => {
+  private countReceived(transfer: IncomingTransfer, done: Done): void {
+    if (transfer.nextChunk >= transfer.chunks) return done(null);
+    this.kv.get(chunkKey(transfer.name, transfer.nextChunk), (error, stored) => {
       if (error !== null) return done(error);
-      if (stored === null || !openChunk(stored, receipt.meta.index, receipt.nextChunk).ok) return done(null);
-      receipt.nextChunk += 1;
-      receipt.bytes += stored.length;
-      this.countReceived(receipt, done);
+      if (stored === null || !openChunk(stored, transfer.meta.index, transfer.nextChunk).ok) return done(null);
+      transfer.nextChunk += 1;
+      transfer.bytes += stored.length;
+      this.countReceived(transfer, done);
     });
   }
 
-  private dropReceipt(done: Done): void {
-    const receipt = this.receipt;
-    if (receipt === null) return this.takeTurn(done);
-    this.receipt = null;
-    this.removeChunks(receipt.name, done, [{ type: 'delete', key: receiptKey(receipt.name) }]);
+  private dropTransfer(done: Done): void {
+    const transfer = this.transfer;
+    if (transfer === null) return this.defer(done);
+    this.transfer = null;
+    this.removeChunks(transfer.name, done, [{ type: 'delete', key: transferKey(transfer.name) }]);
   }
 
   /** Calls back after a dummy read, so that the callback is never synchronous. */
-  private takeTurn(done: Done): void {
+  private defer(done: Done): void {
     this.kv.get(METAS_START, (error) => done(error));
   }
 
   private putChunk(
-    receipt: Receipt,
+    transfer: IncomingTransfer,
     data: Uint8Array,
     before: readonly KeyValueOp[],
     done: (error: Error | null, ok: boolean) => void,
   ): void {
-    const key = chunkKey(receipt.name, receipt.nextChunk);
-    receipt.nextChunk += 1;
-    receipt.bytes += data.length;
+    const key = chunkKey(transfer.name, transfer.nextChunk);
+    transfer.nextChunk += 1;
+    transfer.bytes += data.length;
     this.kv.batch([...before, { type: 'put', key, value: data }], false, (error) => done(error, error === null));
   }
 
-  private add(snapshot: HeldSnapshot, done: Done): void {
-    this.held = [snapshot, ...this.held].sort((a, b) => b.info.meta.index - a.info.meta.index);
+  private add(snapshot: StoredSnapshot, done: Done): void {
+    this.snapshots = [snapshot, ...this.snapshots].sort((a, b) => b.info.meta.index - a.info.meta.index);
     done(null);
     this.prune();
   }
@@ -328,21 +328,21 @@ export class SnapshotStore {
   }
 
   private pruneFrom(position: number, valid: number, done: Done): void {
-    const snapshot = this.held[position];
+    const snapshot = this.snapshots[position];
     if (snapshot === undefined) return done(null);
     if (valid >= this.kept && snapshot.readers > 0) return this.pruneFrom(position + 1, valid, done);
     if (valid >= this.kept)
       return this.removeSnapshot(snapshot, (error) => (error === null ? this.pruneFrom(position, valid, done) : done(error)));
     if (snapshot.verified) return this.pruneFrom(position + 1, valid + 1, done);
-    this.verifyFrom(snapshot, 0, (error, right) => {
+    this.verifyFrom(snapshot, 0, (error, isValid) => {
       if (error !== null) return done(error);
       // The list may have changed during verification, so start over. Verification results are cached.
-      if (right || !this.held.includes(snapshot)) return this.pruneFrom(0, 0, done);
+      if (isValid || !this.snapshots.includes(snapshot)) return this.pruneFrom(0, 0, done);
       this.removeSnapshot(snapshot, (removeError) => (removeError === null ? this.pruneFrom(0, 0, done) : done(removeError)));
     });
   }
 
-  private verifyFrom(snapshot: HeldSnapshot, chunk: number, done: (error: Error | null, valid: boolean) => void): void {
+  private verifyFrom(snapshot: StoredSnapshot, chunk: number, done: (error: Error | null, valid: boolean) => void): void {
     if (chunk >= snapshot.info.chunks) {
       snapshot.verified = true;
       return done(null, true);
@@ -356,7 +356,7 @@ export class SnapshotStore {
   }
 }
 
-function heldSnapshot(name: SnapshotName, info: SnapshotInfo, verified: boolean): HeldSnapshot {
+function storedSnapshot(name: SnapshotName, info: SnapshotInfo, verified: boolean): StoredSnapshot {
   return { name, info, verified, readers: 0 };
 }
 

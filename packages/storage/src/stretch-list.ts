@@ -4,14 +4,14 @@ import type { KeyValueOp } from './ports';
 import { decodeLogBase, openRecord, sealRecord } from './record-codec';
 
 /** A log segment that is no longer written. Only its blocks with a first index in [from, to) are live. */
-export interface ClosedStretch {
+export interface ClosedSegment {
   readonly number: number;
   readonly from: number;
   readonly to: number;
 }
 
 /** Closed segments in log order. Each has a non-empty range. */
-export type StretchList = readonly ClosedStretch[];
+export type SegmentList = readonly ClosedSegment[];
 
 const ENTRY_BYTES = 24;
 
@@ -19,32 +19,32 @@ const ENTRY_BYTES = 24;
  * Returns the live ranges after a batch, or the same object if nothing changes. A log loses blocks only at its ends: a new start removes a
  * prefix, and deleting or replacing a block removes a suffix.
  */
-export function listAfter(before: StretchList, ops: readonly KeyValueOp[]): StretchList {
+export function listAfter(before: SegmentList, ops: readonly KeyValueOp[]): SegmentList {
   let list = before;
   for (const op of ops) {
     const first = list[0];
     const last = list[list.length - 1];
     if (first === undefined || last === undefined) break;
     const index = firstIndexOf(op.key);
-    if (index !== null && index < last.to && (op.type === 'put' || index >= first.from)) list = within(list, 0, index);
-    else if (op.type === 'put' && sameKey(op.key, LogKey.base)) list = within(list, firstIndexBehind(op.value), Infinity);
+    if (index !== null && index < last.to && (op.type === 'put' || index >= first.from)) list = clampSegments(list, 0, index);
+    else if (op.type === 'put' && sameKey(op.key, LogKey.base)) list = clampSegments(list, firstIndexAfterBase(op.value), Infinity);
   }
   return list;
 }
 
 /** Returns the log's first index, given its encoded base record. */
-export function firstIndexBehind(base: Uint8Array | undefined): number {
+export function firstIndexAfterBase(base: Uint8Array | undefined): number {
   return ((base === undefined ? null : decodeLogBase(base))?.start.index ?? 0) + 1;
 }
 
-export function within(list: StretchList, from: number, to: number): StretchList {
+export function clampSegments(list: SegmentList, from: number, to: number): SegmentList {
   return list
-    .map((stretch) => ({ number: stretch.number, from: Math.max(stretch.from, from), to: Math.min(stretch.to, to) }))
-    .filter((stretch) => stretch.from < stretch.to);
+    .map((segment) => ({ number: segment.number, from: Math.max(segment.from, from), to: Math.min(segment.to, to) }))
+    .filter((segment) => segment.from < segment.to);
 }
 
 /** Returns the operation that stores the list. Each entry is number, from and to, as 8-byte little-endian integers. */
-export function putList(list: StretchList): KeyValueOp {
+export function putList(list: SegmentList): KeyValueOp {
   const bytes = new Uint8Array(list.length * ENTRY_BYTES);
   const view = viewOf(bytes);
   list.flatMap(({ number, from, to }) => [number, from, to]).forEach((value, n) => writeUint64(view, n * 8, value));
@@ -52,7 +52,7 @@ export function putList(list: StretchList): KeyValueOp {
 }
 
 /** Returns an empty list if the record is missing or corrupted. Log verification then detects the gap. */
-export function decodeList(record: Uint8Array | null): StretchList {
+export function decodeList(record: Uint8Array | null): SegmentList {
   const bytes = record === null ? null : openRecord(record);
   if (bytes === null) return [];
   const view = viewOf(bytes);

@@ -3,9 +3,9 @@ import { endOf, LOG_ORIGIN } from './block-codec';
 import { JournaledStore } from './journaled-store';
 import { firstIndexOf, RECORDS_END, RECORDS_START } from './log-keys';
 import { LogStore, type OpenedLog } from './log-store';
-import { blocksAfter, CLUSTER, CONFIG, crash, finish, formedMachine, seededRandom, tryOpen, type Formed } from './log-store.testkit';
-import type { KeyValueStore, StretchFolder } from './ports';
-import { StretchedStore } from './stretched-store';
+import { blocksAfter, CLUSTER, CONFIG, crash, finish, formattedMachine, seededRandom, tryOpen, type Formed } from './log-store.testkit';
+import type { KeyValueStore, SegmentDirectory } from './ports';
+import { SegmentedStore } from './stretched-store';
 import { MemoryKeyValueStore } from './testing/memory-key-value-store';
 
 const LEVEL = 3;
@@ -15,9 +15,9 @@ function unexpected(error: Error | null): void {
 }
 
 /** A formatted data directory whose log segments hold only a few blocks each. */
-class Volume {
+class SegmentedLogFixture {
   readonly machine;
-  readonly stretches = new Map<number, MemoryKeyValueStore>();
+  readonly segments = new Map<number, MemoryKeyValueStore>();
   hasRoom = true;
   private life = 0;
 
@@ -25,7 +25,7 @@ class Volume {
     private readonly random = seededRandom(1),
     { level = LEVEL, journaled = false } = {},
   ) {
-    this.machine = formedMachine(random, journaled);
+    this.machine = formattedMachine(random, journaled);
     this.machine.store.noteLevel(level);
     this.machine.queue.runAll();
   }
@@ -35,13 +35,13 @@ class Volume {
     const { kv, witness, journal, queue } = this.machine;
     this.life += 1;
     crash(this.machine);
-    for (const stretch of this.stretches.values()) stretch.crash();
+    for (const segment of this.segments.values()) segment.crash();
     const results: (OpenedLog | null)[] = [];
     const openLog = (store: KeyValueStore, lost: string | null): void =>
       LogStore.open(store, witness, { clusterName: CLUSTER, levelMax: LEVEL, lost, onFailure: unexpected }, (_, opened) =>
         results.push(opened),
       );
-    StretchedStore.open(kv, this.folder(), { stretchBytes: 300, level: LEVEL, onFailure: unexpected }, (error, store) => {
+    SegmentedStore.open(kv, this.folder(), { segmentBytes: 300, level: LEVEL, onFailure: unexpected }, (error, store) => {
       if (store === null) return unexpected(error);
       if (journal === null) return openLog(store, null);
       const options = { later: this.later, newGeneration: () => new Uint8Array(8).fill(this.life), onFailure: unexpected };
@@ -70,14 +70,14 @@ class Volume {
     });
   };
 
-  private folder(): StretchFolder {
-    const { stretches, later, random } = this;
-    const read: StretchFolder['read'] = (number, done) =>
+  private folder(): SegmentDirectory {
+    const { segments: stretches, later, random } = this;
+    const read: SegmentDirectory['read'] = (number, done) =>
       later(() => {
         // Closing RocksDB does not sync.
-        const stretch = stretches.get(number);
-        if (stretch !== undefined) stretch.close = (closed) => later(() => closed(null));
-        done(null, stretch ?? null);
+        const segment = stretches.get(number);
+        if (segment !== undefined) segment.close = (closed) => later(() => closed(null));
+        done(null, segment ?? null);
       });
     return {
       numbers: [...stretches.keys()],
@@ -104,7 +104,7 @@ test.each([false, true])(
     for (let seed = 1; seed <= 8; seed++) {
       const random = seededRandom(seed);
       const below = (bound: number): number => Math.floor(random() * bound);
-      const volume = new Volume(random, { journaled });
+      const volume = new SegmentedLogFixture(random, { journaled });
       let possible = [contentOf(LOG_ORIGIN, [])];
       for (let life = 0; life < 30; life++) {
         const { store, damage, logStart, ...opened } = volume.restart();
@@ -145,22 +145,22 @@ test.each([false, true])(
           for (let turns = below(16); turns > 0; turns--) volume.machine.queue.runOne();
         }
       }
-      expect(Math.max(...volume.stretches.keys())).toBeGreaterThan(20);
+      expect(Math.max(...volume.segments.keys())).toBeGreaterThan(20);
     }
   },
 );
 
 test.each([false, true])('reads blocks across segments, and compaction deletes segments without further writes (journal: %s)', (journaled) => {
-  const volume = new Volume(undefined, { journaled });
+  const volume = new SegmentedLogFixture(undefined, { journaled });
   const { store } = volume.restart();
   const blocks = volume.append(store, 40);
-  expect(volume.stretches.size).toBeGreaterThan(5);
+  expect(volume.segments.size).toBeGreaterThan(5);
   const loaded = jest.fn();
   store.loadBlocks(1, Infinity, loaded);
   volume.machine.queue.runAll();
   expect(loaded).toHaveBeenCalledWith(null, blocks);
   finish(volume.machine, (done) => store.compactTo(store.logEnd, done));
-  expect(volume.stretches.size).toBeLessThanOrEqual(2);
+  expect(volume.segments.size).toBeLessThanOrEqual(2);
   expect(volume.machine.kv.dump().filter(({ key }) => firstIndexOf(key) !== null)).toEqual([]);
 });
 
@@ -169,11 +169,11 @@ test.each([
   ['the newest', (number: number) => number > 5],
   ['all', () => true],
 ])('lost segments count as corruption, and the log can be repaired: %s', (_, isLost) => {
-  const volume = new Volume();
+  const volume = new SegmentedLogFixture();
   const before = volume.restart().store;
   volume.append(before, 40);
-  finish(volume.machine, (done) => before.settle(() => done(null)));
-  for (const number of volume.stretches.keys()) if (isLost(number)) volume.stretches.delete(number);
+  finish(volume.machine, (done) => before.syncTailMarker(() => done(null)));
+  for (const number of volume.segments.keys()) if (isLost(number)) volume.segments.delete(number);
   const { store, damaged, blocks } = volume.restart();
   expect(damaged).toBe(true);
   const more = volume.append(store, 10);
@@ -185,28 +185,28 @@ test.each([
   [1, 'formed'],
   [LEVEL, 'refused'],
 ])('a data directory at level %i opens as %s in a version without segments', (level, kind) => {
-  const volume = new Volume(undefined, { level });
+  const volume = new SegmentedLogFixture(undefined, { level });
   const blocks = volume.append(volume.restart().store, 40);
   expect(tryOpen(volume.machine)).toMatchObject(kind === 'formed' ? { kind, damaged: false, blocks } : { kind });
 });
 
 test('keeps writing to the newest segment if there is no space for another', () => {
-  const volume = new Volume();
+  const volume = new SegmentedLogFixture();
   const { store } = volume.restart();
   volume.hasRoom = false;
   const blocks = volume.append(store, 20);
   volume.hasRoom = true;
   blocks.push(...volume.append(store, 20));
-  expect(volume.stretches.size).toBeGreaterThan(0);
+  expect(volume.segments.size).toBeGreaterThan(0);
   expect(volume.restart()).toMatchObject({ damaged: false, blocks });
 });
 
 test('a newest segment without metadata counts as corruption, not as a lost identity, and its blocks never reappear', () => {
-  const volume = new Volume();
+  const volume = new SegmentedLogFixture();
   const before = volume.restart().store;
   volume.append(before, 40);
-  finish(volume.machine, (done) => before.settle(() => done(null)));
-  for (const [number, stretch] of volume.stretches) if (number > 3) stretch.dropRange(RECORDS_START, RECORDS_END);
+  finish(volume.machine, (done) => before.syncTailMarker(() => done(null)));
+  for (const [number, segment] of volume.segments) if (number > 3) segment.dropRange(RECORDS_START, RECORDS_END);
   const { store, damaged, blocks } = volume.restart();
   expect(damaged).toBe(true);
   const more = volume.append(store, 10);

@@ -1,6 +1,6 @@
 import { endOf, LOG_ORIGIN } from './block-codec';
 import { blockKey, BLOCKS_START } from './log-keys';
-import { blocksAfter, finish, formedMachine, makeMachine, tryOpen, type Machine } from './log-store.testkit';
+import { blocksAfter, finish, formattedMachine, makeMachine, tryOpen, type Machine } from './log-store.testkit';
 
 /** Size of a simulated disk page that reads back blank. */
 const PAGE_BYTES = 16;
@@ -15,7 +15,7 @@ const BLOCKS = blocksAfter(endOf(FIRST[1] ?? never()), 3, 5, 40);
 
 /** Returns a data directory after appends, a vote, a truncation and a compaction. It must reopen in its last synced state. */
 function written(): Machine {
-  const { store, ...machine } = formedMachine();
+  const { store, ...machine } = formattedMachine();
   finish(machine, (done) => store.persist(null, null, FIRST, done));
   finish(machine, (done) => store.persist({ term: 3, votedFor: 2 }, FIRST[2]?.firstIndex ?? 0, BLOCKS, done));
   finish(machine, (done) => store.compactTo(endOf(FIRST[1] ?? never()), done));
@@ -52,7 +52,7 @@ const isBlock = (key: Uint8Array): boolean => key[0] === BLOCKS_START[0];
  * Opens a corrupted data directory and checks that the outcome is the original state, a prefix marked as corrupted, or a refusal with a
  * reason.
  */
-function judge(machine: Machine, at: string): 'whole' | 'damaged' | 'refused' {
+function classify(machine: Machine, at: string): 'whole' | 'damaged' | 'refused' {
   const opened = tryOpen(machine);
   if (opened.kind === 'empty') throw new Error(`${at}: a used data directory was reported as empty`);
   if (opened.kind !== 'formed') {
@@ -81,7 +81,7 @@ function put(machine: Machine, key: Uint8Array, value: Uint8Array): void {
 }
 
 /** Yields every corrupted variant of a value. */
-function* damages(value: Uint8Array): Generator<{ readonly name: string; readonly value: Uint8Array }> {
+function* corruptions(value: Uint8Array): Generator<{ readonly name: string; readonly value: Uint8Array }> {
   for (let at = 0; at < value.length; at++) {
     const copy = value.slice();
     copy[at] = (copy[at] ?? 0) ^ (1 << (at % 8));
@@ -101,10 +101,10 @@ function* damages(value: Uint8Array): Generator<{ readonly name: string; readonl
 test('S23 corrupting any byte, length or page of any row yields the original state, reported corruption or a refusal', () => {
   const seen = new Map<string, number>();
   for (const row of ROWS) {
-    for (const { name, value } of damages(row.value)) {
+    for (const { name, value } of corruptions(row.value)) {
       const machine = volume();
       put(machine, row.key, value);
-      const verdict = judge(machine, `row ${Buffer.from(row.key).toString('latin1')}, ${name}`);
+      const verdict = classify(machine, `row ${Buffer.from(row.key).toString('latin1')}, ${name}`);
       // Blocks have no second copy, so any corruption of a block is reported.
       if (isBlock(row.key)) expect(verdict).toBe('damaged');
       seen.set(verdict, (seen.get(verdict) ?? 0) + 1);
@@ -114,10 +114,10 @@ test('S23 corrupting any byte, length or page of any row yields the original sta
 });
 
 test('S23 corrupting any byte, length or page of the tail marker yields reported corruption or a refusal', () => {
-  for (const { name, value } of damages(WITNESS)) {
+  for (const { name, value } of corruptions(WITNESS)) {
     const machine = volume();
     machine.witness.replace(value);
-    expect(judge(machine, `witness, ${name}`)).not.toBe('whole');
+    expect(classify(machine, `witness, ${name}`)).not.toBe('whole');
   }
 });
 
@@ -128,11 +128,11 @@ test('S23 detects a misdirected write between any two rows', () => {
       const machine = volume();
       // First overwrite one row with the other, then swap them.
       put(machine, one.key, other.value);
-      const over = judge(machine, `${Buffer.from(one.key).toString('latin1')} over`);
+      const over = classify(machine, `${Buffer.from(one.key).toString('latin1')} over`);
       const swapped = volume();
       put(swapped, one.key, other.value);
       put(swapped, other.key, one.value);
-      const both = judge(swapped, `${Buffer.from(one.key).toString('latin1')} swapped`);
+      const both = classify(swapped, `${Buffer.from(one.key).toString('latin1')} swapped`);
       if (isBlock(one.key)) expect([over, both]).not.toContain('whole');
     }
   }
@@ -145,13 +145,13 @@ test('S23 detects the loss of any range of blocks', () => {
       for (const block of BLOCKS.slice(from, from + count)) {
         finish(machine, (done) => machine.kv.batch([{ type: 'delete', key: blockKey(block.firstIndex) }], true, done));
       }
-      expect(judge(machine, `${count} blocks from ${from}`)).toBe('damaged');
+      expect(classify(machine, `${count} blocks from ${from}`)).toBe('damaged');
     }
   }
 });
 
 test('S23 a stale copy of any row or of the tail marker is never accepted as current', () => {
-  const { store, ...machine } = formedMachine();
+  const { store, ...machine } = formattedMachine();
   const old: { rows: typeof ROWS; witness: Uint8Array }[] = [];
   const keep = (): void => {
     old.push({
@@ -170,10 +170,10 @@ test('S23 a stale copy of any row or of the tail marker is never accepted as cur
       const later = volume();
       if (!later.kv.dump().some((now) => Buffer.compare(now.key, row.key) === 0)) continue;
       put(later, row.key, row.value);
-      judge(later, `an older ${Buffer.from(row.key).toString('latin1')}`);
+      classify(later, `an older ${Buffer.from(row.key).toString('latin1')}`);
     }
     const later = volume();
     later.witness.replace(witness);
-    judge(later, 'an older witness');
+    classify(later, 'an older witness');
   }
 });

@@ -4,7 +4,7 @@ import { readUint64, viewOf, writeUint64 } from './bytes';
 import { openRecord, sealRecord } from './record-codec';
 
 /** The tail marker: a second record of the log's term, vote and end, kept in a separate file to detect data loss. */
-export interface Witness {
+export interface TailMarker {
   readonly incarnation: string;
   readonly hardState: HardState;
   /** End of a block that was synced when the log's truncation count was `cuts`. */
@@ -26,7 +26,7 @@ export interface Witness {
  * incarnation, checksum (4).
  */
 const MAGIC = 0x57565247;
-export const WITNESS_FORMAT_VERSION = 1;
+export const TAIL_MARKER_FORMAT_VERSION = 1;
 const FIXED_BYTES = 48;
 const FORMED = 1;
 const REPLACED = 2;
@@ -34,31 +34,31 @@ const DAMAGED = 4;
 const SOLE_VOTER = 8;
 const NOT_SOLE_VOTER = 16;
 
-export function encodeWitness(witness: Witness): Uint8Array {
-  const incarnation = encodeUtf8(witness.incarnation);
+export function encodeTailMarker(tailMarker: TailMarker): Uint8Array {
+  const incarnation = encodeUtf8(tailMarker.incarnation);
   const bytes = new Uint8Array(FIXED_BYTES + incarnation.length);
   const view = viewOf(bytes);
   view.setUint32(0, MAGIC, true);
-  view.setUint16(4, WITNESS_FORMAT_VERSION, true);
-  const voters = witness.soleVoter === undefined ? 0 : witness.soleVoter ? SOLE_VOTER : NOT_SOLE_VOTER;
-  view.setUint16(6, voters | (witness.formed ? FORMED : 0) | (witness.replaced ? REPLACED : 0) | (witness.damaged ? DAMAGED : 0), true);
-  writeUint64(view, 8, witness.hardState.term);
-  view.setUint32(16, witness.hardState.votedFor ?? 0, true);
-  view.setUint32(20, witness.lastChain, true);
-  writeUint64(view, 24, witness.lastIndex);
-  writeUint64(view, 32, witness.cuts);
-  writeUint64(view, 40, witness.boots);
+  view.setUint16(4, TAIL_MARKER_FORMAT_VERSION, true);
+  const voters = tailMarker.soleVoter === undefined ? 0 : tailMarker.soleVoter ? SOLE_VOTER : NOT_SOLE_VOTER;
+  view.setUint16(6, voters | (tailMarker.formed ? FORMED : 0) | (tailMarker.replaced ? REPLACED : 0) | (tailMarker.damaged ? DAMAGED : 0), true);
+  writeUint64(view, 8, tailMarker.hardState.term);
+  view.setUint32(16, tailMarker.hardState.votedFor ?? 0, true);
+  view.setUint32(20, tailMarker.lastChain, true);
+  writeUint64(view, 24, tailMarker.lastIndex);
+  writeUint64(view, 32, tailMarker.cuts);
+  writeUint64(view, 40, tailMarker.boots);
   bytes.set(incarnation, FIXED_BYTES);
   return sealRecord(bytes);
 }
 
-export function decodeWitness(bytes: Uint8Array): Witness | { readonly foreignVersion: number } | null {
+export function decodeTailMarker(bytes: Uint8Array): TailMarker | { readonly foreignVersion: number } | null {
   const payload = openRecord(bytes);
   if (payload === null || payload.length < FIXED_BYTES) return null;
   const view = viewOf(payload);
   if (view.getUint32(0, true) !== MAGIC) return null;
   const version = view.getUint16(4, true);
-  if (version !== WITNESS_FORMAT_VERSION) return { foreignVersion: version };
+  if (version !== TAIL_MARKER_FORMAT_VERSION) return { foreignVersion: version };
   const incarnation = decodeUtf8(payload.subarray(FIXED_BYTES));
   if (incarnation === null) return null;
   const flags = view.getUint16(6, true);

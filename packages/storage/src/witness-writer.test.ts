@@ -1,9 +1,9 @@
 import { CallbackQueue } from './testing/scheduling';
-import { MemoryWitnessFile } from './testing/memory-witness-file';
-import { decodeWitness, type Witness } from './witness-codec';
-import { WitnessWriter } from './witness-writer';
+import { MemoryTailMarkerFile } from './testing/memory-witness-file';
+import { decodeTailMarker, type TailMarker } from './witness-codec';
+import { TailMarkerWriter } from './witness-writer';
 
-const FIRST: Witness = {
+const FIRST: TailMarker = {
   incarnation: 'one',
   hardState: { term: 1, votedFor: 1 },
   lastIndex: 0,
@@ -17,10 +17,10 @@ const FIRST: Witness = {
 
 function start() {
   const queue = new CallbackQueue();
-  const file = new MemoryWitnessFile({ schedule: queue.schedule, random: () => 0.5 });
+  const file = new MemoryTailMarkerFile({ schedule: queue.schedule, random: () => 0.5 });
   const due: (() => void)[] = [];
   const errors: Error[] = [];
-  const writer = new WitnessWriter(
+  const writer = new TailMarkerWriter(
     file,
     FIRST,
     (error) => errors.push(error),
@@ -32,7 +32,7 @@ function start() {
   };
   const written = (): number | null => {
     const content = file.content();
-    const witness = content === null ? null : decodeWitness(content);
+    const witness = content === null ? null : decodeTailMarker(content);
     return witness !== null && 'lastIndex' in witness ? witness.lastIndex : null;
   };
   return { queue, file, writer, errors, passTime, written, due };

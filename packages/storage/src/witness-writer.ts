@@ -1,22 +1,22 @@
-import type { WitnessFile } from './ports';
-import { encodeWitness, type Witness } from './witness-codec';
+import type { TailMarkerFile } from './ports';
+import { encodeTailMarker, type TailMarker } from './witness-codec';
 
 /**
  * Writes the tail marker, one write at a time. Changes made during a write go into the next one. Unsynced updates are delayed and
  * coalesced, because a thread pool write for every block would add about 5% to the CPU cost of an unbatched client write.
  */
-export class WitnessWriter {
-  private readonly current: Witness;
+export class TailMarkerWriter {
+  private readonly current: TailMarker;
   private dirty = false;
-  private underWay = false;
+  private inFlight = false;
   private isScheduled = false;
   private hasFailed = false;
   /** Callbacks waiting for the next write, which will be synced. */
   private waiting: (() => void)[] = [];
 
   constructor(
-    private readonly file: WitnessFile,
-    first: Witness,
+    private readonly file: TailMarkerFile,
+    first: TailMarker,
     private readonly onError: (error: Error) => void,
     /** Runs a callback after a short delay. */
     private readonly later: (run: () => void) => void,
@@ -24,16 +24,16 @@ export class WitnessWriter {
     this.current = { ...first };
   }
 
-  get witness(): Witness {
+  get tailMarker(): TailMarker {
     return { ...this.current };
   }
 
   /** Updates fields and schedules a write. If `synced` is given, the write is synced and `synced` runs once it is durable. */
-  update(change: Partial<Witness>, synced: (() => void) | null): void {
+  update(change: Partial<TailMarker>, synced: (() => void) | null): void {
     Object.assign(this.current, change);
     this.dirty = true;
     if (synced !== null) this.waiting.push(synced);
-    if (this.underWay) return;
+    if (this.inFlight) return;
     if (synced !== null) this.writeNext();
     else this.schedule();
   }
@@ -43,7 +43,7 @@ export class WitnessWriter {
     this.isScheduled = true;
     this.later(() => {
       this.isScheduled = false;
-      if (this.dirty && !this.underWay) this.writeNext();
+      if (this.dirty && !this.inFlight) this.writeNext();
     });
   }
 
@@ -52,16 +52,16 @@ export class WitnessWriter {
     const served = this.waiting;
     this.waiting = [];
     this.dirty = false;
-    this.underWay = true;
-    this.file.write(encodeWitness(this.current), served.length > 0, (error) => {
-      this.underWay = false;
+    this.inFlight = true;
+    this.file.write(encodeTailMarker(this.current), served.length > 0, (error) => {
+      this.inFlight = false;
       // The disk can no longer be trusted: stop writing and never call the waiting callbacks.
       if (error !== null) {
         this.hasFailed = true;
         return this.onError(error);
       }
       for (const call of served) call();
-      if (!this.dirty || this.underWay) return;
+      if (!this.dirty || this.inFlight) return;
       if (this.waiting.length > 0) this.writeNext();
       else this.schedule();
     });

@@ -19,9 +19,9 @@ const BATCH_BYTES_MAX = 8 * 1024 * 1024;
  */
 export class WriteQueue {
   private pending: WriteJob[] = [];
-  private underWay: readonly WriteJob[] = [];
+  private inFlight: readonly WriteJob[] = [];
   /** Jobs whose `done` has not run yet, in call order. */
-  private unanswered: WriteJob[] = [];
+  private incomplete: WriteJob[] = [];
   private failed = false;
   /** Set once graceful shutdown has begun. Later writes are ignored. */
   private ending: { readonly done: () => void; isOver: boolean } | null = null;
@@ -29,16 +29,16 @@ export class WriteQueue {
   constructor(
     private readonly kv: KeyValueStore,
     /** Called on a failure if no caller is waiting to receive the error. */
-    private readonly onUnheardFailure: (error: Error) => void,
+    private readonly onBackgroundFailure: (error: Error) => void,
   ) {}
 
   /** Queues a write. `written` runs when the batch has been written, and `done` when the job has no outstanding steps. */
   write(ops: readonly KeyValueOp[], sync: boolean, written: (() => void) | null, done: ((error: Error | null) => void) | null): WriteJob {
     const job: WriteJob = { ops, sync, written, done, outstanding: 1 };
     if (this.ending !== null) return job;
-    this.unanswered.push(job);
+    this.incomplete.push(job);
     this.pending.push(job);
-    if (this.underWay.length === 0) this.writeNext();
+    if (this.inFlight.length === 0) this.writeNext();
     return job;
   }
 
@@ -48,12 +48,12 @@ export class WriteQueue {
    */
   end(done: () => void): void {
     this.ending ??= { done, isOver: false };
-    this.lookAtEnd();
+    this.finishIfDrained();
   }
 
-  private lookAtEnd(): void {
+  private finishIfDrained(): void {
     const { ending } = this;
-    if (ending === null || ending.isOver || (!this.failed && this.underWay.length + this.pending.length > 0)) return;
+    if (ending === null || ending.isOver || (!this.failed && this.inFlight.length + this.pending.length > 0)) return;
     ending.isOver = true;
     ending.done();
   }
@@ -61,7 +61,7 @@ export class WriteQueue {
   /** Reserves a position in the callback order for work that does not start with a batch. Finish it with `complete`. */
   reserve(done: (error: Error | null) => void): WriteJob {
     const job: WriteJob = { ops: [], sync: true, written: null, done, outstanding: 1 };
-    this.unanswered.push(job);
+    this.incomplete.push(job);
     return job;
   }
 
@@ -73,9 +73,9 @@ export class WriteQueue {
   complete(job: WriteJob): void {
     job.outstanding -= 1;
     while (!this.failed) {
-      const head = this.unanswered[0];
+      const head = this.incomplete[0];
       if (head === undefined || head.outstanding > 0) return;
-      this.unanswered.shift();
+      this.incomplete.shift();
       head.done?.(null);
     }
   }
@@ -84,13 +84,13 @@ export class WriteQueue {
   fail(error: Error): void {
     if (this.failed) return;
     this.failed = true;
-    const waiting = this.unanswered;
-    this.unanswered = [];
+    const waiting = this.incomplete;
+    this.incomplete = [];
     this.pending = [];
     // Otherwise a failed background write would go unreported and leave the process running but unresponsive.
-    if (!waiting.some((job) => job.done !== null)) this.onUnheardFailure(error);
+    if (!waiting.some((job) => job.done !== null)) this.onBackgroundFailure(error);
     for (const job of waiting) job.done?.(error);
-    this.lookAtEnd();
+    this.finishIfDrained();
   }
 
   private writeNext(): void {
@@ -107,16 +107,16 @@ export class WriteQueue {
       count += 1;
     }
     const jobs = this.pending.splice(0, count);
-    this.underWay = jobs;
+    this.inFlight = jobs;
     this.kv.batch(ops, sync, (error) => {
-      this.underWay = [];
+      this.inFlight = [];
       if (error !== null) return this.fail(error);
       if (this.failed) return;
       for (const job of jobs) job.written?.();
       // Start the next batch first, so that the disk does not wait for the callbacks.
-      if (this.underWay.length === 0) this.writeNext();
+      if (this.inFlight.length === 0) this.writeNext();
       for (const job of jobs) this.complete(job);
-      this.lookAtEnd();
+      this.finishIfDrained();
     });
   }
 }

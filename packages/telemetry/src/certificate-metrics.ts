@@ -1,6 +1,6 @@
 import { Gauge, type Registry } from 'prom-client';
 
-export interface CertificateEnd {
+export interface CertificateExpiry {
   readonly certificate: 'client' | 'peer';
   readonly endMs: number;
 }
@@ -9,7 +9,7 @@ export interface CertificateEnd {
  * Registers the certificate expiry gauge. `ends` is called on each scrape. A certificate that is not configured has no series, because a
  * value of 0 would trigger the expiry alert.
  */
-export function declareCertificateExpiry(registry: Registry, ends: () => readonly CertificateEnd[]): void {
+export function declareCertificateExpiry(registry: Registry, ends: () => readonly CertificateExpiry[]): void {
   const gauge: Gauge<'certificate'> = new Gauge({
     name: 'grove_certificate_expiry_timestamp_seconds',
     help: "Earliest expiry time in this replica's certificate chain, as a Unix timestamp in seconds, by `certificate` (client or peer).",

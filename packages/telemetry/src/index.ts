@@ -1,4 +1,4 @@
-export { declareCertificateExpiry, type CertificateEnd } from './certificate-metrics';
+export { declareCertificateExpiry, type CertificateExpiry } from './certificate-metrics';
 export { createMetrics, type Metrics, type ReplicaGauges, type ZooKeeperRefusal } from './metrics';
 export { createLogger, type Logger, type LogFields, type LogLevelName } from './logger';
 export { EventLoopLagMonitor, type EventLoopLag } from './event-loop-lag';

@@ -47,7 +47,7 @@ const snapshotSeconds = [0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300];
  * Default prom-client metrics to remove: gauges named `_total`, which fail `promtool check metrics`, and event loop lag, which this package
  * measures itself.
  */
-const defaultMetricsLeftOut: readonly (string | RegExp)[] = [
+const excludedDefaultMetrics: readonly (string | RegExp)[] = [
   'nodejs_active_handles_total',
   'nodejs_active_requests_total',
   'nodejs_active_resources_total',
@@ -57,7 +57,7 @@ const defaultMetricsLeftOut: readonly (string | RegExp)[] = [
 const UNUSED_MONITOR_MS = 60_000;
 
 /** Exposes only `observeMany`, because observations made through prom-client's inherited methods are not exported. */
-type Weighing = Pick<WeightedHistogram, 'observeMany'>;
+type BatchObserver = Pick<WeightedHistogram, 'observeMany'>;
 
 export type Metrics = ReturnType<typeof createMetrics>;
 
@@ -76,12 +76,12 @@ export function createMetrics(gauges: () => ReplicaGauges | null) {
   // per second.
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: UNUSED_MONITOR_MS });
   for (const metric of registry.getMetricsAsArray()) {
-    if (defaultMetricsLeftOut.some((left) => (typeof left === 'string' ? left === metric.name : left.test(metric.name)))) {
+    if (excludedDefaultMetrics.some((left) => (typeof left === 'string' ? left === metric.name : left.test(metric.name)))) {
       registry.removeSingleMetric(metric.name);
     }
   }
   const counter = (name: string, help: string): SumCounter => new SumCounter({ name, help, registers });
-  const histogram = (name: string, help: string, buckets: number[]): Weighing => new WeightedHistogram({ name, help, buckets, registers });
+  const histogram = (name: string, help: string, buckets: number[]): BatchObserver => new WeightedHistogram({ name, help, buckets, registers });
 
   declareGauges(() => shown, registers);
   const lag = new EventLoopLagMonitor();

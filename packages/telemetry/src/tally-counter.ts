@@ -7,10 +7,10 @@ import { Counter, type CounterConfiguration } from 'prom-client';
  */
 export class TallyCounter<Label extends string> {
   private readonly counts: Record<string, number> = {};
-  private readonly told: Counter<Label>;
+  private readonly exported: Counter<Label>;
 
   constructor(configuration: Omit<CounterConfiguration<Label>, 'labelNames' | 'collect'>, label: Label) {
-    this.told = new Counter({ ...configuration, labelNames: [label], collect: () => this.tell(label) });
+    this.exported = new Counter({ ...configuration, labelNames: [label], collect: () => this.publish(label) });
   }
 
   /** Adds `count` to the series with the given label value. */
@@ -18,10 +18,10 @@ export class TallyCounter<Label extends string> {
     this.counts[value] = (this.counts[value] ?? 0) + count;
   }
 
-  private tell(label: Label): void {
-    this.told.reset();
+  private publish(label: Label): void {
+    this.exported.reset();
     for (const [value, count] of Object.entries(this.counts)) {
-      this.told.inc({ [label]: value } as Partial<Record<Label, string>>, count);
+      this.exported.inc({ [label]: value } as Partial<Record<Label, string>>, count);
     }
   }
 }

@@ -23,7 +23,7 @@ let withoutData = 0;
 const repeatsSeen = { answered: 0, forgotten: 0 };
 
 /** A well-formed write. operations.test.ts covers malformed input. */
-type WholeWrite = Omit<ReferenceWrite, 'requestId'> & { readonly operation: Operation };
+type WellFormedWrite = Omit<ReferenceWrite, 'requestId'> & { readonly operation: Operation };
 
 /** Compares the tree with the reference model after each entry. */
 class Comparison {
@@ -33,7 +33,7 @@ class Comparison {
   readonly sessions: number[] = [];
   private readonly generations = new Map<number, number>();
   private readonly lastSequences = new Map<number, number>();
-  private readonly writes: WholeWrite[] = [];
+  private readonly writes: WellFormedWrite[] = [];
   private seenReapable: ReapableZnode[] = [];
 
   constructor(seed: number) {
@@ -126,7 +126,7 @@ class Comparison {
     expect(tree.recomputeDigest()).toBe(tree.digest());
   }
 
-  private newWrite(): WholeWrite {
+  private newWrite(): WellFormedWrite {
     const { random } = this;
     if (random.below(4) === 0) {
       return { sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, operation: this.operation() };
@@ -220,7 +220,7 @@ describe('the tree compared with the reference model', () => {
 
       const cursor: SnapshotCursor = driver.tree.beginSnapshot();
       const format = driver.tree.featureLevel === 0 ? SnapshotFormat.first : SnapshotFormat.clockOffset;
-      const frozen = goOnDuringSnapshot(driver.tree, cursor, comparison, levelOf(1000 + seed) === 'raised');
+      const frozen = writeDuringSnapshot(driver.tree, cursor, comparison, levelOf(1000 + seed) === 'raised');
       expect(frozen.chunks[0]?.[1]).toBe(format);
       const tree = loadSnapshot(cursor, frozen.chunks);
       expect(cursor.copiedAsideBytes).toBe(0);
@@ -266,7 +266,7 @@ function describeSessions(tree: Tree): unknown[] {
 }
 
 /** Keeps applying entries while reading chunks, and records each entry for replay on the loaded tree. */
-function goOnDuringSnapshot(
+function writeDuringSnapshot(
   tree: Tree,
   cursor: SnapshotCursor,
   comparison: Comparison,

@@ -1,6 +1,6 @@
 export * from './types';
 export { Feature, FEATURE_LEVEL_NEWEST } from './feature-level';
-export { OtherSnapshotFormat, otherFormatOf, summaryOf } from './snapshot/snapshot-format';
+export { UnsupportedSnapshotFormatError, checkSnapshotFormat, summaryOf } from './snapshot/snapshot-format';
 export type { SnapshotSummary } from './snapshot/snapshot-format';
 export { SnapshotLoader } from './snapshot-loader';
 export { Tree } from './tree';
@@ -14,10 +14,10 @@ export {
   TTL_MS_MAX,
 } from './tree-limits';
 export { QUOTAS_MAX } from './state/quota-table';
-export { ACL_BYTES_ASKED_MAX } from './operations/access-check';
+export { ACL_EVALUATED_BYTES_MAX } from './operations/access-check';
 export { ACL_ENTRIES_MAX } from './state/acl-table';
 export { IDENTITIES_MAX, IDENTITY_BYTES_MAX } from './state/identity';
 export { REQUEST_IDS_MAX, REQUEST_ID_BYTES, REQUEST_ID_BYTES_MAX, REQUEST_ID_KEPT_MS } from './state/request-ids';
-export { LOGIN_LENGTH_MAX, encodeLogin, isLogin, withoutReplaced } from './state/login';
+export { LOGIN_LENGTH_MAX, encodeLogin, isLogin, withoutReplacedToken } from './state/login';
 export type { Login } from './state/login';
 export { openerMarkers } from './state/session-opener';

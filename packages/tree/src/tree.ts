@@ -3,7 +3,7 @@ import { Feature } from './feature-level';
 import { writeUtf8 } from './memory/utf8';
 import { ValueRing } from './memory/value-ring';
 import { Field, NumberField } from './memory/znode-columns';
-import { AccessCheck, Right } from './operations/access-check';
+import { AccessCheck, Permission } from './operations/access-check';
 import { AccessOperations } from './operations/access-operations';
 import { AnswerEncoder } from './operations/answer-encoder';
 import { CallerViews } from './operations/caller-views';
@@ -22,7 +22,7 @@ import { ZnodeReaper } from './operations/znode-reaper';
 import { SnapshotWriter } from './snapshot/snapshot-writer';
 import { recomputeDigest } from './snapshot/state-audit';
 import { Compaction } from './state/compaction';
-import { memoryOf } from './state/memory-count';
+import { estimateMemory } from './state/memory-count';
 import { REQUEST_ID_BYTES, type OperationHash } from './state/request-ids';
 import type { Session } from './state/session-table';
 import { CONFIG_ROW, TreeState, type Checkpoint } from './state/tree-state';
@@ -49,8 +49,8 @@ import type {
 } from './types';
 
 const NO_BYTES = new Uint8Array(0);
-const NOBODY: readonly string[] = [];
-const ANYONE: ReadCaller = { sessionId: 0, identities: NOBODY };
+const NO_IDENTITIES: readonly string[] = [];
+const ANYONE: ReadCaller = { sessionId: 0, identities: NO_IDENTITIES };
 const ZXID_MAX = Number.MAX_SAFE_INTEGER;
 const INT32_MAX = 0x7fffffff;
 
@@ -150,7 +150,7 @@ export class Tree implements TreeApi {
       return;
     }
     const ring = new ValueRing(bound);
-    ring.settle(this.history.nextPosition);
+    ring.alignTo(this.history.nextPosition);
     this.commands.values = new ValueRecorder(ring, this.state.store, this.encoder);
   }
 
@@ -163,14 +163,14 @@ export class Tree implements TreeApi {
   }
 
   apply(zxid: number, timeMs: number, origin: Origin, entry: EntryView, outcome: Outcome): void {
-    this.useIndex(zxid);
+    this.advanceZxid(zxid);
     outcome.code = ErrorCode.OK;
     outcome.answer = NO_BYTES;
     outcome.repeated = false;
     outcome.disposition = this.state.origins.admit(origin);
     if (outcome.disposition === 'applied') {
       this.applyEntry(zxid, timeMs, entry, outcome);
-      this.state.quotas.settle();
+      this.state.quotas.flushStats();
     }
     this.state.checkpoint();
   }
@@ -185,28 +185,28 @@ export class Tree implements TreeApi {
   }
 
   applyNoop(zxid: number): void {
-    this.useIndex(zxid);
+    this.advanceZxid(zxid);
     this.state.checkpoint();
   }
 
   applyLevel(zxid: number, level: number): void {
-    this.useIndex(zxid);
+    this.advanceZxid(zxid);
     this.state.featureLevel = Math.max(this.state.featureLevel, level);
     this.state.checkpoint();
   }
 
   applyConfig(zxid: number, timeMs: number, text: Uint8Array): void {
-    this.useIndex(zxid);
+    this.advanceZxid(zxid);
     this.commands.begin(zxid, this.advanceTime(timeMs));
     this.commands.replaceData(CONFIG_ROW, text, 0, text.length);
     this.state.checkpoint();
   }
 
   beginNewCluster(zxid: number): void {
-    this.useIndex(zxid);
+    this.advanceZxid(zxid);
     this.commands.begin(zxid, this.state.timeMs);
     beginNewCluster(this.state, this.sessionEntries);
-    this.state.quotas.settle();
+    this.state.quotas.flushStats();
     this.state.checkpoint();
   }
 
@@ -222,8 +222,8 @@ export class Tree implements TreeApi {
     if (acl === 0) {
       return true;
     }
-    this.access.begin(this.state.sessions.get(caller.sessionId)?.identities ?? NOBODY, caller.identities);
-    return this.access.grants(acl, Right.read);
+    this.access.begin(this.state.sessions.get(caller.sessionId)?.identities ?? NO_IDENTITIES, caller.identities);
+    return this.access.grants(acl, Permission.read);
   }
 
   lookup(path: string): { readonly czxid: number; readonly mzxid: number; readonly pzxid: number; readonly acl: number } | null {
@@ -240,7 +240,7 @@ export class Tree implements TreeApi {
     };
   }
 
-  valueNow(path: string): ZnodeValue | null {
+  currentValue(path: string): ZnodeValue | null {
     const row = this.rowOf(path);
     const { columns, arena } = this.state.store;
     if (row === 0) {
@@ -273,7 +273,7 @@ export class Tree implements TreeApi {
   }
 
   memory(): TreeMemory {
-    return memoryOf(this.state, this.commands.values?.ring.heldBytes ?? 0);
+    return estimateMemory(this.state, this.commands.values?.ring.heldBytes ?? 0);
   }
 
   /** Returns the row of a path, or 0 if it is missing or invalid. */
@@ -360,7 +360,7 @@ export class Tree implements TreeApi {
     return writer;
   }
 
-  private useIndex(zxid: number): void {
+  private advanceZxid(zxid: number): void {
     if (zxid <= this.state.appliedZxid || zxid > ZXID_MAX) {
       throw new RangeError(`invalid zxid ${zxid} after applied zxid ${this.state.appliedZxid}`);
     }
@@ -390,7 +390,7 @@ export class Tree implements TreeApi {
         }
         if (outcome.repeated && outcome.code === ErrorCode.OK && this.callers.readsHidden(entry)) {
           // NOAUTH would wrongly imply that the write was not applied.
-          this.refuse(zxid, ErrorCode.OUTCOMEUNKNOWN, outcome, 'it was done, but its answer holds what the caller may no longer read');
+          this.reject(zxid, ErrorCode.OUTCOMEUNKNOWN, outcome, 'it was done, but its answer holds what the caller may no longer read');
         }
         return;
       case EntryKind.sessionOpen:
@@ -425,7 +425,7 @@ export class Tree implements TreeApi {
     const { requestIds } = this.state;
     const { requestId, buffer } = entry;
     if (requestId.length !== REQUEST_ID_BYTES) {
-      this.refuse(zxid, ErrorCode.BADARGUMENTS, outcome, `a request id has ${REQUEST_ID_BYTES} bytes`);
+      this.reject(zxid, ErrorCode.BADARGUMENTS, outcome, `a request id has ${REQUEST_ID_BYTES} bytes`);
       return;
     }
     const hash = this.operationHash;
@@ -441,7 +441,7 @@ export class Tree implements TreeApi {
       outcome.code = requestIds.foundCode;
       outcome.answer = requestIds.foundBytes;
     } else {
-      this.refuse(zxid, ErrorCode.BADARGUMENTS, outcome, REQUEST_ID_REUSED);
+      this.reject(zxid, ErrorCode.BADARGUMENTS, outcome, REQUEST_ID_REUSED);
     }
   }
 
@@ -451,7 +451,7 @@ export class Tree implements TreeApi {
       if (entry.kind === EntryKind.command) {
         this.execute(zxid, entry, null, outcome);
       } else if (entry.kind === EntryKind.sessionAuth) {
-        this.refuse(zxid, ErrorCode.SESSIONEXPIRED, outcome);
+        this.reject(zxid, ErrorCode.SESSIONEXPIRED, outcome);
       } else {
         outcome.code = entry.refusalCode;
       }
@@ -459,11 +459,11 @@ export class Tree implements TreeApi {
     }
     const session = this.state.sessions.get(entry.sessionId);
     if (session === undefined) {
-      this.refuse(zxid, ErrorCode.SESSIONEXPIRED, outcome);
+      this.reject(zxid, ErrorCode.SESSIONEXPIRED, outcome);
       return;
     }
     if (entry.generation !== 0 && entry.generation < session.generation) {
-      this.refuse(zxid, ErrorCode.SESSIONMOVED, outcome);
+      this.reject(zxid, ErrorCode.SESSIONMOVED, outcome);
       return;
     }
     this.acknowledge(session, entry.acknowledgedSequence);
@@ -484,14 +484,14 @@ export class Tree implements TreeApi {
       return;
     }
     if (entry.sequence > session.lastSequence + 1) {
-      this.refuse(zxid, ErrorCode.GAP, outcome);
+      this.reject(zxid, ErrorCode.GAP, outcome);
       return;
     }
     this.sessionEntries.saver?.beforeSessionChange(session);
     if (entry.kind === EntryKind.noop) {
-      this.refuse(zxid, entry.refusalCode, outcome);
+      this.reject(zxid, entry.refusalCode, outcome);
     } else if (session.answers.byteLength > STORED_ANSWER_BYTES_MAX) {
-      this.refuse(zxid, ErrorCode.THROTTLEDOP, outcome);
+      this.reject(zxid, ErrorCode.THROTTLEDOP, outcome);
     } else {
       this.perform(zxid, entry, session, outcome);
     }
@@ -526,7 +526,7 @@ export class Tree implements TreeApi {
     }
   }
 
-  private refuse(zxid: number, code: number, outcome: Outcome, message = ''): void {
+  private reject(zxid: number, code: number, outcome: Outcome, message = ''): void {
     outcome.code = code;
     this.encoder.begin(zxid, code, message);
     outcome.answer = this.encoder.view();
@@ -535,7 +535,7 @@ export class Tree implements TreeApi {
   private execute(zxid: number, entry: EntryView, session: Session | null, outcome: Outcome): void {
     const { encoder, commands } = this;
     const operation = this.decoder.operation;
-    this.access.begin(session?.identities ?? NOBODY, entry.caller);
+    this.access.begin(session?.identities ?? NO_IDENTITIES, entry.caller);
     this.state.quotas.warnsOnly = entry.quotaWarnsOnly === true && this.state.featureLevel >= Feature.quotaWarnsOnly;
     let code = this.decoder.decode(entry.buffer, entry.operationStart, entry.operationEnd);
     if (code === ErrorCode.OK) {
@@ -565,8 +565,8 @@ export class Tree implements TreeApi {
           code = isRead(operation.field) ? ErrorCode.UNIMPLEMENTED : commands.execute(entry.buffer, operation, session);
       }
     }
-    if (this.audit.isOn) {
-      if (operation.sequential && code === ErrorCode.OK) this.audit.made(operation, commands.row);
+    if (this.audit.isEnabled) {
+      if (operation.sequential && code === ErrorCode.OK) this.audit.recordCreatedPath(operation, commands.row);
       if (code !== ErrorCode.MARSHALLINGERROR) this.audit.write(entry.buffer, operation, code, entry.sessionId);
     }
     outcome.code = code;

@@ -63,7 +63,7 @@ export interface Principal {
 }
 
 /** How much of a znode the policy reveals: nothing, only its name, everything except some children, or everything. */
-export const Sight = { none: 0, name: 1, someChildren: 2, whole: 3 } as const;
+export const Visibility = { none: 0, name: 1, someChildren: 2, whole: 3 } as const;
 
 export interface PolicyView {
   /** zxid of the last policy change. */
@@ -76,7 +76,7 @@ export interface CallersApi {
   readonly policy: PolicyView | null;
   principalOf(caller: ReadCaller): Principal;
   /** Returns a `Visibility` value. */
-  sightOf(path: string, caller: ReadCaller): number;
+  visibilityOf(path: string, caller: ReadCaller): number;
 }
 
 /** A write or a denied request, for the audit log. Instances are reused. */
@@ -252,7 +252,7 @@ export interface TreeApi {
 
   readonly callers: CallersApi;
   /** Local to a replica. The auditor receives denied reads, and the writes applied while auditing is enabled. */
-  readonly audit: { auditor: Auditor | null; isOn: boolean };
+  readonly audit: { auditor: Auditor | null; isEnabled: boolean };
 
   /** Returns the quota limits that are currently exceeded, for metrics and warnings. Iterates over all quotas. */
   quotaOverruns(): readonly QuotaOverrun[];
@@ -260,7 +260,7 @@ export interface TreeApi {
   /** Returns a znode's zxids and ACL ID for restoring watches, or null if it does not exist. */
   lookup(path: string): { readonly czxid: number; readonly mzxid: number; readonly pzxid: number; readonly acl: number } | null;
   /** Returns a znode's current value, or null if it does not exist. */
-  valueNow(path: string): ZnodeValue | null;
+  currentValue(path: string): ZnodeValue | null;
   /** Estimates memory usage. The cost grows with each MiB of paths and data, so avoid calling it on the hot path. */
   memory(): TreeMemory;
   /** Drops the oldest cache contents. Call it periodically: the history keeps the changes made since the previous call. */
@@ -370,7 +370,7 @@ export interface WatchOptions {
 }
 
 /** Bit flags for the values that a watcher requested with its events. */
-export const Wanted = { data: 1, previousData: 2 } as const;
+export const RequestedValues = { data: 1, previousData: 2 } as const;
 
 /** The watches of the clients connected to this replica. They are not replicated. `W` identifies a watcher. */
 export interface WatchTableApi<W> {
@@ -403,9 +403,9 @@ export interface WatchTableApi<W> {
   onChange(
     change: ChangeRecord,
     emit: (watcher: W, type: EventTypeNumber, path: string, wanted: number) => void,
-    isSpent?: () => boolean,
+    shouldYield?: () => boolean,
   ): boolean;
-  goOn(emit: (watcher: W, type: EventTypeNumber, path: string, wanted: number) => void, isSpent?: () => boolean): boolean;
+  resumeDelivery(emit: (watcher: W, type: EventTypeNumber, path: string, wanted: number) => void, shouldYield?: () => boolean): boolean;
   /** Discards the undelivered events of the current change. */
-  forgetTold(): void;
+  cancelDelivery(): void;
 }

@@ -217,7 +217,7 @@ describe('a change with many watchers', () => {
       pieces.push([]);
       left = 4;
       const isSpent = (): boolean => (left -= 1) === 0;
-      return first ? table.onChange(change, emit, isSpent) : table.goOn(emit, isSpent);
+      return first ? table.onChange(change, emit, isSpent) : table.resumeDelivery(emit, isSpent);
     };
     expect(turn(true)).toBe(false);
     expect(table.size).toBe(0);
@@ -246,8 +246,8 @@ describe('a change with many watchers', () => {
       seen.push(watcher);
     };
     expect(table.onChange(change, emit, () => true)).toBe(false);
-    table.forgetTold();
-    expect(table.goOn(emit)).toBe(true);
+    table.cancelDelivery();
+    expect(table.resumeDelivery(emit)).toBe(true);
     expect(seen).toEqual([0]);
   });
 });

@@ -1,15 +1,15 @@
-import { EventType, Wanted, type ChangeRecord, type EventTypeNumber, type WatchKind, type WatchOptions, type WatchTableApi } from './types';
+import { EventType, RequestedValues, type ChangeRecord, type EventTypeNumber, type WatchKind, type WatchOptions, type WatchTableApi } from './types';
 
 type Emit<W> = (watcher: W, type: EventTypeNumber, path: string, wanted: number) => void;
 
 const never = (): boolean => false;
 
 /** Bit flags for the kinds of watch that one watcher has on one path. */
-const Bit = { data: 1, exists: 2, child: 4, persistent: 8, persistentRecursive: 16 } as const;
+const KindBit = { data: 1, exists: 2, child: 4, persistent: 8, persistentRecursive: 16 } as const;
 /** The kinds that report on the znode itself, and those that report on its children. */
-const OF_ZNODE = Bit.data | Bit.exists | Bit.persistent | Bit.persistentRecursive;
-const OF_CHILDREN = Bit.child | Bit.persistent;
-const ONE_SHOT = Bit.data | Bit.exists | Bit.child;
+const OF_ZNODE = KindBit.data | KindBit.exists | KindBit.persistent | KindBit.persistentRecursive;
+const OF_CHILDREN = KindBit.child | KindBit.persistent;
+const ONE_SHOT = KindBit.data | KindBit.exists | KindBit.child;
 const KIND_MASK = 31;
 /**
  * The options of the two persistent kinds share the word with the kind bits. Each has a 4-bit event type mask (0 means all types) and the
@@ -62,12 +62,12 @@ export class WatchTable<W> implements WatchTableApi<W> {
   /** Ancestors are checked only while this is nonzero. */
   private recursiveWatches = 0;
   /** Recipients of the current event, each with the combined `RequestedValues` bits of its triggered watches. */
-  private readonly told = new Map<W, number>();
+  private readonly recipients = new Map<W, number>();
   /** Recipients of the corresponding child event on the parent. */
-  private readonly toldOfChildren = new Map<W, number>();
+  private readonly childRecipients = new Map<W, number>();
   /** Delivery position for the current change, or null if delivery is complete. */
-  private telling: MapIterator<[W, number]> | null = null;
-  private tellingOfChildren: MapIterator<[W, number]> | null = null;
+  private delivery: MapIterator<[W, number]> | null = null;
+  private childDelivery: MapIterator<[W, number]> | null = null;
   private type: EventTypeNumber = EventType.created;
   private path = '';
   private parent = '';
@@ -77,9 +77,9 @@ export class WatchTable<W> implements WatchTableApi<W> {
    * returns false, the change neither triggers nor removes that watcher's watches.
    */
   constructor(
-    private readonly valuesWanted: () => void = () => undefined,
-    private readonly came: () => void = () => undefined,
-    private readonly sees: (watcher: W, path: string, type: EventTypeNumber) => boolean = () => true,
+    private readonly onValuesRequested: () => void = () => undefined,
+    private readonly onWatchAdded: () => void = () => undefined,
+    private readonly isVisible: (watcher: W, path: string, type: EventTypeNumber) => boolean = () => true,
   ) {}
 
   get size(): number {
@@ -105,8 +105,8 @@ export class WatchTable<W> implements WatchTableApi<W> {
   }
 
   add(kind: WatchKind, path: string, watcher: W, options?: WatchOptions): void {
-    if (options?.withData === true || options?.withPreviousData === true) this.valuesWanted();
-    this.came();
+    if (options?.withData === true || options?.withPreviousData === true) this.onValuesRequested();
+    this.onWatchAdded();
     let watchers = this.byPath.get(path);
     if (watchers === undefined) {
       watchers = new PathWatchers(path);
@@ -124,7 +124,7 @@ export class WatchTable<W> implements WatchTableApi<W> {
       this.bytes += WATCHER_ON_PATH_BYTES;
     }
     const optionBits = kind === 'persistent' || kind === 'persistentRecursive' ? withOptions(bits, kind, options) : bits;
-    this.setBits(path, watchers, watcher, bits, optionBits | Bit[kind]);
+    this.setBits(path, watchers, watcher, bits, optionBits | KindBit[kind]);
   }
 
   remove(path: string, watcher: W, kinds?: readonly WatchKind[]): boolean {
@@ -133,21 +133,21 @@ export class WatchTable<W> implements WatchTableApi<W> {
     let gone = KIND_MASK;
     if (kinds !== undefined) {
       gone = 0;
-      for (const kind of kinds) gone |= Bit[kind];
+      for (const kind of kinds) gone |= KindBit[kind];
     }
     if (watchers === undefined || (bits & gone) === 0) {
       return false;
     }
     let left = bits & ~gone;
-    if ((left & Bit.persistent) === 0) left &= ~PERSISTENT_OPTIONS;
-    if ((left & Bit.persistentRecursive) === 0) left &= ~RECURSIVE_OPTIONS;
+    if ((left & KindBit.persistent) === 0) left &= ~PERSISTENT_OPTIONS;
+    if ((left & KindBit.persistentRecursive) === 0) left &= ~RECURSIVE_OPTIONS;
     this.setBits(path, watchers, watcher, bits, left);
     return true;
   }
 
   removeWatcher(watcher: W): void {
-    this.told.delete(watcher);
-    this.toldOfChildren.delete(watcher);
+    this.recipients.delete(watcher);
+    this.childRecipients.delete(watcher);
     const known = this.byWatcher.get(watcher);
     if (known !== undefined) {
       for (const path of known.paths) {
@@ -157,7 +157,7 @@ export class WatchTable<W> implements WatchTableApi<W> {
   }
 
   has(kind: WatchKind, path: string, watcher: W): boolean {
-    return ((this.byPath.get(path)?.get(watcher) ?? 0) & Bit[kind]) !== 0;
+    return ((this.byPath.get(path)?.get(watcher) ?? 0) & KindBit[kind]) !== 0;
   }
 
   forEach(visit: (path: string, watcher: W, ofZnode: boolean) => boolean): void {
@@ -176,7 +176,7 @@ export class WatchTable<W> implements WatchTableApi<W> {
     yield* this.byPath.get(path)?.keys() ?? [];
     for (let at = path; this.recursiveWatches > 0 && at !== '/';) {
       at = at.slice(0, Math.max(1, at.lastIndexOf('/')));
-      for (const [watcher, bits] of this.byPath.get(at) ?? []) if ((bits & Bit.persistentRecursive) !== 0) yield watcher;
+      for (const [watcher, bits] of this.byPath.get(at) ?? []) if ((bits & KindBit.persistentRecursive) !== 0) yield watcher;
     }
   }
 
@@ -184,18 +184,18 @@ export class WatchTable<W> implements WatchTableApi<W> {
     return this.byWatcher.get(watcher)?.watches ?? 0;
   }
 
-  onChange(change: ChangeRecord, emit: Emit<W>, isSpent: () => boolean = never): boolean {
+  onChange(change: ChangeRecord, emit: Emit<W>, shouldYield: () => boolean = never): boolean {
     if (this.watches === 0) {
       return true;
     }
     const { path } = change;
     switch (change.kind) {
       case 'created':
-        this.fire(path, Bit.exists, EventType.created);
+        this.fire(path, KindBit.exists, EventType.created);
         this.fireChildren(path);
         break;
       case 'dataChanged':
-        this.fire(path, Bit.data | Bit.exists, EventType.dataChanged);
+        this.fire(path, KindBit.data | KindBit.exists, EventType.dataChanged);
         break;
       case 'deleted':
         this.fire(path, ONE_SHOT, EventType.deleted);
@@ -204,65 +204,65 @@ export class WatchTable<W> implements WatchTableApi<W> {
       case 'aclChanged':
         return true;
     }
-    if (this.told.size > 0) {
-      this.telling = this.told.entries();
+    if (this.recipients.size > 0) {
+      this.delivery = this.recipients.entries();
     }
-    if (this.toldOfChildren.size > 0) {
-      this.tellingOfChildren = this.toldOfChildren.entries();
+    if (this.childRecipients.size > 0) {
+      this.childDelivery = this.childRecipients.entries();
     }
-    return this.goOn(emit, isSpent);
+    return this.resumeDelivery(emit, shouldYield);
   }
 
   /**
    * Resumes delivery, skipping watchers that were removed in the meantime. A watcher's events for one change are never split by a pause.
    */
-  goOn(emit: Emit<W>, isSpent: () => boolean = never): boolean {
-    if (this.telling !== null) {
-      for (const [watcher, wanted] of this.telling) {
+  resumeDelivery(emit: Emit<W>, shouldYield: () => boolean = never): boolean {
+    if (this.delivery !== null) {
+      for (const [watcher, wanted] of this.delivery) {
         emit(watcher, this.type, this.path, wanted);
-        const wantedOfChildren = this.toldOfChildren.get(watcher);
+        const wantedOfChildren = this.childRecipients.get(watcher);
         if (wantedOfChildren !== undefined) {
-          this.toldOfChildren.delete(watcher);
+          this.childRecipients.delete(watcher);
           emit(watcher, EventType.childrenChanged, this.parent, wantedOfChildren);
         }
-        if (isSpent()) {
+        if (shouldYield()) {
           return false;
         }
       }
-      this.told.clear();
-      this.telling = null;
+      this.recipients.clear();
+      this.delivery = null;
     }
-    if (this.tellingOfChildren !== null) {
-      for (const [watcher, wanted] of this.tellingOfChildren) {
+    if (this.childDelivery !== null) {
+      for (const [watcher, wanted] of this.childDelivery) {
         emit(watcher, EventType.childrenChanged, this.parent, wanted);
-        if (isSpent()) {
+        if (shouldYield()) {
           return false;
         }
       }
-      this.toldOfChildren.clear();
-      this.tellingOfChildren = null;
+      this.childRecipients.clear();
+      this.childDelivery = null;
     }
     return true;
   }
 
   /** Discards the undelivered events of the current change. */
-  forgetTold(): void {
-    this.told.clear();
-    this.toldOfChildren.clear();
-    this.telling = null;
-    this.tellingOfChildren = null;
+  cancelDelivery(): void {
+    this.recipients.clear();
+    this.childRecipients.clear();
+    this.delivery = null;
+    this.childDelivery = null;
   }
 
   /** Collects the recipients of the znode's own event: the watchers of the path and the recursive watchers of its ancestors. */
   private fire(path: string, oneShot: number, type: EventTypeNumber): void {
     this.type = type;
     this.path = path;
-    this.fireAt(path, oneShot, Bit.persistent | Bit.persistentRecursive, type, this.told);
+    this.fireAt(path, oneShot, KindBit.persistent | KindBit.persistentRecursive, type, this.recipients);
     if (this.recursiveWatches > 0) {
       for (let end = path.length; end > 1;) {
         end = path.lastIndexOf('/', end - 1);
         const ancestor = end <= 0 ? '/' : path.slice(0, end);
-        this.fireAt(ancestor, 0, Bit.persistentRecursive, type, this.told);
+        this.fireAt(ancestor, 0, KindBit.persistentRecursive, type, this.recipients);
         if (end <= 0) {
           break;
         }
@@ -273,11 +273,11 @@ export class WatchTable<W> implements WatchTableApi<W> {
   private fireChildren(path: string): void {
     const slash = path.lastIndexOf('/');
     this.parent = slash <= 0 ? '/' : path.slice(0, slash);
-    this.fireAt(this.parent, Bit.child, Bit.persistent, EventType.childrenChanged, this.toldOfChildren);
+    this.fireAt(this.parent, KindBit.child, KindBit.persistent, EventType.childrenChanged, this.childRecipients);
   }
 
   /** Collects the watchers on `at` that have any of the given kinds, and removes their triggered one-shot watches. */
-  private fireAt(at: string, oneShot: number, lasting: number, type: EventTypeNumber, told: Map<W, number>): void {
+  private fireAt(at: string, oneShot: number, persistentKinds: number, type: EventTypeNumber, recipients: Map<W, number>): void {
     const watchers = this.byPath.get(at);
     if (watchers === undefined) {
       return;
@@ -285,21 +285,21 @@ export class WatchTable<W> implements WatchTableApi<W> {
     for (const [watcher, bits] of watchers) {
       let fires = (bits & oneShot) !== 0;
       let wanted = 0;
-      if ((bits & lasting & Bit.persistent) !== 0 && reports(bits >> Shift.persistent, type)) {
+      if ((bits & persistentKinds & KindBit.persistent) !== 0 && reports(bits >> Shift.persistent, type)) {
         fires = true;
         wanted |= (bits >> (Shift.persistent + WANTED_SHIFT)) & 3;
       }
-      if ((bits & lasting & Bit.persistentRecursive) !== 0 && reports(bits >> Shift.persistentRecursive, type)) {
+      if ((bits & persistentKinds & KindBit.persistentRecursive) !== 0 && reports(bits >> Shift.persistentRecursive, type)) {
         fires = true;
         wanted |= (bits >> (Shift.persistentRecursive + WANTED_SHIFT)) & 3;
       }
-      if (!fires || !this.sees(watcher, this.path, this.type)) {
+      if (!fires || !this.isVisible(watcher, this.path, this.type)) {
         continue;
       }
       if ((bits & oneShot) !== 0) {
         this.setBits(at, watchers, watcher, bits, bits & ~oneShot);
       }
-      told.set(watcher, (told.get(watcher) ?? 0) | wanted);
+      recipients.set(watcher, (recipients.get(watcher) ?? 0) | wanted);
     }
   }
 
@@ -311,7 +311,7 @@ export class WatchTable<W> implements WatchTableApi<W> {
     if (known !== undefined) {
       known.watches += more;
     }
-    this.recursiveWatches += ((after & Bit.persistentRecursive) - (before & Bit.persistentRecursive)) / Bit.persistentRecursive;
+    this.recursiveWatches += ((after & KindBit.persistentRecursive) - (before & KindBit.persistentRecursive)) / KindBit.persistentRecursive;
     if (after !== 0) {
       watchers.set(watcher, after);
       return;
@@ -335,8 +335,8 @@ export class WatchTable<W> implements WatchTableApi<W> {
 function withOptions(bits: number, kind: 'persistent' | 'persistentRecursive', options: WatchOptions | undefined): number {
   const shift = Shift[kind];
   const before = (bits >> shift) & OPTION_MASK;
-  const isNew = (bits & Bit[kind]) === 0;
-  const wanted = (options?.withData === true ? Wanted.data : 0) | (options?.withPreviousData === true ? Wanted.previousData : 0);
+  const isNew = (bits & KindBit[kind]) === 0;
+  const wanted = (options?.withData === true ? RequestedValues.data : 0) | (options?.withPreviousData === true ? RequestedValues.previousData : 0);
   let types = ((options?.types ?? 0) >> 1) & ALL_TYPES;
   if (!isNew && types !== 0) types = (before & ALL_TYPES) === 0 ? 0 : types | (before & ALL_TYPES);
   const after = types | (((before >> WANTED_SHIFT) | wanted) << WANTED_SHIFT);

@@ -76,7 +76,7 @@ export const PASSWORD_COST = { ln: 15, p: 3 } as const;
 const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.@/-]{0,127}$/;
 const NAME_FORM = 'a name has 1 to 128 letters, digits and _ . @ / -';
 
-class Mistake extends Error {}
+class PolicyError extends Error {}
 
 export function encodePolicy(policy: AccessPolicy): Uint8Array {
   return encodeUtf8(JSON.stringify(policy));
@@ -92,11 +92,11 @@ export function decodePolicy(bytes: Uint8Array): AccessPolicy | string {
   } catch {
     return 'the policy is no JSON in UTF-8';
   }
-  return policyOf(value);
+  return validatePolicy(value);
 }
 
 /** Like `decodePolicy`, for JSON that is already parsed. */
-export function policyOf(value: unknown): AccessPolicy | string {
+export function validatePolicy(value: unknown): AccessPolicy | string {
   try {
     const { anonymous, users = [], roles, rules = [] } = fields(value, 'the policy', ['anonymous', 'users', 'roles', 'rules']);
     if (typeof anonymous !== 'boolean') return 'anonymous: true or false is wanted';
@@ -112,7 +112,7 @@ export function policyOf(value: unknown): AccessPolicy | string {
     }
     return policy;
   } catch (error) {
-    if (error instanceof Mistake) return error.message;
+    if (error instanceof PolicyError) return error.message;
     throw error;
   }
 }
@@ -135,9 +135,9 @@ function roleOf(value: unknown, at: string): AccessRole {
 function ruleOf(value: unknown, at: string): AccessRule {
   const { path, who, allow, deny } = fields(value, at, ['path', 'who', 'allow', 'deny']);
   if (typeof path !== 'string' || path.length > RULE_PATH_LENGTH_MAX || path.split('/').length > RULE_DEPTH_MAX + 1) {
-    throw new Mistake(`${at}.path: a path of at most ${RULE_PATH_LENGTH_MAX} characters and ${RULE_DEPTH_MAX} levels is wanted`);
+    throw new PolicyError(`${at}.path: a path of at most ${RULE_PATH_LENGTH_MAX} characters and ${RULE_DEPTH_MAX} levels is wanted`);
   }
-  if (allow === undefined && deny === undefined) throw new Mistake(`${at}: allow or deny is wanted`);
+  if (allow === undefined && deny === undefined) throw new PolicyError(`${at}: allow or deny is wanted`);
   return {
     path,
     who: identityOf(who, `${at}.who`),
@@ -152,7 +152,7 @@ function identityOf(value: unknown, at: string): string {
 
 function rightOf(value: unknown, at: string): RightName {
   const right = rightNames.find((name) => name === value);
-  if (right === undefined) throw new Mistake(`${at}: one of ${rightNames.join(', ')} is wanted`);
+  if (right === undefined) throw new PolicyError(`${at}: one of ${rightNames.join(', ')} is wanted`);
   return right;
 }
 
@@ -160,15 +160,15 @@ function rightOf(value: unknown, at: string): RightName {
 function fields<Name extends string>(value: unknown, at: string, names: readonly Name[]): Partial<Record<Name, unknown>> {
   const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
   if (isObject && Object.keys(value).every((key) => names.some((name) => name === key))) return value;
-  throw new Mistake(`${at}: an object with no other fields than ${names.join(', ')} is wanted`);
+  throw new PolicyError(`${at}: an object with no other fields than ${names.join(', ')} is wanted`);
 }
 
 function list<Item>(value: unknown, at: string, itemOf: (item: unknown, at: string) => Item): Item[] {
-  if (!Array.isArray(value)) throw new Mistake(`${at}: a list is wanted`);
+  if (!Array.isArray(value)) throw new PolicyError(`${at}: a list is wanted`);
   return value.map((item, index) => itemOf(item, `${at}[${index}]`));
 }
 
 function text(value: unknown, at: string, form: RegExp, wanted: string): string {
   if (typeof value === 'string' && form.test(value)) return value;
-  throw new Mistake(`${at}: ${wanted}`);
+  throw new PolicyError(`${at}: ${wanted}`);
 }

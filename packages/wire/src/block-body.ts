@@ -3,7 +3,7 @@ import { ByteWriter, varintLength } from './byte-writer';
 import { EntryKind, readHeader, type EntryView, type Origin } from './log-entry';
 
 const NO_BYTES = new Uint8Array(0);
-const NOBODY: readonly string[] = [];
+const NO_IDENTITIES: readonly string[] = [];
 const TIME_KEY = (1 << 3) | 0;
 const CLOCK_OFFSET_KEY = (3 << 3) | 0;
 const GROUP_KEY = (2 << 3) | 2;
@@ -42,7 +42,7 @@ export class BlockBodyReader {
       acknowledgedSequence: 0,
       refusalCode: 0,
       requestId: NO_BYTES,
-      caller: NOBODY,
+      caller: NO_IDENTITIES,
       quotaWarnsOnly: false,
       buffer: body,
       operationStart: 0,
@@ -127,7 +127,7 @@ function clearEntry(entry: EntryView): void {
   entry.acknowledgedSequence = 0;
   entry.refusalCode = 0;
   entry.requestId = NO_BYTES;
-  entry.caller = NOBODY;
+  entry.caller = NO_IDENTITIES;
   entry.quotaWarnsOnly = false;
   entry.operationStart = 0;
   entry.operationEnd = 0;

@@ -35,7 +35,7 @@ export class ByteWriter {
   private buffer: Uint8Array;
   private position = 0;
   /** The number of consecutive `take` calls that found the buffer mostly unused. */
-  private loose = 0;
+  private underusedCount = 0;
 
   constructor(private readonly capacity = 1024) {
     this.buffer = new Uint8Array(capacity);
@@ -46,7 +46,7 @@ export class ByteWriter {
   }
 
   /** The current size of the buffer, in bytes. */
-  get room(): number {
+  get bufferSize(): number {
     return this.buffer.length;
   }
 
@@ -64,10 +64,10 @@ export class ByteWriter {
     const bytes = this.buffer.slice(0, this.position);
     // There can be one writer per client, so oversized buffers must shrink. They shrink only after a delay, because large and small batches
     // often alternate.
-    this.loose = this.buffer.length > this.capacity && this.position * SHRINK_BELOW < this.buffer.length ? this.loose + 1 : 0;
-    if (this.loose === SHRINK_AFTER) {
+    this.underusedCount = this.buffer.length > this.capacity && this.position * SHRINK_BELOW < this.buffer.length ? this.underusedCount + 1 : 0;
+    if (this.underusedCount === SHRINK_AFTER) {
       this.buffer = new Uint8Array(this.capacity);
-      this.loose = 0;
+      this.underusedCount = 0;
     }
     this.position = 0;
     return bytes;

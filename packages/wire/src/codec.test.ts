@@ -12,7 +12,7 @@ const seeds = Array.from({ length: 12 }, (_, index) => index + 1);
 const isUnary = (type: OperationType): type is UnaryKind => (wire.unaryKinds as readonly string[]).includes(type);
 
 /** Decodes and re-encodes the bytes with the generated code. */
-function through(
+function reencode(
   type: { decode(bytes: Uint8Array): unknown; encode(message: never): { finish(): Uint8Array } },
   bytes: Uint8Array,
 ): Uint8Array {
@@ -32,7 +32,7 @@ test.each(seeds)('operations of seed %d round-trip, including through the genera
   for (const operation of randomValues(seed).operations()) {
     const bytes = wire.encodeOperation(operation);
     expect(wire.decodeOperation(bytes)).toEqual(operation);
-    expect(plain(wire.decodeOperation(through(v1.Request, bytes)))).toEqual(plain(operation));
+    expect(plain(wire.decodeOperation(reencode(v1.Request, bytes)))).toEqual(plain(operation));
     expect((v1.Request.decode(bytes) as { operation?: string }).operation ?? operation.type).toBe(operation.type);
   }
 });
@@ -114,7 +114,7 @@ test.each(seeds)('responses of seed %d round-trip, including through the generat
     const code = int32();
     for (const answer of [wire.encodeAnswer({ zxid, code, message: 'why', retryAfterMs: 20, result })].flatMap((bytes) => [
       bytes,
-      through(v1.Answer, bytes),
+      reencode(v1.Answer, bytes),
     ])) {
       const builder = new wire.SessionResponseBuilder();
       builder.answer(77, answer);
@@ -190,7 +190,7 @@ describe('client frames', () => {
     const all = [['attach', 12, [1, 2], lastZxidSeen, allowReadOnly], ['acknowledged', 9], ...expected, ['ping', 5]];
     const frame = builder.take();
     expect(walk(frame)).toEqual({ calls: all, whole: true });
-    expect(walk(through(v1.SessionRequest, frame))).toEqual({ calls: all, whole: true });
+    expect(walk(reencode(v1.SessionRequest, frame))).toEqual({ calls: all, whole: true });
   });
 
   test.each([true, false])('an open request carries allowReadOnly: %p', (allowReadOnly) => {
@@ -198,7 +198,7 @@ describe('client frames', () => {
     builder.open(4000, allowReadOnly);
     const frame = builder.take();
     expect(walk(frame)).toEqual({ calls: [['open', 4000, allowReadOnly]], whole: true });
-    expect(walk(through(v1.SessionRequest, frame))).toEqual({ calls: [['open', 4000, allowReadOnly]], whole: true });
+    expect(walk(reencode(v1.SessionRequest, frame))).toEqual({ calls: [['open', 4000, allowReadOnly]], whole: true });
   });
 
   test('an unknown operation has field 0', () => {
@@ -250,7 +250,7 @@ test.each([true, false])('server frames are decoded in the order in which they w
   expect(builder.byteLength).toBeGreaterThan(0);
   const frame = builder.take();
   expect(builder.byteLength).toBe(0);
-  for (const bytes of [frame, through(v1.SessionResponse, frame)]) {
+  for (const bytes of [frame, reencode(v1.SessionResponse, frame)]) {
     const calls: unknown[] = [];
     expect(
       wire.visitSessionResponse(bytes, {
@@ -420,7 +420,7 @@ describe('block bodies', () => {
     const { groups, entries } = sample(seed);
     const body = wire.encodeBlockBody(1234, groups);
     expect(JSON.parse(JSON.stringify(walk(body, entries.length)))).toEqual({ times: [1234], entries });
-    expect(JSON.parse(JSON.stringify(walk(through(log.BlockBody, body), entries.length)))).toEqual({ times: [1234], entries });
+    expect(JSON.parse(JSON.stringify(walk(reencode(log.BlockBody, body), entries.length)))).toEqual({ times: [1234], entries });
   });
 
   test('yield every counted entry despite corruption, with NOOPs for unreadable ones', () => {
@@ -472,26 +472,26 @@ describe('log payloads', () => {
     const secretHash = new Uint8Array(32).fill(5);
     const identities = ['ip:127.0.0.1', 'x509:CN=a'];
     const opening = { timeoutMs: 4000, secretHash, identities };
-    expect(plain(wire.decodeSessionOpened(through(log.SessionOpened, wire.encodeSessionOpened(opening))))).toEqual(plain(opening));
+    expect(plain(wire.decodeSessionOpened(reencode(log.SessionOpened, wire.encodeSessionOpened(opening))))).toEqual(plain(opening));
     const attaching = { sessionId: 2 ** 50, secretHash, identities };
-    expect(plain(wire.decodeSessionAttached(through(log.SessionAttached, wire.encodeSessionAttached(attaching))))).toEqual(
+    expect(plain(wire.decodeSessionAttached(reencode(log.SessionAttached, wire.encodeSessionAttached(attaching))))).toEqual(
       plain(attaching),
     );
     for (const superuser of ['digest:root:hash', '']) {
       const judged = { ...attaching, superuser };
-      expect(plain(wire.decodeSessionAttached(through(log.SessionAttached, wire.encodeSessionAttached(judged))))).toEqual(plain(judged));
+      expect(plain(wire.decodeSessionAttached(reencode(log.SessionAttached, wire.encodeSessionAttached(judged))))).toEqual(plain(judged));
     }
     const authenticated = wire.encodeSessionAuthenticated({ identities });
-    expect(wire.decodeSessionAuthenticated(through(log.SessionAuthenticated, authenticated))).toEqual({ identities });
+    expect(wire.decodeSessionAuthenticated(reencode(log.SessionAuthenticated, authenticated))).toEqual({ identities });
     const znodes = [
       { path: '/a', czxid: 1, mzxid: 2 ** 50 },
       { path: '/b/c', czxid: 3, mzxid: 3 },
     ];
-    expect(wire.decodeZnodesReaped(through(log.ZnodesReaped, wire.encodeZnodesReaped(znodes)))).toEqual(znodes);
+    expect(wire.decodeZnodesReaped(reencode(log.ZnodesReaped, wire.encodeZnodesReaped(znodes)))).toEqual(znodes);
     const expired = wire.encodeSessionsExpired({ sessionIds: [1, 2 ** 50], generations: [1, 7] });
-    expect(wire.decodeSessionsExpired(through(log.SessionsExpired, expired))).toEqual({ sessionIds: [1, 2 ** 50], generations: [1, 7] });
+    expect(wire.decodeSessionsExpired(reencode(log.SessionsExpired, expired))).toEqual({ sessionIds: [1, 2 ** 50], generations: [1, 7] });
     const raised = wire.encodeFeatureLevelRaised({ level: 2 });
-    expect(wire.decodeFeatureLevelRaised(through(log.FeatureLevelRaised, raised))).toEqual({ level: 2 });
+    expect(wire.decodeFeatureLevelRaised(reencode(log.FeatureLevelRaised, raised))).toEqual({ level: 2 });
   });
 
   test('decode to null if truncated', () => {
@@ -588,7 +588,7 @@ describe('messages that use the generated code', () => {
     expect(plain(wire.decodeCloseSessionRequest(wire.encodeCloseSessionRequest(credentials)))).toEqual(plain(credentials));
     expect(wire.decodeCloseSessionResponse(wire.encodeCloseSessionResponse({ zxid: 7 }))).toEqual({ zxid: 7 });
     expect(plain(wire.decodeWatchRequest(wire.encodeWatchRequest(watch)))).toEqual(plain(watch));
-    expect(plain(wire.decodeWatchResponse(through(v1.WatchResponse, wire.encodeWatchResponse(response))))).toEqual(plain(response));
+    expect(plain(wire.decodeWatchResponse(reencode(v1.WatchResponse, wire.encodeWatchResponse(response))))).toEqual(plain(response));
     expect(wire.decodeStatusResponse(wire.encodeStatusResponse(status))).toEqual(status);
     expect(wire.decodeServerInfo(wire.encodeServerInfo(info))).toEqual(info);
   });

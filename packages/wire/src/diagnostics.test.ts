@@ -5,7 +5,7 @@ import type { Examination, SessionsPage } from './index';
 const v1 = grove.v1;
 
 /** Decodes and re-encodes the bytes with the generated code. */
-function through(
+function reencode(
   type: { decode(bytes: Uint8Array): unknown; encode(message: never): { finish(): Uint8Array } },
   encoded: Uint8Array,
 ): Uint8Array {
@@ -35,7 +35,7 @@ const status = {
 test('ListSessions messages round-trip, including through the generated code', () => {
   const query = { sessionId: 0, owningBelow: '/locks', limit: 10, afterSessionId: 2 ** 40 };
   const encoded = wire.encodeListSessionsRequest(query, call);
-  for (const bytes of [encoded, through(v1.ListSessionsRequest, encoded)]) {
+  for (const bytes of [encoded, reencode(v1.ListSessionsRequest, encoded)]) {
     expect(wire.decodeListSessionsRequest(bytes)).toMatchObject({ query, call: { sessionId: 7 } });
   }
   expect(wire.decodeListSessionsRequest(Uint8Array.of())?.call.credentials).toEqual([]);
@@ -53,7 +53,7 @@ test('ListSessions messages round-trip, including through the generated code', (
   };
   const page: SessionsPage = { sessions: [session, { ...session, address: '', protocol: '', silentMs: null, paths: [] }], nextAfter: 9 };
   const answer = wire.encodeSessionsPage(page);
-  for (const bytes of [answer, through(v1.ListSessionsResponse, answer)]) expect(wire.decodeSessionsPage(bytes)).toEqual(page);
+  for (const bytes of [answer, reencode(v1.ListSessionsResponse, answer)]) expect(wire.decodeSessionsPage(bytes)).toEqual(page);
   expect(wire.decodeSessionsPage(Uint8Array.of(0x0a, 9))).toBeNull();
 });
 
@@ -71,7 +71,7 @@ test('ExamineResponse round-trips, including through the generated code', () => 
     featureLevelSupported: 3,
   };
   const encoded = wire.encodeExamination(examination);
-  for (const bytes of [encoded, through(v1.ExamineResponse, encoded)]) expect(wire.decodeExamination(bytes)).toEqual(examination);
+  for (const bytes of [encoded, reencode(v1.ExamineResponse, encoded)]) expect(wire.decodeExamination(bytes)).toEqual(examination);
   expect(wire.decodeExamination(Uint8Array.of())).toBeNull();
   expect(v1.Severity.SEVERITY_PROBLEM).toBe(3);
 });

@@ -17,7 +17,7 @@ export const EntryKind = {
 export type EntryKindNumber = (typeof EntryKind)[keyof typeof EntryKind];
 
 const NO_REQUEST_ID = new Uint8Array(0);
-const NOBODY: readonly string[] = [];
+const NO_IDENTITIES: readonly string[] = [];
 
 /** The encoded size of a true boolean field: tag and value. */
 const BOOLEAN_FIELD_BYTES = 2;
@@ -106,7 +106,7 @@ export class EntryGroupBuilder {
       integerFieldLength(refusal);
     if (operationLength > 0) length += 1 + varintLength(operationLength) + operationLength;
     const requestId = entry.requestId ?? NO_REQUEST_ID;
-    const caller = entry.caller ?? NOBODY;
+    const caller = entry.caller ?? NO_IDENTITIES;
     if (requestId.length > 0) length += 1 + varintLength(requestId.length) + requestId.length;
     const identities = this.identities;
     identities.reset();
@@ -202,7 +202,7 @@ export function readGroupHeader(bytes: Uint8Array): GroupHeader | null {
  * Returns a copy of the group with a different origin epoch. Throws if the group is malformed, which would be a bug because this replica
  * encoded it.
  */
-export function groupOfEpoch(group: Uint8Array, originEpoch: number): Uint8Array {
+export function withOriginEpoch(group: Uint8Array, originEpoch: number): Uint8Array {
   const reader = new ByteReader(group);
   const header = { originReplica: 0, originEpoch: 0, firstNumber: 0, count: 0 };
   if (!readHeader(reader, header)) throw new Error('the group is malformed');

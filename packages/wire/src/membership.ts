@@ -105,7 +105,7 @@ const INTEGER = 0;
 const BYTES = 2;
 
 /** The maximum number of list elements decoded. It exceeds the number of replica IDs, so a truncated list is still rejected. */
-const NAMED_MAX = 100;
+const LIST_LENGTH_MAX = 100;
 
 const NO_CALL: Required<CallOptions> = {
   sessionId: 0,
@@ -183,9 +183,9 @@ export function decodeMembershipChange(
   while (reader.next()) {
     if (reader.key === key(Field.version, INTEGER)) version = reader.integer();
     else if (reader.key === key(Field.featureLevel, INTEGER)) featureLevel = reader.int32();
-    else if (reader.key === key(Field.joining, BYTES) && joining.length < NAMED_MAX) joining.push(readAddress(reader));
-    else if (reader.key === key(Field.members, BYTES) && members.length < NAMED_MAX) members.push(readAddress(reader));
-    else if (reader.key === key(Field.observing, BYTES) && observing.length < NAMED_MAX) observing.push(readAddress(reader));
+    else if (reader.key === key(Field.joining, BYTES) && joining.length < LIST_LENGTH_MAX) joining.push(readAddress(reader));
+    else if (reader.key === key(Field.members, BYTES) && members.length < LIST_LENGTH_MAX) members.push(readAddress(reader));
+    else if (reader.key === key(Field.observing, BYTES) && observing.length < LIST_LENGTH_MAX) observing.push(readAddress(reader));
     else if (reader.key >> 3 === Field.leaving) readNumbers(reader, leaving);
     else if (reader.key >> 3 === Field.promoting) readNumbers(reader, promoting);
     else if (reader.key >> 3 === Field.replacing) readNumbers(reader, replacing);
@@ -226,10 +226,10 @@ function decodeDryRun(bytes: Uint8Array, call: Required<CallOptions>): ReturnTyp
 
 /** A repeated int32, packed or not. */
 function readNumbers(reader: ByteReader, into: number[]): void {
-  if (reader.key % 8 === INTEGER && into.length < NAMED_MAX) into.push(reader.int32());
+  if (reader.key % 8 === INTEGER && into.length < LIST_LENGTH_MAX) into.push(reader.int32());
   else if (reader.key % 8 === BYTES) {
     const outer = reader.enter();
-    while (reader.position < reader.end && !reader.failed && into.length < NAMED_MAX) into.push(reader.int32());
+    while (reader.position < reader.end && !reader.failed && into.length < LIST_LENGTH_MAX) into.push(reader.int32());
     reader.leave(outer);
   } else reader.skip();
 }

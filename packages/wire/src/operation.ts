@@ -125,7 +125,7 @@ export function isWrite(type: OperationType): boolean {
 }
 
 /** The location of an encoded operation: buffer[start, end). */
-export interface OperationPlace {
+export interface OperationSlice {
   buffer: Uint8Array;
   start: number;
   end: number;
@@ -255,11 +255,11 @@ function writeBody(writer: ByteWriter, operation: Exclude<Operation, { readonly 
 }
 
 /** Encodes an operation, including its tag, into a shared buffer and stores its location. Those bytes are never overwritten. */
-export function placeOperation(operation: Operation, place: OperationPlace): void {
+export function encodeOperationInto(operation: Operation, slice: OperationSlice): void {
   const writer = operationWriter;
   const bytes = FIELDS_BYTES + ('data' in operation ? operation.data.length : 0);
   // Also replace an oversized buffer, so that small operations do not keep it alive.
-  if (writer.byteLength + bytes > SHARED_BYTES || writer.room > SHARED_BYTES) writer.renew(Math.max(bytes, SHARED_BYTES));
+  if (writer.byteLength + bytes > SHARED_BYTES || writer.bufferSize > SHARED_BYTES) writer.renew(Math.max(bytes, SHARED_BYTES));
   // This skips any partial output of an earlier operation that failed to encode.
   const start = writer.byteLength;
   const field = OperationField[operation.type];
@@ -270,14 +270,14 @@ export function placeOperation(operation: Operation, place: OperationPlace): voi
     writeBody(writer, operation);
     writer.endMessage(begin);
   }
-  place.buffer = writer.bytes;
-  place.start = start;
-  place.end = writer.byteLength;
+  slice.buffer = writer.bytes;
+  slice.start = start;
+  slice.end = writer.byteLength;
 }
 
 /** Encodes an operation as the oneof field of a Request, including its tag. The result may be a view of a larger buffer. */
 export function encodeOperation(operation: Operation): Uint8Array {
-  const place: OperationPlace = { buffer: noBytes, start: 0, end: 0 };
-  placeOperation(operation, place);
-  return place.buffer.subarray(place.start, place.end);
+  const slice: OperationSlice = { buffer: noBytes, start: 0, end: 0 };
+  encodeOperationInto(operation, slice);
+  return slice.buffer.subarray(slice.start, slice.end);
 }

@@ -24,7 +24,7 @@ function fieldLength(bytes: Uint8Array): number {
   return 1 + varintLength(bytes.length) + bytes.length;
 }
 
-function nothing(): void {
+function noTail(): void {
   // No tail.
 }
 
@@ -34,7 +34,7 @@ export function encodeAppend(message: AppendMessage): Uint8Array {
   switch (message.type) {
     case 'hello':
       writeHello(head, message);
-      return wrap(1, 0, nothing);
+      return wrap(1, 0, noTail);
     case 'append': {
       head.integerField(1, message.term);
       head.integerField(2, message.prevIndex);
@@ -54,7 +54,7 @@ export function encodeAppend(message: AppendMessage): Uint8Array {
       head.integerField(4, message.hintTerm);
       head.fixed32Field(5, message.hintChain);
       head.integerField(6, message.refusedIndex);
-      return wrap(3, 0, nothing);
+      return wrap(3, 0, noTail);
     case 'forward':
       head.integerField(1, message.term);
       return wrap(4, fieldLength(message.group), (writer) => {
@@ -64,7 +64,7 @@ export function encodeAppend(message: AppendMessage): Uint8Array {
       head.integerField(1, message.term);
       head.integerField(2, message.expectedNumber);
       head.booleanField(3, message.refused);
-      return wrap(5, 0, nothing);
+      return wrap(5, 0, noTail);
   }
 }
 
@@ -158,7 +158,7 @@ export function encodeSnapshot(message: SnapshotMessage): Uint8Array {
   switch (message.type) {
     case 'hello':
       writeHello(head, message);
-      return wrap(1, 0, nothing);
+      return wrap(1, 0, noTail);
     case 'chunk':
       head.integerField(1, message.term);
       head.integerField(2, message.lastIndex);
@@ -175,7 +175,7 @@ export function encodeSnapshot(message: SnapshotMessage): Uint8Array {
       head.integerField(2, message.lastIndex);
       head.integerField(3, message.nextChunk);
       head.booleanField(4, message.refused);
-      return wrap(3, 0, nothing);
+      return wrap(3, 0, noTail);
   }
 }
 

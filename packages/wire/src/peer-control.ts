@@ -1,7 +1,7 @@
 import { ByteReader } from './byte-reader';
 import { ByteWriter } from './byte-writer';
 import { readRepeatedInteger, writePackedIntegers } from './log-payload';
-import { FORMED_LINEAGE } from './peer-message';
+import { BOOTSTRAP_LINEAGE } from './peer-message';
 import type { ControlMessage, Lineage, MessageOf, PeerHello, VolumeAge } from './peer-message';
 
 /** Codecs for the Control stream. All messages are small; heartbeats and session reports are the most frequent. */
@@ -28,7 +28,7 @@ const NONE = new Uint8Array(0);
 
 export function writeHello(writer: ByteWriter, hello: PeerHello): void {
   writer.integerField(1, hello.replica);
-  const { clusterId } = hello.lineage ?? FORMED_LINEAGE;
+  const { clusterId } = hello.lineage ?? BOOTSTRAP_LINEAGE;
   // Append the cluster ID to the name, so that versions without cluster IDs also see a different cluster.
   writer.stringField(2, clusterId === '' ? hello.cluster : `${hello.cluster}#${clusterId}`);
   writer.stringField(3, hello.incarnation);
@@ -42,7 +42,7 @@ export function writeHello(writer: ByteWriter, hello: PeerHello): void {
     writer.integerField(3, age.lastIndex);
     writer.endMessage(begin);
   }
-  writeLineage(writer, 7, hello.lineage ?? FORMED_LINEAGE);
+  writeLineage(writer, 7, hello.lineage ?? BOOTSTRAP_LINEAGE);
   writer.booleanField(9, hello.joins ?? false);
 }
 

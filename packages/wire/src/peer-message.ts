@@ -35,7 +35,7 @@ export interface Lineage {
 }
 
 /** The lineage of a bootstrapped cluster. */
-export const FORMED_LINEAGE: Lineage = { clusterId: '', earlierClusterIds: [] };
+export const BOOTSTRAP_LINEAGE: Lineage = { clusterId: '', earlierClusterIds: [] };
 
 /** Bit flags for the kinds of resource pressure. */
 export const Shortage = { memory: 1, disk: 2 } as const;

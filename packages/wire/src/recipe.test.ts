@@ -6,7 +6,7 @@ const v1 = grove.v1;
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values);
 
 /** Decodes and re-encodes the bytes with the generated code. */
-function through(
+function reencode(
   type: { decode(bytes: Uint8Array): unknown; encode(message: never): { finish(): Uint8Array } },
   encoded: Uint8Array,
 ): Uint8Array {
@@ -41,7 +41,7 @@ test('Hold requests round-trip, including through the generated code', () => {
   for (const each of [request, few, { ...few, data: bytes() }]) {
     const encoded = wire.encodeHoldRequest(each);
     expect(wire.decodeHoldRequest(encoded)).toEqual(each);
-    expect(wire.decodeHoldRequest(through(v1.HoldRequest, encoded))).toEqual(each);
+    expect(wire.decodeHoldRequest(reencode(v1.HoldRequest, encoded))).toEqual(each);
   }
   for (const kind of Object.keys(wire.HoldKindNumber) as wire.HoldKind[]) {
     expect(wire.decodeHoldRequest(wire.encodeHoldRequest({ ...request, kind }))?.kind).toBe(kind);
@@ -62,7 +62,7 @@ test('Hold responses round-trip, including through the generated code', () => {
   for (const response of responses) {
     const encoded = wire.encodeHoldResponse(response);
     expect(wire.decodeHoldResponse(encoded)).toEqual(response);
-    expect(wire.decodeHoldResponse(through(v1.HoldResponse, encoded))).toEqual(response);
+    expect(wire.decodeHoldResponse(reencode(v1.HoldResponse, encoded))).toEqual(response);
   }
   expect(wire.decodeHoldResponse(bytes())).toBeNull();
 });
@@ -71,7 +71,7 @@ test('FollowHolders messages round-trip, including through the generated code', 
   const follow = { path: '/locks/one', limit: 5, minZxid: 9, credentials: request.credentials };
   const encoded = wire.encodeFollowHoldersRequest(follow);
   expect(wire.decodeFollowHoldersRequest(encoded)).toEqual(follow);
-  expect(wire.decodeFollowHoldersRequest(through(v1.FollowHoldersRequest, encoded))).toEqual(follow);
+  expect(wire.decodeFollowHoldersRequest(reencode(v1.FollowHoldersRequest, encoded))).toEqual(follow);
   const holder = { znode: '/locks/one/x', token: 7, holds: true, data: bytes(5), sinceMs: 1_700_000_000_000, sessionId: 2 ** 33 };
   const list = {
     holders: [holder, { ...holder, token: 0, holds: false, data: bytes(), sinceMs: 0, sessionId: 0 }],
@@ -79,5 +79,5 @@ test('FollowHolders messages round-trip, including through the generated code', 
     zxid: 2 ** 33,
   };
   expect(wire.decodeHoldersList(wire.encodeHoldersList(list))).toEqual(list);
-  expect(wire.decodeHoldersList(through(v1.FollowHoldersResponse, wire.encodeHoldersList(list)))).toEqual(list);
+  expect(wire.decodeHoldersList(reencode(v1.FollowHoldersResponse, wire.encodeHoldersList(list)))).toEqual(list);
 });

@@ -1,7 +1,7 @@
 import { ByteReader } from './byte-reader';
 import { varintLength } from './byte-writer';
 import type { ByteWriter } from './byte-writer';
-import { IdleWriters } from './idle-writers';
+import { WriterPool } from './idle-writers';
 import { OperationField } from './operation-field';
 import { writeWatchEvent } from './watch';
 import type { EncodedEventDetails } from './watch';
@@ -192,7 +192,7 @@ export function visitSessionRequest(frame: Uint8Array, visitor: SessionRequestVi
 }
 
 /** Shared by all builders, each of which borrows a writer while it has pending items. */
-const idleWriters = new IdleWriters();
+const writerPool = new WriterPool();
 
 /** Builds frames of ordered items; see SessionResponse in proto/grove/v1/coordination.proto. */
 export class SessionResponseBuilder {
@@ -213,7 +213,7 @@ export class SessionResponseBuilder {
     replica: number;
     readOnly?: boolean;
   }): void {
-    const writer = (this.writer ??= idleWriters.take());
+    const writer = (this.writer ??= writerPool.take());
     const outer = writer.beginMessage(1);
     const inner = writer.beginMessage(1);
     writer.integerField(1, item.sessionId);
@@ -230,7 +230,7 @@ export class SessionResponseBuilder {
 
   /** Appends a response. `answer` holds the encoded Answer fields without the ID, and is copied. */
   answer(id: number, answer: Uint8Array): void {
-    const writer = (this.writer ??= idleWriters.take());
+    const writer = (this.writer ??= writerPool.take());
     const answerLength = 1 + varintLength(id) + answer.length;
     writer.tag(1, 2);
     writer.varint(1 + varintLength(answerLength) + answerLength);
@@ -243,7 +243,7 @@ export class SessionResponseBuilder {
 
   /** Appends an error response without a result. */
   failure(id: number, zxid: number, code: number, message: string, retryAfterMs: number): void {
-    const writer = (this.writer ??= idleWriters.take());
+    const writer = (this.writer ??= writerPool.take());
     const outer = writer.beginMessage(1);
     const inner = writer.beginMessage(2);
     writer.integerField(1, id);
@@ -257,7 +257,7 @@ export class SessionResponseBuilder {
 
   /** Appends a watch event. `details` holds the optional cursor and data. */
   event(type: number, path: string, zxid: number, details?: EncodedEventDetails): void {
-    const writer = (this.writer ??= idleWriters.take());
+    const writer = (this.writer ??= writerPool.take());
     const outer = writer.beginMessage(1);
     const inner = writer.beginMessage(3);
     writeWatchEvent(writer, type, path, zxid, details);
@@ -266,7 +266,7 @@ export class SessionResponseBuilder {
   }
 
   pong(id: number, zxid: number, confirmedMsAgo: number): void {
-    const writer = (this.writer ??= idleWriters.take());
+    const writer = (this.writer ??= writerPool.take());
     const outer = writer.beginMessage(1);
     const inner = writer.beginMessage(4);
     writer.integerField(1, id);
@@ -277,7 +277,7 @@ export class SessionResponseBuilder {
   }
 
   bookmark(zxid: number, cursor: Uint8Array, accessChanged = false): void {
-    const writer = (this.writer ??= idleWriters.take());
+    const writer = (this.writer ??= writerPool.take());
     const outer = writer.beginMessage(1);
     const inner = writer.beginMessage(5);
     writer.integerField(1, zxid);
@@ -288,7 +288,7 @@ export class SessionResponseBuilder {
   }
 
   ended(code: number, message: string): void {
-    const writer = (this.writer ??= idleWriters.take());
+    const writer = (this.writer ??= writerPool.take());
     const outer = writer.beginMessage(1);
     const inner = writer.beginMessage(6);
     writer.integerField(1, code);
@@ -303,7 +303,7 @@ export class SessionResponseBuilder {
     if (writer === null) return EMPTY;
     const bytes = writer.take();
     this.writer = null;
-    idleWriters.give(writer);
+    writerPool.release(writer);
     return bytes;
   }
 }

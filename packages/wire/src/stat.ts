@@ -54,14 +54,14 @@ const TWO_POW_28 = 0x10000000;
 
 /** Reads the fields of a Stat message to its end. */
 export function readStat(reader: ByteReader): Stat {
-  return readUsualStat(reader) ?? readAnyStat(reader);
+  return readStatFast(reader) ?? readStatGeneral(reader);
 }
 
 /**
  * Fast path with inlined varint decoding, because Stats dominate the cost of decoding responses. Returns null without consuming input if it
  * finds a negative or very large number, an unknown field or malformed bytes.
  */
-function readUsualStat(reader: ByteReader): Stat | null {
+function readStatFast(reader: ByteReader): Stat | null {
   const { buffer, end } = reader;
   if (reader.failed || end > buffer.length) return null;
   let position = reader.position;
@@ -130,7 +130,7 @@ function readUsualStat(reader: ByteReader): Stat | null {
   };
 }
 
-function readAnyStat(reader: ByteReader): Stat {
+function readStatGeneral(reader: ByteReader): Stat {
   let czxid = 0;
   let mzxid = 0;
   let pzxid = 0;

@@ -53,7 +53,7 @@ export interface CallOptions {
   readonly credentials?: readonly Credential[];
 }
 
-export interface UnaryParts extends Required<CallOptions> {
+export interface SplitUnaryRequest extends Required<CallOptions> {
   /** The operation as it is logged and applied: the oneof field of a Request, including its tag and excluding CallOptions. */
   readonly operation: Uint8Array;
 }
@@ -108,7 +108,7 @@ export function writeCallOptions(writer: ByteWriter, field: number, call: CallOp
 }
 
 /** Splits a unary request into its operation and call options, without decoding the operation. Returns null if it is malformed. */
-export function splitUnary(kind: UnaryKind, bytes: Uint8Array): UnaryParts | null {
+export function splitUnary(kind: UnaryKind, bytes: Uint8Array): SplitUnaryRequest | null {
   const reader = new ByteReader(bytes);
   const writer = new ByteWriter(bytes.length + 16);
   const empty = bytes.subarray(0, 0);

@@ -23,8 +23,8 @@ export class JuteWriter {
   /** Returns the bytes written and resets the writer. */
   take(): Uint8Array {
     // Queued output is accounted for by its length, so copy out of a mostly empty buffer to avoid holding unaccounted memory.
-    const isLoose = this.position * 2 < this.buffer.length && this.buffer.length > this.capacity;
-    const bytes = isLoose ? this.buffer.slice(0, this.position) : this.buffer.subarray(0, this.position);
+    const isMostlyEmpty = this.position * 2 < this.buffer.length && this.buffer.length > this.capacity;
+    const bytes = isMostlyEmpty ? this.buffer.slice(0, this.position) : this.buffer.subarray(0, this.position);
     this.buffer = EMPTY;
     this.position = 0;
     return bytes;
@@ -98,7 +98,7 @@ export class JuteWriter {
   }
 
   /** Reserves an int32, such as a length or count, and returns its offset for `putInt32`. */
-  later(): number {
+  reserveInt32(): number {
     this.int32(0);
     return this.position - 4;
   }
@@ -109,7 +109,7 @@ export class JuteWriter {
 
   /** Starts a length-prefixed packet. Pass the result to `endPacket`. */
   beginPacket(): number {
-    return this.later();
+    return this.reserveInt32();
   }
 
   endPacket(at: number): void {

@@ -6,7 +6,7 @@ const NOTHING = new Uint8Array(0);
  * Initial buffer size for a partial packet. The declared length is not trusted, because a client could otherwise force a large allocation
  * with four bytes.
  */
-const FIRST_ROOM_BYTES = 16 * 1024;
+const INITIAL_BUFFER_BYTES = 16 * 1024;
 
 /**
  * Splits a byte stream into length-prefixed packets. A packet that lies entirely within one input chunk is not copied.
@@ -21,8 +21,8 @@ export class PacketStream {
   private piece: Uint8Array = NOTHING;
   private position = 0;
   /** A partially received packet, including its length prefix. */
-  private begun: Uint8Array | null = null;
-  private begunBytes = 0;
+  private partial: Uint8Array | null = null;
+  private partialBytes = 0;
 
   constructor(private readonly packetBytesMax: number) {}
 
@@ -42,30 +42,30 @@ export class PacketStream {
 
   /** Number of bytes buffered for a partial packet. */
   get heldBytes(): number {
-    return this.begunBytes;
+    return this.partialBytes;
   }
 
   /** Stops parsing and releases all buffers. */
-  giveUp(): void {
+  abort(): void {
     this.failed = true;
     this.buffer = NOTHING;
     this.piece = NOTHING;
     this.position = 0;
-    this.begun = null;
-    this.begunBytes = 0;
+    this.partial = null;
+    this.partialBytes = 0;
   }
 
   next(): boolean {
     // Drop the reference, so that an idle connection does not retain its last input.
     this.buffer = NOTHING;
     if (this.failed) return false;
-    const found = this.begun === null ? this.look() : this.goOn(this.begun);
+    const found = this.partial === null ? this.startPacket() : this.continuePacket(this.partial);
     if (!found) this.piece = NOTHING;
     if (!found) this.position = 0;
     return found;
   }
 
-  private look(): boolean {
+  private startPacket(): boolean {
     const { piece, position } = this;
     const left = piece.length - position;
     const length = left < LENGTH_BYTES ? -1 : this.lengthAt(piece, position);
@@ -78,43 +78,43 @@ export class PacketStream {
       return true;
     }
     if (left > 0) {
-      this.begun = new Uint8Array(left < LENGTH_BYTES ? LENGTH_BYTES : Math.max(left, Math.min(LENGTH_BYTES + length, FIRST_ROOM_BYTES)));
+      this.partial = new Uint8Array(left < LENGTH_BYTES ? LENGTH_BYTES : Math.max(left, Math.min(LENGTH_BYTES + length, INITIAL_BUFFER_BYTES)));
       this.fill(left);
     }
     return false;
   }
 
-  private goOn(begun: Uint8Array): boolean {
-    if (this.begunBytes < LENGTH_BYTES) {
-      this.fill(LENGTH_BYTES - this.begunBytes);
-      if (this.begunBytes < LENGTH_BYTES) return false;
+  private continuePacket(partial: Uint8Array): boolean {
+    if (this.partialBytes < LENGTH_BYTES) {
+      this.fill(LENGTH_BYTES - this.partialBytes);
+      if (this.partialBytes < LENGTH_BYTES) return false;
     }
-    const length = this.lengthAt(this.begun ?? begun, 0);
+    const length = this.lengthAt(this.partial ?? partial, 0);
     if (this.failed) return false;
-    const whole = LENGTH_BYTES + length;
-    this.fill(whole - this.begunBytes, whole);
-    if (this.begunBytes < whole) return false;
-    this.buffer = this.begun ?? begun;
+    const totalBytes = LENGTH_BYTES + length;
+    this.fill(totalBytes - this.partialBytes, totalBytes);
+    if (this.partialBytes < totalBytes) return false;
+    this.buffer = this.partial ?? partial;
     this.start = LENGTH_BYTES;
-    this.end = whole;
-    this.begun = null;
-    this.begunBytes = 0;
+    this.end = totalBytes;
+    this.partial = null;
+    this.partialBytes = 0;
     return true;
   }
 
   /** Copies up to `wanted` bytes from the current chunk into the partial packet. `totalBytes` caps the buffer's growth. */
-  private fill(wanted: number, whole = LENGTH_BYTES): void {
+  private fill(wanted: number, totalBytes = LENGTH_BYTES): void {
     const { piece, position } = this;
     const count = Math.min(wanted, piece.length - position);
-    let room = this.begun ?? new Uint8Array(0);
-    if (this.begunBytes + count > room.length) {
-      const grown = new Uint8Array(Math.max(this.begunBytes + count, Math.min(whole, room.length * 2)));
-      grown.set(room.subarray(0, this.begunBytes));
-      this.begun = grown;
-      room = grown;
+    let target = this.partial ?? new Uint8Array(0);
+    if (this.partialBytes + count > target.length) {
+      const grown = new Uint8Array(Math.max(this.partialBytes + count, Math.min(totalBytes, target.length * 2)));
+      grown.set(target.subarray(0, this.partialBytes));
+      this.partial = grown;
+      target = grown;
     }
-    room.set(piece.subarray(position, position + count), this.begunBytes);
-    this.begunBytes += count;
+    target.set(piece.subarray(position, position + count), this.partialBytes);
+    this.partialBytes += count;
     this.position = position + count;
   }
 

@@ -5,13 +5,13 @@ import { zooKeeperErrorOf } from './zookeeper-error';
 const KNOWN_TO_ALL = [0, -1, -2, -3, -4, -5, -6, -7, -8, -100, -101, -102, -103, -108, -110, -111, -112, -113, -114, -115, -118, -119];
 
 /** Codes returned only for operations that were added after those clients. */
-const KNOWN_TO_WHO_ASKS: readonly ErrorName[] = ['NEWCONFIGNOQUORUM', 'RECONFIGINPROGRESS', 'NOWATCHER', 'RECONFIGDISABLED'];
+const KNOWN_TO_NEWER_CLIENTS: readonly ErrorName[] = ['NEWCONFIGNOQUORUM', 'RECONFIGINPROGRESS', 'NOWATCHER', 'RECONFIGDISABLED'];
 
 test.each(Object.keys(ErrorCode) as ErrorName[])('%s maps to a code that every client knows', (name) => {
-  const told = zooKeeperErrorOf(ErrorCode[name]);
-  if (KNOWN_TO_WHO_ASKS.includes(name)) expect(told).toBe(ErrorCode[name]);
-  else expect(KNOWN_TO_ALL).toContain(told);
-  expect(told === 0).toBe(name === 'OK');
+  const mapped = zooKeeperErrorOf(ErrorCode[name]);
+  if (KNOWN_TO_NEWER_CLIENTS.includes(name)) expect(mapped).toBe(ErrorCode[name]);
+  else expect(KNOWN_TO_ALL).toContain(mapped);
+  expect(mapped === 0).toBe(name === 'OK');
 });
 
 test('enforcing quotas changes only the mapping of QUOTAEXCEEDED', () => {

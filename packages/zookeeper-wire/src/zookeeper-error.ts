@@ -7,7 +7,7 @@ export const SYSTEM_ERROR = -1;
  * Maps Grove's error codes to codes that ZooKeeper clients understand. Older clients do not know all of ZooKeeper's codes. On an unknown
  * code, the Java client throws a NullPointerException and kazoo's connection thread exits permanently.
  */
-const told: Readonly<Record<ErrorName, number>> = {
+const zooKeeperCodes: Readonly<Record<ErrorName, number>> = {
   OK: 0,
   RUNTIMEINCONSISTENCY: ErrorCode.RUNTIMEINCONSISTENCY,
   DATAINCONSISTENCY: ErrorCode.DATAINCONSISTENCY,
@@ -49,7 +49,7 @@ const told: Readonly<Record<ErrorName, number>> = {
   COMPACTED: SYSTEM_ERROR,
 };
 
-const toldByCode: ReadonlyMap<number, number> = new Map((Object.keys(told) as ErrorName[]).map((name) => [ErrorCode[name], told[name]]));
+const zooKeeperCodeByGroveCode: ReadonlyMap<number, number> = new Map((Object.keys(zooKeeperCodes) as ErrorName[]).map((name) => [ErrorCode[name], zooKeeperCodes[name]]));
 
 /**
  * Returns the code to send to a ZooKeeper client for a Grove error code. If `enforcesQuota` is true, clients are assumed to know
@@ -57,5 +57,5 @@ const toldByCode: ReadonlyMap<number, number> = new Map((Object.keys(told) as Er
  */
 export function zooKeeperErrorOf(code: number, enforcesQuota = false): number {
   if (code === 0) return 0;
-  return enforcesQuota && code === ErrorCode.QUOTAEXCEEDED ? code : (toldByCode.get(code) ?? SYSTEM_ERROR);
+  return enforcesQuota && code === ErrorCode.QUOTAEXCEEDED ? code : (zooKeeperCodeByGroveCode.get(code) ?? SYSTEM_ERROR);
 }

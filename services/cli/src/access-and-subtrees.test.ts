@@ -2,14 +2,14 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { digestIdentity } from '@grove/client';
 import { formatAcl, parseAcl } from './acl-text';
-import { newGrove, ok } from './run-grove.testkit';
-import type { Grove } from './run-grove.testkit';
+import { newCliFixture, ok } from './run-grove.testkit';
+import type { CliFixture } from './run-grove.testkit';
 
-let made: Grove;
-const grove = (...args: string[]): ReturnType<Grove['run']> => made.run(args);
+let made: CliFixture;
+const grove = (...args: string[]): ReturnType<CliFixture['run']> => made.run(args);
 
 beforeEach(async () => {
-  made = await newGrove();
+  made = await newCliFixture();
 });
 
 afterEach(() => {

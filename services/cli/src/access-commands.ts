@@ -6,7 +6,7 @@ import { addUser, removeUser, setPassword } from './verbs/access-users';
 
 /** Declares `grove access` and its subcommands. */
 
-const whoForm = `
+const whoHelp = `
 WHO is one of:
   user:NAME                 a cluster user, authenticated by password or SASL
   role:NAME                 the members of a role; the role "admin" has full access
@@ -23,7 +23,7 @@ RIGHTS is "all", or a comma-separated list of read, write, create, delete and ad
 A rule applies to its path and all descendants. A deny rule overrides every grant, and anything not granted
 is denied. The znode's own ACL must also allow the operation.`;
 
-const accessForm = `${whoForm}
+const accessHelp = `${whoHelp}
 
 Examples:
   grove --auth digest:super:SECRET access init alice     create the first administrator and print the password
@@ -34,7 +34,7 @@ Examples:
   grove access deny /billing/keys group:interns
   grove access close                                     allow only what the rules grant`;
 
-const initForm = `
+const initHelp = `
 Requires the superuser that is configured on the replicas. The superuser can also restore access if you lock
 yourself out. Without --closed, all clients keep their current access until you run "grove access close".
 
@@ -42,7 +42,7 @@ Examples:
   grove --auth digest:super:SECRET access init alice
   grove --auth digest:super:SECRET access init group:platform --closed`;
 
-const applyForm = `
+const applyHelp = `
 The file uses the format that "grove access show --json" prints. Users are not changed.
 
   {"anonymous": false,
@@ -59,16 +59,16 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
   const access = parent
     .command('access')
     .description('manage the access policy: users, roles and path rules')
-    .addHelpText('after', accessForm);
+    .addHelpText('after', accessHelp);
   const add = (to: Command, form: string, description: string, work: Handler): Command =>
     to.command(form).description(description).action(toAction(work));
   add(access, 'init [administrator]', 'create the access policy and its first administrator: a new user (default: admin) or any WHO', initAccess)
     .option('--closed', 'deny access to everyone except the administrator')
     .option(...passwordFile)
-    .addHelpText('after', initForm);
+    .addHelpText('after', initHelp);
   add(access, 'show', 'show users, roles and rules', showPolicy);
-  add(access, 'grant <path> <who> <rights>', 'grant permissions on a subtree', grant).addHelpText('after', whoForm);
-  add(access, 'deny <path> <who> [rights]', 'deny permissions (default: all) on a subtree, overriding any grant', deny).addHelpText('after', whoForm);
+  add(access, 'grant <path> <who> <rights>', 'grant permissions on a subtree', grant).addHelpText('after', whoHelp);
+  add(access, 'deny <path> <who> [rights]', 'deny permissions (default: all) on a subtree, overriding any grant', deny).addHelpText('after', whoHelp);
   add(access, 'revoke <path> <who> [rights]', 'remove granted or denied permissions (default: all) at a path', revoke);
   add(access, 'close', 'reject anonymous clients and revoke the grant to world:anyone on /', closeAccess);
   add(access, 'anonymous', 'allow or reject unauthenticated clients', setAnonymous).addArgument(
@@ -76,7 +76,7 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
   );
   add(access, 'apply <file>', 'atomically replace all roles and rules from a JSON file, or - for stdin', applyPolicy).addHelpText(
     'after',
-    applyForm,
+    applyHelp,
   );
   add(access, 'remove', 'delete the access policy and all users, leaving only znode ACLs in effect', removePolicy).option('--force', 'confirm the deletion');
 
@@ -91,6 +91,6 @@ export function addAccessCommands(parent: Command, toAction: ToAction): void {
   add(user, 'remove <name>', 'delete a user, remove it from roles and rules, and disconnect its sessions', removeUser);
 
   const role = access.command('role').description('manage roles (named sets of identities)');
-  add(role, 'add <name> [who...]', 'create a role or add members to it', addToRole).addHelpText('after', whoForm);
+  add(role, 'add <name> [who...]', 'create a role or add members to it', addToRole).addHelpText('after', whoHelp);
   add(role, 'remove <name> [who...]', 'remove members from a role; if none are given, delete the role and its rules', removeFromRole);
 }

@@ -1,6 +1,6 @@
 import { Right } from '@grove/client';
 import type { Acl } from '@grove/client';
-import { usage } from './failure';
+import { usageError } from './failure';
 
 /** Parses and formats ACLs in the syntax of ZooKeeper's CLI: comma-separated `scheme:id:permissions` entries. */
 
@@ -39,5 +39,5 @@ export function parseAcl(text: string): Acl[] {
     if (rest === '' && whole.endsWith(',')) break;
     if (rest === '') return list;
   }
-  throw usage(`invalid ACL "${text}"; expected SCHEME:ID:RIGHTS,... where RIGHTS is any of the letters cdrwa (for example world:anyone:r,auth::cdrwa)`);
+  throw usageError(`invalid ACL "${text}"; expected SCHEME:ID:RIGHTS,... where RIGHTS is any of the letters cdrwa (for example world:anyone:r,auth::cdrwa)`);
 }

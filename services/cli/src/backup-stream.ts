@@ -4,7 +4,7 @@ import { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import { promisify } from 'node:util';
-import { usage } from './failure';
+import { usageError } from './failure';
 import type { Terminal } from './terminal';
 
 /** A backup destination that cannot be rewound: standard output, a FIFO or a character device. */
@@ -23,7 +23,7 @@ export function isStandardOutput(file: string): boolean {
 /** Returns null if `file` is a regular file or does not exist. */
 export async function openBackupStream(terminal: Terminal, file: string, signal: AbortSignal): Promise<BackupStream | null> {
   if (isStandardOutput(file)) {
-    if (terminal.isInteractive) throw usage('a backup is binary and contains secrets; redirect standard output or specify a file');
+    if (terminal.isInteractive) throw usageError('a backup is binary and contains secrets; redirect standard output or specify a file');
     return {
       write: terminal.outRequired ?? ((piece) => Promise.resolve(terminal.out(piece))),
       close: () => Promise.resolve(),
@@ -31,13 +31,13 @@ export async function openBackupStream(terminal: Terminal, file: string, signal:
   }
   const found = await stat(file).catch(() => null);
   if (found === null || found.isFile()) return null;
-  if (found.isDirectory()) throw usage(`${file} is a directory; to save into it, use grove snapshot save --dir ${file}`);
+  if (found.isDirectory()) throw usageError(`${file} is a directory; to save into it, use grove snapshot save --dir ${file}`);
   if (found.isFIFO()) return openFifo(terminal, file, signal);
-  if (!found.isCharacterDevice()) throw usage(`${file} is a block device or a socket; specify a file, a FIFO, or - for standard output`);
+  if (!found.isCharacterDevice()) throw usageError(`${file} is a block device or a socket; specify a file, a FIFO, or - for standard output`);
   const handle = await openFile(file, constants.O_WRONLY | constants.O_NOCTTY);
   if (!isatty(handle.fd)) return { write: (piece) => handle.writeFile(piece), close: () => handle.close() };
   await handle.close();
-  throw usage(`${file} is a terminal, and a backup is binary and contains secrets; specify a file`);
+  throw usageError(`${file} is a terminal, and a backup is binary and contains secrets; specify a file`);
 }
 
 /** Uses non-blocking I/O: a thread that is blocked on a FIFO would keep the process from exiting at Ctrl-C. */

@@ -3,11 +3,11 @@ import { ConsoleError, startConsole } from '@grove/console';
 import { InvalidArgumentError, type Command } from 'commander';
 import type { ToAction } from './commands/declaration';
 import type { Context } from './context';
-import { Failure } from './failure';
+import { CliError } from './failure';
 
 const portDefault = 7480;
 
-const consoleForm = `
+const consoleHelp = `
 The console lets you browse and edit the tree, and shows locks, sessions and cluster health in real time.
 
 It listens on loopback only. The printed URL contains an access token: anyone who has the URL can act with
@@ -31,15 +31,15 @@ export function addConsoleCommand(program: Command, toAction: ToAction): void {
   program
     .command('console')
     .description('serve the web console until Ctrl-C')
-    .option('-p, --port <number>', 'loopback port to listen on; 0 selects a free port', portOf, portDefault)
+    .option('-p, --port <number>', 'loopback port to listen on; 0 selects a free port', parsePort, portDefault)
     .option('--open', 'open the console in the default browser')
-    .addHelpText('after', consoleForm)
+    .addHelpText('after', consoleHelp)
     .action(toAction(serveConsole));
 }
 
 async function serveConsole({ endpoints, auth, connection, terminal }: Context, { port, open }: ConsoleCommandOptions): Promise<void> {
   const running = await startConsole({ port, endpoints, auth, ...connection }).catch((error: unknown) => {
-    throw error instanceof ConsoleError ? new Failure(`${error.message} (use --port to choose another port)`) : error;
+    throw error instanceof ConsoleError ? new CliError(`${error.message} (use --port to choose another port)`) : error;
   });
   terminal.out(`${running.url}\n`);
   terminal.note('Open this URL in a browser. Anyone who has it can act with your credentials. Press Ctrl-C to stop.');
@@ -56,7 +56,7 @@ function openInBrowser(url: string, note: (line: string) => void): void {
   browser.unref();
 }
 
-function portOf(text: string): number {
+function parsePort(text: string): number {
   const port = /^\d+$/.test(text) ? Number(text) : NaN;
   if (!(port <= 65_535)) throw new InvalidArgumentError('Expected a port number from 0 to 65535.');
   return port;

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { connect } from '@grove/client';
 import type { AuthOptions, GroveClient, TlsOptions } from '@grove/client';
-import { Failure, explain, usage } from './failure';
+import { CliError, formatError, usageError } from './failure';
 import { explainNoSession } from './no-session';
 import type { OutputFormat } from './format';
 import { screenOf } from './screen/screen';
@@ -49,10 +49,10 @@ export function parseEndpoints(text: string): string[] {
     .split(',')
     .map((endpoint) => endpoint.trim())
     .filter((endpoint) => endpoint !== '');
-  if (endpoints.length === 0) throw usage('--endpoints requires at least one host:port');
+  if (endpoints.length === 0) throw usageError('--endpoints requires at least one host:port');
   for (const endpoint of endpoints) {
     const port = Number(/^(?:\[[0-9a-fA-F:.]+\]|[^:[\]\s]+):(\d{1,5})$/.exec(endpoint)?.[1] ?? 0);
-    if (port < 1 || port > 65_535) throw usage(`invalid endpoint "${endpoint}"; expected host:port (for example 127.0.0.1:7411)`);
+    if (port < 1 || port > 65_535) throw usageError(`invalid endpoint "${endpoint}"; expected host:port (for example 127.0.0.1:7411)`);
   }
   return endpoints;
 }
@@ -61,11 +61,11 @@ export function parseEndpoints(text: string): string[] {
 export function parseAuth(text: string, option = '--auth'): AuthOptions {
   const [, scheme, credential] = /^([a-z0-9]+):(.+)$/s.exec(text) ?? [];
   if (scheme === undefined || credential === undefined)
-    throw usage(
+    throw usageError(
       `${option} requires SCHEME:CREDENTIAL (for example digest:USER:PASSWORD). GROVE_AUTH separates credentials with spaces, so use --auth-file for a password that contains spaces`,
     );
   if ((scheme === 'digest' || scheme === 'password') && !/^[^:]+:/.test(credential))
-    throw usage(`${option} ${scheme}: must be followed by USER:PASSWORD`);
+    throw usageError(`${option} ${scheme}: must be followed by USER:PASSWORD`);
   return { scheme, credential };
 }
 
@@ -74,7 +74,7 @@ export function bytesOfFile(option: string, file: string): Uint8Array {
   try {
     return readFileSync(file);
   } catch (error) {
-    throw usage(`${option}: ${explain(error)}`);
+    throw usageError(`${option}: ${formatError(error)}`);
   }
 }
 
@@ -86,7 +86,7 @@ function pemOf(option: string, file: string): Uint8Array {
 function tokenOf({ tokenFile }: GlobalOptions): Context['auth'] {
   if (tokenFile === undefined) return [];
   const credential = (): string => textOfFile(bytesOfFile('--token-file', tokenFile), `--token-file: ${tokenFile}`).trim();
-  if (credential() === '') throw usage(`--token-file: ${tokenFile} is empty`);
+  if (credential() === '') throw usageError(`--token-file: ${tokenFile} is empty`);
   return [{ scheme: 'bearer', credential }];
 }
 
@@ -96,7 +96,7 @@ function authOfFile({ authFile }: GlobalOptions): AuthOptions[] {
   const source = `--auth-file: ${authFile}`;
   const lines = textOfFile(bytesOfFile('--auth-file', authFile), source).split(/\r\n?|\n/);
   const auth = lines.flatMap((line, at) => (line.trim() === '' ? [] : [parseAuth(line.trim(), `${source}, line ${at + 1}`)]));
-  if (auth.length === 0) throw usage(`${source} is empty; write one SCHEME:CREDENTIAL per line`);
+  if (auth.length === 0) throw usageError(`${source} is empty; write one SCHEME:CREDENTIAL per line`);
   return auth;
 }
 
@@ -104,7 +104,7 @@ function tlsOf(options: GlobalOptions): TlsOptions | null {
   const { tlsCa, tlsCert, tlsKey, tlsServerName } = options;
   const isWanted = options.tls === true || [tlsCa, tlsCert, tlsKey, tlsServerName].some((each) => each !== undefined);
   if (!isWanted) return null;
-  if ((tlsCert === undefined) !== (tlsKey === undefined)) throw usage('--tls-cert and --tls-key must be used together');
+  if ((tlsCert === undefined) !== (tlsKey === undefined)) throw usageError('--tls-cert and --tls-key must be used together');
   return {
     ...(tlsCa !== undefined && { ca: pemOf('--tls-ca', tlsCa) }),
     ...(tlsCert !== undefined && { cert: pemOf('--tls-cert', tlsCert) }),
@@ -127,12 +127,12 @@ export function newContext(options: GlobalOptions, terminal: Terminal): Context 
 }
 
 /** Delay before a progress message. Connecting to a healthy replica takes less time. */
-const QUIET_MS = 1_000;
+const PROGRESS_DELAY_MS = 1_000;
 
 /** Checks the leading and trailing slash of a znode path. The server validates the rest. */
 export function checkPath(path: string): string {
-  if (!path.startsWith('/')) throw usage(`invalid path "${path}": a path must start with /`);
-  if (path.length > 1 && path.endsWith('/')) throw usage(`invalid path "${path}": a path must not end with /`);
+  if (!path.startsWith('/')) throw usageError(`invalid path "${path}": a path must start with /`);
+  if (path.length > 1 && path.endsWith('/')) throw usageError(`invalid path "${path}": a path must not end with /`);
   return path;
 }
 
@@ -159,7 +159,7 @@ export async function withClient<T>(
 }
 
 function openSession(context: Context, onInterrupt: 'stop' | 'work'): Promise<GroveClient> {
-  const patience = setTimeout(() => context.terminal.progress('no replica has responded yet; retrying …'), QUIET_MS);
+  const progressTimer = setTimeout(() => context.terminal.progress('no replica has responded yet; retrying …'), PROGRESS_DELAY_MS);
   const connecting = connect({
     endpoints: context.endpoints,
     shuffleEndpoints: false,
@@ -181,7 +181,7 @@ function openSession(context: Context, onInterrupt: 'stop' | 'work'): Promise<Gr
       throw error;
     })
     .finally(() => {
-      clearTimeout(patience);
+      clearTimeout(progressTimer);
       context.terminal.progress('');
     });
 }
@@ -196,7 +196,7 @@ export function unlessInterrupted<T>(terminal: Pick<Terminal, 'interrupted'>, wo
 }
 
 /** Ctrl-C was pressed before the command finished. */
-export class Interrupted extends Failure {
+export class Interrupted extends CliError {
   constructor() {
     super('interrupted');
   }

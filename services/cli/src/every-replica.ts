@@ -1,22 +1,22 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorCode, GroveError, examine, status as askStatus } from '@grove/client';
 import type { MembershipOptions } from '@grove/client';
-import type { AskedReplica, Silence } from '@grove/console';
+import type { ProbedReplica, ProbeFailure } from '@grove/console';
 import type { Context } from './context';
-import { explain } from './failure';
+import { formatError } from './failure';
 
 /** Response timeout per replica. */
-export const ANSWER_MS = 2_000;
+export const PROBE_TIMEOUT_MS = 2_000;
 /** Healthy replicas respond within this time. After it, members that no endpoint has reached are probed directly. */
-const MOST_ANSWER_MS = 300;
+const TYPICAL_RESPONSE_MS = 300;
 
 /** Returns the options for a diagnostic request to one replica. */
-export function questionOptions({ auth, connection, timeoutMs }: Context): MembershipOptions {
-  return { timeoutMs: Math.min(ANSWER_MS, timeoutMs), auth, ...connection };
+export function probeOptions({ auth, connection, timeoutMs }: Context): MembershipOptions {
+  return { timeoutMs: Math.min(PROBE_TIMEOUT_MS, timeoutMs), auth, ...connection };
 }
 
-export async function askReplica(context: Context, endpoint: string, known: number | null = null): Promise<AskedReplica> {
-  const options = questionOptions(context);
+export async function probeReplica(context: Context, endpoint: string, known: number | null = null): Promise<ProbedReplica> {
+  const options = probeOptions(context);
   const sentMs = Date.now();
   try {
     const examination = await examine(endpoint, options);
@@ -24,16 +24,16 @@ export async function askReplica(context: Context, endpoint: string, known: numb
     const clockAheadMs = { least: clockMs - Date.now(), most: clockMs - sentMs };
     return { endpoint, replica: status.replica, status, examination, silence: null, clockAheadMs };
   } catch (error) {
-    const silence = silenceOf(error, options.timeoutMs);
+    const silence = probeFailureOf(error, options.timeoutMs);
     const answers = silence.kind === 'refuses' || silence.kind === 'old';
     const status = answers ? await askStatus(endpoint, options).catch(() => null) : null;
     return { endpoint, replica: status?.replica ?? known, status, examination: null, silence, clockAheadMs: null };
   }
 }
 
-function silenceOf(error: unknown, timeoutMs = ANSWER_MS): Silence {
+function probeFailureOf(error: unknown, timeoutMs = PROBE_TIMEOUT_MS): ProbeFailure {
   const code = error instanceof GroveError ? error.code : 0;
-  const reason = error instanceof GroveError ? error.message.replace(/^[A-Z]+: /, '') : explain(error);
+  const reason = error instanceof GroveError ? error.message.replace(/^[A-Z]+: /, '') : formatError(error);
   if (code === ErrorCode.OPERATIONTIMEOUT) return { kind: 'hangs', reason: `no response within ${timeoutMs / 1_000} s` };
   if (code === ErrorCode.NOAUTH || code === ErrorCode.AUTHFAILED) return { kind: 'refuses', reason };
   return { kind: code === ErrorCode.UNIMPLEMENTED ? 'old' : 'down', reason };
@@ -43,10 +43,10 @@ function silenceOf(error: unknown, timeoutMs = ANSWER_MS): Silence {
  * Probes every endpoint in parallel, and every member that no endpoint reaches. The result is sorted by replica ID, with unidentified
  * endpoints last.
  */
-export async function askEveryReplica(context: Context): Promise<readonly AskedReplica[]> {
-  const answered: AskedReplica[] = [];
+export async function probeAllReplicas(context: Context): Promise<readonly ProbedReplica[]> {
+  const answered: ProbedReplica[] = [];
   const ask = async (endpoint: string, known: number | null): Promise<void> => {
-    answered.push(await askReplica(context, endpoint, known));
+    answered.push(await probeReplica(context, endpoint, known));
   };
   const endpoints = [...new Set(context.endpoints)];
   const first = endpoints.map((endpoint) => ask(endpoint, null));
@@ -57,7 +57,7 @@ export async function askEveryReplica(context: Context): Promise<readonly AskedR
   await Promise.race([
     Promise.all(first),
     Promise.any(hasAnswered).then(
-      () => sleep(MOST_ANSWER_MS),
+      () => sleep(TYPICAL_RESPONSE_MS),
       () => undefined,
     ),
   ]);
@@ -67,13 +67,13 @@ export async function askEveryReplica(context: Context): Promise<readonly AskedR
     members.filter(({ replica }) => !isReached(replica)).map(({ clientAddress, replica }) => [clientAddress, replica]),
   );
   await Promise.all([...first, ...[...others].filter(([at]) => !endpoints.includes(at)).map(([at, replica]) => ask(at, replica))]);
-  return eachOnce(answered.map((each) => (each.replica === null ? { ...each, replica: others.get(each.endpoint) ?? null } : each)));
+  return deduplicate(answered.map((each) => (each.replica === null ? { ...each, replica: others.get(each.endpoint) ?? null } : each)));
 }
 
 /** Keeps only the most complete response of a replica that was reached at several addresses. */
-function eachOnce(asked: readonly AskedReplica[]): AskedReplica[] {
-  const best = new Map<number | string, AskedReplica>();
-  const worth = ({ status, examination }: AskedReplica): number => Number(status !== null) + Number(examination !== null);
+function deduplicate(asked: readonly ProbedReplica[]): ProbedReplica[] {
+  const best = new Map<number | string, ProbedReplica>();
+  const worth = ({ status, examination }: ProbedReplica): number => Number(status !== null) + Number(examination !== null);
   for (const each of asked) {
     const id = each.replica ?? each.endpoint;
     const other = best.get(id);

@@ -1,7 +1,7 @@
 import { ErrorCode, GroveError } from '@grove/client';
 
 /** An expected error with a one-line message for the user. */
-export class Failure extends Error {
+export class CliError extends Error {
   /** `exitCode` is 1 if the operation failed, and 2 for a usage error. */
   constructor(
     message: string,
@@ -11,8 +11,8 @@ export class Failure extends Error {
   }
 }
 
-export function usage(message: string): Failure {
-  return new Failure(message, 2);
+export function usageError(message: string): CliError {
+  return new CliError(message, 2);
 }
 
 /** Hints appended to server errors. */
@@ -41,8 +41,8 @@ const hints: ReadonlyMap<number, string> = new Map([
 ]);
 
 /** Formats an error as one line for stderr. */
-export function explain(error: unknown): string {
-  if (error instanceof Failure) return error.message;
+export function formatError(error: unknown): string {
+  if (error instanceof CliError) return error.message;
   if (error instanceof GroveError) {
     const hint = hints.get(error.code);
     return hint === undefined ? error.message : `${error.message} (${hint})`;

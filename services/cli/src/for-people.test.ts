@@ -1,14 +1,14 @@
-import { newGrove, ok } from './run-grove.testkit';
-import type { Grove, Ran, RunOptions } from './run-grove.testkit';
+import { newCliFixture, ok } from './run-grove.testkit';
+import type { CliFixture, RunResult, RunOptions } from './run-grove.testkit';
 
-let made: Grove;
+let made: CliFixture;
 
 beforeEach(async () => {
-  made = await newGrove();
+  made = await newCliFixture();
 });
 afterEach(() => made.stop());
 
-const grove = (args: readonly string[], options?: RunOptions): Promise<Ran> => made.run(args, options);
+const grove = (args: readonly string[], options?: RunOptions): Promise<RunResult> => made.run(args, options);
 
 test('binary data is escaped at a terminal and unchanged in a pipe', async () => {
   await grove(['create', '/a', '-'], { stdin: '\x1b[31mred' });

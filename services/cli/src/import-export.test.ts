@@ -2,13 +2,13 @@ import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GroveClient } from '@grove/client';
 import { overwriteData, refuseEphemeral } from './overwrite-data';
-import { newGrove } from './run-grove.testkit';
-import type { Grove } from './run-grove.testkit';
+import { newCliFixture } from './run-grove.testkit';
+import type { CliFixture } from './run-grove.testkit';
 
-let grove: Grove;
+let grove: CliFixture;
 let client: GroveClient;
 beforeEach(async () => {
-  grove = await newGrove();
+  grove = await newCliFixture();
   client = await grove.connect();
   await client.create('/app', '');
 });

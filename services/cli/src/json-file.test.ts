@@ -1,4 +1,4 @@
-import { jsonOfFile } from './json-file';
+import { parseJsonFile } from './json-file';
 
 const text = '[{"op": "create", "path": "/ä", "data": "x"}]\r\n';
 const value: unknown = JSON.parse(text);
@@ -13,7 +13,7 @@ test.each<[string, Buffer]>([
   ['UTF-16BE with a byte-order mark', bigEndian(Buffer.from(`\ufeff${text}`, 'utf16le'))],
   ['UTF-16BE without a byte-order mark', bigEndian(utf16)],
 ])('parses %s', (_, bytes) => {
-  expect(jsonOfFile(bytes, 'parts.json')).toEqual(value);
+  expect(parseJsonFile(bytes, 'parts.json')).toEqual(value);
 });
 
 test.each<[string, Buffer, string]>([
@@ -27,9 +27,9 @@ test.each<[string, Buffer, string]>([
     'parts.json is not UTF-8 or UTF-16 text; save it as UTF-8',
   ],
 ])('%s: the error gives the position or a remedy', (_, bytes, message) => {
-  expect(() => jsonOfFile(bytes, 'parts.json')).toThrow(message);
+  expect(() => parseJsonFile(bytes, 'parts.json')).toThrow(message);
 });
 
 test('a repeated comment, and a key that is repeated with the same value, are accepted', () => {
-  expect(jsonOfFile(Buffer.from('{"//": "a", "//": "b", "op": 1, "op": 1}'), 'parts.json')).toEqual({ '//': 'b', op: 1 });
+  expect(parseJsonFile(Buffer.from('{"//": "a", "//": "b", "op": 1, "op": 1}'), 'parts.json')).toEqual({ '//': 'b', op: 1 });
 });

@@ -1,17 +1,17 @@
 import { parse } from '@humanwhocodes/momoa';
 import type { ValueNode } from '@humanwhocodes/momoa';
-import { usage } from './failure';
+import { usageError } from './failure';
 import { textOfFile } from './text-file';
 
 /** Parses a JSON file. Errors name the file as `what` and give the position of the syntax error. */
-export function jsonOfFile(bytes: Uint8Array, what: string): unknown {
+export function parseJsonFile(bytes: Uint8Array, what: string): unknown {
   const text = textOfFile(bytes, what);
-  if (text.trim() === '') throw usage(`${what} is empty`);
+  if (text.trim() === '') throw usageError(`${what} is empty`);
   let value: unknown;
   try {
     value = JSON.parse(text);
   } catch (error) {
-    throw usage(`${what} is not valid JSON: ${placeOf(text) ?? (error instanceof Error ? error.message : String(error))}`);
+    throw usageError(`${what} is not valid JSON: ${syntaxErrorPosition(text) ?? (error instanceof Error ? error.message : String(error))}`);
   }
   refuseDuplicateKeys(parse(text).body, text, what);
   return value;
@@ -26,7 +26,7 @@ function refuseDuplicateKeys(node: ValueNode, text: string, what: string): void 
     const key = name.type === 'String' ? name.value : name.name;
     const source = text.slice(value.loc.start.offset, value.loc.end.offset);
     if ((seen.get(key) ?? source) !== source && !/^(?:\/\/|#|_*comment)/i.test(key)) {
-      throw usage(`${what}, line ${name.loc.start.line}: the key ${JSON.stringify(key)} appears twice in one object; remove one`);
+      throw usageError(`${what}, line ${name.loc.start.line}: the key ${JSON.stringify(key)} appears twice in one object; remove one`);
     }
     seen.set(key, source);
     refuseDuplicateKeys(value, text, what);
@@ -34,7 +34,7 @@ function refuseDuplicateKeys(node: ValueNode, text: string, what: string): void 
 }
 
 /** Returns the line and column of a syntax error, which JSON.parse does not report. */
-function placeOf(text: string): string | null {
+function syntaxErrorPosition(text: string): string | null {
   try {
     parse(text);
     return null;

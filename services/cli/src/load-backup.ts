@@ -1,6 +1,6 @@
 import type * as Backup from '@grove/backup';
 import { unlessInterrupted } from './context';
-import { usage } from './failure';
+import { usageError } from './failure';
 import { megabytes } from './format';
 import { Progress } from './screen/progress';
 import type { Terminal } from './terminal';
@@ -15,7 +15,7 @@ export interface LoadedBackup {
 
 /** Loads a backup and verifies all of its content. Ctrl-C aborts it. */
 export async function loadBackup(terminal: Pick<Terminal, 'progress' | 'interrupted'>, file: string): Promise<LoadedBackup> {
-  if (file === '-') throw usage('a backup cannot be read from standard input; save it to a file first');
+  if (file === '-') throw usageError('a backup cannot be read from standard input; save it to a file first');
   const { SavedState, openBackup } = await backupPackage();
   const backup = await openBackup(file);
   const progress = new Progress(terminal, `reading ${file}:`, { total: backup.bytes, amount: megabytes });

@@ -7,7 +7,7 @@ import { elect, lock } from './verbs/lock';
 
 /** Declares `grove lock`, `grove elect` and `grove holders`. */
 
-const commandForm = `
+const commandHelp = `
 Environment variables passed to COMMAND:
   GROVE_LOCK_PATH   PATH
   GROVE_LOCK_TOKEN  the fencing token, which increases with each new holder. Send it with every write, and have
@@ -27,10 +27,10 @@ Processes and signals:
   - At a terminal on systems other than Linux, only COMMAND itself is tracked. Start the last line of a script
     with exec.`;
 
-const lockForm = `
+const lockHelp = `
 Waiters acquire the lock in FIFO order. If the holder crashes, the next waiter acquires the lock after the
 holder's session expires (10 seconds). Shared holders can run together, but never with an exclusive holder.
-${commandForm}
+${commandHelp}
 
 Exit codes: that of COMMAND (128 + N if signal N terminated it); 75 if the lock was not acquired within --wait;
 1 if the lock was lost or no replica is reachable.
@@ -43,11 +43,11 @@ Examples:
 A cron job that finishes within a second can run again on a machine whose clock is behind. To prevent this, add
 a short sleep at the end of the job.`;
 
-const electForm = `
+const electHelp = `
 Keeps COMMAND running on one machine. Start this command on several machines, and the elected leader runs
 COMMAND. If COMMAND exits, grove exits and another candidate takes over. If leadership is lost, grove terminates
 COMMAND and rejoins the election as soon as the cluster is reachable.
-${commandForm}
+${commandHelp}
 
 Exit codes: that of COMMAND; 75 if not elected within --wait; with --once, 1 if leadership was lost.
 
@@ -55,7 +55,7 @@ Examples:
   grove elect /leaders/scheduler -- ./scheduler          run on each machine, under a supervisor such as systemd
   grove holders /leaders/scheduler                       show the leader and the candidates`;
 
-const holdersForm = `
+const holdersHelp = `
 Lists holders and waiters in queue order, including clients of the TypeScript recipes, RecipeService, Curator
 and kazoo. To evict a holder, delete its lock node (the "znode" field of --output json).
 
@@ -88,16 +88,16 @@ export function addLockCommands(program: Command, toAction: ToAction): void {
   running('lock', 'run a command while holding a lock')
     .option('--shared', 'acquire a shared (read) lock')
     .option('--permits <number>', 'allow this many concurrent holders (semaphore)', parsePositiveInteger)
-    .addHelpText('after', lockForm)
+    .addHelpText('after', lockHelp)
     .action(toAction(lock));
   running('elect', 'run a command while elected leader, and rejoin the election if leadership is lost')
     .option('--once', 'exit with code 1 if leadership is lost')
-    .addHelpText('after', electForm)
+    .addHelpText('after', electHelp)
     .action(toAction(elect));
   program
     .command('holders <path>')
     .description('list the holders and waiters of a lock, semaphore or election')
     .option('-f, --follow', 'print the list again after every change, until Ctrl-C')
-    .addHelpText('after', holdersForm)
+    .addHelpText('after', holdersHelp)
     .action(toAction(holders));
 }

@@ -6,7 +6,7 @@ import { LockQueue } from '@grove/lock-rules';
 const KIND_NAMES = { exclusive: 'exclusive', write: 'exclusive', read: 'shared', semaphore: 'permit' } as const;
 
 /** A holder or waiter of a lock, semaphore or election. */
-export interface Place {
+export interface QueueEntry {
   readonly znode: string;
   readonly holds: boolean;
   readonly kind: (typeof KIND_NAMES)[keyof typeof KIND_NAMES];
@@ -20,7 +20,7 @@ export interface Place {
 }
 
 /** Returns the holders and waiters in queue order, or an empty list if the path does not exist. */
-export async function readQueue(client: GroveClient, path: string): Promise<readonly Place[]> {
+export async function readQueue(client: GroveClient, path: string): Promise<readonly QueueEntry[]> {
   const children = new Map<string, Child>();
   try {
     for await (const child of client.children(path, { withData: true, withStat: true, consistency: 'linearizable' })) {
@@ -31,7 +31,7 @@ export async function readQueue(client: GroveClient, path: string): Promise<read
     return [];
   }
   const queue = new LockQueue([...children.keys()]);
-  return queue.nodes.flatMap(({ name, kind }, at): Place | [] => {
+  return queue.nodes.flatMap(({ name, kind }, at): QueueEntry | [] => {
     const child = children.get(name);
     if (child === undefined || kind === 'instance') return [];
     const { stat, data } = child;
@@ -48,7 +48,7 @@ export async function readQueue(client: GroveClient, path: string): Promise<read
 }
 
 /** Returns the name for display. Other clients choose it, so control characters are replaced. */
-export function shownName({ name }: Place): string {
+export function shownName({ name }: QueueEntry): string {
   return name === '' ? '-' : name.replace(/\p{Cc}/gu, '?');
 }
 

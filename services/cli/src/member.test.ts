@@ -1,11 +1,11 @@
 import { ErrorCode } from '@grove/client';
-import { newGrove, type Grove, type Ran, type RunOptions } from './run-grove.testkit';
+import { newCliFixture, type CliFixture, type RunResult, type RunOptions } from './run-grove.testkit';
 
-let made: Grove;
-const grove = (...args: string[]): Promise<Ran> => made.run(['--auth', 'digest:super:secret', 'member', ...args]);
+let made: CliFixture;
+const grove = (...args: string[]): Promise<RunResult> => made.run(['--auth', 'digest:super:secret', 'member', ...args]);
 
 beforeEach(async () => {
-  made = await newGrove();
+  made = await newCliFixture();
 });
 afterEach(() => made.stop());
 
@@ -60,7 +60,7 @@ test('adds and promotes observers, demotes voters, and replaces voters', async (
 
 test('at a terminal, add waits until the replica has caught up, and Ctrl-C stops only the waiting', async () => {
   const { server } = made;
-  const add = (replica: number, options: RunOptions): Promise<Ran> =>
+  const add = (replica: number, options: RunOptions): Promise<RunResult> =>
     made.run(['member', 'add', `${replica}=h${replica}:7420`], { person: 'plain', ...options });
   const adding = add(4, {});
   while (server.changes.length < 2) await new Promise((resolve) => setTimeout(resolve, 5));
@@ -124,7 +124,7 @@ test.each([
 ])(
   'fails over for both listing and changing members if the first replica %s',
   async (_what, code) => {
-    const silent = await newGrove();
+    const silent = await newCliFixture();
     try {
       silent.server.listCode = code;
       const endpoints = `${silent.endpoint},${made.endpoint}`;

@@ -1,4 +1,4 @@
-import { usage } from './failure';
+import { usageError } from './failure';
 
 /**
  * Validates the fields of a `grove multi` operation. A field is rejected if ignoring it could produce a result that the user does not
@@ -27,17 +27,17 @@ export function checkFields(part: Readonly<Record<string, unknown>>, number: num
   const allowed = [...COMMON_FIELDS, ...own];
   for (const [name, value] of Object.entries(part)) {
     if (!allowed.includes(name) && !isCommentKey(name) && !hasNoEffect(part['op'], name, value)) {
-      throw usage(`part ${number}: unexpected field ${JSON.stringify(name)}; this "op" accepts ${allowed.join(', ')} and comment`);
+      throw usageError(`part ${number}: unexpected field ${JSON.stringify(name)}; this "op" accepts ${allowed.join(', ')} and comment`);
     }
     if (FLAGS.includes(name) && value !== null && typeof value !== 'boolean')
-      throw usage(`part ${number}: "${name}" must be true or false`);
+      throw usageError(`part ${number}: "${name}" must be true or false`);
   }
   const version = part['version'] ?? -1;
   if (typeof version !== 'number' || !Number.isInteger(version) || version < -1 || version > VERSION_MAX) {
-    throw usage(`part ${number}: "version" must be an integer from 0 to ${VERSION_MAX}, or -1 for any version`);
+    throw usageError(`part ${number}: "version" must be an integer from 0 to ${VERSION_MAX}, or -1 for any version`);
   }
   const problem = dataProblem(typeof part['data'] === 'string' ? part['data'] : '', part['encoding'] ?? 'utf8');
-  if (problem !== null) throw usage(`part ${number}: ${problem}`);
+  if (problem !== null) throw usageError(`part ${number}: ${problem}`);
 }
 
 /** Generated files often carry the fields of every "op", with their zero values. */

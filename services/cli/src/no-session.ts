@@ -1,8 +1,8 @@
 import { ErrorCode, GroveError, status } from '@grove/client';
 import type { TlsOptions } from '@grove/client';
-import { Failure } from './failure';
+import { CliError } from './failure';
 
-const ASKED_MS_MAX = 1_000;
+const STATUS_TIMEOUT_MS = 1_000;
 
 /** Replaces a connection error with a more specific one if a replica is reachable but has no leader. */
 export async function explainNoSession(
@@ -13,7 +13,7 @@ export async function explainNoSession(
   const { endpoints, connection } = context;
   const answers = await Promise.all(
     endpoints.map((endpoint) =>
-      status(endpoint, { timeoutMs: ASKED_MS_MAX, ...connection }).then(
+      status(endpoint, { timeoutMs: STATUS_TIMEOUT_MS, ...connection }).then(
         ({ leader }) => ({ endpoint, leader }),
         () => null,
       ),
@@ -21,7 +21,7 @@ export async function explainNoSession(
   );
   const leaderless = answers.filter((answer) => answer?.leader === 0).map((answer) => answer?.endpoint);
   if (leaderless.length === 0) return error;
-  return new Failure(
+  return new CliError(
     `no leader: ${leaderless.join(', ')} ${leaderless.length === 1 ? 'is' : 'are'} up, but the cluster needs a quorum. Start the other replicas, or use --read-only for stale reads; ` +
       'if the other replicas are permanently lost, see `grove-replica recover --help`',
   );

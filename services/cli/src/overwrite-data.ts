@@ -1,13 +1,13 @@
 import type { GroveClient, Stat } from '@grove/client';
-import { Failure } from './failure';
-import { patiently } from './patiently';
+import { CliError } from './failure';
+import { retryThrottled } from './patiently';
 
 /** Returns the error if the data must not be written into this znode, or null. */
-export type TargetCheck = (path: string, stat: Stat) => Failure | null;
+export type TargetCheck = (path: string, stat: Stat) => CliError | null;
 
 export const refuseEphemeral: TargetCheck = (path, { kind }) =>
   kind === 'ephemeral'
-    ? new Failure(`${path} is ephemeral, so data written to it would be deleted with its session. Delete it, then run the command again`)
+    ? new CliError(`${path} is ephemeral, so data written to it would be deleted with its session. Delete it, then run the command again`)
     : null;
 
 /**
@@ -15,8 +15,8 @@ export const refuseEphemeral: TargetCheck = (path, { kind }) =>
  * replacement), so the check is repeated on the result: a znode that was replaced in between is reported as a failure.
  */
 export async function overwriteData(client: GroveClient, path: string, data: Uint8Array | null, check: TargetCheck): Promise<void> {
-  const before = await patiently(() => client.exists(path), client);
+  const before = await retryThrottled(() => client.exists(path), client);
   const failure =
-    (before === null ? null : check(path, before)) ?? check(path, (await patiently(() => client.setData(path, data), client)).stat);
+    (before === null ? null : check(path, before)) ?? check(path, (await retryThrottled(() => client.setData(path, data), client)).stat);
   if (failure !== null) throw failure;
 }

@@ -4,7 +4,7 @@ import type { GroveClient } from '@grove/client';
 const THROTTLED_MS_MIN = 50;
 
 /** Retries `work` after THROTTLEDOP, for at most the client's `giveUpAfterMs` (`--timeout`). */
-export async function patiently<T>(work: () => Promise<T>, client: Pick<GroveClient, 'giveUpAfterMs'>): Promise<T> {
+export async function retryThrottled<T>(work: () => Promise<T>, client: Pick<GroveClient, 'giveUpAfterMs'>): Promise<T> {
   let deadlineMs: number | undefined;
   for (;;) {
     try {

@@ -1,6 +1,6 @@
 import { ErrorCode, GroveError, changePolicy, type AccessPolicy, type GroveClient } from '@grove/client';
 import { withClient, type Context } from './context';
-import { Failure } from './failure';
+import { CliError } from './failure';
 
 const explanations: ReadonlyMap<number, string> = new Map([
   [ErrorCode.NONODE, 'this cluster has no access policy; create one with `grove access init`'],
@@ -17,8 +17,8 @@ export function withPolicy<T>(
   return withClient(context, work).catch((error: unknown) => {
     if (!(error instanceof GroveError)) throw error;
     const explanation = own.get(error.code) ?? explanations.get(error.code);
-    if (explanation !== undefined) throw new Failure(explanation);
-    throw error.code === ErrorCode.BADARGUMENTS ? new Failure(`${error.message} (nothing was changed; see grove access --help)`) : error;
+    if (explanation !== undefined) throw new CliError(explanation);
+    throw error.code === ErrorCode.BADARGUMENTS ? new CliError(`${error.message} (nothing was changed; see grove access --help)`) : error;
   });
 }
 

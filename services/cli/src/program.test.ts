@@ -1,16 +1,16 @@
 import { mkdirSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { FakeServer } from '../../../packages/client/src/testing/fake-server';
-import { newGrove, ok } from './run-grove.testkit';
-import type { Grove, Ran, RunOptions } from './run-grove.testkit';
+import { newCliFixture, ok } from './run-grove.testkit';
+import type { CliFixture, RunResult, RunOptions } from './run-grove.testkit';
 
-let made: Grove;
+let made: CliFixture;
 let server: FakeServer;
 let endpoint: string;
 let folder: string;
 
 beforeEach(async () => {
-  made = await newGrove();
+  made = await newCliFixture();
   ({ server, endpoint, folder } = made);
 });
 
@@ -18,7 +18,7 @@ afterEach(() => {
   made.stop();
 });
 
-const grove = (args: readonly string[], options?: RunOptions): Promise<Ran> => made.run(args, options);
+const grove = (args: readonly string[], options?: RunOptions): Promise<RunResult> => made.run(args, options);
 
 test('--version prints the package version', async () => {
   const { version } = JSON.parse(readFileSync(join(__dirname, '..', 'package.json'), 'utf8')) as { version: string };

@@ -12,7 +12,7 @@ import { addConsoleCommand } from './console-command';
 import { Interrupted, newContext } from './context';
 import type { Context, GlobalOptions } from './context';
 import { addDiagnosisCommands } from './diagnosis-commands';
-import { Failure, explain } from './failure';
+import { CliError, formatError } from './failure';
 import { addLockCommands } from './lock-commands';
 import { colored } from './screen/piece';
 import { screenOf } from './screen/screen';
@@ -166,8 +166,8 @@ function addStartCommand(program: Command, { terminal, setExitCode }: Invocation
 function reportError(error: unknown, terminal: Terminal): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
   if (error instanceof Interrupted) return 130;
-  screenOf(terminal).note(colored('red', 'grove:'), ` ${explain(error)}`);
-  return error instanceof Failure ? error.exitCode : 1;
+  screenOf(terminal).note(colored('red', 'grove:'), ` ${formatError(error)}`);
+  return error instanceof CliError ? error.exitCode : 1;
 }
 
 function descendantsOf(command: Command): Command[] {

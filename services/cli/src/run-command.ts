@@ -2,12 +2,12 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { explain } from './failure';
+import { formatError } from './failure';
 import { startWatchdog } from './job-watchdog';
 import { isInBackground, ownSession, sharedSession } from './job-processes';
 import type { JobProcesses } from './job-processes';
 
-const PASSED_ON = [
+const FORWARDED_SIGNALS = [
   'SIGINT',
   'SIGTERM',
   'SIGHUP',
@@ -51,7 +51,7 @@ export async function runCommand(command: readonly string[], options: CommandOpt
   let job: JobProcesses = { targets: () => [] };
   const kill = (name: NodeJS.Signals): void => job.targets().forEach((target) => sendSignal(target, name));
   // Ctrl-C reaches the command directly, and many programs treat a second SIGINT as a request to skip their cleanup.
-  const passOn = (name: NodeJS.Signals): void => {
+  const forwardSignal = (name: NodeJS.Signals): void => {
     if (name !== 'SIGINT' || !isAtTerminal || isInBackground()) kill(name);
   };
   // If this process were suspended, the lock would expire and the command could run concurrently with the next holder.
@@ -70,14 +70,14 @@ export async function runCommand(command: readonly string[], options: CommandOpt
     };
     killTimer = setTimeout(killAll, graceMs);
   };
-  for (const name of PASSED_ON) process.on(name, passOn);
+  for (const name of FORWARDED_SIGNALS) process.on(name, forwardSignal);
   process.on('SIGTSTP', refuseToSuspend);
   const watchdog = startWatchdog(graceMs, isAtTerminal ? environment : null);
   try {
     const child = spawn(file, args, { stdio: 'inherit', env: { ...process.env, ...environment }, detached: !isAtTerminal });
     if (child.pid === undefined) {
       const [error] = (await once(child, 'error')) as [NodeJS.ErrnoException];
-      note(`grove: ${file}: ${error.code === 'ENOENT' ? 'command not found' : explain(error)}`);
+      note(`grove: ${file}: ${error.code === 'ENOENT' ? 'command not found' : formatError(error)}`);
       return error.code === 'ENOENT' ? 127 : 126;
     }
     job = isAtTerminal
@@ -98,7 +98,7 @@ export async function runCommand(command: readonly string[], options: CommandOpt
     clearTimeout(killTimer);
     clearInterval(trackTimer);
     signal.removeEventListener('abort', end);
-    for (const name of PASSED_ON) process.off(name, passOn);
+    for (const name of FORWARDED_SIGNALS) process.off(name, forwardSignal);
     process.off('SIGTSTP', refuseToSuspend);
   }
 }

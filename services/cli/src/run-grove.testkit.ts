@@ -8,7 +8,7 @@ import { run } from './program';
 import type { Terminal } from './terminal';
 
 /** The exit code and output of a command. */
-export interface Ran {
+export interface RunResult {
   readonly code: number;
   readonly out: string;
   readonly err: string;
@@ -25,19 +25,19 @@ export interface RunOptions {
 }
 
 /** Runs the CLI against a fake replica. */
-export interface Grove {
+export interface CliFixture {
   readonly server: FakeServer;
   readonly endpoint: string;
   /** An empty temporary directory. */
   readonly folder: string;
-  run(args: readonly string[], options?: RunOptions): Promise<Ran>;
+  run(args: readonly string[], options?: RunOptions): Promise<RunResult>;
   connect(): Promise<GroveClient>;
   stop(): void;
 }
 
-export const ok = (out: string): Ran => ({ code: 0, out, err: '' });
+export const ok = (out: string): RunResult => ({ code: 0, out, err: '' });
 
-export async function newGrove(): Promise<Grove> {
+export async function newCliFixture(): Promise<CliFixture> {
   const server = new FakeServer();
   const endpoint = await server.listen();
   const folder = mkdtempSync(join(tmpdir(), 'grove-cli-'));

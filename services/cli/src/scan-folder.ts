@@ -1,6 +1,6 @@
 import { readFile, readdir, realpath, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { Failure } from './failure';
+import { CliError } from './failure';
 import { DATA_FILE } from './file-kind';
 import { PATH_FILE_SUFFIX, aliasOf, isAlias } from './long-names';
 import { textOfFile } from './text-file';
@@ -11,9 +11,9 @@ export interface ScannedEntry {
   readonly source: string;
   /** Znode path relative to the scanned directory, such as `/a/b`. Empty for the directory itself. */
   readonly path: string;
-  readonly isFolder: boolean;
+  readonly isDirectory: boolean;
   /** True for a `DATA_FILE`, which holds the data of its directory. `path` is then the directory's path. */
-  readonly isOfFolder?: true;
+  readonly isDirectoryData?: true;
   /** File size at the time of the scan. */
   readonly byteLength: number;
 }
@@ -52,8 +52,8 @@ export function nameProblem(name: Buffer): string | null {
  * Scans a directory recursively, following symbolic links. Skips cyclic and dangling links, sockets, pipes and devices. Throws on an
  * invalid znode name, so the import fails before its first write.
  */
-export async function scanFolder(folder: string): Promise<Scan> {
-  const entries: ScannedEntry[] = [{ source: folder, path: '', isFolder: true, byteLength: 0 }];
+export async function scanDirectory(folder: string): Promise<Scan> {
+  const entries: ScannedEntry[] = [{ source: folder, path: '', isDirectory: true, byteLength: 0 }];
   const skipped: string[] = [];
   const visit = async (source: string, path: string, above: readonly string[]): Promise<void> => {
     const names = await readdir(source, { encoding: 'buffer' });
@@ -62,13 +62,13 @@ export async function scanFolder(folder: string): Promise<Scan> {
       const text = name.toString('utf8');
       const ofFolder = text === DATA_FILE ? await fileAt(join(source, text)) : null;
       if (ofFolder !== null) {
-        entries.push({ source: join(source, text), path, isFolder: false, isOfFolder: true, byteLength: ofFolder.size });
+        entries.push({ source: join(source, text), path, isDirectory: false, isDirectoryData: true, byteLength: ofFolder.size });
         continue;
       }
       if (text.endsWith(PATH_FILE_SUFFIX) && isAlias(text.slice(0, -PATH_FILE_SUFFIX.length))) continue;
       const problem = isAlias(text) ? null : nameProblem(name);
       if (problem !== null)
-        throw new Failure(`${JSON.stringify(join(source, text))} is not a valid znode name: ${problem}. Nothing was imported; rename it first`);
+        throw new CliError(`${JSON.stringify(join(source, text))} is not a valid znode name: ${problem}. Nothing was imported; rename it first`);
       const child = join(source, text);
       const childPath = path + (isAlias(text) ? await pathOfAlias(child, text) : `/${text}`);
       let found;
@@ -80,14 +80,14 @@ export async function scanFolder(folder: string): Promise<Scan> {
         continue;
       }
       if (found.isFile()) {
-        entries.push({ source: child, path: childPath, isFolder: false, byteLength: found.size });
+        entries.push({ source: child, path: childPath, isDirectory: false, byteLength: found.size });
       } else if (found.isDirectory()) {
         const real = await realpath(child);
         if (above.includes(real)) {
           skipped.push(`${child}: symbolic link to a parent directory`);
           continue;
         }
-        entries.push({ source: child, path: childPath, isFolder: true, byteLength: 0 });
+        entries.push({ source: child, path: childPath, isDirectory: true, byteLength: 0 });
         await visit(child, childPath, [...above, real]);
       } else {
         skipped.push(`${child}: not a regular file or directory`);
@@ -106,7 +106,7 @@ async function pathOfAlias(source: string, alias: string): Promise<string> {
   const file = source + PATH_FILE_SUFFIX;
   const path = (await fileAt(file)) === null ? '' : textOfFile(await readFile(file), file).replace(/[\r\n]+$/, '');
   if (path.startsWith('/') && aliasOf(path) === alias) return path;
-  throw new Failure(`${file} is missing or was modified, so the znode's name is unknown. Nothing was imported; export it again`);
+  throw new CliError(`${file} is missing or was modified, so the znode's name is unknown. Nothing was imported; export it again`);
 }
 
 /** Returns null unless the path is a regular file. */

@@ -1,7 +1,7 @@
 import { Argument, Option } from 'commander';
 import type { Command } from 'commander';
 import type { Context } from './context';
-import { behindBreaks, candidatesOf, completionOf } from './shell/completion';
+import { afterWordBreak, candidatesOf, completionOf } from './shell/completion';
 import { localFiles } from './shell/local-files';
 import { completionScripts } from './shell/scripts';
 import { shell } from './shell/shell';
@@ -12,7 +12,7 @@ import type { Terminal } from './terminal';
 
 /** Declares `grove shell` and `grove completion`. */
 
-const shellForm = `
+const shellHelp = `
 Keys:
   Tab      complete commands, options, znode paths and file names; press twice to list the candidates
   Ctrl-C   interrupt the running command, or discard the current line
@@ -27,7 +27,7 @@ the end of a line continues the command; otherwise, quotes cannot span lines.
 Global options apply to every line: grove --auth digest:bob:secret shell
 To run commands from a file, use grove shell < FILE. The exit code is that of the last command.`;
 
-const completionForm = `
+const completionHelp = `
 Setup:
   bash   eval "$(grove completion bash)"        in ~/.bashrc
   zsh    eval "$(grove completion zsh)"         in ~/.zshrc, after compinit
@@ -47,13 +47,13 @@ export function addShellCommands(program: Command, { context, terminal, runLine,
   program
     .command('shell')
     .description('start an interactive shell with history and tab completion')
-    .addHelpText('after', shellForm)
+    .addHelpText('after', shellHelp)
     .action(async () => end(await shell(terminal, context, program, runLine)));
   program
     .command('completion')
     .description('print a completion script for bash, zsh or fish')
     .addArgument(new Argument('<shell>').choices(Object.keys(completionScripts)))
-    .addHelpText('after', completionForm)
+    .addHelpText('after', completionHelp)
     .action((name: keyof typeof completionScripts) => terminal.out(completionScripts[name]));
   program
     .command('complete [words...]', { hidden: true })
@@ -71,7 +71,7 @@ export function addShellCommands(program: Command, { context, terminal, runLine,
       const found =
         line === undefined
           ? await candidatesOf(program, words.length === 0 ? [''] : words, sources)
-          : behindBreaks(await completionOf(program, line, sources));
+          : afterWordBreak(await completionOf(program, line, sources));
       terminal.out(found.map((each) => `${each}\n`).join(''));
     });
 }

@@ -7,7 +7,7 @@ import { saveBackup } from './verbs/snapshot-save';
 
 /** Declares `grove snapshot` and its subcommands. */
 
-const saveForm = `
+const saveHelp = `
 The backup contains all data, ACLs, password hashes and sessions. It is created with mode 0600; treat it as a
 secret. Requires the superuser (--superuser-digest on the replicas): pass --auth digest:USER:PASSWORD, or set
 GROVE_AUTH to keep the password out of the process list.
@@ -30,7 +30,7 @@ Examples:
   grove snapshot save - | ssh vault 'cat > grove.backup'
   grove snapshot save --dir /backup --keep 7       run daily from cron or deploy/kubernetes/backup.yaml`;
 
-const inspectForm = `
+const inspectHelp = `
 Without a path, shows when and from which cluster the backup was taken, and a summary of its contents. With a
 path, shows that znode and the size of each child's subtree. Loads and verifies the whole file. Needs no cluster.
 
@@ -39,7 +39,7 @@ Examples:
   grove snapshot inspect FILE /app                 check a subtree before restoring it
   grove snapshot inspect FILE /app/config --data > config.json`;
 
-const restoreForm = `
+const restoreHelp = `
 Recreates the subtree at PATH in the running cluster, at the same path or at TARGET, with its data, ACLs, znode
 kinds and TTLs. Prints the plan before writing. Run it as the superuser, or as an identity that the restored ACLs
 allow to create children.
@@ -67,14 +67,14 @@ export function addSnapshotCommands(parent: Command, toAction: ToAction): void {
     .option('--force', 'overwrite the file if it exists')
     .option('--dir <dir>', 'save into this directory under a generated name')
     .option('--keep <number>', 'with --dir: keep this many backups of the cluster and delete older ones', parsePositiveInteger)
-    .addHelpText('after', saveForm)
+    .addHelpText('after', saveHelp)
     .action(toAction(saveBackup));
   snapshot
     .command('inspect <file> [path]')
     .description('summarize a backup or show one of its znodes')
     .option('-R, --recursive', 'list the paths of all descendants')
     .option('-d, --data', "print only the znode's data")
-    .addHelpText('after', inspectForm)
+    .addHelpText('after', inspectHelp)
     .action(toAction(inspectBackup));
   snapshot
     .command('verify <file>')
@@ -86,6 +86,6 @@ export function addSnapshotCommands(parent: Command, toAction: ToAction): void {
     .option('--dry-run', 'print the plan without changing anything')
     .option('--missing-only', 'create missing znodes and leave existing ones unchanged')
     .option('--force', 'create missing znodes and overwrite data and ACLs that differ')
-    .addHelpText('after', restoreForm)
+    .addHelpText('after', restoreHelp)
     .action(toAction(restoreBackup));
 }

@@ -8,18 +8,18 @@ import type { FakeSnapshot } from '../../../packages/client/src/testing/fake-ser
 import { TreeDriver } from '../../../packages/tree/src/testing/tree-driver';
 import { planRestore } from './restore/restore-plan';
 import { writeRestored } from './restore/write-restored';
-import { newGrove, ok } from './run-grove.testkit';
-import type { Grove, Ran, RunOptions } from './run-grove.testkit';
+import { newCliFixture, ok } from './run-grove.testkit';
+import type { CliFixture, RunResult, RunOptions } from './run-grove.testkit';
 
 const bob = [{ rights: 31, identity: { scheme: 'digest', id: `bob:${'a'.repeat(27)}=` } }];
 const text = (data: string): Uint8Array => Buffer.from(data);
 
-let made: Grove;
+let made: CliFixture;
 let file: string;
-const snapshot = (args: readonly string[], options?: RunOptions): Promise<Ran> => made.run(['snapshot', ...args], options);
+const snapshot = (args: readonly string[], options?: RunOptions): Promise<RunResult> => made.run(['snapshot', ...args], options);
 
 beforeEach(async () => {
-  made = await newGrove();
+  made = await newCliFixture();
   file = join(made.folder, 'saved');
   made.server.snapshot = snapshotOf(sample());
 });
@@ -85,7 +85,7 @@ describe('grove snapshot save', () => {
   });
 
   test('prefers a follower to the leader, and fails over if a replica fails midway', async () => {
-    const follower = await newGrove();
+    const follower = await newCliFixture();
     try {
       follower.server.role = 'follower';
       follower.server.snapshot = { ...snapshotOf(sample()), breaksAfter: 2 };

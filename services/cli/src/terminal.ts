@@ -1,5 +1,5 @@
 import { fstatSync } from 'node:fs';
-import { cutTo } from './screen/text-width';
+import { truncateToWidth } from './screen/text-width';
 import { failOnClosedPipe, outputFlushed, writeOutput } from './standard-output';
 
 /** The I/O of a command: the process's standard streams, or fakes in tests. */
@@ -48,7 +48,7 @@ export function processTerminal(): Terminal {
       if (!process.stderr.isTTY) return;
       clear();
       // Truncate the line, because a wrapped line cannot be erased.
-      process.stderr.write(cutTo(line, (process.stderr.columns || 80) - 1));
+      process.stderr.write(truncateToWidth(line, (process.stderr.columns || 80) - 1));
       hasProgress = line !== '';
     },
     isInteractive: process.stdout.isTTY,

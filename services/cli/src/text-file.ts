@@ -1,4 +1,4 @@
-import { usage } from './failure';
+import { usageError } from './failure';
 
 /** Byte order marks. */
 const marks = [
@@ -12,7 +12,7 @@ export function textOfFile(bytes: Uint8Array, what: string): string {
   try {
     return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
   } catch {
-    throw usage(`${what} is not UTF-8 or UTF-16 text; save it as UTF-8`);
+    throw usageError(`${what} is not UTF-8 or UTF-16 text; save it as UTF-8`);
   }
 }
 
@@ -24,7 +24,7 @@ export function pemOfFile(bytes: Uint8Array, what: string): Uint8Array {
   const text = encoding === 'utf-8' ? Buffer.from(bytes).toString('latin1') : new TextDecoder(encoding).decode(bytes);
   const start = text.indexOf(PEM_START);
   if (start < 0)
-    throw usage(
+    throw usageError(
       `${what} is not a PEM file: "${PEM_START}" is missing. To convert a DER certificate, run \`openssl x509 -inform der -in FILE\``,
     );
   return Buffer.from(text.slice(start).replace(/[ \t]*(?:\r\n?|\n)[ \t]*/g, '\n'), 'latin1');

@@ -19,8 +19,8 @@ import {
 } from '@grove/wire';
 import { readConfiguration } from './configuration/configuration';
 import { openStores } from './disk/stores';
-import { Replica, type Listening } from './lifecycle';
-import { filesOf, TestAuthority } from './testing/certificates.testkit';
+import { Replica, type BoundPorts } from './lifecycle';
+import { writeTempFiles, TestAuthority } from './testing/certificates.testkit';
 import { SilentLogger } from './testing/silent-logger.testkit';
 
 /** These tests run a complete single-replica cluster with TLS, a real engine and real storage. */
@@ -28,11 +28,11 @@ describe('client authentication', () => {
   const authority = new TestAuthority('CN=Root');
   const server = authority.issue('CN=server');
   const folder = mkdtempSync(join(tmpdir(), 'grove-access-'));
-  const files = filesOf({ cert: server.cert, key: server.key, ca: authority.cert });
+  const files = writeTempFiles({ cert: server.cert, key: server.key, ca: authority.cert });
   const logger = new SilentLogger();
   const passwords = ['open-sesame-1', 'open-sesame-2', 'test-of-super'];
   let replica: Replica;
-  let ports: Listening;
+  let ports: BoundPorts;
 
   beforeAll(async () => {
     const result = readConfiguration(

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { AskedThread, QuestionTooLarge } from './asked-thread';
+import { LazyWorker, RequestTooLargeError } from './asked-thread';
 
 const folder = mkdtempSync(join(tmpdir(), 'grove-asked-thread-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -18,11 +18,11 @@ test("only the request that exhausts the worker's memory fails, with the reason"
   );
   const lost: string[] = [];
   const options = { file, lingerMs: 60_000, heapMegabytesMax: 16, lost: (reason: string) => lost.push(reason) };
-  const thread = new AskedThread<{ what: string }, { id: number; answer: string }>(options);
+  const thread = new LazyWorker<{ what: string }, { id: number; answer: string }>(options);
   const questions = ['one', 'everything', 'two', 'everything', 'three'];
-  const answers = await Promise.allSettled(questions.map((what, index) => thread.ask({ what }, 'bytes', Uint8Array.of(index))));
+  const answers = await Promise.allSettled(questions.map((what, index) => thread.request({ what }, 'bytes', Uint8Array.of(index))));
   thread.close();
-  const seen = answers.map((each) => (each.status === 'fulfilled' ? each.value.answer : each.reason instanceof QuestionTooLarge));
+  const seen = answers.map((each) => (each.status === 'fulfilled' ? each.value.answer : each.reason instanceof RequestTooLargeError));
   expect(seen).toEqual(['one0', true, 'two2', true, 'three4']);
   expect(lost).toEqual([expect.stringContaining('memory'), expect.stringContaining('memory')]);
 });

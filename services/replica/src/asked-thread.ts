@@ -4,23 +4,23 @@ import { Worker } from 'node:worker_threads';
 /**
  * Returns the path of a worker's built script. The path is in `dist/` even when running from source, because Node.js cannot run TypeScript.
  */
-export function threadProgram(name: string): string {
+export function workerScriptPath(name: string): string {
   return join(__dirname, '..', 'dist', `${name}.js`);
 }
 
-export interface ThreadOptions {
+export interface LazyWorkerOptions {
   readonly file: string;
   /** How long an idle worker is kept before it is terminated to free its memory. */
-  readonly lingerMs: number;
+  readonly idleTimeoutMs: number;
   readonly heapMegabytesMax: number;
   /** Called with the reason if the worker exits unexpectedly. */
   readonly lost?: (reason: string) => void;
 }
 
 /** The worker ran out of memory while handling this request. */
-export class QuestionTooLarge extends Error {}
+export class RequestTooLargeError extends Error {}
 
-interface Asked<Question, Answer> {
+interface PendingRequest<Question, Answer> {
   readonly question: Question;
   readonly name: string;
   readonly bytes: Uint8Array;
@@ -34,20 +34,20 @@ interface Asked<Question, Answer> {
  * If the worker fails to start or crashes, its pending requests fail and the next request starts a new worker. If it runs out of memory,
  * only the request being handled fails.
  */
-export class AskedThread<Question extends object, Answer extends { readonly id: number }> {
+export class LazyWorker<Question extends object, Answer extends { readonly id: number }> {
   private worker: Worker | null = null;
   private lastId = 0;
   /** Pending requests, in the order in which the worker handles them. */
-  private readonly waiting = new Map<number, Asked<Question, Answer>>();
-  private linger: NodeJS.Timeout | null = null;
+  private readonly waiting = new Map<number, PendingRequest<Question, Answer>>();
+  private idleTimer: NodeJS.Timeout | null = null;
 
-  constructor(private readonly options: ThreadOptions) {}
+  constructor(private readonly options: LazyWorkerOptions) {}
 
   /**
    * Sends a request with a copy of `bytes` in the field `name`. The caller must not modify `bytes` until the response arrives. Requests are
    * handled in order.
    */
-  ask(question: Question, name: string, bytes: Uint8Array): Promise<Answer> {
+  request(question: Question, name: string, bytes: Uint8Array): Promise<Answer> {
     return new Promise((resolve, reject) => this.post({ question, name, bytes, resolve, reject }));
   }
 
@@ -55,11 +55,11 @@ export class AskedThread<Question extends object, Answer extends { readonly id: 
   close(): void {
     const { worker } = this;
     if (worker === null) return;
-    for (const { reject } of this.forget()) reject(new Error('the worker thread was stopped'));
+    for (const { reject } of this.detach()) reject(new Error('the worker thread was stopped'));
     void worker.terminate();
   }
 
-  private post(asked: Asked<Question, Answer>): void {
+  private post(asked: PendingRequest<Question, Answer>): void {
     try {
       this.worker ??= this.start();
     } catch (error) {
@@ -67,7 +67,7 @@ export class AskedThread<Question extends object, Answer extends { readonly id: 
       asked.reject(error);
       return;
     }
-    if (this.linger !== null) clearTimeout(this.linger);
+    if (this.idleTimer !== null) clearTimeout(this.idleTimer);
     this.lastId += 1;
     this.waiting.set(this.lastId, asked);
     // Copy the bytes, because posting a view would clone its entire underlying buffer.
@@ -79,43 +79,43 @@ export class AskedThread<Question extends object, Answer extends { readonly id: 
     const { file, heapMegabytesMax } = this.options;
     // The worker must not inherit the process's command-line options.
     const worker = new Worker(file, { execArgv: [], resourceLimits: { maxOldGenerationSizeMb: heapMegabytesMax } });
-    worker.on('message', (answer: Answer) => this.answered(answer));
+    worker.on('message', (answer: Answer) => this.onResponse(answer));
     worker.on('error', (error: unknown) => {
       const isOutOfMemory = (error as { code?: unknown } | null)?.code === 'ERR_WORKER_OUT_OF_MEMORY';
-      this.gone(worker, error instanceof Error ? error : new Error(String(error)), isOutOfMemory);
+      this.onWorkerLost(worker, error instanceof Error ? error : new Error(String(error)), isOutOfMemory);
     });
-    worker.on('exit', (code) => this.gone(worker, new Error(`the worker thread exited with code ${code}`), false));
+    worker.on('exit', (code) => this.onWorkerLost(worker, new Error(`the worker thread exited with code ${code}`), false));
     // This must come last, because adding a message listener references the worker again.
     worker.unref();
     return worker;
   }
 
-  private answered(answer: Answer): void {
+  private onResponse(answer: Answer): void {
     this.waiting.get(answer.id)?.resolve(answer);
     this.waiting.delete(answer.id);
     if (this.waiting.size > 0) return;
-    this.linger = setTimeout(() => this.close(), this.options.lingerMs);
-    this.linger.unref();
+    this.idleTimer = setTimeout(() => this.close(), this.options.idleTimeoutMs);
+    this.idleTimer.unref();
   }
 
   /** Handles a worker's failure once. An 'exit' event follows an 'error' event, possibly after a new worker has started. */
-  private gone(worker: Worker, error: Error, isOutOfMemory: boolean): void {
+  private onWorkerLost(worker: Worker, error: Error, isOutOfMemory: boolean): void {
     if (this.worker !== worker) return;
-    const waiting = this.forget();
+    const waiting = this.detach();
     this.options.lost?.(error.message);
     if (!isOutOfMemory) {
       for (const { reject } of waiting) reject(error);
       return;
     }
     // All earlier responses have been delivered, so the first pending request exhausted the memory. Retry the others.
-    waiting.shift()?.reject(new QuestionTooLarge(error.message));
+    waiting.shift()?.reject(new RequestTooLargeError(error.message));
     for (const asked of waiting) this.post(asked);
   }
 
   /** Drops the worker and returns its pending requests. */
-  private forget(): Asked<Question, Answer>[] {
+  private detach(): PendingRequest<Question, Answer>[] {
     this.worker = null;
-    if (this.linger !== null) clearTimeout(this.linger);
+    if (this.idleTimer !== null) clearTimeout(this.idleTimer);
     const waiting = [...this.waiting.values()];
     this.waiting.clear();
     return waiting;

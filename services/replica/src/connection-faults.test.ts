@@ -2,13 +2,13 @@ import { once } from 'node:events';
 import { ServerResponse } from 'node:http';
 import { connect } from 'node:net';
 import { Client, credentials, status } from '@grpc/grpc-js';
-import { CallbackQueue, MemoryKeyValueStore, MemoryWitnessFile } from '@grove/storage';
-import { Conversation } from '@grove/zookeeper-wire/dist/testing/conversation';
+import { CallbackQueue, MemoryKeyValueStore, MemoryTailMarkerFile } from '@grove/storage';
+import { TestConnection } from '@grove/zookeeper-wire/dist/testing/conversation';
 import { readConfiguration } from './configuration/configuration';
 import { Http1Call } from './connections/http1-call';
 import { GrpcCall } from './grpc/grpc-call';
 import { JsonThread } from './json-thread';
-import { Replica, type Listening } from './lifecycle';
+import { Replica, type BoundPorts } from './lifecycle';
 import { encodeHello, pathOfChannel } from './peers/peer-protocol';
 import { PeerServer } from './peers/peer-server';
 import { FakeEngine } from './testing/fake-engine.testkit';
@@ -21,7 +21,7 @@ const GET_DATA = '/grove.v1.CoordinationService/GetData';
 let engine: FakeEngine;
 let replica: Replica;
 let logger: SilentLogger;
-let ports: Listening;
+let ports: BoundPorts;
 let exited: Promise<number>;
 let exit: jest.Mock;
 
@@ -34,7 +34,7 @@ beforeEach(async () => {
   const result = readConfiguration(`${flags} --zookeeper --zookeeper-port 0`.split(' '), {}, '', '0');
   if (result.type !== 'configuration') throw new Error('invalid configuration');
   const disk = { schedule: new CallbackQueue().schedule, random: () => 0 };
-  const stores = { log: new MemoryKeyValueStore(disk), snapshots: new MemoryKeyValueStore(disk), witness: new MemoryWitnessFile(disk) };
+  const stores = { log: new MemoryKeyValueStore(disk), snapshots: new MemoryKeyValueStore(disk), witness: new MemoryTailMarkerFile(disk) };
   engine = new FakeEngine();
   logger = new SilentLogger();
   exited = new Promise((resolve) => (exit = jest.fn(resolve)));
@@ -68,7 +68,7 @@ const json = (): Promise<Response> =>
 /** Starts a ZooKeeper session and resolves when the replica has closed the connection. */
 function zooKeeperUntilClosed(): Promise<unknown> {
   const socket = connect(ports.zooKeeperPort ?? 0, '127.0.0.1').resume();
-  void new Conversation((bytes) => socket.write(bytes)).connect();
+  void new TestConnection((bytes) => socket.write(bytes)).connect();
   return once(socket, 'close').catch(() => undefined);
 }
 

@@ -1,25 +1,25 @@
 import { GrpcStatus } from '@grove/wire';
-import { AskedThread, QuestionTooLarge, threadProgram } from './asked-thread';
-import type { JsonAnswer, JsonQuestion, JsonTask } from './json-worker';
+import { LazyWorker, RequestTooLargeError, workerScriptPath } from './asked-thread';
+import type { JsonConversionResult, JsonConversionRequest, JsonTask } from './json-worker';
 
 /** Long enough to keep the worker running for a script that polls every minute. */
-const LINGER_MS = 300_000;
+const IDLE_TIMEOUT_MS = 300_000;
 /** Enough for a maximum-size message that consists of a list of objects. */
 const HEAP_MEGABYTES_MAX = 512;
 /** Estimated memory overhead of a queued conversion. */
-const QUESTION_BYTES = 256;
+const TASK_OVERHEAD_BYTES = 256;
 /** Queue size above which callers must apply backpressure. */
 const FULL_BYTES = 4 * 1024 * 1024;
 
 /** Limit on conversions in flight, because Node.js delivers all available results in a single event loop iteration. */
-const ASKED_MAX = 64;
+const IN_FLIGHT_MAX = 64;
 
 /** The converted bytes, or the gRPC status that the call should fail with. */
 export type Converted = { readonly bytes: Buffer } | { readonly code: number; readonly details: string };
 
 export interface JsonThreadOptions {
   readonly file?: string;
-  readonly lingerMs?: number;
+  readonly idleTimeoutMs?: number;
   readonly heapMegabytesMax?: number;
   /** Called with the reason if the worker exits unexpectedly. */
   readonly lost?: (reason: string) => void;
@@ -30,17 +30,17 @@ export interface JsonThreadOptions {
  * event loop and delay the leader's heartbeats.
  */
 export class JsonThread {
-  private readonly thread: AskedThread<Pick<JsonQuestion, 'task' | 'path'>, JsonAnswer>;
+  private readonly thread: LazyWorker<Pick<JsonConversionRequest, 'task' | 'path'>, JsonConversionResult>;
   private waitingBytes = 0;
-  private asked = 0;
+  private inFlight = 0;
   private readonly requests: (() => void)[] = [];
   /** Responses have priority. They would otherwise accumulate, because every converted request produces a response. */
-  private readonly answers: (() => void)[] = [];
+  private readonly responses: (() => void)[] = [];
 
   constructor(options: JsonThreadOptions = {}) {
-    this.thread = new AskedThread({
-      file: threadProgram('json-worker'),
-      lingerMs: LINGER_MS,
+    this.thread = new LazyWorker({
+      file: workerScriptPath('json-worker'),
+      idleTimeoutMs: IDLE_TIMEOUT_MS,
       heapMegabytesMax: HEAP_MEGABYTES_MAX,
       ...options,
     });
@@ -56,18 +56,18 @@ export class JsonThread {
    * Requests complete in order relative to each other, and so do all other tasks.
    */
   async convert(task: JsonTask, path: string, bytes: Uint8Array, isWanted: () => boolean): Promise<Converted> {
-    const costBytes = QUESTION_BYTES + bytes.length;
+    const costBytes = TASK_OVERHEAD_BYTES + bytes.length;
     this.waitingBytes += costBytes;
-    if (this.asked < ASKED_MAX) this.asked += 1;
-    else await new Promise<void>((resolve) => (task === 'request' ? this.requests : this.answers).push(resolve));
+    if (this.inFlight < IN_FLIGHT_MAX) this.inFlight += 1;
+    else await new Promise<void>((resolve) => (task === 'request' ? this.requests : this.responses).push(resolve));
     try {
       if (!isWanted()) return { code: GrpcStatus.UNAVAILABLE, details: 'the call has ended' };
-      const answer = await this.thread.ask({ task, path }, 'bytes', bytes);
+      const answer = await this.thread.request({ task, path }, 'bytes', bytes);
       const converted = answer.bytes;
       if (converted !== null) return { bytes: Buffer.from(converted.buffer, converted.byteOffset, converted.byteLength) };
       return { code: task === 'request' ? GrpcStatus.INVALID_ARGUMENT : GrpcStatus.INTERNAL, details: answer.problem };
     } catch (error) {
-      if (error instanceof QuestionTooLarge) {
+      if (error instanceof RequestTooLargeError) {
         const details = 'not enough memory to convert this message to or from JSON; request less data per call, or use gRPC';
         return { code: GrpcStatus.RESOURCE_EXHAUSTED, details };
       }
@@ -76,8 +76,8 @@ export class JsonThread {
     } finally {
       this.waitingBytes -= costBytes;
       // Pass the slot directly to the next task, so that no new task can overtake it.
-      const next = this.answers.shift() ?? this.requests.shift();
-      if (next === undefined) this.asked -= 1;
+      const next = this.responses.shift() ?? this.requests.shift();
+      if (next === undefined) this.inFlight -= 1;
       else next();
     }
   }

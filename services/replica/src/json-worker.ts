@@ -15,7 +15,7 @@ import { parentPort } from 'node:worker_threads';
 import { errorDetailFiles } from './grpc/error-details';
 import { validateValues } from './json/strict-values';
 import { clientDescriptors } from './proto-files';
-import { giveWay } from './thread-priority';
+import { lowerThreadPriority } from './thread-priority';
 
 /**
  * The conversion to perform: a JSON request to protobuf, a protobuf response to JSON, or an encoded google.rpc.Status to Connect's error
@@ -23,7 +23,7 @@ import { giveWay } from './thread-priority';
  */
 export type JsonTask = 'request' | 'response' | 'details';
 
-export interface JsonQuestion {
+export interface JsonConversionRequest {
   readonly id: number;
   readonly task: JsonTask;
   /** The method path, `/package.Service/Method`. */
@@ -31,7 +31,7 @@ export interface JsonQuestion {
   readonly bytes: Uint8Array<ArrayBuffer>;
 }
 
-export interface JsonAnswer {
+export interface JsonConversionResult {
   readonly id: number;
   /** Null if the conversion failed. */
   readonly bytes: Uint8Array<ArrayBuffer> | null;
@@ -61,7 +61,7 @@ class Converter {
   }
 
   /** Throws an error whose message is suitable for the client. */
-  convert({ task, path, bytes }: JsonQuestion): Uint8Array {
+  convert({ task, path, bytes }: JsonConversionRequest): Uint8Array {
     if (task === 'details') return encoded(this.details(bytes));
     const method = this.methods.get(path);
     if (method === undefined) throw new Error(`${path} does not support JSON`);
@@ -115,13 +115,13 @@ function encoded(value: JsonValue): Uint8Array {
 }
 
 /** Entry point of the worker thread that `json-thread.ts` starts. */
-function answerQuestions(): void {
+function runWorker(): void {
   if (parentPort === null) throw new Error('this file must run in a worker thread');
   const port = parentPort;
-  giveWay(NICE);
+  lowerThreadPriority(NICE);
   const converter = new Converter();
-  port.on('message', (question: JsonQuestion) => {
-    let answer: JsonAnswer;
+  port.on('message', (question: JsonConversionRequest) => {
+    let answer: JsonConversionResult;
     try {
       // Copy the result, because transferring it gives away its entire underlying buffer.
       answer = { id: question.id, bytes: new Uint8Array(converter.convert(question)), problem: '' };
@@ -133,4 +133,4 @@ function answerQuestions(): void {
   });
 }
 
-answerQuestions();
+runWorker();

@@ -3,19 +3,19 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { Client, credentials } from '@grpc/grpc-js';
 import type { EnginePorts } from '@grove/engine';
-import { CallbackQueue, MemoryKeyValueStore, MemoryWitnessFile } from '@grove/storage';
+import { CallbackQueue, MemoryKeyValueStore, MemoryTailMarkerFile } from '@grove/storage';
 import { SessionResponseBuilder } from '@grove/wire';
-import { Conversation } from '@grove/zookeeper-wire/dist/testing/conversation';
+import { TestConnection } from '@grove/zookeeper-wire/dist/testing/conversation';
 import { readConfiguration } from './configuration/configuration';
 import type { Stores } from './disk/stores';
-import { Replica, type Listening } from './lifecycle';
+import { Replica, type BoundPorts } from './lifecycle';
 import { FakeEngine } from './testing/fake-engine.testkit';
 import { SilentLogger } from './testing/silent-logger.testkit';
 
 /** Returns stores that the fake engine never uses. */
 function idleStores(): Stores {
   const disk = { schedule: new CallbackQueue().schedule, random: () => 0 };
-  return { log: new MemoryKeyValueStore(disk), snapshots: new MemoryKeyValueStore(disk), witness: new MemoryWitnessFile(disk) };
+  return { log: new MemoryKeyValueStore(disk), snapshots: new MemoryKeyValueStore(disk), witness: new MemoryTailMarkerFile(disk) };
 }
 
 describe('lifecycle', () => {
@@ -23,7 +23,7 @@ describe('lifecycle', () => {
   let replica: Replica;
   let logger: SilentLogger;
   let exits: number[];
-  let ports: Listening;
+  let ports: BoundPorts;
 
   beforeEach(async () => {
     engine.current = new FakeEngine();
@@ -171,7 +171,7 @@ describe('lifecycle', () => {
     const { zooKeeperPort } = ports;
     const dial = (): Socket => connect(zooKeeperPort ?? 0, '127.0.0.1');
     const old = dial();
-    void new Conversation((bytes) => old.write(bytes)).connect();
+    void new TestConnection((bytes) => old.write(bytes)).connect();
     await engine.current.until(() => engine.current.streams.length === 1);
     let drained = (): void => undefined;
     engine.current.stop = (done) => {

@@ -3,41 +3,41 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { EngineApi, EngineOptions, EnginePorts, Host, PeerEvents, SlowRequest } from '@grove/engine';
 import { createMetrics, declareCertificateExpiry, type Logger, type Metrics } from '@grove/telemetry';
 import { AuditWriter } from './access/audit-writer';
-import { Passwords } from './access/passwords';
-import { Tokens } from './access/tokens';
+import { PasswordVerifier } from './access/passwords';
+import { TokenVerifier } from './access/tokens';
 import type { Configuration } from './configuration/configuration';
 import { usableHost } from './configuration/listen-host';
 import { diagnosticsMethods } from './diagnostics/diagnostics-methods';
-import { Examiner } from './diagnostics/examiner';
+import { DiagnosticsCollector } from './diagnostics/examiner';
 import type { OpenOptions, Stores } from './disk/stores';
-import { volumeSpace } from './disk/volume-space';
+import { diskSpace } from './disk/volume-space';
 import { withFatalExceptions, withScopedCallbacks } from './engine-boundary';
 import { engineObserver } from './engine-observer';
 import { ClientServer } from './grpc/client-server';
-import { ConnectCalls } from './json/connect-calls';
-import { MemberKeeper } from './kubernetes/member-keeper';
+import { ConnectFrontEnd } from './json/connect-calls';
+import { MembershipReconciler } from './kubernetes/member-keeper';
 import { PodVolume } from './kubernetes/pod-volume';
 import { identify } from './peers/identify';
 import type { PeerHello } from './peers/peer-protocol';
 import { PeerServer } from './peers/peer-server';
 import { GrpcPeerTransport } from './peers/peer-transport';
-import { Certificates } from './process/certificates';
+import { CertificateManager } from './process/certificates';
 import { SystemClock } from './process/clock';
 import { onContainedFault } from './process/fault-scope';
 import { HttpEndpoints } from './process/http';
-import { platformLimit } from './process/platform-limits';
+import { platformWarning } from './process/platform-limits';
 import { SystemRandom } from './process/random';
 import { checkLine, readinessChecks, type ReadinessCheck } from './process/readiness';
 import { slowRequestFields } from './process/slow-request-fields';
 import { gauges, statusReport } from './process/status-report';
-import { TraceExport } from './process/trace-export';
+import { TraceExporter } from './process/trace-export';
 import { recipeMethods } from './recipes/recipe-methods';
 import { version } from './version';
 import { WorkerPool } from './workers/worker-pool';
 import { ZooKeeperServer } from './zookeeper/server';
 
 /** The dependencies of a Replica, injectable for tests. */
-export interface ReplicaParts {
+export interface ReplicaDeps {
   /** `onFailure` reports a disk failure, after which the process must exit. */
   openStores(dataDir: string, onFailure: (error: Error) => void, snapshotEveryBytes?: number, options?: OpenOptions): Promise<Stores>;
   createEngine(options: EngineOptions, ports: EnginePorts): EngineApi;
@@ -48,7 +48,7 @@ export interface ReplicaParts {
 }
 
 /** The ports that a replica has bound. */
-export interface Listening {
+export interface BoundPorts {
   readonly clientPort: number;
   readonly peerPort: number;
   readonly httpPort: number;
@@ -83,22 +83,22 @@ export class Replica {
   /** Distinguishes this process from all others, including those that use the same data directory. */
   private readonly processId = randomBytes(8).toString('hex');
   private readonly metrics: Metrics;
-  private readonly certificates: Certificates;
+  private readonly certificates: CertificateManager;
   private readonly configuration: Configuration;
   private readonly http: HttpEndpoints;
   private engine: EngineApi | null = null;
   private transport: GrpcPeerTransport | null = null;
   private peerServer: PeerServer | null = null;
   private clientServer: ClientServer | null = null;
-  private connectCalls: ConnectCalls | null = null;
-  private tokens: Tokens | null = null;
+  private connectFrontEnd: ConnectFrontEnd | null = null;
+  private tokens: TokenVerifier | null = null;
   private audit: AuditWriter | null = null;
-  private examiner: Examiner | null = null;
+  private diagnostics: DiagnosticsCollector | null = null;
   /** Null if tracing is disabled. */
-  private readonly traces: TraceExport | null;
+  private readonly traces: TraceExporter | null;
   private zooKeeperServer: ZooKeeperServer | null = null;
   /** Null unless membership follows a StatefulSet. */
-  private readonly keeper: MemberKeeper | null;
+  private readonly reconciler: MembershipReconciler | null;
   private stage: Stage = 'starting';
   private readinessTimer: NodeJS.Timeout | null = null;
   private served = false;
@@ -107,11 +107,11 @@ export class Replica {
 
   constructor(
     configuration: Configuration,
-    private readonly parts: ReplicaParts,
+    private readonly deps: ReplicaDeps,
     private readonly logger: Logger,
   ) {
     const { client, peer } = configuration;
-    this.certificates = new Certificates(client.tls, peer.tls, logger);
+    this.certificates = new CertificateManager(client.tls, peer.tls, logger);
     // Substitute the reloading certificates, so that every new connection uses the current ones.
     this.configuration = {
       ...configuration,
@@ -122,7 +122,7 @@ export class Replica {
       this.engine === null || this.stage === 'starting' ? null : gauges(this.engine, configuration.engine.diskReserveBytes),
     );
     this.traces = this.createTraces();
-    this.keeper = this.createKeeper();
+    this.reconciler = this.createReconciler();
     declareCertificateExpiry(this.metrics.registry, () => this.certificates.ends());
     this.http = new HttpEndpoints({
       metrics: async () => ({ contentType: this.metrics.registry.contentType, text: await this.metrics.registry.metrics() }),
@@ -133,11 +133,11 @@ export class Replica {
     });
   }
 
-  async start(): Promise<Listening> {
+  async start(): Promise<BoundPorts> {
     const { configuration, logger } = this;
     const { clusterName: cluster } = configuration.engine;
     logger.log('info', 'starting', { version, pid: process.pid, cluster, dataDir: configuration.dataDir });
-    const limit = platformLimit(process.platform);
+    const limit = platformWarning(process.platform);
     if (limit !== null) logger.log('warn', limit);
     onContainedFault(({ message: reason, stack }, suppressed) =>
       logger.log('error', 'closed a connection or call after an internal error', { reason, stack: stack ?? '', suppressed }),
@@ -146,8 +146,8 @@ export class Replica {
     const listenHost = await usableHost(configuration.listenHost);
     const httpPort = await this.http.listen(listenHost, configuration.httpPort);
 
-    const options = (await this.keeper?.founding(configuration.engine)) ?? configuration.engine;
-    const stores = await this.parts.openStores(configuration.dataDir, (error) => this.fatal('disk failure', error));
+    const options = (await this.reconciler?.bootstrapOptions(configuration.engine)) ?? configuration.engine;
+    const stores = await this.deps.openStores(configuration.dataDir, (error) => this.fatal('disk failure', error));
     const access = await this.openAccess();
     // The transport and the engine depend on each other. This is safe because the transport dials nothing until the engine tells it to.
     const events: PeerEvents = {
@@ -175,13 +175,13 @@ export class Replica {
         logger.log('error', "cannot connect to a peer: the peer's certificate failed verification", { peer, address, reason }),
     );
     this.transport = transport;
-    const unguarded = this.parts.createEngine(options, {
+    const unguarded = this.deps.createEngine(options, {
       clock: this.clock,
       random,
       transport,
       ...stores,
       ...access,
-      diskSpace: volumeSpace(configuration.dataDir),
+      diskSpace: diskSpace(configuration.dataDir),
       host: this.host(),
     });
     const engine = withFatalExceptions(unguarded, (error) => this.fatal('uncaught exception', error));
@@ -201,15 +201,15 @@ export class Replica {
         : new WorkerPool(configuration, logger, (error) => this.fatal('cannot serve clients', error));
     this.clientServer = new ClientServer(frontEndEngine, configuration, this.clock, this.metrics, workers);
     this.clientServer.add('grove.v1.RecipeService', recipeMethods(engine, configuration.client.streamsMax, this.clock, this.metrics));
-    this.examiner = new Examiner(engine, this.configuration, this.metrics, () => this.certificates.ends());
+    this.diagnostics = new DiagnosticsCollector(engine, this.configuration, this.metrics, () => this.certificates.ends());
     this.clientServer.add(
       'grove.v1.DiagnosticsService',
-      diagnosticsMethods(engine.diagnosis, this.examiner, options.maxFrameBytes, this.clock, this.metrics),
+      diagnosticsMethods(engine.diagnosis, this.diagnostics, options.maxFrameBytes, this.clock, this.metrics),
     );
-    this.connectCalls = new ConnectCalls(configuration.client.browserOrigins, (reason) =>
+    this.connectFrontEnd = new ConnectFrontEnd(configuration.client.browserOrigins, (reason) =>
       logger.log('warn', 'the JSON conversion thread exited unexpectedly', { reason }),
     );
-    this.clientServer.serveOthers(this.connectCalls.take);
+    this.clientServer.serveNonGrpc(this.connectFrontEnd.take);
     this.clientServer.hold();
     this.heldSinceMs = this.clock.nowMs();
     const clientPort = await this.clientServer.listen(listenHost, configuration.clientPort);
@@ -223,9 +223,9 @@ export class Replica {
     }
 
     this.stage = 'running';
-    this.keeper?.start(engine);
-    this.lookEvery(openingEveryMs);
-    this.openWhereUseful(this.whyNotReady() === null, 0);
+    this.reconciler?.start(engine);
+    this.pollReadinessEvery(openingEveryMs);
+    this.releaseHeldConnections(this.whyNotReady() === null, 0);
     const tls = { clientTls: configuration.client.tls !== null, peerTls: configuration.peer.tls !== null };
     logger.log('info', 'listening', { host: listenHost, clientPort, peerPort, httpPort, zooKeeperPort, ...tls });
     return { clientPort, peerPort, httpPort, zooKeeperPort };
@@ -240,10 +240,10 @@ export class Replica {
     const endMs = this.clock.nowMs() + shutdownTimeoutMs;
     if (this.readinessTimer !== null) clearInterval(this.readinessTimer);
     this.certificates.stop();
-    this.examiner?.stop();
+    this.diagnostics?.stop();
     this.traces?.stop();
     this.clientServer?.setServing(false);
-    this.clientServer?.leave();
+    this.clientServer?.disableKeepAlive();
     // Give load balancers time to notice that this replica is not ready.
     if (this.served) await pause(shutdownPauseMs);
     // ZooKeeper clients have no health check, so stop accepting their connections.
@@ -253,14 +253,14 @@ export class Replica {
     if (engine !== null) {
       await new Promise<void>((resolve) => engine.retire(resolve));
       await drained;
-      await this.keeper?.leave(endMs - closeMs);
-      this.keeper?.stop();
+      await this.reconciler?.leave(endMs - closeMs);
+      this.reconciler?.stop();
       await new Promise<void>((resolve) => engine.stop(resolve));
     }
     await Promise.all([this.clientServer?.close(callGraceMs), this.zooKeeperServer?.close(callGraceMs)]);
     this.tokens?.stop();
     await this.audit?.close();
-    this.connectCalls?.close();
+    this.connectFrontEnd?.close();
     this.transport?.close();
     this.peerServer?.close();
     this.http.close();
@@ -271,8 +271,8 @@ export class Replica {
 
   private async openAccess(): Promise<Pick<EnginePorts, 'verifier' | 'audit'>> {
     const { configuration, logger, metrics } = this;
-    const passwords = new Passwords();
-    const tokens = new Tokens(configuration.tokens, logger, { dataDir: configuration.dataDir, environment: process.env });
+    const passwords = new PasswordVerifier();
+    const tokens = new TokenVerifier(configuration.tokens, logger, { dataDir: configuration.dataDir, environment: process.env });
     this.tokens = tokens;
     const verifier = { takesTokens: tokens.hasIssuer, token: tokens.check.bind(tokens), password: passwords.check.bind(passwords) };
     if (configuration.audit === null) return { verifier };
@@ -280,26 +280,26 @@ export class Replica {
     return { verifier, audit: this.audit };
   }
 
-  private createKeeper(): MemberKeeper | null {
+  private createReconciler(): MembershipReconciler | null {
     const { configuration, logger, clock } = this;
     const { statefulSet, dataDir, peer } = configuration;
     if (statefulSet === null) return null;
-    return new MemberKeeper({
+    return new MembershipReconciler({
       statefulSet,
       volume: new PodVolume(dataDir),
       logger,
-      isThere: (replica, address) =>
+      isReachable: (replica, address) =>
         new Promise((resolve) => identify(replica, address, this.hello(), peer, clock, (there) => resolve(there !== null))),
       restart: () => process.kill(process.pid, 'SIGTERM'),
       nowMs: () => clock.nowMs(),
     });
   }
 
-  private createTraces(): TraceExport | null {
+  private createTraces(): TraceExporter | null {
     const { engine, otlpEndpoint } = this.configuration;
     if (otlpEndpoint === null) return null;
     const source = { cluster: engine.clusterName, replica: engine.replica, version };
-    return new TraceExport(otlpEndpoint, source, (reason) =>
+    return new TraceExporter(otlpEndpoint, source, (reason) =>
       this.logger.log('warn', 'failed to export traces', { to: new URL(otlpEndpoint).host, reason }),
     );
   }
@@ -320,7 +320,7 @@ export class Replica {
   private fatal(reason: string, error: Error): void {
     this.logger.failure(`fatal: ${reason}`, error);
     this.logger.flush();
-    this.parts.exit(1);
+    this.deps.exit(1);
   }
 
   private hello(): PeerHello {
@@ -341,19 +341,19 @@ export class Replica {
     return [{ name: 'process', problem: this.stage === 'running' ? 'starting' : this.stage }];
   }
 
-  private lookEvery(ms: number): void {
+  private pollReadinessEvery(ms: number): void {
     if (this.readinessTimer !== null) clearInterval(this.readinessTimer);
-    this.readinessTimer = setInterval(() => this.followReadiness(), ms);
+    this.readinessTimer = setInterval(() => this.updateReadiness(), ms);
   }
 
-  private followReadiness(): void {
+  private updateReadiness(): void {
     const reason = this.whyNotReady();
     const serving = reason === null;
-    if (this.heldSinceMs !== null) this.openWhereUseful(serving, this.clock.nowMs() - this.heldSinceMs);
+    if (this.heldSinceMs !== null) this.releaseHeldConnections(serving, this.clock.nowMs() - this.heldSinceMs);
     if (serving === this.served) return;
     this.served = serving;
     this.clientServer?.setServing(serving);
-    if (serving) this.parts.onReady?.();
+    if (serving) this.deps.onReady?.();
     this.logger.log(serving ? 'info' : 'warn', serving ? 'ready' : 'not ready', reason === null ? {} : { reason });
   }
 
@@ -362,11 +362,11 @@ export class Replica {
    * server, so they must not connect too early. Without a leader the timeout is short, because status requests and stale reads can still be
    * served.
    */
-  private openWhereUseful(isServing: boolean, heldMs: number): void {
+  private releaseHeldConnections(isServing: boolean, heldMs: number): void {
     const isAlone = this.engine?.status().leader === 0;
     if (!isServing && heldMs < (isAlone ? openWithoutLeaderMs : openMs)) return;
     this.heldSinceMs = null;
     this.clientServer?.open();
-    this.lookEvery(readinessEveryMs);
+    this.pollReadinessEvery(readinessEveryMs);
   }
 }

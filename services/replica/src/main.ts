@@ -2,7 +2,7 @@
 import { Engine } from '@grove/engine';
 import { openStores } from './disk/stores';
 import { BackgroundThreads } from './process/background-threads';
-import { watchGarbage } from './process/garbage';
+import { startBufferGcTrigger } from './process/garbage';
 import { setUpV8 } from './process/v8-settings';
 import { runRecovery } from './recovery/run-recovery';
 import { runReplica } from './replica-process';
@@ -10,7 +10,7 @@ import { runWorker } from './workers/run-worker';
 import { WORKER_ARGUMENT } from './workers/worker-orders';
 
 setUpV8();
-watchGarbage();
+startBufferGcTrigger();
 if (process.argv[2] === 'recover') {
   runRecovery(process.argv.slice(3));
 } else if (process.argv[2] === WORKER_ARGUMENT && process.connected) {

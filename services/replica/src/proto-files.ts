@@ -9,7 +9,7 @@ const clientFiles = ['coordination', 'maintenance', 'recipe', 'diagnostics'].map
  * Returns the nearest `proto` directory at or above `start`. This works from source, from built code, and in a container that keeps the
  * repository layout.
  */
-export function findProtoFolder(start: string = __dirname): string {
+export function findProtoDirectory(start: string = __dirname): string {
   for (let folder = start; ; folder = dirname(folder)) {
     const candidate = join(folder, 'proto');
     if (clientFiles.every((file) => existsSync(join(candidate, file)))) return candidate;
@@ -19,7 +19,7 @@ export function findProtoFolder(start: string = __dirname): string {
 
 /** Returns the descriptors of the client-facing .proto files as an encoded google.protobuf.FileDescriptorSet. */
 export function clientDescriptors(): Buffer {
-  return readFileSync(join(findProtoFolder(), 'grove', 'v1', 'descriptors.binpb'));
+  return readFileSync(join(findProtoDirectory(), 'grove', 'v1', 'descriptors.binpb'));
 }
 
 /**
@@ -27,5 +27,5 @@ export function clientDescriptors(): Buffer {
  * proto-loader is imported only when needed.
  */
 export function loadClientProtocol(load: typeof loadSync): PackageDefinition {
-  return load(clientFiles, { includeDirs: [findProtoFolder()], longs: Number, enums: Number, defaults: true, keepCase: false });
+  return load(clientFiles, { includeDirs: [findProtoDirectory()], longs: Number, enums: Number, defaults: true, keepCase: false });
 }

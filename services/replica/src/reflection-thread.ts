@@ -1,25 +1,25 @@
-import { AskedThread, threadProgram } from './asked-thread';
-import type { ReflectionAnswer, ReflectionQuestion } from './reflection-worker';
+import { LazyWorker, workerScriptPath } from './asked-thread';
+import type { ReflectionWorkerResponse, ReflectionWorkerRequest } from './reflection-worker';
 
 /** Keeps the worker running between requests, because tools send many in a row. */
-const LINGER_MS = 30_000;
+const IDLE_TIMEOUT_MS = 30_000;
 
 const HEAP_MEGABYTES_MAX = 128;
 
 /** Client for the worker thread that serves reflection (`reflection-worker.ts`). */
 export class ReflectionThread {
-  private readonly thread: AskedThread<Pick<ReflectionQuestion, 'service'>, ReflectionAnswer>;
+  private readonly thread: LazyWorker<Pick<ReflectionWorkerRequest, 'service'>, ReflectionWorkerResponse>;
 
-  constructor(file = threadProgram('reflection-worker'), lingerMs = LINGER_MS) {
-    this.thread = new AskedThread({ file, lingerMs, heapMegabytesMax: HEAP_MEGABYTES_MAX });
+  constructor(file = workerScriptPath('reflection-worker'), lingerMs = IDLE_TIMEOUT_MS) {
+    this.thread = new LazyWorker({ file, idleTimeoutMs: lingerMs, heapMegabytesMax: HEAP_MEGABYTES_MAX });
   }
 
   /**
    * Takes an encoded ServerReflectionRequest for the service version `service`. Resolves to an encoded ServerReflectionResponse, or to null
    * if the request is malformed. Requests are handled in order.
    */
-  async ask(service: string, request: Uint8Array): Promise<Uint8Array | null> {
-    return (await this.thread.ask({ service }, 'request', request)).response;
+  async handle(service: string, request: Uint8Array): Promise<Uint8Array | null> {
+    return (await this.thread.request({ service }, 'request', request)).response;
   }
 
   /** Terminates the worker. Pending requests fail. */

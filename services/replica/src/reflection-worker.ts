@@ -3,10 +3,10 @@ import { EventEmitter } from 'node:events';
 import { parentPort } from 'node:worker_threads';
 import { errorDetailFiles } from './grpc/error-details';
 import { loadClientProtocol } from './proto-files';
-import { giveWay } from './thread-priority';
+import { lowerThreadPriority } from './thread-priority';
 
 /** A request sent to the reflection worker. */
-export interface ReflectionQuestion {
+export interface ReflectionWorkerRequest {
   readonly id: number;
   /** Fully qualified name of the reflection service (v1 or v1alpha). */
   readonly service: string;
@@ -14,7 +14,7 @@ export interface ReflectionQuestion {
   readonly request: Uint8Array<ArrayBuffer>;
 }
 
-export interface ReflectionAnswer {
+export interface ReflectionWorkerResponse {
   readonly id: number;
   /** An encoded ServerReflectionResponse, or null if the request is malformed. */
   readonly response: Uint8Array<ArrayBuffer> | null;
@@ -35,15 +35,15 @@ interface Version {
  * Entry point of the worker thread that `reflection-thread.ts` starts. The library blocks for hundreds of milliseconds while it parses the
  * .proto files, which on the event loop would stop the leader's heartbeats.
  */
-async function answerQuestions(): Promise<void> {
+async function runWorker(): Promise<void> {
   if (parentPort === null) throw new Error('this file must run in a worker thread');
   const port = parentPort;
-  giveWay(NICE);
+  lowerThreadPriority(NICE);
   const versions = await load();
   // Requests that arrived during loading are queued in the port.
-  port.on('message', ({ id, service, request }: ReflectionQuestion) => {
-    const response = answerOf(versions.get(service), request);
-    const answer: ReflectionAnswer = { id, response };
+  port.on('message', ({ id, service, request }: ReflectionWorkerRequest) => {
+    const response = handleRequest(versions.get(service), request);
+    const answer: ReflectionWorkerResponse = { id, response };
     port.postMessage(answer, response === null ? [] : [response.buffer]);
   });
 }
@@ -82,7 +82,7 @@ class OneCall extends EventEmitter {
   }
 }
 
-function answerOf(version: Version | undefined, request: Uint8Array): Uint8Array<ArrayBuffer> | null {
+function handleRequest(version: Version | undefined, request: Uint8Array): Uint8Array<ArrayBuffer> | null {
   if (version === undefined) throw new Error('unsupported version of the reflection service');
   let message: Message;
   try {
@@ -98,7 +98,7 @@ function answerOf(version: Version | undefined, request: Uint8Array): Uint8Array
   return new Uint8Array(version.method.responseSerialize(call.response));
 }
 
-answerQuestions().catch((error: unknown) => {
+runWorker().catch((error: unknown) => {
   // Rethrow as an uncaught exception, which terminates this thread and notifies its parent.
   process.nextTick(() => {
     throw error;

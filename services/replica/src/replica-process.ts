@@ -3,10 +3,10 @@ import { createLogger, type Logger } from '@grove/telemetry';
 import { readConfiguration } from './configuration/configuration';
 import { isSpare, runSparePod } from './kubernetes/spare-pod';
 import { preparePodVolume } from './kubernetes/pod-volume';
-import { Replica, type ReplicaParts } from './lifecycle';
+import { Replica, type ReplicaDeps } from './lifecycle';
 import { exitNow } from './process/exit-now';
 import { logConnectionCap, openFiles } from './process/open-files';
-import { platformObstacle } from './process/platform-limits';
+import { unsupportedPlatformReason } from './process/platform-limits';
 import { inlineMore } from './process/v8-settings';
 import { version } from './version';
 
@@ -14,7 +14,7 @@ import { version } from './version';
  * Runs a replica in this process: reads the configuration, starts the replica, and shuts down gracefully on a signal. The stores open
  * concurrently with the rest of startup.
  */
-export function runReplica(parts: Omit<ReplicaParts, 'exit'>): void {
+export function runReplica(deps: Omit<ReplicaDeps, 'exit'>): void {
   const result = readConfiguration(process.argv.slice(2), process.env, hostname(), version);
   if (result.type === 'text') {
     process.stdout.write(result.text);
@@ -25,7 +25,7 @@ export function runReplica(parts: Omit<ReplicaParts, 'exit'>): void {
     process.exitCode = 2;
     return;
   }
-  const obstacle = platformObstacle(process.platform);
+  const obstacle = unsupportedPlatformReason(process.platform);
   if (obstacle !== null) {
     process.stderr.write(`grove-replica: ${obstacle}.\n`);
     process.exitCode = 2;
@@ -48,7 +48,7 @@ export function runReplica(parts: Omit<ReplicaParts, 'exit'>): void {
   process.on('uncaughtException', (error) => fail('fatal: uncaught exception', error));
   process.on('unhandledRejection', (reason) => fail('fatal: unhandled rejection', reason));
   preparePodVolume(configuration, logger);
-  const stores = parts.openStores(
+  const stores = deps.openStores(
     configuration.dataDir,
     (error) => fail('fatal: disk failure', error),
     configuration.engine.snapshotEveryBytes,
@@ -56,7 +56,7 @@ export function runReplica(parts: Omit<ReplicaParts, 'exit'>): void {
   );
   // `replica.start` handles a rejection later. Until then, it must not count as unhandled.
   stores.catch(() => undefined);
-  const replica = new Replica(configuration, { ...parts, openStores: () => stores, exit: exitNow, onReady }, logger);
+  const replica = new Replica(configuration, { ...deps, openStores: () => stores, exit: exitNow, onReady }, logger);
   stopOnSignals(replica, configuration.shutdownTimeoutMs, logger, fail);
 
   replica.start().catch((error: unknown) => fail('could not start', error));

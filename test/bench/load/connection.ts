@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import type { Entry } from './job';
+import type { ConnectionAuth } from './job';
 
 /** The znodes of a workload, fixed in advance so that requests can be pre-encoded. */
 export interface ZnodeSet {
@@ -40,9 +40,9 @@ export interface LoadConnection {
   drop(): void;
 }
 
-export type Connect = (endpoint: string, znodes: ZnodeSet, events: ConnectionEvents, entry?: Entry) => Promise<LoadConnection>;
+export type Connect = (endpoint: string, znodes: ZnodeSet, events: ConnectionEvents, entry?: ConnectionAuth) => Promise<LoadConnection>;
 
-export function dial(endpoint: string, { ca }: Entry = {}): Socket {
+export function dial(endpoint: string, { ca }: ConnectionAuth = {}): Socket {
   const colon = endpoint.lastIndexOf(':');
   const place = { host: endpoint.slice(0, colon), port: Number(endpoint.slice(colon + 1)) };
   return (ca === undefined ? connect(place) : connectTls({ ...place, ca })).setNoDelay();

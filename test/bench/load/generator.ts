@@ -4,7 +4,7 @@
  */
 import { alternate } from './alternate';
 import { fill } from './fill';
-import type { Job, JobReport, Word } from './job';
+import type { Job, JobReport, GeneratorCommand } from './job';
 import { list } from './list';
 import { probe } from './probe';
 import { run } from './run';
@@ -34,18 +34,18 @@ function work(job: Job): Promise<JobReport> {
     case 'alternate':
       return alternate(job, report);
     case 'probe':
-      return probe(job, report, heard);
+      return probe(job, report, waitForCommand);
     case 'watchers':
-      return watchers(job, report, () => heard('next'));
+      return watchers(job, report, () => waitForCommand('next'));
     case 'list':
       return list(job);
   }
 }
 
 /** Waits for the parent's next command, which must be `word`. */
-function heard(word: Word): Promise<void> {
+function waitForCommand(word: GeneratorCommand): Promise<void> {
   return new Promise((resolve, reject) => {
-    process.once('message', (said: Word) => {
+    process.once('message', (said: GeneratorCommand) => {
       if (said === word) resolve();
       else reject(new Error(`received command ${said}, expected ${word}`));
     });

@@ -60,12 +60,12 @@ export const connectGrove: Connect = (endpoint, znodes, events, entry) =>
       {
         receiveWindowBytes: RECEIVE_WINDOW_BYTES,
         messageBytesMax: MESSAGE_BYTES_MAX,
-        promisedBytesMax: MESSAGE_BYTES_MAX,
+        preallocatedBytesMax: MESSAGE_BYTES_MAX,
         callsMax: 0,
         keepaliveMs: DAY_MS,
         keepaliveTimeoutMs: DAY_MS,
       },
-      { onCall: () => strangerCall, onClosed: (reason) => connection.onEnd(new Error(`the connection to ${endpoint} closed: ${reason}`)) },
+      { onCall: () => ignoredCall, onClosed: (reason) => connection.onEnd(new Error(`the connection to ${endpoint} closed: ${reason}`)) },
     );
     const connection: GroveConnection = new GroveConnection(
       http2,
@@ -84,7 +84,7 @@ export const connectGrove: Connect = (endpoint, znodes, events, entry) =>
   });
 
 /** Servers never initiate calls. */
-const strangerCall: CallEvents = {
+const ignoredCall: CallEvents = {
   onHeaders: () => undefined,
   onMessage: () => undefined,
   onEnd: () => undefined,

@@ -5,7 +5,7 @@ export type Protocol =
   'grove' | 'grove-unary' | 'grove-zookeeper' | 'zookeeper' | 'etcd' | 'grove-client' | 'zookeeper-java' | 'zookeeper-node';
 
 /** Credentials and TLS settings for a connection. */
-export interface Entry {
+export interface ConnectionAuth {
   /** `user:password`. */
   readonly password?: string;
   /** The CA certificate in PEM format. Enables TLS. */
@@ -13,15 +13,15 @@ export interface Entry {
 }
 
 /** The servers that a generator connects to. */
-export interface Place {
+export interface Destination {
   readonly protocol: Protocol;
   /** host:port. Sessions are assigned round-robin. */
   readonly endpoints: readonly string[];
-  readonly entry?: Entry | undefined;
+  readonly entry?: ConnectionAuth | undefined;
 }
 
 /** Creates missing znodes. */
-export interface FillJob extends Place {
+export interface FillJob extends Destination {
   readonly type: 'fill';
   /** The parent of all the znodes, which is created too. */
   readonly root: string;
@@ -34,7 +34,7 @@ export interface FillJob extends Place {
 }
 
 /** Runs and measures a closed-loop workload. */
-export interface RunJob extends Place {
+export interface RunJob extends Destination {
   readonly type: 'run';
   readonly workload: Workload;
   readonly warmUpMs: number;
@@ -42,9 +42,9 @@ export interface RunJob extends Place {
 }
 
 /** Runs the same workload against several destinations in alternating time slices. */
-export interface AlternateJob extends Place {
+export interface AlternateJob extends Destination {
   readonly type: 'alternate';
-  readonly others: readonly Place[];
+  readonly others: readonly Destination[];
   readonly workload: Workload;
   readonly turnMs: number;
   /** Each round gives every destination two time slices. */
@@ -52,14 +52,14 @@ export interface AlternateJob extends Place {
 }
 
 /** Writes at a constant rate regardless of server state. The command `next` marks the start of a fault, and `stop` ends the job. */
-export interface ProbeJob extends Place {
+export interface ProbeJob extends Destination {
   readonly type: 'probe';
   readonly dataBytes: number;
   readonly writesPerSecond: number;
 }
 
 /** Opens sessions and sets watches, advancing one step per `next` command. */
-export interface WatchersJob extends Place {
+export interface WatchersJob extends Destination {
   readonly type: 'watchers';
   readonly sessions: number;
   /** Total number of watches on distinct znodes, across all sessions. */
@@ -69,7 +69,7 @@ export interface WatchersJob extends Place {
 }
 
 /** Lists the children of a znode, one request at a time. */
-export interface ListJob extends Place {
+export interface ListJob extends Destination {
   readonly type: 'list';
   readonly path: string;
   readonly calls: number;
@@ -124,4 +124,4 @@ export type JobReport =
 export type WatchersStep = 'sessions' | 'fan-out' | 'watches';
 
 /** A command to a running generator: advance to the next step, or stop. */
-export type Word = 'next' | 'stop';
+export type GeneratorCommand = 'next' | 'stop';

@@ -1,5 +1,5 @@
 import type { LoadConnection, ZnodeSet } from './connection';
-import type { JobReport, ProbedWrite, ProbeJob, Word } from './job';
+import type { JobReport, ProbedWrite, ProbeJob, GeneratorCommand } from './job';
 import { nowOfMachineMs } from './machine-clock';
 import { connectTo } from './protocols';
 
@@ -7,10 +7,10 @@ const TICK_MS = 2;
 const RECONNECT_MS = 10;
 const FLOWS_MS_MAX = 60_000;
 /** Maximum outstanding writes per connection. */
-const UNDER_WAY_MAX = 20_000;
+const IN_FLIGHT_MAX = 20_000;
 
 /** Writes to every endpoint at a constant rate (open loop). Lost connections are reopened immediately. */
-export async function probe(job: ProbeJob, report: (news: JobReport) => void, heard: (word: Word) => Promise<void>): Promise<JobReport> {
+export async function probe(job: ProbeJob, report: (news: JobReport) => void, heard: (word: GeneratorCommand) => Promise<void>): Promise<JobReport> {
   const accepted = new Accepted(report);
   const probes = job.endpoints.map((endpoint) => new EndpointProbe({ ...job, endpoints: [endpoint] }, accepted));
   for (const one of probes) await one.connect();
@@ -86,7 +86,7 @@ class EndpointProbe {
   sendUpTo(due: number): void {
     for (; this.sent < due; this.sent++) {
       if (this.unary) this.call();
-      else if (this.connection !== null && this.sentMs.length < UNDER_WAY_MAX) {
+      else if (this.connection !== null && this.sentMs.length < IN_FLIGHT_MAX) {
         this.connection.write(0);
         this.sentMs.push(nowOfMachineMs());
       }

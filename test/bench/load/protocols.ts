@@ -1,7 +1,7 @@
 import { connectGroveClient } from './client-connection';
 import type { Connect, ConnectionEvents, LoadConnection, ZnodeSet } from './connection';
 import { connectGrove } from './grove-connection';
-import type { Place, Protocol } from './job';
+import type { Destination, Protocol } from './job';
 import { connectEtcd, connectGroveUnary } from './unary-connection';
 import { connectZooKeeper } from './zookeeper-connection';
 import { connectZooKeeperNode } from './zookeeper-node-connection';
@@ -21,7 +21,7 @@ const isUnary = (protocol: Protocol): boolean => protocol === 'etcd' || protocol
 
 /** Opens the n-th session, assigning endpoints round-robin. */
 export function connectTo(
-  { protocol, endpoints, entry }: Place,
+  { protocol, endpoints, entry }: Destination,
   n: number,
   znodes: ZnodeSet,
   events: ConnectionEvents,

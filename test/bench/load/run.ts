@@ -1,6 +1,6 @@
 import { ZNODES, znodePaths, type Workload } from '../workloads';
 import type { LoadConnection } from './connection';
-import type { JobReport, Place, RunJob } from './job';
+import type { JobReport, Destination, RunJob } from './job';
 import { LoadCounters } from './load-counters';
 import { LoadSession } from './load-session';
 import { connectTo, lanesOf } from './protocols';
@@ -16,7 +16,7 @@ export interface Load {
   readonly close: () => Promise<unknown>;
 }
 
-export async function openLoad(place: Place, workload: Workload, fail: (error: Error) => void): Promise<Load> {
+export async function openLoad(place: Destination, workload: Workload, fail: (error: Error) => void): Promise<Load> {
   const counters = new LoadCounters();
   const lanes = lanesOf(place.protocol, workload.sessions, workload.outstanding);
   const znodes = { paths: znodePaths(workload.dataBytes).paths, data: Buffer.alloc(workload.dataBytes, 'y') };

@@ -1,11 +1,11 @@
 import { fork, spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { forgotten, remembered } from '../../cluster/reaper';
+import { unregisterProcess, registerProcess } from '../../cluster/reaper';
 import { repositoryRoot } from '../../cluster/repository';
 import { newestZooKeeper } from '../../cluster/zookeeper-jars';
 import { znodePaths } from '../workloads';
-import type { Job, JobReport, RunJob, Word } from './job';
+import type { Job, JobReport, RunJob, GeneratorCommand } from './job';
 import { builtGenerator } from './build-generator';
 import { UNARY_METHODS } from './unary-methods';
 
@@ -21,7 +21,7 @@ export interface GeneratorOptions {
 export async function runJob(
   job: Job,
   options: GeneratorOptions,
-  onReport: (report: JobReport, say: (word: Word) => void) => void,
+  onReport: (report: JobReport, say: (word: GeneratorCommand) => void) => void,
 ): Promise<void> {
   const { signal } = options;
   const generator = await builtGenerator();
@@ -39,13 +39,13 @@ export async function runJob(
           ? startGo(options.unaryGenerator, job, onAnyReport)
           : startNode(generator, job, options, onAnyReport);
     const { pid } = child;
-    if (pid !== undefined) remembered(pid);
+    if (pid !== undefined) registerProcess(pid);
     const onAbort = (): void => void child.kill('SIGKILL');
     signal.addEventListener('abort', onAbort, { once: true });
     child.once('error', reject);
     // `close` fires after all output has been read.
     child.once('close', (code) => {
-      if (pid !== undefined) forgotten(pid);
+      if (pid !== undefined) unregisterProcess(pid);
       signal.removeEventListener('abort', onAbort);
       if (signal.aborted) reject(signal.reason instanceof Error ? signal.reason : new Error('interrupted'));
       else if (failure !== null || code !== 0)

@@ -1,5 +1,5 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
-import { forgotten, remembered } from '../../cluster/reaper';
+import { unregisterProcess, registerProcess } from '../../cluster/reaper';
 import { SERVERS, type Host } from './target';
 
 const HUB_ADDRESS = '10.213.7.254';
@@ -24,7 +24,7 @@ export function namespacesMissing(): string | null {
 }
 
 /** Whether this process runs in the hub namespace. */
-export function standsInHub(): boolean {
+export function isInHub(): boolean {
   return process.env[IN_HUB] === '1';
 }
 
@@ -49,7 +49,7 @@ export class Namespaces {
   }
 
   static async make(): Promise<Namespaces> {
-    if (!standsInHub()) throw new Error('server namespaces can be created only inside the hub namespace');
+    if (!isInHub()) throw new Error('server namespaces can be created only inside the hub namespace');
     ip('link', 'set', 'lo', 'up');
     ip('link', 'add', 'hub', 'type', 'bridge');
     ip('address', 'add', `${HUB_ADDRESS}/24`, 'dev', 'hub');
@@ -62,7 +62,7 @@ export class Namespaces {
           stdio: ['pipe', 'pipe', 'inherit'],
         });
         holders.push(holder);
-        remembered(pidOf(holder));
+        registerProcess(pidOf(holder));
         await new Promise((resolve, reject) => {
           holder.stdout?.once('data', resolve);
           holder.once('exit', () => reject(new Error('a network namespace could not be made')));
@@ -97,7 +97,7 @@ export class Namespaces {
 function end(holders: readonly ChildProcess[]): void {
   for (const holder of holders) {
     holder.kill('SIGKILL');
-    forgotten(pidOf(holder));
+    unregisterProcess(pidOf(holder));
   }
 }
 

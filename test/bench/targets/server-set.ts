@@ -11,7 +11,7 @@ export class ServerSet {
   }
 
   get pids(): number[] {
-    return this.processes.filter((server) => server.endState === null).map((server) => server.pid);
+    return this.processes.filter((server) => server.exitStatus === null).map((server) => server.pid);
   }
 
   pidOf(server: number): number {
@@ -24,7 +24,7 @@ export class ServerSet {
 
   restart(server: number): void {
     const command = this.commands[server];
-    if (command === undefined || this.at(server).endState === null) throw new Error(`server ${server} cannot be started`);
+    if (command === undefined || this.at(server).exitStatus === null) throw new Error(`server ${server} cannot be started`);
     this.processes[server] = new ServerProcess(command);
   }
 

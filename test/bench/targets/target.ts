@@ -1,4 +1,4 @@
-import type { Entry, Protocol } from '../load/job';
+import type { ConnectionAuth, Protocol } from '../load/job';
 
 export const GROVE_TARGETS = ['grove', 'baseline', 'grove-access', 'grove-quotas', 'grove-tls', 'grove-five', 'grove-zookeeper'] as const;
 export const TARGET_NAMES = [...GROVE_TARGETS, 'zookeeper', 'zookeeper-tls', 'zookeeper-five', 'etcd', 'etcd-tls', 'etcd-five'] as const;
@@ -10,7 +10,7 @@ export interface RunningTarget {
   readonly protocol: Protocol;
   /** The client host:port of each server. */
   readonly endpoints: readonly string[];
-  readonly entry?: Entry;
+  readonly entry?: ConnectionAuth;
   /** Process IDs of the running servers. */
   readonly pids: readonly number[];
   pidOf(server: number): number;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { freePorts } from '../../cluster/ports';
 import { until } from '../../cluster/until';
 import { newestZooKeeper } from '../../cluster/zookeeper-jars';
-import { fourLetters } from '../../cluster/zookeeper-server';
+import { sendFourLetterWord } from '../../cluster/zookeeper-server';
 import { ServerSet, launched } from './server-set';
 import { hangDisk, shimOf } from './shim';
 import { SERVERS, hostOf, type Target, type TlsFiles } from './target';
@@ -63,7 +63,7 @@ export const zookeeper: Target = {
     });
     const servers = new ServerSet(commands);
     const endpoints = all.map((server) => `${addressOf(server)}:${portOf(server, tls === undefined ? 0 : 3)}`);
-    const answerOf = (server: number): Promise<string> => fourLetters(`${addressOf(server)}:${portOf(server, 0)}`, 'srvr');
+    const answerOf = (server: number): Promise<string> => sendFourLetterWord(`${addressOf(server)}:${portOf(server, 0)}`, 'srvr');
     const answers = async (): Promise<string[]> => Promise.all(all.map((server) => answerOf(server).catch(() => '')));
     const serves = async (server: number): Promise<boolean> => /Mode: (leader|follower)/.test(await answerOf(server));
     try {

@@ -12,19 +12,19 @@ import { checkRegisters } from './rules/registers';
 import { checkRequestIds } from './rules/request-ids';
 import { checkSequentials } from './rules/sequentials';
 import { checkSessionOrder } from './rules/session-order';
-import { checkStamps } from './rules/stamps';
+import { checkTimestamps } from './rules/stamps';
 import { checkUnknownOutcomes } from './rules/unknown-outcomes';
 import { checkHeldWatches } from './rules/held-watches';
 import { checkWatches } from './rules/watches';
 
 /** Maximum number of violations reported per rule. Later ones rarely add information. */
-const TOLD_MAX = 5;
+const MAX_REPORTS_PER_RULE = 5;
 
 /** Checks a history against all rules and returns the violations. */
 export function check(history: History): Violation[] {
   const violations: Violation[] = [];
   const report: Report = (rule, message) => {
-    if (violations.filter((each) => each.rule === rule).length < TOLD_MAX) violations.push({ rule, message });
+    if (violations.filter((each) => each.rule === rule).length < MAX_REPORTS_PER_RULE) violations.push({ rule, message });
   };
   const replayed = replay(history, report);
   checkRealTimeOrder(history, report);
@@ -39,7 +39,7 @@ export function check(history: History): Violation[] {
   checkExpiries(history, replayed, report);
   checkLocks(history, report);
   checkSequentials(history, report);
-  checkStamps(history, report);
+  checkTimestamps(history, report);
   checkDigests(history, report);
   checkRegisters(history, report);
   return violations;

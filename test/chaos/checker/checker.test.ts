@@ -2,8 +2,8 @@ import { check } from './check';
 import { goodHistory } from './good-history.testkit';
 import { History, isWrite, type Line } from './history';
 import { answers, callOf, isGood, withoutZxid, type AnswerLine } from './history-edits.testkit';
-import { mistakes } from './mistakes.testkit';
-import { operationMistakes } from './operation-mistakes.testkit';
+import { defects } from './mistakes.testkit';
+import { operationDefects } from './operation-mistakes.testkit';
 import { RULES, type Rule } from './report';
 
 const SEEDS = [1, 2];
@@ -18,14 +18,14 @@ function rulesBroken(lines: readonly Line[]): Rule[] {
   return [...new Set(check(new History(lines)).map(({ rule }) => rule))];
 }
 
-const allMistakes = [...mistakes, ...operationMistakes];
+const allDefects = [...defects, ...operationDefects];
 
 describe('the history checker', () => {
   test('accepts a valid history', () => {
     for (const seed of SEEDS) expect(check(History.parse(texts.get(seed)?.join('\n') ?? ''))).toEqual([]);
   });
 
-  test.each(allMistakes)('%s: detected by rule "%s"', (_, rule, change) => {
+  test.each(allDefects)('%s: detected by rule "%s"', (_, rule, change) => {
     for (const seed of SEEDS) {
       const lines = good(seed);
       change(lines);
@@ -34,7 +34,7 @@ describe('the history checker', () => {
   });
 
   test('has at least one test defect for every rule', () => {
-    expect(RULES.filter((rule) => !allMistakes.some(([, found]) => found === rule))).toEqual([]);
+    expect(RULES.filter((rule) => !allDefects.some(([, found]) => found === rule))).toEqual([]);
   });
 });
 

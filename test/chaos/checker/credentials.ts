@@ -4,7 +4,7 @@ import type { OperationOf } from './history';
 /** Digest authentication, for credentials as they appear in histories. */
 
 /** Whether the server must accept an `addAuth`: it uses the digest scheme and has a user and a password. */
-export function isSound({ credential }: OperationOf<'addAuth'>): boolean {
+export function isValidCredential({ credential }: OperationOf<'addAuth'>): boolean {
   return credential.scheme === 'digest' && /^[^:]+:./.test(credential.credential);
 }
 

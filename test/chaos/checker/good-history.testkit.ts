@@ -152,7 +152,7 @@ export function goodHistory(seed: number, steps = 600): Line[] {
     const { operation, id, requestId } = line;
     const { code, outcome } = execute(next);
     tell();
-    const answered = { type: 'answer', client: client.client, code, zxid, outcome: stamped(outcome), atMs } as const;
+    const answered = { type: 'answer', client: client.client, code, zxid, outcome: withTimestamps(outcome), atMs } as const;
     lines.push({ ...answered, id });
     if (requestId !== undefined && random.chance(0.4)) {
       const again = client.nextId++;
@@ -179,7 +179,7 @@ export function goodHistory(seed: number, steps = 600): Line[] {
   call(setUp, { type: 'setQuota', path: '/quota', quota: { countHard: 4, countSoft: -1, bytesHard: 8, bytesSoft: -1 } });
   settle();
   for (let n = 0; n < 3; n++) begin(open());
-  const stranger = open(true);
+  const unaryClient = open(true);
   for (let step = 0; step < steps; step++) {
     atMs += random.between(1, 20);
     const live = clients.filter(({ isOpen, session }) => isOpen && session !== 0);
@@ -269,7 +269,7 @@ export function goodHistory(seed: number, steps = 600): Line[] {
             { type: 'getData', path: '/register/a', watch: false },
           ]);
           const as = random.chance(0.5) ? { identities: [`digest:${digestOf(USERS[0])}`] } : {};
-          call(stranger, operation, { ...as, ...(isWrite(operation) && { requestId: `request ${data}` }) });
+          call(unaryClient, operation, { ...as, ...(isWrite(operation) && { requestId: `request ${data}` }) });
           break;
         }
         case 20:
@@ -343,10 +343,10 @@ function page(model: Model, operation: OperationOf<'getChildren'>, session: numb
 }
 
 /** Adds timestamps derived from the zxid, because the model has no clock. */
-function stamped<T>(value: T): T {
+function withTimestamps<T>(value: T): T {
   if (typeof value !== 'object' || value === null) return value;
-  if (Array.isArray(value)) return value.map(stamped) as T;
-  const entries = Object.entries(value).map(([key, each]) => [key, stamped(each)] as const);
+  if (Array.isArray(value)) return value.map(withTimestamps) as T;
+  const entries = Object.entries(value).map(([key, each]) => [key, withTimestamps(each)] as const);
   const { czxid, mzxid } = value as { readonly czxid?: number; readonly mzxid?: number };
   const times = czxid === undefined || mzxid === undefined ? {} : { ctimeMs: czxid * 10, mtimeMs: mzxid * 10 };
   return { ...Object.fromEntries(entries), ...times } as T;

@@ -6,7 +6,7 @@ import type { Rule } from './report';
 
 export type Change = (lines: Line[]) => void;
 /** A test case: its description, the rule that must detect the defect, and the edit that introduces it. */
-export type Mistake = readonly [string, Rule, Change];
+export type Defect = readonly [string, Rule, Change];
 export type AnswerLine = Extract<Line, { readonly type: 'answer' }>;
 export type CallLine = Extract<Line, { readonly type: 'call' }>;
 
@@ -60,7 +60,7 @@ export function isLastPage(operation: Operation, { outcome }: AnswerLine): boole
 }
 
 /** Finds the response to a retried unary create. */
-export function again(lines: readonly Line[]): { readonly at: number } {
+export function findRetry(lines: readonly Line[]): { readonly at: number } {
   const seen = new Set<string>();
   const call = lines.find((line): line is CallLine => {
     if (line.type !== 'call' || line.requestId === undefined || line.operation.type !== 'create') return false;
@@ -83,7 +83,7 @@ export function eventsWhere(lines: readonly Line[], fits: (operation: Operation)
   });
 }
 
-export function stayingEvents(lines: readonly Line[]): number[] {
+export function persistentWatchEvents(lines: readonly Line[]): number[] {
   return eventsWhere(lines, (operation) => operation.type === 'addWatch');
 }
 

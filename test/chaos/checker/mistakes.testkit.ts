@@ -1,9 +1,9 @@
 import { ErrorCode } from '@grove/wire';
-import { answers, callOf, middle, edit, isGood, withoutZxid, stayingEvents, oneShotEvents } from './history-edits.testkit';
-import type { AnswerLine, Mistake } from './history-edits.testkit';
+import { answers, callOf, middle, edit, isGood, withoutZxid, persistentWatchEvents, oneShotEvents } from './history-edits.testkit';
+import type { AnswerLine, Defect } from './history-edits.testkit';
 
 /** Defects to introduce into a valid history, each with the rule that must detect it. */
-export const mistakes: readonly Mistake[] = [
+export const defects: readonly Defect[] = [
   [
     'an acknowledged write is lost',
     'exactly once',
@@ -153,12 +153,12 @@ export const mistakes: readonly Mistake[] = [
       edit(lines, at, 'answer', (line) => ({ ...line, code: ErrorCode.OUTCOMEUNKNOWN }));
     },
   ],
-  ['an event of a persistent watch is dropped', 'watches', (lines) => void lines.splice(middle(stayingEvents(lines)), 1)],
+  ['an event of a persistent watch is dropped', 'watches', (lines) => void lines.splice(middle(persistentWatchEvents(lines)), 1)],
   [
     'an event of a persistent watch is delivered twice',
     'watches',
     (lines) => {
-      const at = middle(stayingEvents(lines));
+      const at = middle(persistentWatchEvents(lines));
       const event = lines[at];
       if (event !== undefined) lines.splice(at, 0, event);
     },
@@ -168,7 +168,7 @@ export const mistakes: readonly Mistake[] = [
     'watches',
     (lines) => {
       const at = middle(
-        stayingEvents(lines).filter((n) => {
+        persistentWatchEvents(lines).filter((n) => {
           const event = lines[n];
           return (
             event?.type === 'event' && lines.some((line, later) => later > n && line.type === 'answer' && line.client === event.client)

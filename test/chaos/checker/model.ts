@@ -1,10 +1,10 @@
 import { ErrorCode } from '@grove/wire';
 import { ReferenceTree, type ReferenceAnswer, type ReferenceChange } from '@grove/tree/dist/testing/reference-tree';
-import { digestOf, isSound } from './credentials';
+import { digestOf, isValidCredential } from './credentials';
 import type { Call, Operation, OperationOf, Outcome, Read, Write } from './history';
 import { asBytes, asText } from './text';
 
-export interface ModelAnswer {
+export interface ModelResponse {
   readonly code: number;
   readonly outcome: Outcome;
 }
@@ -52,9 +52,9 @@ export class Model {
     return this.tree.children(path);
   }
 
-  apply(operation: Exclude<Write, { readonly type: 'close' }>, zxid: number, { session, identities = [] }: Caller): ModelAnswer {
+  apply(operation: Exclude<Write, { readonly type: 'close' }>, zxid: number, { session, identities = [] }: Caller): ModelResponse {
     this.open(session);
-    if (operation.type === 'addAuth' && !isSound(operation)) return { code: ErrorCode.AUTHFAILED, outcome: {} };
+    if (operation.type === 'addAuth' && !isValidCredential(operation)) return { code: ErrorCode.AUTHFAILED, outcome: {} };
     const answer = this.tree.write(zxid, this.timeMs, {
       sessionId: session,
       generation: 0,
@@ -65,7 +65,7 @@ export class Model {
       ...(operation.type === 'addAuth' && { proved: [`digest:${digestOf(operation.credential.credential)}`] }),
     });
     this.follow();
-    return answered(answer);
+    return toModelResponse(answer);
   }
 
   endSession(session: number, zxid: number): void {
@@ -86,9 +86,9 @@ export class Model {
   }
 
   /** Reads the current state. A request for a page of children returns all children. */
-  read(operation: Read, { session, identities = [] }: Caller): ModelAnswer {
+  read(operation: Read, { session, identities = [] }: Caller): ModelResponse {
     this.open(session);
-    return answered(this.tree.read(asBytes<Operation>(operation), session, [`ip:${this.address}`, ...identities]));
+    return toModelResponse(this.tree.read(asBytes<Operation>(operation), session, [`ip:${this.address}`, ...identities]));
   }
 
   /** Returns a child's entry in a listing with data or Stat. Without the READ permission, the entry has only the name. */
@@ -106,17 +106,17 @@ export class Model {
   private follow(): void {
     for (; this.looked < this.tree.changes.length; this.looked++) {
       const change = this.tree.changes[this.looked];
-      if (change !== undefined && isTold(change)) this.changes.push(change);
+      if (change !== undefined && triggersWatches(change)) this.changes.push(change);
     }
   }
 }
 
 /** ACL changes do not trigger watches. */
-function isTold(change: ReferenceChange): change is ReferenceChange & ModelChange {
+function triggersWatches(change: ReferenceChange): change is ReferenceChange & ModelChange {
   return change.kind !== 'aclChanged';
 }
 
-function answered(answer: ReferenceAnswer | null): ModelAnswer {
+function toModelResponse(answer: ReferenceAnswer | null): ModelResponse {
   // The reference tree returns null only for duplicates, which cannot occur without sequence numbers.
   if (answer === null) return { code: ErrorCode.OUTCOMEUNKNOWN, outcome: {} };
   return { code: answer.code, outcome: answer.result === null ? {} : asText(answer.result) };

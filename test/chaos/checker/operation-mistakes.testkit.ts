@@ -1,11 +1,11 @@
 import { ErrorCode } from '@grove/wire';
-import { answers, callOf, middle, edit, isGood, isLastPage, again } from './history-edits.testkit';
-import type { AnswerLine, Mistake } from './history-edits.testkit';
+import { answers, callOf, middle, edit, isGood, isLastPage, findRetry } from './history-edits.testkit';
+import type { AnswerLine, Defect } from './history-edits.testkit';
 import { isWrite } from './history';
 import type { Operation, OperationOf, Outcome } from './history';
 
 /** More defects, as in `mistakes.testkit.ts`: ACLs, quotas, pagination, request IDs, read-only mode and watch management. */
-export const operationMistakes: readonly Mistake[] = [
+export const operationDefects: readonly Defect[] = [
   [
     'a password digest is returned to a caller without ADMIN',
     'reads',
@@ -117,7 +117,7 @@ export const operationMistakes: readonly Mistake[] = [
     'a write with a request ID is applied twice',
     'request ids',
     (lines) => {
-      const { at } = again(lines);
+      const { at } = findRetry(lines);
       edit(lines, at, 'answer', (line) => ({ ...line, zxid: line.zxid + 1 }));
     },
   ],
@@ -125,7 +125,7 @@ export const operationMistakes: readonly Mistake[] = [
     'a retry with the same request ID returns a different result',
     'request ids',
     (lines) => {
-      const { at } = again(lines);
+      const { at } = findRetry(lines);
       edit(lines, at, 'answer', (line) => ({ ...line, outcome: { ...line.outcome, path: '/another' } }));
     },
   ],

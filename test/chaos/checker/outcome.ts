@@ -2,7 +2,7 @@ import { ErrorCode } from '@grove/wire';
 import type { Call, Outcome } from './history';
 
 /** What the response implies about a write. */
-export type Fate =
+export type WriteStatus =
   /** The write has a position in the total order, whether it succeeded or failed. */
   | 'applied'
   /** The write may or may not have been applied. */
@@ -20,7 +20,7 @@ const REFUSED: ReadonlySet<number> = new Set([
   ErrorCode.AUTHFAILED,
 ]);
 
-export function fateOf(call: Call): Fate {
+export function writeStatusOf(call: Call): WriteStatus {
   if (call.answer === null || call.answer.code === ErrorCode.OUTCOMEUNKNOWN) return 'unknown';
   // A close that finds its session already gone does not reveal when the session ended.
   return REFUSED.has(call.answer.code) ? 'refused' : 'applied';
@@ -28,7 +28,7 @@ export function fateOf(call: Call): Fate {
 
 /** Whether a read's response describes the tree at some zxid. */
 export function isAnsweredRead(call: Call): boolean {
-  return call.answer !== null && call.answer.zxid > 0 && fateOf(call) === 'applied';
+  return call.answer !== null && call.answer.zxid > 0 && writeStatusOf(call) === 'applied';
 }
 
 /** Array fields that are compared in order. All others are compared as sets. */

@@ -15,10 +15,10 @@ export function pageDifference(model: Model, operation: OperationOf<'getChildren
   const all = model.children(path);
   const names = namesOf(recorded);
   if (names.length > pageSize) return `page has ${names.length} children, but the page size is ${pageSize}`;
-  const stranger = names.find((name) => !all.includes(name));
-  if (stranger !== undefined) return `'${stranger}' is not a child`;
-  const isWhole = pageToken === undefined && recorded.nextPageToken === undefined;
-  if (isWhole && new Set(names).size !== all.length) return `the only page has ${names.length} children, expected ${all.length}`;
+  const unknownChild = names.find((name) => !all.includes(name));
+  if (unknownChild !== undefined) return `'${unknownChild}' is not a child`;
+  const isOnlyPage = pageToken === undefined && recorded.nextPageToken === undefined;
+  if (isOnlyPage && new Set(names).size !== all.length) return `the only page has ${names.length} children, expected ${all.length}`;
   if (recorded.nextPageToken !== undefined && names.length === 0) return 'an empty page has a next page token';
   for (const { name, ...shown } of recorded.entries ?? []) {
     const problem = difference(model.child(path === '/' ? `/${name}` : `${path}/${name}`, operation, caller), shown);

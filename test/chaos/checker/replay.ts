@@ -1,14 +1,14 @@
 import { ErrorCode } from '@grove/wire';
-import { isSound } from './credentials';
+import { isValidCredential } from './credentials';
 import { describe, isWrite, type Call, type History, type Write } from './history';
 import { Model, type Caller, type ModelChange } from './model';
-import { difference, fateOf, isAnsweredRead } from './outcome';
+import { difference, writeStatusOf, isAnsweredRead } from './outcome';
 import { pageDifference } from './page';
 import { UnknownWrites } from './unknown-writes';
 import type { Report, Rule } from './report';
 
 /** The result of replaying all writes against the model. */
-export interface Replayed {
+export interface ReplayResult {
   /** All znode changes, in order. */
   readonly changes: readonly ModelChange[];
   /** The zxid at which each session was closed or its ephemerals expired, keyed by session ID. */
@@ -22,7 +22,7 @@ type ObservedChange = History['changes'][number];
  * state at exactly their zxid ("reads"), permission errors ("access"), and the changes that the observer received ("changes"). A write
  * without a response is placed at the zxid at which the observer saw its effect.
  */
-export function replay(history: History, report: Report): Replayed {
+export function replay(history: History, report: Report): ReplayResult {
   return new Replay(history, report).run();
 }
 
@@ -34,7 +34,7 @@ class Replay {
   private readonly unknown: UnknownWrites;
   private readonly sessionOf: ReadonlyMap<number, number>;
   private readonly clientOf: ReadonlyMap<number, number>;
-  private readonly told = new Set<Rule>();
+  private readonly reportedRules = new Set<Rule>();
 
   constructor(
     private readonly history: History,
@@ -52,12 +52,12 @@ class Replay {
     }
   }
 
-  run(): Replayed {
+  run(): ReplayResult {
     for (const call of this.history.calls) {
-      if (call.operation.type === 'addAuth' && call.answer?.code === ErrorCode.AUTHFAILED && isSound(call.operation)) {
+      if (call.operation.type === 'addAuth' && call.answer?.code === ErrorCode.AUTHFAILED && isValidCredential(call.operation)) {
         this.report('access', `a valid credential was rejected: ${describe(call)}`);
       }
-      if (!isWrite(call.operation) || fateOf(call) !== 'applied' || call.answer === null) continue;
+      if (!isWrite(call.operation) || writeStatusOf(call) !== 'applied' || call.answer === null) continue;
       const other = this.writes.get(call.answer.zxid);
       if (other !== undefined) this.report('total order', `two writes have the same zxid: ${describe(other)}, ${describe(call)}`);
       if (call.answer.zxid <= 0) this.report('total order', `a write has no zxid: ${describe(call)}`);
@@ -82,8 +82,8 @@ class Replay {
 
   /** Reports only the first violation of each rule, because later ones are usually its consequences. */
   private report(rule: Rule, message: string): void {
-    if (this.told.has(rule)) return;
-    this.told.add(rule);
+    if (this.reportedRules.has(rule)) return;
+    this.reportedRules.add(rule);
     this.reportAll(rule, message);
   }
 
@@ -167,14 +167,14 @@ class Replay {
     // Several sessions can expire in one entry.
     for (const owner of owners) {
       const client = this.clientOf.get(owner);
-      const closed = client !== undefined && this.closesItself(client);
+      const closed = client !== undefined && this.sentClose(client);
       this.model.endSession(owner, zxid);
       this.sessionEnds.set(owner, { zxid, isExpiry: !closed });
     }
   }
 
   /** Whether the client sent a close, which may be what ended its session. */
-  private closesItself(client: number): boolean {
+  private sentClose(client: number): boolean {
     return this.history.clients.get(client)?.calls.some(({ operation }) => operation.type === 'close') ?? false;
   }
 }

@@ -1,6 +1,6 @@
 import { limitsText } from '@grove/tree/dist/testing/reference-tree';
 import { isWrite, type Call, type History, type Part } from './history';
-import { fateOf } from './outcome';
+import { writeStatusOf } from './outcome';
 
 type ObservedChange = History['changes'][number];
 
@@ -15,7 +15,7 @@ export class UnknownWrites {
   constructor(history: History) {
     const byClient = new Map<number, Call[]>();
     for (const call of history.calls) {
-      if (!isWrite(call.operation) || call.operation.type === 'close' || fateOf(call) !== 'unknown') continue;
+      if (!isWrite(call.operation) || call.operation.type === 'close' || writeStatusOf(call) !== 'unknown') continue;
       const sent = call.unary === true ? undefined : byClient.get(call.client);
       if (sent !== undefined) {
         sent.push(call);

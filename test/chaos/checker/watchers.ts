@@ -23,7 +23,7 @@ export function watcherOf({
 }
 
 /** Whether a `removeWatches` or `checkWatches` matches the watch that `call` set. */
-export function isAbout({ path, watcherType = 'any' }: OperationOf<'removeWatches' | 'checkWatches'>, call: Call): boolean {
+export function matchesWatch({ path, watcherType = 'any' }: OperationOf<'removeWatches' | 'checkWatches'>, call: Call): boolean {
   const watcher = watcherOf(call);
   return watcher !== null && watcher.path === path && (watcherType === 'any' || watcherType === watcher.type);
 }
@@ -36,7 +36,7 @@ export function removalOf({ calls }: ClientHistory, call: Call): Answer | null {
       answer?.code === 0 &&
       call.answer !== null &&
       answer.position > call.answer.position &&
-      isAbout(operation, call),
+      matchesWatch(operation, call),
   );
   return removal?.answer ?? null;
 }

@@ -1,15 +1,15 @@
-import { startAgain, type Nemesis } from '../nemesis';
+import { restartStopped, type Nemesis } from '../nemesis';
 
 export const allKilled: Nemesis = {
   name: 'all',
-  does: 'kill all replicas at once with SIGKILL',
-  missing: () => null,
-  async strike(world) {
+  description: 'kill all replicas at once with SIGKILL',
+  unavailableReason: () => null,
+  async inject(world) {
     await world.cluster.killAll();
     return {
       what: 'killed all replicas',
       heal: () => {
-        startAgain(world);
+        restartStopped(world);
         return Promise.resolve();
       },
     };

@@ -5,9 +5,9 @@ const MINUTE_MS = 60_000;
 
 export const clockJump: Nemesis = {
   name: 'clock',
-  does: 'shift the wall clocks of some or all replicas by up to a year in either direction',
-  missing: ({ hasClock }) => (hasClock ? null : 'no C compiler to build the clock shim'),
-  strike(world) {
+  description: 'shift the wall clocks of some or all replicas by up to a year in either direction',
+  unavailableReason: ({ hasClock }) => (hasClock ? null : 'no C compiler to build the clock shim'),
+  inject(world) {
     const { random, cluster } = world;
     const moved = shuffled(world)
       .slice(0, 1 + random.below(cluster.ids.length))

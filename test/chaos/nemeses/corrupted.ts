@@ -39,9 +39,9 @@ export function flip(folder: string, random: SeededRandom): string {
 
 export const corrupted: Nemesis = {
   name: 'corrupted',
-  does: "corrupt one byte of a stopped follower's files; it must detect the corruption and repair itself from its peers",
-  missing: ({ cluster }) => (cluster.ids.length < 3 ? 'requires at least three replicas, so that an intact copy remains' : null),
-  async strike(world) {
+  description: "corrupt one byte of a stopped follower's files; it must detect the corruption and repair itself from its peers",
+  unavailableReason: ({ cluster }) => (cluster.ids.length < 3 ? 'requires at least three replicas, so that an intact copy remains' : null),
+  async inject(world) {
     const { cluster, random } = world;
     const id = await follower(world);
     await cluster.kill(id);

@@ -6,9 +6,9 @@ import type { Nemesis } from '../nemesis';
 
 /** With less free space than this, a replica rejects client writes and a leader transfers leadership. */
 export const DISK_RESERVE_BYTES = 24 * 1024 * 1024;
-const PIECE = Buffer.alloc(64 * 1024);
+const CHUNK = Buffer.alloc(64 * 1024);
 /** Free space is polled every two seconds, and a preallocated log takes longer to run out of space. */
-const NOTICED_MS = 30_000;
+const DETECTION_TIMEOUT_MS = 30_000;
 
 /** Fills the file system until only `leftBytes` remain free, or completely if `leftBytes` is 0. */
 function fill(folder: string, file: string, leftBytes: number): void {
@@ -17,9 +17,9 @@ function fill(folder: string, file: string, leftBytes: number): void {
     const { bavail, bsize } = statfsSync(folder);
     return bavail * bsize;
   };
-  for (let size = PIECE.length; size > 0 && (leftBytes === 0 || free() > leftBytes);) {
+  for (let size = CHUNK.length; size > 0 && (leftBytes === 0 || free() > leftBytes);) {
     try {
-      writeSync(descriptor, PIECE, 0, size);
+      writeSync(descriptor, CHUNK, 0, size);
     } catch {
       size = Math.floor(size / 2);
     }
@@ -28,13 +28,13 @@ function fill(folder: string, file: string, leftBytes: number): void {
 }
 
 /** The subset of the cluster interface that `handledFullDisk` needs. */
-interface Looked {
+interface ClusterView {
   isRunning(id: number): boolean;
   status(id: number): Promise<Pick<ReplicaStatus, 'diskLow' | 'role'>>;
 }
 
 /** Whether a replica has reacted to a full disk: it has exited, or it rejects writes and is not the leader. */
-export async function hasGivenWay(cluster: Looked, id: number): Promise<boolean> {
+export async function handledFullDisk(cluster: ClusterView, id: number): Promise<boolean> {
   if (!cluster.isRunning(id)) return true;
   const { diskLow, role } = await cluster.status(id);
   return diskLow && role !== 'leader';
@@ -42,9 +42,9 @@ export async function hasGivenWay(cluster: Looked, id: number): Promise<boolean>
 
 export const fullDisk: Nemesis = {
   name: 'full',
-  does: "fill one replica's file system nearly or completely; it must reject writes and give up leadership, or exit, and recover once space is freed",
-  missing: ({ smallDisk }) => (smallDisk === null ? 'could not mount a small file system' : null),
-  strike({ cluster, smallDisk, random }) {
+  description: "fill one replica's file system nearly or completely; it must reject writes and give up leadership, or exit, and recover once space is freed",
+  unavailableReason: ({ smallDisk }) => (smallDisk === null ? 'could not mount a small file system' : null),
+  inject({ cluster, smallDisk, random }) {
     const id = smallDisk ?? 0;
     const folder = cluster.dataFolder(id);
     const filler = join(folder, 'filler');
@@ -54,11 +54,11 @@ export const fullDisk: Nemesis = {
       what: `filled the disk of replica ${id}, leaving ${leftBytes} bytes free`,
       heal: async () => {
         try {
-          await until(`replica ${id} with a full disk exits, or rejects writes and is not the leader`, NOTICED_MS, () => hasGivenWay(cluster, id));
+          await until(`replica ${id} with a full disk exits, or rejects writes and is not the leader`, DETECTION_TIMEOUT_MS, () => handledFullDisk(cluster, id));
         } finally {
           rmSync(filler, { force: true });
         }
-        await until(`replica ${id} accepts writes again after space was freed, or has exited`, NOTICED_MS, async () => {
+        await until(`replica ${id} accepts writes again after space was freed, or has exited`, DETECTION_TIMEOUT_MS, async () => {
           return !cluster.isRunning(id) || !(await cluster.status(id)).diskLow;
         });
         if (!cluster.isRunning(id)) cluster.startReplica(id);

@@ -3,9 +3,9 @@ import { minority, type Nemesis } from '../nemesis';
 
 export const hungDisk: Nemesis = {
   name: 'hang',
-  does: 'make fsync hang without an error on a minority of replicas',
-  missing: ({ hasShim }) => (hasShim ? null : 'no C compiler to build the fsync shim'),
-  async strike(world) {
+  description: 'make fsync hang without an error on a minority of replicas',
+  unavailableReason: ({ hasShim }) => (hasShim ? null : 'no C compiler to build the fsync shim'),
+  async inject(world) {
     const { cluster } = world;
     const ids = await minority(world);
     for (const id of ids) setFault(shimFiles(cluster.dataFolder(id)), 'hang');

@@ -1,16 +1,16 @@
-import { minority, startAgain, type Nemesis } from '../nemesis';
+import { minority, restartStopped, type Nemesis } from '../nemesis';
 
 export const kill: Nemesis = {
   name: 'kill',
-  does: 'kill a minority of replicas with SIGKILL, then restart them',
-  missing: () => null,
-  async strike(world) {
+  description: 'kill a minority of replicas with SIGKILL, then restart them',
+  unavailableReason: () => null,
+  async inject(world) {
     const ids = await minority(world);
     await Promise.all(ids.map((id) => world.cluster.kill(id)));
     return {
       what: `killed ${ids.join(', ')}`,
       heal: () => {
-        startAgain(world);
+        restartStopped(world);
         return Promise.resolve();
       },
     };

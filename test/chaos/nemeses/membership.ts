@@ -2,16 +2,16 @@ import { GroveError, changeMembers, listMembers } from '@grove/client';
 import type { MembershipChange } from '@grove/wire';
 import { superuser } from '../../cluster/superuser';
 import { until } from '../../cluster/until';
-import { shuffled, waitVoting, type Nemesis, type World } from '../nemesis';
-import { empty } from './wiped';
+import { shuffled, waitVoting, type Nemesis, type NemesisContext } from '../nemesis';
+import { wipeDataDirectory } from './wiped';
 
 const CHANGE_MS = 60_000;
 
 export const membership: Nemesis = {
   name: 'membership',
-  does: 'remove a replica, possibly the leader, and add it again with an empty data directory',
-  missing: ({ cluster }) => (cluster.ids.length < 3 ? 'requires at least three replicas' : null),
-  async strike(world) {
+  description: 'remove a replica, possibly the leader, and add it again with an empty data directory',
+  unavailableReason: ({ cluster }) => (cluster.ids.length < 3 ? 'requires at least three replicas' : null),
+  async inject(world) {
     const { cluster } = world;
     const [id = 1] = shuffled(world);
     await changeMember(world, id, false, { leaving: [id] });
@@ -19,7 +19,7 @@ export const membership: Nemesis = {
       what: `replica ${id} was removed from the cluster`,
       heal: async () => {
         if (cluster.isRunning(id)) await cluster.kill(id);
-        empty(world, id);
+        wipeDataDirectory(world, id);
         await changeMember(world, id, true, {
           joining: [{ replica: id, peerAddress: cluster.peerAddress(id), clientAddress: cluster.endpoint(id) }],
         });
@@ -34,7 +34,7 @@ export const membership: Nemesis = {
  * Retries a membership change until it has taken effect. The leader rejects changes until it has contact with a quorum, and the outcome of
  * an attempt may be unknown.
  */
-async function changeMember({ cluster }: World, id: number, isMember: boolean, change: Partial<MembershipChange>): Promise<void> {
+async function changeMember({ cluster }: NemesisContext, id: number, isMember: boolean, change: Partial<MembershipChange>): Promise<void> {
   const endpoints = cluster.endpoints(cluster.ids.filter((each) => each !== id));
   await until(`replica ${id} is ${isMember ? 'added' : 'removed'}`, CHANGE_MS, async () => {
     try {

@@ -24,11 +24,11 @@ const shapes: Readonly<Record<string, (ids: readonly number[]) => Cut[]>> = {
 
 export const partition: Nemesis = {
   name: 'partition',
-  does: `drop packets between replicas (${Object.keys(shapes).join(', ')}); clients can still reach every replica`,
+  description: `drop packets between replicas (${Object.keys(shapes).join(', ')}); clients can still reach every replica`,
   // Long enough for sessions that allow read-only mode to connect to a replica without a leader.
   longestMs: 10_000,
-  missing: () => null,
-  strike(world) {
+  unavailableReason: () => null,
+  inject(world) {
     const name = world.random.pick(Object.keys(shapes));
     const ids = shuffled(world);
     for (const [from, to] of shapes[name]?.(ids) ?? []) world.network.cut(from, to);

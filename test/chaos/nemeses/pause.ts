@@ -2,9 +2,9 @@ import { minority, type Nemesis } from '../nemesis';
 
 export const pause: Nemesis = {
   name: 'pause',
-  does: 'pause a minority of replicas with SIGSTOP, then resume them',
-  missing: () => null,
-  async strike(world) {
+  description: 'pause a minority of replicas with SIGSTOP, then resume them',
+  unavailableReason: () => null,
+  async inject(world) {
     const ids = await minority(world);
     for (const id of ids) world.cluster.pause(id);
     return {

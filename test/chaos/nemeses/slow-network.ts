@@ -2,9 +2,9 @@ import { minority, shuffled, type Nemesis } from '../nemesis';
 
 export const slowNetwork: Nemesis = {
   name: 'slow',
-  does: 'throttle the outgoing traffic of a minority or of all replicas, delaying or dropping packets',
-  missing: () => null,
-  async strike(world) {
+  description: 'throttle the outgoing traffic of a minority or of all replicas, delaying or dropping packets',
+  unavailableReason: () => null,
+  async inject(world) {
     const { random, network } = world;
     const ids = random.chance(0.3) ? shuffled(world) : await minority(world);
     const kilobits = random.pick([400, 1_000, 4_000]);

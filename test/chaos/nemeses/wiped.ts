@@ -1,10 +1,10 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { forgetSynced, shimFiles } from '../../cluster/power-loss';
-import { follower, waitVoting, type Nemesis, type World } from '../nemesis';
+import { follower, waitVoting, type Nemesis, type NemesisContext } from '../nemesis';
 
 /** Deletes the contents of a data directory but not the directory itself, which may be a mount point. */
-export function empty({ cluster, hasShim }: World, id: number): void {
+export function wipeDataDirectory({ cluster, hasShim }: NemesisContext, id: number): void {
   const folder = cluster.dataFolder(id);
   for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true, force: true });
   if (hasShim) forgetSynced(shimFiles(folder));
@@ -12,13 +12,13 @@ export function empty({ cluster, hasShim }: World, id: number): void {
 
 export const wiped: Nemesis = {
   name: 'wiped',
-  does: "wipe a stopped follower's data directory; it must be readmitted as a new replica",
-  missing: ({ cluster }) => (cluster.ids.length < 3 ? 'requires at least three replicas, so that another copy of the data remains' : null),
-  async strike(world) {
+  description: "wipe a stopped follower's data directory; it must be readmitted as a new replica",
+  unavailableReason: ({ cluster }) => (cluster.ids.length < 3 ? 'requires at least three replicas, so that another copy of the data remains' : null),
+  async inject(world) {
     const { cluster } = world;
     const id = await follower(world);
     await cluster.kill(id);
-    empty(world, id);
+    wipeDataDirectory(world, id);
     return {
       what: `wiped the data directory of replica ${id}`,
       heal: async () => {

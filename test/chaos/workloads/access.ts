@@ -1,7 +1,7 @@
 import { Right } from '@grove/wire';
 import type { SeededRandom } from '../../simulation/random';
 import { digestOf } from '../checker/credentials';
-import type { User } from '../recorded-client';
+import type { WorkloadClient } from '../recorded-client';
 import { USERS } from '../users';
 import { childrenOf, plain, sequential, type Workload } from '../workload';
 
@@ -21,7 +21,7 @@ function ownerOf(name: string): number {
 }
 
 /** Tries operations on other sessions' znodes. Only the creator changes an ACL, because other sessions lack the permission. */
-async function disturb(user: User, random: SeededRandom): Promise<void> {
+async function disturb(user: WorkloadClient, random: SeededRandom): Promise<void> {
   const names = (await childrenOf(user, '/access')).filter((name) => !name.startsWith('own-'));
   if (names.length === 0) return;
   const name = random.pick(names);

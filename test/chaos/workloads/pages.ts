@@ -1,9 +1,9 @@
 import type { SeededRandom } from '../../simulation/random';
-import type { User } from '../recorded-client';
+import type { WorkloadClient } from '../recorded-client';
 import { plain, type Workload } from '../workload';
 
 /** Reads all pages of a znode's children while other clients modify them. */
-export async function readPages(user: User, path: string, random: SeededRandom): Promise<void> {
+export async function readPages(user: WorkloadClient, path: string, random: SeededRandom): Promise<void> {
   const pageSize = 2 + random.below(6);
   const asked = { ...(random.chance(0.5) && { withData: true }), ...(random.chance(0.5) && { withStat: true }) };
   let pageToken: string | undefined;

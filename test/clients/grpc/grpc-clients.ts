@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { repositoryRoot } from '../../cluster/repository';
 import type { ForeignClient } from '../foreign-client';
-import { keptFolder, made } from '../kept-folder';
+import { cachedBuild, runBuildCommand } from '../kept-folder';
 import { pythonWith } from '../python-environment';
 import { runProgram, type Program } from '../zookeeper/run-program';
 import { refused } from './h2spec-refused';
@@ -48,7 +48,7 @@ export const grpcClients: readonly ForeignClient[] = [
 
 function h2spec(): Prepared {
   const list = join(HERE, 'h2spec-refused.ts');
-  const kept = keptFolder('h2spec', [], (folder) => made('go', ['install', H2SPEC], folder, { GOBIN: folder }));
+  const kept = cachedBuild('h2spec', [], (folder) => runBuildCommand('go', ['install', H2SPEC], folder, { GOBIN: folder }));
   if ('missing' in kept) return kept;
   return {
     run: async () => {
@@ -78,10 +78,10 @@ function resultsOf(report: string): { readonly title: string; readonly hasFailed
 }
 
 /** Builds a program from the module in `go/`. */
-function goProgram(name: string): ReturnType<typeof keptFolder> {
+function goProgram(name: string): ReturnType<typeof cachedBuild> {
   const source = join(HERE, 'go');
   const files = [join(source, 'go.mod'), ...readdirSync(join(source, name)).map((file) => join(source, name, file))];
-  const kept = keptFolder(`grpc-go-${name}`, files, (folder) => made('go', ['build', '-o', join(folder, name), `./${name}`], source));
+  const kept = cachedBuild(`grpc-go-${name}`, files, (folder) => runBuildCommand('go', ['build', '-o', join(folder, name), `./${name}`], source));
   return 'missing' in kept ? { missing: `${kept.missing} (apt-get install golang)` } : kept;
 }
 
@@ -94,7 +94,7 @@ function interopGo(): Prepared {
 function interopJava(): Prepared {
   const pom = join(HERE, 'java', 'pom.xml');
   const fetch = ['-q', '-B', '-f', pom, 'dependency:copy-dependencies', '-DincludeScope=runtime'];
-  const kept = keptFolder('grpc-java-interop', [pom], (folder) => made('mvn', [...fetch, `-DoutputDirectory=${folder}`]));
+  const kept = cachedBuild('grpc-java-interop', [pom], (folder) => runBuildCommand('mvn', [...fetch, `-DoutputDirectory=${folder}`]));
   if ('missing' in kept) return { missing: `${kept.missing} (apt-get install maven)` };
   const client = ['-XX:TieredStopAtLevel=1', '-cp', join(kept.folder, '*'), 'io.grpc.testing.integration.TestServiceClient'];
   // Only the Java client can send a gzip-compressed request.

@@ -7,7 +7,7 @@ const SERVICE = '/grpc.testing.TestService/';
 const MESSAGE_BYTES_MAX = 4 * 1024 * 1024;
 
 /** The parameters of a requested response. */
-interface Wanted {
+interface ResponseSpec {
   readonly bytes: number;
   readonly afterMs: number;
 }
@@ -18,7 +18,7 @@ interface TestRequest {
   readonly payloadBytes: number;
   /** The status to end the call with, or null to continue. */
   readonly status: { readonly code: number; readonly details: string } | null;
-  readonly wanted: readonly Wanted[];
+  readonly wanted: readonly ResponseSpec[];
 }
 
 /** Field numbers from messages.proto in gRPC's interoperability tests. */
@@ -29,7 +29,7 @@ export async function startInteropServer(): Promise<{ readonly port: number; sto
   const server = new GrpcServer(
     {
       receiveWindowBytes: 256 * 1024,
-      promisedBytesMax: 2_048,
+      preallocatedBytesMax: 2_048,
       messageBytesMax: MESSAGE_BYTES_MAX,
       callsMax: 100,
       keepaliveMs: 60_000,
@@ -48,7 +48,7 @@ export async function startInteropServer(): Promise<{ readonly port: number; sto
   server.add(`${SERVICE}StreamingInputCall`, sumOfPayloads);
   server.add(
     `${SERVICE}StreamingOutputCall`,
-    single((call, request) => new Answers(call).take(request).end()),
+    single((call, request) => new ResponseQueue(call).take(request).end()),
   );
   server.add(`${SERVICE}FullDuplexCall`, answerAsTheyCome);
   server.add(`${SERVICE}HalfDuplexCall`, answerAsTheyCome);
@@ -83,22 +83,22 @@ const sumOfPayloads: Method = (call) => {
       writer.integerField(1, bytes);
       answer(call, writer.take());
     },
-    onGone: () => undefined,
+    onClose: () => undefined,
   };
 };
 
 const answerAsTheyCome: Method = (call) => {
-  const answers = new Answers(call);
+  const answers = new ResponseQueue(call);
   return {
     onMessage: (message) => answers.take(read(message)),
     onEnd: () => answers.end(),
-    onGone: () => answers.stop(),
+    onClose: () => answers.stop(),
   };
 };
 
 /** Sends the responses of one stream in order. */
-class Answers {
-  private readonly waiting: Wanted[] = [];
+class ResponseQueue {
+  private readonly waiting: ResponseSpec[] = [];
   private timer: NodeJS.Timeout | null = null;
   private isEnded = false;
 
@@ -148,7 +148,7 @@ function payload(bytes: number): Uint8Array {
 /** Field 2 is the response size in a SimpleRequest, and repeated response parameters in a StreamingOutputCallRequest. */
 function read(message: Uint8Array, payloadField: number = Field.payload): TestRequest {
   const reader = new ByteReader(message);
-  const wanted: Wanted[] = [];
+  const wanted: ResponseSpec[] = [];
   let status: TestRequest['status'] = null;
   let payloadBytes = 0;
   while (reader.next()) {
@@ -161,7 +161,7 @@ function read(message: Uint8Array, payloadField: number = Field.payload): TestRe
   return { payloadBytes, status, wanted };
 }
 
-function readWanted(message: Uint8Array): Wanted {
+function readWanted(message: Uint8Array): ResponseSpec {
   const reader = new ByteReader(message);
   let [bytes, afterMs] = [0, 0];
   while (reader.next()) {

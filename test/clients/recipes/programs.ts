@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '../../cluster/repository';
 import { fetchedZooKeeper } from '../../cluster/zookeeper-jars';
-import { keptFolder, made } from '../kept-folder';
+import { cachedBuild, runBuildCommand } from '../kept-folder';
 import { pythonWith } from '../python-environment';
 
 const HERE = join(repositoryRoot, 'test', 'clients', 'recipes');
@@ -24,8 +24,8 @@ export type Programs = Readonly<Record<'lockWorker' | 'service' | 'config', Runn
 function pythonPrograms(): Programs | { readonly missing: string } {
   const found = pythonWith(join(HERE, '..', 'python', 'requirements.txt'));
   if ('missing' in found) return found;
-  const kept = keptFolder('recipe-stubs-python', protoFiles(), (folder) =>
-    made(found.python, ['-m', 'grpc_tools.protoc', '-I', PROTO, `--python_out=${folder}`, `--grpc_python_out=${folder}`, ...PROTO_FILES]),
+  const kept = cachedBuild('recipe-stubs-python', protoFiles(), (folder) =>
+    runBuildCommand(found.python, ['-m', 'grpc_tools.protoc', '-I', PROTO, `--python_out=${folder}`, `--grpc_python_out=${folder}`, ...PROTO_FILES]),
   );
   if ('missing' in kept) return kept;
   const program = (name: string): Runnable => ({
@@ -60,8 +60,8 @@ export function curatorWorker(): Runnable | { readonly missing: string } {
   const found = fetchedZooKeeper();
   if ('missing' in found) return found;
   const source = join(HERE, 'java', 'curator-worker.java');
-  const classes = keptFolder('curator-worker', [source], (folder) =>
-    made('javac', ['-nowarn', '-d', folder, '-cp', found.classPath, source]),
+  const classes = cachedBuild('curator-worker', [source], (folder) =>
+    runBuildCommand('javac', ['-nowarn', '-d', folder, '-cp', found.classPath, source]),
   );
   if ('missing' in classes) return classes;
   const classPath = `${classes.folder}:${found.classPath}`;
@@ -74,7 +74,7 @@ function goPrograms(): Programs | { readonly missing: string } {
   if ('missing' in found) return found;
   const source = join(HERE, 'go');
   const sources = readdirSync(source, { recursive: true, encoding: 'utf8' }).filter((name) => /[.](go|mod|sum)$/.test(name));
-  const kept = keptFolder('recipes-go', [...protoFiles(), ...sources.map((name) => join(source, name))], (folder) => {
+  const kept = cachedBuild('recipes-go', [...protoFiles(), ...sources.map((name) => join(source, name))], (folder) => {
     const [tools, code] = [join(folder, 'tools'), join(folder, 'code')];
     for (const made of [tools, code]) mkdirSync(made);
     cpSync(source, code, { recursive: true });
@@ -82,9 +82,9 @@ function goPrograms(): Programs | { readonly missing: string } {
     const options = ['go', 'go-grpc'].flatMap((kind) => [`--${kind}_out=${code}`, `--${kind}_opt=module=grove/recipes,${packages}`]);
     const path = { PATH: `${tools}:${process.env['PATH'] ?? ''}` };
     return (
-      GENERATORS.map((name) => made('go', ['install', name], folder, { GOBIN: tools })).find((failure) => failure !== null) ??
-      made(found.python, ['-m', 'grpc_tools.protoc', '-I', PROTO, ...options, ...PROTO_FILES], folder, path) ??
-      made('go', ['build', '-o', folder, './lockworker', './service', './config'], code)
+      GENERATORS.map((name) => runBuildCommand('go', ['install', name], folder, { GOBIN: tools })).find((failure) => failure !== null) ??
+      runBuildCommand(found.python, ['-m', 'grpc_tools.protoc', '-I', PROTO, ...options, ...PROTO_FILES], folder, path) ??
+      runBuildCommand('go', ['build', '-o', folder, './lockworker', './service', './config'], code)
     );
   });
   if ('missing' in kept) return kept;

@@ -4,7 +4,7 @@ import { pause, until } from '../../cluster/until';
 import { withCluster } from '../../cluster/with-cluster';
 import { CuttingProxies } from './cutting-proxies';
 import { curatorWorker, kazooWorker, languages, type Programs } from './programs';
-import { Sections } from './sections';
+import { CriticalSections } from './sections';
 
 const SECTIONS = 200;
 const WORK_MS = 5;
@@ -19,14 +19,14 @@ const found = languages();
 const run = found.length === 0 ? describe.skip : describe;
 
 /** Starts two workers per language on the same lock. */
-function startAll(sections: Sections, endpoints: readonly string[]): void {
+function startAll(sections: CriticalSections, endpoints: readonly string[]): void {
   for (const [, { lockWorker }] of [...found, ...found]) sections.start(lockWorker, endpoints, '/locks/shared', WORK_MS);
 }
 
 run(`a lock of 25 lines from generated stubs (${found.map(([name]) => name).join(', ')})`, () => {
   test('keeps mutual exclusion while replicas are killed', async () => {
     await withCluster({ name: 'lock-killed' }, async (cluster) => {
-      const sections = new Sections(SECTIONS);
+      const sections = new CriticalSections(SECTIONS);
       cluster.closed.addEventListener('abort', () => sections.kill());
       startAll(sections, cluster.endpoints());
       const ended = sections.end(END_MS);
@@ -45,7 +45,7 @@ run(`a lock of 25 lines from generated stubs (${found.map(([name]) => name).join
 
   test('stalls for at most 3 s if a replica hangs', async () => {
     await withCluster({ name: 'lock-hangs' }, async (cluster) => {
-      const sections = new Sections(SECTIONS);
+      const sections = new CriticalSections(SECTIONS);
       cluster.closed.addEventListener('abort', () => sections.kill());
       startAll(sections, cluster.endpoints());
       const ended = sections.end(END_MS);
@@ -66,7 +66,7 @@ run(`a lock of 25 lines from generated stubs (${found.map(([name]) => name).join
   test('keeps mutual exclusion if every connection is dropped after 30 to 600 ms', async () => {
     await withCluster({ name: 'lock-cut' }, async (cluster) => {
       const proxies = new CuttingProxies();
-      const sections = new Sections(SECTIONS);
+      const sections = new CriticalSections(SECTIONS);
       cluster.closed.addEventListener('abort', () => sections.kill());
       startAll(sections, await proxies.before(cluster.endpoints()));
       await sections.end(END_MS);
@@ -89,7 +89,7 @@ run(`a lock of 25 lines from generated stubs (${found.map(([name]) => name).join
         return;
       }
       await withCluster({ name: 'lock-shared', zooKeeper: true }, async (cluster) => {
-        const sections = new Sections(SECTIONS);
+        const sections = new CriticalSections(SECTIONS);
         cluster.closed.addEventListener('abort', () => sections.kill());
         startAll(sections, cluster.endpoints());
         for (let at = 0; at < 2; at += 1) sections.start(foreign, cluster.zooKeeperEndpoints(), '/locks/shared', WORK_MS);
@@ -103,7 +103,7 @@ run(`a lock of 25 lines from generated stubs (${found.map(([name]) => name).join
 
   test('is lost by a paused holder, which detects the loss before its next step', async () => {
     await withCluster({ name: 'lock-stopped', flags: { 'session-timeout-default-ms': 4_000 } }, async (cluster) => {
-      const sections = new Sections(60);
+      const sections = new CriticalSections(60);
       sections.isStrict = false;
       cluster.closed.addEventListener('abort', () => sections.kill());
       startAll(sections, cluster.endpoints());

@@ -12,7 +12,7 @@ interface Worker {
  * The resource that the lock protects. Workers report each enter, write and leave, and wait for a reply, so the order recorded here is the
  * real order.
  */
-export class Sections {
+export class CriticalSections {
   entered = 0;
   /** The longest interval between two entries. */
   longestGapMs = 0;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { repositoryRoot } from '../../cluster/repository';
 import { fetchedJars, fetchedZooKeeper, installedZooKeeper } from '../../cluster/zookeeper-jars';
 import type { ForeignClient } from '../foreign-client';
-import { keptFolder, made } from '../kept-folder';
+import { cachedBuild, runBuildCommand } from '../kept-folder';
 import { pythonWith } from '../python-environment';
 import { KAFKA_FOLDER, kafkaMessages, securedKafkaMessages } from './kafka/kafka-messages';
 import { runProgram, type Program } from './run-program';
@@ -101,16 +101,16 @@ function kafka(isSecured: boolean): ReturnType<ForeignClient['prepare']> {
 }
 
 /** Compiles a Java program and returns its class directory. */
-function compiled(name: string, source: string, classPath: string): ReturnType<typeof keptFolder> {
-  const classes = keptFolder(name, [source], (folder) => made('javac', ['-nowarn', '-d', folder, '-cp', classPath, source]));
+function compiled(name: string, source: string, classPath: string): ReturnType<typeof cachedBuild> {
+  const classes = cachedBuild(name, [source], (folder) => runBuildCommand('javac', ['-nowarn', '-d', folder, '-cp', classPath, source]));
   return 'missing' in classes ? { missing: `${classes.missing} (apt-get install default-jdk-headless)` } : classes;
 }
 
 function nodeClient(): ReturnType<ForeignClient['prepare']> {
   const manifest = join(HERE, 'node', 'package.json');
-  const kept = keptFolder('node-client', [manifest], (folder) => {
+  const kept = cachedBuild('node-client', [manifest], (folder) => {
     cpSync(manifest, join(folder, 'package.json'));
-    return made('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'], folder);
+    return runBuildCommand('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'], folder);
   });
   if ('missing' in kept) return kept;
   return runs((endpoints) => ({
@@ -123,7 +123,7 @@ function nodeClient(): ReturnType<ForeignClient['prepare']> {
 function goClient(): ReturnType<ForeignClient['prepare']> {
   const source = join(HERE, 'go');
   const files = readdirSync(source).map((file) => join(source, file));
-  const kept = keptFolder('go-client', files, (folder) => made('go', ['build', '-o', join(folder, 'recipes'), '.'], source));
+  const kept = cachedBuild('go-client', files, (folder) => runBuildCommand('go', ['build', '-o', join(folder, 'recipes'), '.'], source));
   if ('missing' in kept) return { missing: `${kept.missing} (apt-get install golang)` };
   return runs((endpoints) => ({ file: join(kept.folder, 'recipes'), args: [endpoints.join(',')] }));
 }

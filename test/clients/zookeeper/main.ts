@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import { GroveCluster } from '../../cluster/grove-cluster';
-import { newDataFolder } from '../../cluster/repository';
+import { newDataDirectory } from '../../cluster/repository';
 import { fetchedZooKeeper } from '../../cluster/zookeeper-jars';
 import { ZooKeeperServer } from '../../cluster/zookeeper-server';
 import { grpcClients } from '../grpc/grpc-clients';
@@ -76,7 +76,7 @@ async function serversOf({ endpoint, zookeeper }: { readonly endpoint?: string; 
   if (zookeeper) {
     const found = fetchedZooKeeper();
     if ('missing' in found) throw new Error(found.missing);
-    const server = await ZooKeeperServer.start(newDataFolder('clients'), found.classPath);
+    const server = await ZooKeeperServer.start(newDataDirectory('clients'), found.classPath);
     return { endpoints: [server.endpoint], stop: () => server.stop() };
   }
   const cluster = await GroveCluster.start({ name: 'clients', zooKeeper: true, flags: { 'four-letter-words': '*' } });

@@ -13,7 +13,7 @@ const LARGE_BYTES = 300_000;
  *
  * @param clients A superuser session and two other sessions.
  */
-export async function furnish(
+export async function populate(
   library: Client,
   endpoints: readonly string[],
   clients: readonly [GroveClient, GroveClient, GroveClient],

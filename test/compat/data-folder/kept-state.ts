@@ -10,27 +10,27 @@ export const SUPERUSER = { user: 'admin', password: 'secret' } as const;
 export const BACKUP_FILE = 'recorded.backup';
 
 /** The state that the released version reported before it was killed. */
-export interface KeptState {
+export interface RecordedState {
   /** The recorded peer addresses (host:port), in order of replica ID starting at 1. */
   readonly peerAddresses: readonly string[];
   readonly appliedIndex: number;
   readonly digest: string;
   readonly listing: Listing;
-  readonly sessions: readonly KeptSession[];
+  readonly sessions: readonly RecordedSession[];
   /** Includes the sessions of recipes and `Hold` calls, which `sessions` omits. Absent if the release has no recipes. */
   readonly sessionCount?: number;
   /** Absent if the release has no recipes. */
-  readonly holds?: readonly KeptHold[];
+  readonly holds?: readonly RecordedHold[];
   /** A saved watch cursor (base64), and the changes under `/watched` that follow it. */
   readonly watched: { readonly cursor: string; readonly changes: readonly WatchedChange[] };
 }
 
 /** A `Hold` call that was never released, and its response. */
-export interface KeptHold extends Pick<HoldResponse, 'state' | 'token' | 'znode'> {
+export interface RecordedHold extends Pick<HoldResponse, 'state' | 'token' | 'znode'> {
   readonly request: HoldRequest;
 }
 
-export interface KeptSession {
+export interface RecordedSession {
   readonly id: number;
   /** Base64-encoded. */
   readonly secret: string;
@@ -52,7 +52,7 @@ export async function nextChanges(stream: ClientPackage.WatchStream, count: numb
   return changes;
 }
 
-export async function describeSession(client: GroveClient): Promise<KeptSession> {
+export async function describeSession(client: GroveClient): Promise<RecordedSession> {
   const { sessionId, sessionSecret } = client.credentials;
   return {
     id: sessionId,

@@ -1,7 +1,7 @@
 import type { Recipes } from '@grove/recipes';
 import { hold, type HoldRequest } from '../hold-call';
 import { Login } from './access-policy';
-import type { KeptHold } from './kept-state';
+import type { RecordedHold } from './kept-state';
 
 const CENTURY_MS = 100 * 365 * 86_400_000;
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
@@ -27,7 +27,7 @@ export async function writeRecipeData(recipes: Recipes): Promise<void> {
 }
 
 /** Calls `Hold` once for each kind, in addition to the holders from `writeRecipeData`. Returns each request with its response. */
-export async function writeHolds(endpoint: string, timeoutMs: number): Promise<KeptHold[]> {
+export async function writeHolds(endpoint: string, timeoutMs: number): Promise<RecordedHold[]> {
   const asAlice = { credentials: [{ scheme: Login.alice.scheme, credential: base64(Login.alice.credential) }] };
   const requests: readonly HoldRequest[] = [
     { path: '/recipes/hold', id: 'recorded-exclusive-holder', data: base64('first') },
@@ -39,7 +39,7 @@ export async function writeHolds(endpoint: string, timeoutMs: number): Promise<K
     { path: '/recipes/services', id: 'recorded-service-instance', kind: 'HOLD_KIND_INSTANCE', data: base64('host-b') },
     { path: '/billing/lock', id: 'recorded-holder-with-password', call: asAlice },
   ];
-  const holds: KeptHold[] = [];
+  const holds: RecordedHold[] = [];
   for (const fields of requests) {
     const request = { ...fields, timeoutMs, waitMs: 1 };
     const { state, token, znode } = await hold(endpoint, request);

@@ -4,7 +4,7 @@ import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import type { GroveCluster } from '../../cluster/grove-cluster';
 import { hold } from '../hold-call';
 import { Login } from './access-policy';
-import type { KeptHold } from './kept-state';
+import type { RecordedHold } from './kept-state';
 import { listAll } from './listing';
 import { connectAs, openRecording, start, SUPERUSER_AUTH } from './recorded-cluster';
 
@@ -24,7 +24,7 @@ async function expectPolicyEnforced(cluster: GroveCluster): Promise<void> {
   for (const client of [alice, bob, anonymous]) await client.close();
 }
 
-async function expectHoldsRenewed(cluster: GroveCluster, holds: readonly KeptHold[]): Promise<void> {
+async function expectHoldsRenewed(cluster: GroveCluster, holds: readonly RecordedHold[]): Promise<void> {
   expect(holds).toHaveLength(8);
   for (const { request, ...response } of holds) {
     expect(await hold(cluster.endpoint(2), { ...request, token: response.token })).toMatchObject(response);

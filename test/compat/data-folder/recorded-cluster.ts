@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { connect, digestIdentity, type Auth, type GroveClient } from '@grove/client';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { repositoryRoot } from '../../cluster/repository';
-import { unpack, writeFolder, type Files } from '../pack';
-import { keptFile } from '../release';
-import { SUPERUSER, type KeptState } from './kept-state';
+import { unpack, writeDirectory, type Files } from '../pack';
+import { recordedFile } from '../release';
+import { SUPERUSER, type RecordedState } from './kept-state';
 
 export const DAY_MS = 86_400_000;
 export const SUPERUSER_AUTH = { scheme: 'digest', credential: `${SUPERUSER.user}:${SUPERUSER.password}` } as const;
@@ -17,9 +17,9 @@ afterEach(async () => {
 });
 
 /** Returns the files in a recorded archive, and the state that the release reported when it wrote them. */
-export function readRecording(commit: string, pack: string): { readonly files: Files; readonly state: KeptState } {
-  const files = new Map(unpack(readFileSync(keptFile(commit, pack))));
-  const state = JSON.parse(Buffer.from(files.get('state.json') ?? []).toString()) as KeptState;
+export function readRecording(commit: string, pack: string): { readonly files: Files; readonly state: RecordedState } {
+  const files = new Map(unpack(readFileSync(recordedFile(commit, pack))));
+  const state = JSON.parse(Buffer.from(files.get('state.json') ?? []).toString()) as RecordedState;
   files.delete('state.json');
   return { files, state };
 }
@@ -33,7 +33,7 @@ export async function openRecording(
   pack: string,
   replicas: number,
   reapIntervalMs: () => number = () => DAY_MS,
-): Promise<{ readonly cluster: GroveCluster; readonly state: KeptState }> {
+): Promise<{ readonly cluster: GroveCluster; readonly state: RecordedState }> {
   const { files, state } = readRecording(commit, pack);
   const cluster = await GroveCluster.make({
     name: `compat-${commit}`,
@@ -48,7 +48,7 @@ export async function openRecording(
     }),
   });
   opened.push(cluster);
-  writeFolder(files, cluster.folder);
+  writeDirectory(files, cluster.folder);
   return { cluster, state };
 }
 

@@ -4,11 +4,11 @@ import type * as CommandPackage from '@grove/cli';
 import type * as ClientPackage from '@grove/client';
 import { GroveCluster } from '../../cluster/grove-cluster';
 import { Login, writeAccessPolicy } from '../data-folder/access-policy';
-import { furnish } from '../data-folder/furnish';
-import { BACKUP_FILE, describeSession, nextChanges, SUPERUSER, type KeptState } from '../data-folder/kept-state';
+import { populate } from '../data-folder/furnish';
+import { BACKUP_FILE, describeSession, nextChanges, SUPERUSER, type RecordedState } from '../data-folder/kept-state';
 import { listAll } from '../data-folder/listing';
 import { writeHolds, writeRecipeData } from '../data-folder/recipe-data';
-import { readFolder, type Files } from '../pack';
+import { readDirectory, type Files } from '../pack';
 import { ReleasedFile, releasedLibrary, releasedProgram } from '../release';
 
 const DAY_MS = 86_400_000;
@@ -44,7 +44,7 @@ async function saveBackup(commit: string, cluster: GroveCluster): Promise<Uint8A
  *
  * @returns The resulting data directories, and a backup of the same state. Both include `state.json`, a `RecordedState`.
  */
-export async function writeDataFolder(commit: string, replicas: number): Promise<{ readonly folders: Files; readonly backup: Files }> {
+export async function recordDataDirectories(commit: string, replicas: number): Promise<{ readonly folders: Files; readonly backup: Files }> {
   const library = releasedLibrary(commit);
   const cluster = await GroveCluster.start({
     name: `kept-${commit}`,
@@ -65,7 +65,7 @@ export async function writeDataFolder(commit: string, replicas: number): Promise
     const clients = [await open(), await open(), await open()] as const;
     const [admin] = clients;
     await admin.addAuth('digest', `${SUPERUSER.user}:${SUPERUSER.password}`);
-    await furnish(library, endpoints, clients);
+    await populate(library, endpoints, clients);
     await writeRecipeData(await library.connectRecipes({ endpoints, sessionTimeoutMs: DAY_MS }));
     await writeAccessPolicy(library, admin);
     const alice = await library.connect({ endpoints, sessionTimeoutMs: DAY_MS, auth: [Login.alice] });
@@ -97,10 +97,10 @@ export async function writeDataFolder(commit: string, replicas: number): Promise
     await cluster.waitSameDigest();
     const { appliedIndex, digest, sessions: sessionCount } = await cluster.status(1);
     const peerAddresses = cluster.ids.map((id) => cluster.peerAddress(id));
-    const state: KeptState = { peerAddresses, appliedIndex, digest, listing, sessions, sessionCount, holds, watched: { cursor, changes } };
+    const state: RecordedState = { peerAddresses, appliedIndex, digest, listing, sessions, sessionCount, holds, watched: { cursor, changes } };
     await cluster.killAll();
     const folders = cluster.ids.flatMap((id) =>
-      [...readFolder(cluster.dataFolder(id))].map(([path, bytes]) => [`replica-${id}/${path}`, bytes] as const),
+      [...readDirectory(cluster.dataFolder(id))].map(([path, bytes]) => [`replica-${id}/${path}`, bytes] as const),
     );
     const stateFile = ['state.json', Buffer.from(JSON.stringify(state))] as const;
     return {

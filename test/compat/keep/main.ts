@@ -2,24 +2,24 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
 import { pack } from '../pack';
-import { keptFile } from '../release';
-import { writeDataFolder } from './data-folder';
+import { recordedFile } from '../release';
+import { recordDataDirectories } from './data-folder';
 import { bundlePrograms } from './programs';
 
 const USAGE =
   'Usage: node .config/run-built.mjs test/dist/compat/keep/main.js COMMIT --checkout DIR   (DIR: an installed and built checkout of COMMIT)';
 
 /** Records the programs and data directories of a release. */
-async function keep(commit: string, checkout: string): Promise<void> {
+async function recordRelease(commit: string, checkout: string): Promise<void> {
   const write = (name: string, bytes: Uint8Array): void => {
-    const file = keptFile(commit, name);
+    const file = recordedFile(commit, name);
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, bytes);
     console.log(`${file}: ${bytes.length} bytes`);
   };
   write('programs.br', pack(await bundlePrograms(checkout)));
-  write('alone.br', pack((await writeDataFolder(commit, 1)).folders));
-  const { folders, backup } = await writeDataFolder(commit, 3);
+  write('alone.br', pack((await recordDataDirectories(commit, 1)).folders));
+  const { folders, backup } = await recordDataDirectories(commit, 3);
   write('three.br', pack(folders));
   write('backup.br', pack(backup));
 }
@@ -31,5 +31,5 @@ if (commit === undefined || values.checkout === undefined) {
   process.exitCode = 2;
 } else {
   // Exit explicitly, because clients keep trying to reconnect to the killed replicas.
-  void keep(commit, values.checkout).then(() => process.exit());
+  void recordRelease(commit, values.checkout).then(() => process.exit());
 }

@@ -2,7 +2,7 @@ import { build } from 'esbuild';
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readFolder, type Files } from '../pack';
+import { readDirectory, type Files } from '../pack';
 import { ReleasedFile } from '../release';
 
 /** Returns the files that the replica loads at run time, other than its bundle. */
@@ -40,9 +40,9 @@ export async function bundlePrograms(checkout: string): Promise<Files> {
     await bundle(ReleasedFile.replica, "import './services/replica/src/main';");
     await bundle(ReleasedFile.configuration, "export { readConfiguration } from './services/replica/src/configuration/configuration';");
     for (const name of WORKERS) await bundle(`services/replica/dist/${name}.js`, `import './services/replica/src/${name}';`);
-    const protocol = [...readFolder(join(checkout, 'proto'))].filter(([path]) => /\.(proto|binpb)$/.test(path));
+    const protocol = [...readDirectory(join(checkout, 'proto'))].filter(([path]) => /\.(proto|binpb)$/.test(path));
     return new Map([
-      ...readFolder(folder),
+      ...readDirectory(folder),
       ...filesOfReplica(checkout).map((path) => [path, readFileSync(join(checkout, path))] as const),
       ...protocol.map(([path, bytes]) => [`proto/${path}`, bytes] as const),
     ]);

@@ -90,9 +90,9 @@ async function runAll(steps: readonly Step[], command: Command, program: string,
 }
 
 /** Returns the output as a script would parse it: one JSON value, JSON lines, or else the raw text. */
-function meaningOf({ args, meanwhile }: Step, { out }: Ran): unknown {
+function parseOutput({ args, meanwhile }: Step, { out }: Ran): unknown {
   // The number of times that the concurrent command ran is nondeterministic, and so are the zxids.
-  const isChance = (key: string, value: unknown): boolean =>
+  const isNondeterministic = (key: string, value: unknown): boolean =>
     VOLATILE.test(key) ||
     UNPINNED.test(key) ||
     (key === 'bytes' && args.includes('save')) ||
@@ -102,7 +102,7 @@ function meaningOf({ args, meanwhile }: Step, { out }: Ran): unknown {
     if (typeof value === 'object' && value !== null) {
       return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, steady(name, item)]));
     }
-    if (isChance(key, value)) return typeof value;
+    if (isNondeterministic(key, value)) return typeof value;
     return typeof value === 'string' ? value.replace(/127\.0\.0\.1:\d{5}/g, 'HOST').replace(/\d{8}T\d{6}Z-\d+/, 'TIME-ZXID') : value;
   };
   const parse = (text: string): unknown => steady('', JSON.parse(text));
@@ -138,10 +138,10 @@ test.each(RELEASES)(
         if (expected === undefined || seen === undefined) throw new Error('a step is missing');
         const line = step.args.join(' ');
         // Additional fields are not a breaking change.
-        expect({ line, code: seen.code, out: meaningOf(step, seen) }).toMatchObject({
+        expect({ line, code: seen.code, out: parseOutput(step, seen) }).toMatchObject({
           line,
           code: expected.code,
-          out: meaningOf(step, expected),
+          out: parseOutput(step, expected),
         });
       }
     }

@@ -185,8 +185,8 @@ export class RandomEntries {
   private operation(operation: Operation): Uint8Array {
     const { random } = this;
     const at = random.next();
-    if (at < 0.15) return encodeWithNoData(random.chance(0.5) ? withoutBytes(operation) : operation);
-    if (at < 0.25) return encodeOperation(withoutRights(operation));
+    if (at < 0.15) return encodeWithNoData(random.chance(0.5) ? withEmptyData(operation) : operation);
+    if (at < 0.25) return encodeOperation(withEmptyAclEntry(operation));
     const bytes = encodeOperation(operation);
     if (at < 0.97) return bytes;
     const damaged = new Uint8Array(bytes);
@@ -198,7 +198,7 @@ export class RandomEntries {
 const SECRET = new Uint8Array(32).fill(7);
 
 /** Replaces all data with empty bytes, which is what a client sends for absent data. */
-function withoutBytes(operation: Operation): Operation {
+function withEmptyData(operation: Operation): Operation {
   const empty = (part: MultiPart): MultiPart =>
     part.type === 'create' || part.type === 'setData' ? { ...part, data: new Uint8Array(0) } : part;
   if (operation.type === 'multi') return { ...operation, parts: operation.parts.map(empty) };
@@ -206,7 +206,7 @@ function withoutBytes(operation: Operation): Operation {
 }
 
 /** Adds an entry without permissions to each ACL. */
-function withoutRights(operation: Operation): Operation {
+function withEmptyAclEntry(operation: Operation): Operation {
   const and = (acl: readonly Acl[] | undefined): readonly Acl[] => [...(acl ?? []), NO_RIGHTS];
   if (operation.type === 'setAcl' || operation.type === 'create') return { ...operation, acl: and(operation.acl) };
   if (operation.type !== 'multi') return operation;

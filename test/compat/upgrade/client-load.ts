@@ -7,8 +7,8 @@ const SESSION_MS = 30_000;
 const DATA_BYTES = 100;
 const REQUEST_ID_BYTES = 16;
 /** Retryable errors: the replica did not accept the call, or the outcome of a write is unknown. */
-const AGAIN: ReadonlySet<string> = new Set(['CONNECTIONLOSS', 'OUTCOMEUNKNOWN']);
-const AGAIN_MS = 20;
+const RETRYABLE: ReadonlySet<string> = new Set(['CONNECTIONLOSS', 'OUTCOMEUNKNOWN']);
+const RETRY_DELAY_MS = 20;
 const AGAIN_MAX = 100;
 
 export interface ClientLoadOptions {
@@ -48,7 +48,7 @@ export class ClientLoad {
   }
 
   private async inSession(turn: number): Promise<void> {
-    const client = await connect({ endpoints: this.from(turn), sessionTimeoutMs: SESSION_MS });
+    const client = await connect({ endpoints: this.rotatedEndpoints(turn), sessionTimeoutMs: SESSION_MS });
     await this.write(`session-${turn}`, async (path, data) => {
       await client.create(path, data);
       await client.getData(path);
@@ -58,7 +58,7 @@ export class ClientLoad {
 
   private async bySingleCalls(turn: number): Promise<void> {
     // With an address list, gRPC uses the first address that accepts the connection.
-    const client = new UnaryClient(`ipv4:${this.from(turn).join(',')}`);
+    const client = new UnaryClient(`ipv4:${this.rotatedEndpoints(turn).join(',')}`);
     await this.write(`single-${turn}`, async (path, data) => {
       const call = { request_id: randomBytes(REQUEST_ID_BYTES) };
       const { zxid } = await this.untilTaken(() => client.create(path, data, { call }));
@@ -72,8 +72,8 @@ export class ClientLoad {
       try {
         return await call();
       } catch (error) {
-        if (!(error instanceof CallError) || !AGAIN.has(error.reason) || attempt === AGAIN_MAX) throw error;
-        await pause(AGAIN_MS);
+        if (!(error instanceof CallError) || !RETRYABLE.has(error.reason) || attempt === AGAIN_MAX) throw error;
+        await pause(RETRY_DELAY_MS);
       }
     }
   }
@@ -94,7 +94,7 @@ export class ClientLoad {
   }
 
   /** Returns all endpoints, rotated so that each client starts with a different one. */
-  private from(turn: number): string[] {
+  private rotatedEndpoints(turn: number): string[] {
     const { endpoints } = this.options;
     const first = turn % endpoints.length;
     return [...endpoints.slice(first), ...endpoints.slice(0, first)];

@@ -43,7 +43,7 @@ test.each(RELEASES)(
       if (isOutdated) {
         await until('the released replica exits', ENDED_MS, () => !cluster.isRunning(3));
         // The released program writes this message, so its wording is fixed.
-        expect(cluster.saidBy(3)).toMatch(new RegExp(`(format version|feature level) ${FEATURE_LEVEL_NEWEST}, which this \\w+ does not`));
+        expect(cluster.readLog(3)).toMatch(new RegExp(`(format version|feature level) ${FEATURE_LEVEL_NEWEST}, which this \\w+ does not`));
       } else await cluster.waitReady([3]);
       await newest(3);
       expect((await cluster.waitSameDigest()).digest).toBe(digest);

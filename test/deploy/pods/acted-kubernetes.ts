@@ -37,7 +37,7 @@ export interface ClusterOptions {
 }
 
 /** Emulates the parts of Kubernetes that affect a StatefulSet: its controller, kubelets, DNS, the API server and kubectl commands. */
-export class ActedKubernetes {
+export class FakeKubernetes {
   private readonly pods = new Map<number, Pod>();
   private readonly cordoned = new Set<string>();
   private readonly before: Pod[] = [];
@@ -53,11 +53,11 @@ export class ActedKubernetes {
   }
 
   /** `kubectl apply -k`. */
-  static async start(options: ClusterOptions): Promise<ActedKubernetes> {
+  static async start(options: ClusterOptions): Promise<FakeKubernetes> {
     const { family, namespace } = options;
     const bridge = await Bridge.make(family);
     const api = await KubernetesApi.start({ replicas: spec?.replicas ?? 1, statefulSet: name, namespace, host: bridge.address });
-    const kubernetes = new ActedKubernetes(options, bridge, api);
+    const kubernetes = new FakeKubernetes(options, bridge, api);
     await ClusterDns.start(bridge.address, options.namesKeptMs, (asked) => kubernetes.addressesOf(asked));
     await ClusterIp.start(bridge.serviceAddress, servicePort?.port ?? 0, () => kubernetes.readyAddresses());
     return kubernetes;

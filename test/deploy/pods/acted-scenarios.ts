@@ -4,8 +4,8 @@ import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { namespacesMissing } from '../../bench/targets/namespaces';
-import { forgotten, remembered } from '../../cluster/reaper';
-import { newDataFolder, repositoryRoot } from '../../cluster/repository';
+import { unregisterProcess, registerProcess } from '../../cluster/reaper';
+import { newDataDirectory, repositoryRoot } from '../../cluster/repository';
 import type { Plan, ScenarioResult } from './main';
 import type { ScenarioName } from './scenarios';
 
@@ -16,7 +16,7 @@ const PROGRAM_MS = 60_000;
 const SCENARIO_MS = 240_000;
 
 /** Builds the programs that run inside the namespaces from source. */
-async function programsIn(folder: string): Promise<void> {
+async function buildPrograms(folder: string): Promise<void> {
   const packages = join(repositoryRoot, 'packages');
   await build({
     entryPoints: ['main.ts', 'clients.ts'].map((file) => join(repositoryRoot, 'test', 'deploy', 'pods', file)),
@@ -31,7 +31,7 @@ async function programsIn(folder: string): Promise<void> {
 }
 
 /** Defines one test per scenario. The scenarios run in order on one cluster. */
-export function actOut(
+export function testScenarios(
   title: string,
   circumstances: Partial<Pick<Plan, 'family' | 'namespace' | 'namesKeptMs'>>,
   names: readonly ScenarioName[],
@@ -46,13 +46,13 @@ export function actOut(
     return;
   }
   describe(title, () => {
-    const folder = newDataFolder('kubernetes');
+    const folder = newDataDirectory('kubernetes');
     const results: ScenarioResult[] = [];
     let program: ChildProcess;
     let passed = 0;
 
     beforeAll(async () => {
-      await programsIn(folder);
+      await buildPrograms(folder);
       const plan: Plan = { family: 'IPv4', namespace: 'default', namesKeptMs: 0, ...circumstances, folder, scenarios: names };
       program = fork(join(folder, 'main.js'), [JSON.stringify(plan)], {
         execPath: 'unshare',
@@ -60,7 +60,7 @@ export function actOut(
         // Temporary files are removed with this directory, even if the program is killed.
         env: { ...process.env, TMPDIR: folder },
       });
-      if (program.pid !== undefined) remembered(program.pid);
+      if (program.pid !== undefined) registerProcess(program.pid);
       program.on('message', (result: ScenarioResult) => results.push(result));
     }, PROGRAM_MS);
 
@@ -71,7 +71,7 @@ export function actOut(
         if (program.connected) program.disconnect();
         await ended;
       }
-      if (program.pid !== undefined) forgotten(program.pid);
+      if (program.pid !== undefined) unregisterProcess(program.pid);
       if (passed === names.length) rmSync(folder, { recursive: true, force: true });
     }, PROGRAM_MS);
 

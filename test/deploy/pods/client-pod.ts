@@ -1,6 +1,6 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import type { LoadOrder, LoadReport } from './load-report';
-import type { ActedKubernetes } from './acted-kubernetes';
+import type { FakeKubernetes } from './acted-kubernetes';
 import { Sandbox } from './sandbox';
 
 /** A pod that runs the load-generating clients. */
@@ -11,7 +11,7 @@ export class ClientPod {
   ) {}
 
   /** Resolves after every client has received a response. */
-  static async start(kubernetes: ActedKubernetes, program: string, endpoints: readonly string[]): Promise<ClientPod> {
+  static async start(kubernetes: FakeKubernetes, program: string, endpoints: readonly string[]): Promise<ClientPod> {
     const sandbox = await Sandbox.make(kubernetes.bridge, kubernetes.sandboxOf('clients'));
     const [execPath = '', ...launcher] = sandbox.launcher;
     const child = fork(program, endpoints, {

@@ -15,7 +15,7 @@ const UNAVAILABLE = 14;
 const DEADLINE_EXCEEDED = 4;
 
 /** Writes and reads a znode. Both methods return its version. */
-interface User {
+interface LoadClient {
   write(path: string, data: string, version: number): Promise<number>;
   read(path: string): Promise<{ readonly data: string; readonly version: number }>;
   create(path: string): Promise<unknown>;
@@ -24,7 +24,7 @@ interface User {
 }
 
 /** The TypeScript client with its defaults. */
-function sessionUser(client: GroveClient): User {
+function sessionUser(client: GroveClient): LoadClient {
   return {
     write: async (path, data, version) => (await client.setData(path, data, { version })).stat.version,
     read: async (path) => {
@@ -40,7 +40,7 @@ function sessionUser(client: GroveClient): User {
  * A generated gRPC client with a typical retry loop that fails over to the next endpoint. An unresponsive channel is replaced, because it
  * may be connected to a host or address that no longer exists.
  */
-function unaryUser(endpoints: readonly string[], first: number): User {
+function unaryUser(endpoints: readonly string[], first: number): LoadClient {
   const clients = endpoints.map((endpoint) => new UnaryClient(endpoint));
   let current = first;
   let zxid = 0;
@@ -99,7 +99,7 @@ class Worker {
   private sinceMs = performance.now();
 
   constructor(
-    private readonly user: User,
+    private readonly user: LoadClient,
     private readonly path: string,
   ) {}
 

@@ -1,5 +1,5 @@
-import { actOut } from './acted-scenarios';
+import { testScenarios } from './acted-scenarios';
 
-actOut('pods that are replaced', {}, ['rollout restart', 'drain all nodes at once', 'lose the node of the leader with its volume']);
+testScenarios('pods that are replaced', {}, ['rollout restart', 'drain all nodes at once', 'lose the node of the leader with its volume']);
 
-actOut('pods that are replaced while names are cached', { namesKeptMs: 30_000 }, ['rollout restart', 'scale from 3 to 0 and back']);
+testScenarios('pods that are replaced while names are cached', { namesKeptMs: 30_000 }, ['rollout restart', 'scale from 3 to 0 and back']);

@@ -1,6 +1,6 @@
-import { actOut } from './acted-scenarios';
+import { testScenarios } from './acted-scenarios';
 
-actOut('pods with IPv6 alone, in another namespace', { family: 'IPv6', namespace: 'coordination' }, [
+testScenarios('pods with IPv6 alone, in another namespace', { family: 'IPv6', namespace: 'coordination' }, [
   'apply',
   'scale from 3 to 5',
   'scale from 5 to 3',

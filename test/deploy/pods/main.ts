@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { ActedKubernetes, type ClusterOptions } from './acted-kubernetes';
+import { FakeKubernetes, type ClusterOptions } from './acted-kubernetes';
 import { ClientPod } from './client-pod';
 import type { LoadReport } from './load-report';
 import { scenarios, type ScenarioName } from './scenarios';
@@ -22,7 +22,7 @@ const ENDPOINTS = ['grove', 'grove-0.grove-peers', 'grove-1.grove-peers', 'grove
 
 /** Must run in its own network namespace: `unshare --net node main.js PLAN`. */
 async function main(plan: Plan): Promise<void> {
-  const kubernetes = await ActedKubernetes.start(plan);
+  const kubernetes = await FakeKubernetes.start(plan);
   let clients: ClientPod | null = null;
   for (const scenario of plan.scenarios) {
     const startedMs = performance.now();

@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { forgotten, remembered } from '../../cluster/reaper';
+import { unregisterProcess, registerProcess } from '../../cluster/reaper';
 import type { Bridge } from './bridge';
 
 /** A host file or directory and its path inside the pod. */
@@ -67,7 +67,7 @@ export class Sandbox {
     });
     const { pid } = holder;
     if (pid === undefined) throw new Error('unshare did not start');
-    remembered(pid);
+    registerProcess(pid);
     try {
       await new Promise((resolve, reject) => {
         holder.stdout.once('data', resolve);
@@ -91,6 +91,6 @@ export class Sandbox {
 
   close(): void {
     this.holder.kill('SIGKILL');
-    forgotten(this.pid);
+    unregisterProcess(this.pid);
   }
 }

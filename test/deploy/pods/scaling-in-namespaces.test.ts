@@ -1,3 +1,3 @@
-import { actOut } from './acted-scenarios';
+import { testScenarios } from './acted-scenarios';
 
-actOut('pods in network namespaces', {}, ['apply', 'scale from 3 to 5', 'scale from 5 to 3', 'scale from 3 to 0 and back']);
+testScenarios('pods in network namespaces', {}, ['apply', 'scale from 3 to 5', 'scale from 5 to 3', 'scale from 3 to 0 and back']);

@@ -1,5 +1,5 @@
 import type { Stat } from './codec';
-import { expectedOf, type Asked } from './intended-differences';
+import { expectedOf, type RequestContext } from './intended-differences';
 import type { Item } from './raw-session';
 import type { Operation } from './operation';
 import { ZxidMap } from './zxid-map';
@@ -19,7 +19,7 @@ export class Comparator {
     this.owners[1].set(subject, name);
   }
 
-  compare(asked: Asked, reference: readonly Item[], subject: readonly Item[]): string[] {
+  compare(asked: RequestContext, reference: readonly Item[], subject: readonly Item[]): string[] {
     const expected = expectedOf(asked, reference, subject);
     const [left, right] = [expected.map(shapeOf), subject.map(shapeOf)];
     if (JSON.stringify(left) !== JSON.stringify(right)) return [`${JSON.stringify(left)}\n     !== ${JSON.stringify(right)}`];

@@ -6,7 +6,7 @@ import type { Acl, Create, CreateMode, MultiPart, MultiReadPart, Operation, Step
 const NAMES = ['a', 'b', 'c'] as const;
 const OPEN: readonly Acl[] = [{ rights: 31, scheme: 'world', id: 'anyone' }];
 const USERS = [userOf('one', '1'), userOf('two', '2')] as const;
-const ANCIENT_PATHS = ['/', '/zookeeper', '/zookeeper/quota'] as const;
+const BUILT_IN_PATHS = ['/', '/zookeeper', '/zookeeper/quota'] as const;
 /** Paths that both servers reject in writes. They are not used in reads, where the responses differ; a script covers that. */
 const BAD_PATHS = ['/./x', '/a//b', '/x/', 'x', '/x\u0001', '/x/..'] as const;
 const FAR_BACK = 40;
@@ -17,7 +17,7 @@ export class StepGenerator {
   private readonly known: string[];
   private readonly ended: boolean[];
   private readonly identities: string[][];
-  private readonly toTellAgain: Step[] = [];
+  private readonly pendingAuthSteps: Step[] = [];
   /** Paths that may have had a custom ACL, without any sequence suffix. */
   private readonly restricted = new Set<string>();
 
@@ -38,7 +38,7 @@ export class StepGenerator {
   }
 
   next(): Step {
-    const again = this.toTellAgain.shift();
+    const again = this.pendingAuthSteps.shift();
     if (again !== undefined) return again;
     const session = this.random.below(this.sessions);
     if (this.ended[session] === true) return { session, does: { op: 'open' } };
@@ -58,7 +58,7 @@ export class StepGenerator {
     if (does.op === 'addAuth' && !identities.includes(does.auth)) identities.push(does.auth);
     // Reauthenticate, as real clients do. ZooKeeper drops identities with the connection; Grove keeps them.
     if (does.op === 'reconnect') {
-      this.toTellAgain.push(...identities.map((auth): Step => ({ session, does: { op: 'addAuth', scheme: 'digest', auth } })));
+      this.pendingAuthSteps.push(...identities.map((auth): Step => ({ session, does: { op: 'addAuth', scheme: 'digest', auth } })));
     }
     for (const item of items) {
       if (item.kind !== 'answer' || item.error !== 0) continue;
@@ -182,7 +182,7 @@ export class StepGenerator {
   private path(): string {
     const choice = this.random.next();
     if (choice < 0.72) return this.random.pick(this.known as [string, ...string[]]);
-    return choice < 0.98 ? this.newPath() : this.random.pick(ANCIENT_PATHS);
+    return choice < 0.98 ? this.newPath() : this.random.pick(BUILT_IN_PATHS);
   }
 
   /** Returns a path below the base, or an invalid one, so that later seeds are unaffected. */

@@ -10,7 +10,7 @@ const BADARGUMENTS = -8;
 const RUNTIMEINCONSISTENCY = -2;
 
 /** The requests that produced a list of items. */
-export interface Asked {
+export interface RequestContext {
   /** This session's requests, in order. */
   readonly requests: readonly Operation[];
   /** Whether the step closed any session. */
@@ -21,9 +21,9 @@ export interface Asked {
  * Derives Grove's expected output from the requests and ZooKeeper's output. Each intended difference has a narrow rule here and an entry in
  * docs/reference/zookeeper-differences.md.
  */
-export function expectedOf({ requests, closes }: Asked, reference: readonly Item[], subject: readonly Item[]): Item[] {
+export function expectedOf({ requests, closes }: RequestContext, reference: readonly Item[], subject: readonly Item[]): Item[] {
   const items =
-    requests.at(-1)?.op === 'setWatches' ? toldAgain(requests, reference, subject) : closes ? goneTogether(reference, subject) : reference;
+    requests.at(-1)?.op === 'setWatches' ? expectedAfterSetWatches(requests, reference, subject) : closes ? expectedAfterSessionClose(reference, subject) : reference;
   let answered = 0;
   return items.map((item) => {
     if (item.kind !== 'answer') return item;
@@ -38,7 +38,7 @@ export function expectedOf({ requests, closes }: Asked, reference: readonly Item
  * cannot read (detected by the preceding getData). ZooKeeper uses zxid −1, follows the order of the watch lists, reports a deletion once
  * per list, and ignores ACLs.
  */
-function toldAgain(requests: readonly Operation[], reference: readonly Item[], subject: readonly Item[]): readonly Item[] {
+function expectedAfterSetWatches(requests: readonly Operation[], reference: readonly Item[], subject: readonly Item[]): readonly Item[] {
   const from = requests.length - 1;
   const hidden = requests.flatMap((request, at) => {
     const answer = reference[at];
@@ -55,7 +55,7 @@ function toldAgain(requests: readonly Operation[], reference: readonly Item[], s
  * Grove deletes a session's ephemeral znodes in creation order, and ZooKeeper in hash table order, both in one transaction. The closed
  * session has lost its identities, so it receives no events that require them.
  */
-function goneTogether(reference: readonly Item[], subject: readonly Item[]): readonly Item[] {
+function expectedAfterSessionClose(reference: readonly Item[], subject: readonly Item[]): readonly Item[] {
   const [all, right] = [reference, subject].map((items) => items.filter((item): item is Event => item.kind === 'event'));
   if (all === undefined || right === undefined) return reference;
   const itself = reference.some((item) => item.kind === 'answer' && item.to === 'closeSession');

@@ -1,5 +1,5 @@
 import { GroveCluster } from '../../cluster/grove-cluster';
-import { newDataFolder } from '../../cluster/repository';
+import { newDataDirectory } from '../../cluster/repository';
 import { ZooKeeperServer } from '../../cluster/zookeeper-server';
 
 /** Long enough that nothing expires during a comparison. */
@@ -11,7 +11,7 @@ const SOON_MS = 500;
 export type Pace = 'still' | 'timed';
 
 export function startReference(classPath: string, pace: Pace = 'still'): Promise<ZooKeeperServer> {
-  return ZooKeeperServer.start(newDataFolder('reference'), classPath, {
+  return ZooKeeperServer.start(newDataDirectory('reference'), classPath, {
     sweepMs: pace === 'still' ? NEVER_MS : SOON_MS,
     enforcesQuota: true,
   });

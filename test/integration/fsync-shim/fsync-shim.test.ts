@@ -12,7 +12,7 @@ const onThisMachine = library === null ? describe.skip : describe;
 const root = mkdtempSync(join(tmpdir(), 'grove-shim-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
-interface Said {
+interface WriterOutput {
   readonly put: number;
   readonly slot: number;
   readonly page: number;
@@ -20,7 +20,7 @@ interface Said {
 }
 
 /** Runs the writer process until it has acknowledged `count` writes and then kills it. If it exits first, waits for the exit. */
-async function run(folder: string, count: number, onDone?: (n: number) => void, only: 'put' | 'page' = 'put'): Promise<Said> {
+async function run(folder: string, count: number, onDone?: (n: number) => void, only: 'put' | 'page' = 'put'): Promise<WriterOutput> {
   if (library === null) throw new Error('no library to preload');
   mkdirSync(folder, { recursive: true });
   const child = spawn(process.execPath, [join(__dirname, 'disk-process.cjs'), folder, ...(only === 'page' ? ['pages'] : [])], {
@@ -28,16 +28,16 @@ async function run(folder: string, count: number, onDone?: (n: number) => void, 
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const ended = once(child, 'close');
-  const said = { put: 0, slot: 0, page: 0, error: null as string | null };
+  const output = { put: 0, slot: 0, page: 0, error: null as string | null };
   for await (const line of createInterface({ input: child.stdout })) {
     const [what = '', ...rest] = line.split(' ');
-    if (what === 'put' || what === 'slot' || what === 'page') said[what] = Number(rest[0]);
-    else said.error = rest.join(' ');
-    if (what === only) onDone?.(said[only]);
-    if (said[only] >= count && child.exitCode === null) child.kill('SIGKILL');
+    if (what === 'put' || what === 'slot' || what === 'page') output[what] = Number(rest[0]);
+    else output.error = rest.join(' ');
+    if (what === only) onDone?.(output[only]);
+    if (output[only] >= count && child.exitCode === null) child.kill('SIGKILL');
   }
   await ended;
-  return said;
+  return output;
 }
 
 type Found = { readonly keys: number; readonly unsynced: number; readonly slot: number; readonly pages: readonly number[] };
@@ -84,15 +84,15 @@ async function read(folder: string): Promise<Found> {
 onThisMachine('the fsync shim', () => {
   test('acknowledged synced writes survive a kill and a power loss', async () => {
     const folder = join(root, 'synced');
-    const said = await run(folder, 300);
+    const output = await run(folder, 300);
     losePower(folder, shimFiles(folder));
     const found = await read(folder);
-    expect(said.put).toBeGreaterThanOrEqual(300);
-    expect(found.keys).toBeGreaterThanOrEqual(said.put);
-    expect(found.slot).toBeGreaterThanOrEqual(said.slot);
+    expect(output.put).toBeGreaterThanOrEqual(300);
+    expect(found.keys).toBeGreaterThanOrEqual(output.put);
+    expect(found.slot).toBeGreaterThanOrEqual(output.slot);
     // The newest record may not have been acknowledged yet.
-    expect(found.pages[3]).toBeGreaterThanOrEqual(said.page);
-    expect(found.pages[3]).toBeLessThanOrEqual(said.page + 1);
+    expect(found.pages[3]).toBeGreaterThanOrEqual(output.page);
+    expect(found.pages[3]).toBeLessThanOrEqual(output.page + 1);
     expect(found.pages).toEqual([3, 2, 1, 0].map((n) => (found.pages[3] ?? 0) - n));
     // An unsynced write survives only if a later sync covered it.
     expect(found.unsynced).toBeLessThanOrEqual(found.keys);
@@ -100,19 +100,19 @@ onThisMachine('the fsync shim', () => {
 
   test('if syncs are skipped, acknowledged appends and overwrites are lost', async () => {
     const folder = join(root, 'skipped');
-    const said = await run(folder, 300, (n) => {
+    const output = await run(folder, 300, (n) => {
       if (n === 100) setFault(shimFiles(folder), 'skip');
     });
     clearFault(shimFiles(folder));
     losePower(folder, shimFiles(folder));
     const found = await read(folder);
-    expect(said.put).toBeGreaterThanOrEqual(300);
+    expect(output.put).toBeGreaterThanOrEqual(300);
     expect(found.keys).toBeGreaterThanOrEqual(100);
-    expect(found.keys).toBeLessThan(said.put);
+    expect(found.keys).toBeLessThan(output.put);
     expect(found.slot).toBeGreaterThanOrEqual(99);
-    expect(found.slot).toBeLessThan(said.slot);
+    expect(found.slot).toBeLessThan(output.slot);
     expect(found.pages[3]).toBeGreaterThanOrEqual(99);
-    expect(found.pages[3]).toBeLessThan(said.page);
+    expect(found.pages[3]).toBeLessThan(output.page);
     expect(found.pages).toEqual([3, 2, 1, 0].map((n) => (found.pages[3] ?? 0) - n));
   }, 60_000);
 
@@ -125,7 +125,7 @@ onThisMachine('the fsync shim', () => {
     'reports the disk fault %s to the writer of a %s',
     async (kind, only, expected) => {
       const folder = join(root, `${kind}-${only}`);
-      const said = await run(
+      const output = await run(
         folder,
         100_000,
         (n) => {
@@ -133,14 +133,14 @@ onThisMachine('the fsync shim', () => {
         },
         only,
       );
-      expect(said.error).toMatch(expected);
+      expect(output.error).toMatch(expected);
     },
     60_000,
   );
 
   test('a power loss discards only the data that a failed O_DSYNC write left in the page cache', async () => {
     const folder = join(root, 'failed-page');
-    const said = await run(
+    const output = await run(
       folder,
       100_000,
       (n) => {
@@ -148,7 +148,7 @@ onThisMachine('the fsync shim', () => {
       },
       'page',
     );
-    const failed = said.page + 1;
+    const failed = output.page + 1;
     expect(readPages(folder)).toEqual([failed - 3, failed - 2, failed - 1, failed]);
     losePower(folder, shimFiles(folder));
     expect(readPages(folder)).toEqual([failed - 4, failed - 3, failed - 2, failed - 1]);

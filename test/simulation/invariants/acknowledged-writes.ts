@@ -1,7 +1,7 @@
 import { encodeOperation } from '@grove/wire';
 import type { ReferenceAnswer } from '@grove/tree/dist/testing/reference-tree';
-import { textOf, type History, type RequestRecord, type SeenAnswer } from '../history';
-import { writeKey, type Replayed } from '../replay';
+import { textOf, type History, type RequestRecord, type ObservedResponse } from '../history';
+import { writeKey, type ReplayResult } from '../replay';
 import type { Report } from '../violation';
 import { sameValue, show } from './same-value';
 
@@ -9,14 +9,14 @@ import { sameValue, show } from './same-value';
  * Checks that every acknowledged write is in the committed log (P5) exactly once (P8), and that its response matches the reference tree at
  * that position. Also checks linearizability (P1): a write sent after another was acknowledged is ordered after it.
  */
-export function checkAcknowledgedWrites(history: History, replayed: Replayed, report: Report): void {
+export function checkAcknowledgedWrites(history: History, replayed: ReplayResult, report: Report): void {
   for (const request of history.requests) {
     if (request.answer === null || !request.isWrite) continue;
-    if (![request.answer, ...request.repeats].every((answer) => isSound(request, answer, replayed, report))) return;
+    if (![request.answer, ...request.repeats].every((answer) => checkWrite(request, answer, replayed, report))) return;
   }
 }
 
-function isSound(request: RequestRecord, answer: SeenAnswer, replayed: Replayed, report: Report): boolean {
+function checkWrite(request: RequestRecord, answer: ObservedResponse, replayed: ReplayResult, report: Report): boolean {
   const name = `the write of ${request.client} in session ${request.sessionId} (${describe(request)}), sent at ${request.sentMs} ms,`;
   const applied = effectOf(request, answer, replayed);
   if (applied === undefined) {
@@ -38,7 +38,7 @@ function isSound(request: RequestRecord, answer: SeenAnswer, replayed: Replayed,
 }
 
 /** Returns the reference tree's result for this write, which may differ from the response that the client received. */
-function effectOf(request: RequestRecord, answer: SeenAnswer, replayed: Replayed): ReferenceAnswer | undefined {
+function effectOf(request: RequestRecord, answer: ObservedResponse, replayed: ReplayResult): ReferenceAnswer | undefined {
   if (request.sequence > 0) return replayed.numbered.get(writeKey(request.sessionId, request.sequence));
   if (request.requestId !== '') {
     const effects = replayed.identified.get(request.requestId);

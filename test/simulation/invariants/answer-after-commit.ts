@@ -1,7 +1,7 @@
 import type { DurableLog } from '../durable-log';
 import type { Report } from '../violation';
 
-export interface AnsweringReplica {
+export interface RespondingReplica {
   readonly id: number;
   readonly appliedIndex: number;
   readonly commitIndex: number;
@@ -23,11 +23,11 @@ export class AnswerAfterCommit {
   ) {}
 
   /** Whether this zxid has already been verified to be durable on a majority. */
-  isKnown(zxid: number): boolean {
+  isKnownDurable(zxid: number): boolean {
     return zxid <= this.durableUpTo;
   }
 
-  onAnswer(replica: AnsweringReplica, zxid: number): void {
+  onAnswer(replica: RespondingReplica, zxid: number): void {
     if (zxid > replica.appliedIndex) {
       this.report('answer after commit', `replica ${replica.id} responded at zxid ${zxid} but has applied only ${replica.appliedIndex}`);
     }

@@ -1,10 +1,10 @@
 import type { Stat } from '@grove/wire';
 import type { History } from '../history';
-import type { Replayed } from '../replay';
+import type { ReplayResult } from '../replay';
 import type { Report } from '../violation';
 
 /** Checks that an ephemeral znode is deleted exactly when its session ends: it is visible before that zxid and never at or after it. */
-export function checkEphemerals(history: History, replayed: Replayed, report: Report): void {
+export function checkEphemerals(history: History, replayed: ReplayResult, report: Report): void {
   for (const { answer, client } of history.requests) {
     if (answer?.result === null || answer === null || !('stat' in answer.result)) continue;
     const { stat } = answer.result;
@@ -25,6 +25,6 @@ export function checkEphemerals(history: History, replayed: Replayed, report: Re
   }
 }
 
-function endOf(stat: Stat, replayed: Replayed): number {
+function endOf(stat: Stat, replayed: ReplayResult): number {
   return stat.kind === 'ephemeral' ? (replayed.sessionEnds.get(stat.ownerSessionId)?.zxid ?? Infinity) : Infinity;
 }

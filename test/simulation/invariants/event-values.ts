@@ -1,6 +1,6 @@
-import type { SeenEvent } from '../history';
+import type { ObservedEvent } from '../history';
 
-export interface WantedValues {
+export interface RequestedValues {
   readonly withData?: boolean;
   readonly withPreviousData?: boolean;
 }
@@ -9,18 +9,18 @@ export interface WantedValues {
  * Checks that an event carries exactly the requested values as of the change, or marks them as absent. Returns a description of the
  * problem, or null.
  */
-export function valuesFlaw(told: SeenEvent, wanted: WantedValues, truth: SeenEvent): string | null {
-  const { eventType } = told;
+export function checkEventValues(received: ObservedEvent, wanted: RequestedValues, expected: ObservedEvent): string | null {
+  const { eventType } = received;
   const hasData = eventType === 'created' || eventType === 'dataChanged';
   const hadData = eventType === 'deleted' || eventType === 'dataChanged';
   return (
-    flawOf('data', told.data, wanted.withData === true && hasData, truth.data) ??
-    flawOf('previous data', told.previousData, wanted.withPreviousData === true && hadData, truth.previousData)
+    checkValue('data', received.data, wanted.withData === true && hasData, expected.data) ??
+    checkValue('previous data', received.previousData, wanted.withPreviousData === true && hadData, expected.previousData)
   );
 }
 
-function flawOf(what: string, told: string | null | undefined, isDue: boolean, truth: string | null | undefined): string | null {
-  if (!isDue) return told === undefined ? null : `includes ${what} that was not requested`;
-  if (told === undefined) return `neither includes its ${what} nor marks it as absent`;
-  return told === null || told === truth ? null : `has ${what} ${told.slice(0, 40)}, expected ${truth?.slice(0, 40)}`;
+function checkValue(what: string, received: string | null | undefined, isExpected: boolean, expected: string | null | undefined): string | null {
+  if (!isExpected) return received === undefined ? null : `includes ${what} that was not requested`;
+  if (received === undefined) return `neither includes its ${what} nor marks it as absent`;
+  return received === null || received === expected ? null : `has ${what} ${received.slice(0, 40)}, expected ${expected?.slice(0, 40)}`;
 }

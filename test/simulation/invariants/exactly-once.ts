@@ -1,6 +1,6 @@
 import { NO_DATA } from '@grove/tree/dist/testing/reference-tree';
 import type { History } from '../history';
-import type { Replayed } from '../replay';
+import type { ReplayResult } from '../replay';
 import type { Report } from '../violation';
 
 /**
@@ -10,7 +10,7 @@ import type { Report } from '../violation';
  * A duplicate is allowed if the request ID expired in between. After all replicas were down, log time may jump from one leader's wall clock
  * to another's by more than the retention period of request IDs.
  */
-export function checkExactlyOnce(history: History, { identified }: Pick<Replayed, 'identified'>, report: Report): void {
+export function checkExactlyOnce(history: History, { identified }: Pick<ReplayResult, 'identified'>, report: Report): void {
   const wasForgotten = (before: number, zxid: number): boolean =>
     [...identified.values()].some((answers) => answers.has(before) && answers.has(zxid));
   const told = new Map<string, number>();

@@ -2,7 +2,7 @@ import type { EngineApi } from '@grove/engine';
 import { encodeOperation } from '@grove/wire';
 import type { Operation, OperationResult } from '@grove/wire';
 import { decodeAnswer } from '../answer-bytes';
-import type { Replayed } from '../replay';
+import type { ReplayResult } from '../replay';
 import type { Report } from '../violation';
 import { sameValue, show } from './same-value';
 
@@ -52,7 +52,7 @@ export function readFinalState(engine: EngineApi, wait: (ms: number) => void): F
 }
 
 /** Checks that the replicas' tree and sessions match the reference tree. One replica is enough, because their digests are equal. */
-export function checkFinalState(found: FinalState, replayed: Replayed, report: Report): void {
+export function checkFinalState(found: FinalState, replayed: ReplayResult, report: Report): void {
   const { tree } = replayed;
   if (found.zxid !== replayed.lastZxid) return;
   if (found.sessions !== tree.sessions.size) {

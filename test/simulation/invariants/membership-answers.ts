@@ -2,7 +2,7 @@ import { completed, type ClusterConfig } from '@grove/raft';
 import { decodeConfig } from '@grove/storage';
 import { ErrorCode, type ClusterMember, type MembershipChange } from '@grove/wire';
 import { bodyOfBlock, type DurableBlock } from '../durable-log';
-import type { Asked } from '../membership-asks';
+import type { MembershipRequestRecord } from '../membership-asks';
 import type { Report } from '../violation';
 
 export interface Version {
@@ -17,9 +17,9 @@ const INVARIANT = 'membership answers';
  * request. A rejected change never appears, and a change with an unknown outcome appears at most once. A member list matches its version,
  * which is not older than any version returned earlier.
  */
-export function checkMembershipAnswers(asks: readonly Asked[], blocks: readonly DurableBlock[], founders: number, report: Report): void {
+export function checkMembershipAnswers(requests: readonly MembershipRequestRecord[], blocks: readonly DurableBlock[], initialMemberCount: number, report: Report): void {
   const versions = versionsIn(blocks);
-  for (const asked of asks) {
+  for (const asked of requests) {
     const text = `replica ${asked.by} received ${JSON.stringify(asked.change ?? 'a member list request')} and returned ${JSON.stringify(asked.result)}`;
     const { result, change } = asked;
     if (result?.ok === true) {
@@ -30,29 +30,29 @@ export function checkMembershipAnswers(asks: readonly Asked[], blocks: readonly 
         report(INVARIANT, `${text}: the log has ${JSON.stringify(found?.config ?? null)} for that version`);
       }
       if (version < asked.versionTold) report(INVARIANT, `${text}: the newer version ${asked.versionTold} had already been returned`);
-      if (change !== null && !isDone(members, change)) report(INVARIANT, `${text}: the members do not reflect the requested change`);
+      if (change !== null && !reflectsChange(members, change)) report(INVARIANT, `${text}: the members do not reflect the requested change`);
       if (change !== null && change.version !== null && change.version !== version) {
         const next = versions.find((known) => known.version > (change.version ?? 0));
-        if (next === undefined || !isDone(membersOf(completed(next.config)), change))
+        if (next === undefined || !reflectsChange(membersOf(completed(next.config)), change))
           report(INVARIANT, `${text}: the change was not based on the requested version`);
       }
     }
     if (asked.mark === null) continue;
-    const times = comings(versions, ({ members }) => members.some(({ clientAddress }) => clientAddress === asked.mark), false);
+    const times = countTransitions(versions, ({ members }) => members.some(({ clientAddress }) => clientAddress === asked.mark), false);
     const isRefused = result !== null && !result.ok && result.code !== ErrorCode.OUTCOMEUNKNOWN;
     if (times > (isRefused ? 0 : 1)) report(INVARIANT, `${text}: the change was applied ${times} times`);
   }
-  checkLeaving(asks, versions, founders, report);
+  checkRemovals(requests, versions, initialMemberCount, report);
 }
 
 /**
  * Removals cannot be identified individually, so this checks that a replica was not removed more often than there were unrejected requests
  * to remove it.
  */
-function checkLeaving(asks: readonly Asked[], versions: readonly Version[], founders: number, report: Report): void {
+function checkRemovals(requests: readonly MembershipRequestRecord[], versions: readonly Version[], initialMemberCount: number, report: Report): void {
   for (let id = 1; id <= 9; id++) {
-    const times = comings(versions, ({ members }) => members.every((member) => member.id !== id), id > founders);
-    const allowed = asks.filter(
+    const times = countTransitions(versions, ({ members }) => members.every((member) => member.id !== id), id > initialMemberCount);
+    const allowed = requests.filter(
       ({ change, result }) =>
         change !== null &&
         (change.leaving.includes(id) ||
@@ -65,7 +65,7 @@ function checkLeaving(asks: readonly Asked[], versions: readonly Version[], foun
 }
 
 /** Counts how often `holds` changes from false to true between consecutive configurations. */
-function comings(versions: readonly Version[], holds: (config: ClusterConfig) => boolean, initially: boolean): number {
+function countTransitions(versions: readonly Version[], holds: (config: ClusterConfig) => boolean, initially: boolean): number {
   let before = initially;
   let times = 0;
   for (const { config } of versions) {
@@ -89,17 +89,17 @@ function membersOf({ members, joint }: ClusterConfig): ClusterMember[] {
   return members.map(({ id, ...member }) => ({ replica: id, ...member, voter: member.voter || joint?.votersBefore.includes(id) === true }));
 }
 
-function isSame(config: ClusterConfig, told: readonly ClusterMember[]): boolean {
+function isSame(config: ClusterConfig, reported: readonly ClusterMember[]): boolean {
   const text = (members: readonly ClusterMember[]): string =>
     members
       .map(({ replica, voter, incarnation, peerAddress, clientAddress }) =>
         [replica, voter, incarnation, peerAddress, clientAddress].join(),
       )
       .join(';');
-  return text(membersOf(config)) === text(told);
+  return text(membersOf(config)) === text(reported);
 }
 
-function isDone(members: readonly ClusterMember[], change: MembershipChange): boolean {
+function reflectsChange(members: readonly ClusterMember[], change: MembershipChange): boolean {
   const wanted = change.members ?? change.joining;
   const has = wanted.every(({ replica, peerAddress, clientAddress }) =>
     members.some((member) => member.replica === replica && member.peerAddress === peerAddress && member.clientAddress === clientAddress),

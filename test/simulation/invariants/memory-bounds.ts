@@ -5,14 +5,14 @@ import type { Report } from '../violation';
 /**
  * The engine's private queues and buffers. They are inspected directly, so that the check does not depend on the engine's own accounting.
  */
-interface Holdings {
+interface EngineBuffers {
   readonly live: {
     readonly writes: { readonly proposer: { readonly waitingBytes: number } };
     readonly clients: {
       readonly forwarder: { readonly pendingBytes: number; readonly pendingCount: number };
       readonly unary: { readonly pending: ReadonlyMap<number, unknown> };
       readonly barrier: {
-        readonly asking: readonly unknown[];
+        readonly queued: readonly unknown[];
         readonly waiting: readonly unknown[];
         readonly inFlight: ReadonlyMap<number, unknown>;
       };
@@ -25,7 +25,7 @@ interface Holdings {
 }
 
 /** Limits are checked before admission, so they can be exceeded by one group or block. */
-const ONE_MORE_BYTES = 512 * 1024;
+const OVERSHOOT_BYTES = 512 * 1024;
 /** The watch history can exceed its limit by up to one segment. */
 const HISTORY_SEGMENT_BYTES = 64 * 1024;
 const REQUEST_IDS_MAX = 100_000;
@@ -42,12 +42,12 @@ export class MemoryBounds {
 
   /** Called after each event loop iteration that changed state. */
   onTurn(replica: number, engine: EngineApi): void {
-    const live = holdingsOf(engine);
+    const live = buffersOf(engine);
     if (live === null) return;
     const { options } = this;
     const held: readonly (readonly [string, number, number])[] = [
-      ['bytes of forwarded writes', live.clients.forwarder.pendingBytes, options.maxPendingBytes + ONE_MORE_BYTES],
-      ['bytes waiting to be proposed', live.writes.proposer.waitingBytes, options.maxWaitingBytes + ONE_MORE_BYTES],
+      ['bytes of forwarded writes', live.clients.forwarder.pendingBytes, options.maxPendingBytes + OVERSHOOT_BYTES],
+      ['bytes waiting to be proposed', live.writes.proposer.waitingBytes, options.maxWaitingBytes + OVERSHOOT_BYTES],
       ['bytes of watch history', live.tree().state.history.heldBytes, options.historyMaxBytes + HISTORY_SEGMENT_BYTES],
       ['request ids', live.tree().state.requestIds.count, REQUEST_IDS_MAX],
     ];
@@ -68,14 +68,14 @@ export class MemoryBounds {
   }
 
   /** Checks that nothing is left pending after all requests have completed, and that the log has been compacted. */
-  onQuiet(replica: number, engine: EngineApi, log: DurableLog | undefined): void {
-    const live = holdingsOf(engine);
+  onIdle(replica: number, engine: EngineApi, log: DurableLog | undefined): void {
+    const live = buffersOf(engine);
     if (live === null) return;
     const { barrier } = live.clients;
     const left: readonly (readonly [string, number])[] = [
       ['forwarded entries', live.clients.forwarder.pendingCount],
       ['unary calls', live.clients.unary.pending.size],
-      ['pending reads', barrier.asking.length + barrier.waiting.length + barrier.inFlight.size],
+      ['pending reads', barrier.queued.length + barrier.waiting.length + barrier.inFlight.size],
     ];
     for (const [what, found] of left) {
       if (found > 0) this.report('bounded memory', `replica ${replica} still holds ${found} ${what} although all requests have completed`);
@@ -86,9 +86,9 @@ export class MemoryBounds {
   }
 }
 
-function holdingsOf(engine: EngineApi): Holdings['live'] {
+function buffersOf(engine: EngineApi): EngineBuffers['live'] {
   // Fail if the engine's private fields have changed. Otherwise the invariant would silently check nothing.
-  const { live } = engine as unknown as Holdings;
+  const { live } = engine as unknown as EngineBuffers;
   if (live === undefined) throw new Error('cannot check memory bounds: the engine has no private field `live`; update this invariant');
   return live;
 }

@@ -1,7 +1,7 @@
 import type { GetChildrenOperation } from '@grove/wire';
 import type { ReferenceListing } from '@grove/tree/dist/testing/reference-tree';
-import { textOrNone, type RequestRecord, type SeenAnswer } from '../history';
-import type { Replayed } from '../replay';
+import { textOrNone, type RequestRecord, type ObservedResponse } from '../history';
+import type { ReplayResult } from '../replay';
 import { sameValue, show } from './same-value';
 
 /**
@@ -9,11 +9,11 @@ import { sameValue, show } from './same-value';
  * page's last child. This holds across concurrent changes and across replicas, so a child that exists throughout is returned exactly once.
  * Returns a description of the problem, or null.
  */
-export function listingFlaw(
+export function checkListing(
   request: RequestRecord,
   operation: GetChildrenOperation,
-  answer: SeenAnswer,
-  replayed: Replayed,
+  answer: ObservedResponse,
+  replayed: ReplayResult,
 ): string | null {
   const listing = replayed.listings.get(request);
   if (listing === undefined) return 'has no replayed listing to compare with';
@@ -22,8 +22,8 @@ export function listingFlaw(
   const { result } = answer;
   if (result?.type !== 'getChildren') return `has the unexpected result ${show(result)}`;
   const { pageSize, pageToken, withData = false, withStat = false } = operation;
-  const bornBefore = request.previousPage === null ? Infinity : lastBornOf(request.previousPage, replayed);
-  const rest = listing.children.filter(({ born }) => born < bornBefore);
+  const createdBefore = request.previousPage === null ? Infinity : lastCreationOrderOf(request.previousPage, replayed);
+  const rest = listing.children.filter(({ creationOrder: born }) => born < createdBefore);
   const page = pageSize === undefined ? rest : rest.slice(0, pageSize);
   if (
     !sameValue(
@@ -51,11 +51,11 @@ export function listingFlaw(
 }
 
 /** Returns the creation order of the last child on a page. */
-function lastBornOf(request: RequestRecord, replayed: Replayed): number {
+function lastCreationOrderOf(request: RequestRecord, replayed: ReplayResult): number {
   const result = request.answer?.result;
   const children: ReferenceListing['children'] = replayed.listings.get(request)?.children ?? [];
   const last = result?.type === 'getChildren' ? namesOf(result).at(-1) : undefined;
-  return children.find(({ name }) => name === last)?.born ?? Infinity;
+  return children.find(({ name }) => name === last)?.creationOrder ?? Infinity;
 }
 
 function namesOf(result: {

@@ -5,7 +5,7 @@ import type { RequestRecord } from '../history';
  * Checks that a replica without a leader serves neither writes nor linearizable reads, and that only such a replica returns NOTREADONLY.
  * The data that it returns is checked with all other reads. Returns a description of the problem, or null.
  */
-export function readOnlyFlaw(isReadOnly: boolean, request: RequestRecord, code: number): string | null {
+export function checkReadOnlyResponse(isReadOnly: boolean, request: RequestRecord, code: number): string | null {
   const { isWrite, linearizable, operation } = request;
   const needsLeader = isWrite || linearizable || operation.type === 'sync';
   if (isReadOnly && needsLeader && code !== ErrorCode.NOTREADONLY) {

@@ -1,27 +1,27 @@
-import type { History, RequestRecord, SeenAnswer } from '../history';
-import { isListing, type Replayed } from '../replay';
+import type { History, RequestRecord, ObservedResponse } from '../history';
+import { isListing, type ReplayResult } from '../replay';
 import type { Report } from '../violation';
 import { describe } from './acknowledged-writes';
-import { listingFlaw } from './pages';
+import { checkListing } from './pages';
 import { sameValue, show } from './same-value';
 
 /** Operations whose responses are checked in `watch-requests.ts`. */
-const WATCHING: readonly string[] = ['addWatch', 'removeWatches', 'checkWatches'];
+const WATCH_OPERATIONS: readonly string[] = ['addWatch', 'removeWatches', 'checkWatches'];
 
 /**
  * Checks that each read returns the state at exactly its zxid, as visible to the caller, and that this state is as recent as requested
  * (P9).
  */
-export function checkReads(history: History, replayed: Replayed, report: Report): void {
+export function checkReads(history: History, replayed: ReplayResult, report: Report): void {
   for (const request of history.requests) {
     const { answer, operation } = request;
     if (answer === null || request.isWrite) continue;
     const name = `the read of ${request.client} in session ${request.sessionId} (${describe(request)}), sent at ${request.sentMs} ms,`;
     const fresh = request.linearizable || operation.type === 'sync';
-    const flaw =
-      answer.zxid > replayed.lastZxid ? `is beyond the end of the committed log (${replayed.lastZxid})` : flawOf(request, answer, replayed);
-    if (flaw !== null) {
-      report('reads', `${name} got a response at zxid ${answer.zxid} that ${flaw}`);
+    const problem =
+      answer.zxid > replayed.lastZxid ? `is beyond the end of the committed log (${replayed.lastZxid})` : checkResponse(request, answer, replayed);
+    if (problem !== null) {
+      report('reads', `${name} got a response at zxid ${answer.zxid} that ${problem}`);
     } else if (fresh && answer.zxid < request.floorZxid) {
       report(
         'linearizable reads',
@@ -34,10 +34,10 @@ export function checkReads(history: History, replayed: Replayed, report: Report)
   }
 }
 
-function flawOf(request: RequestRecord, answer: SeenAnswer, replayed: Replayed): string | null {
+function checkResponse(request: RequestRecord, answer: ObservedResponse, replayed: ReplayResult): string | null {
   const { operation } = request;
-  if (WATCHING.includes(operation.type)) return null;
-  if (isListing(operation)) return listingFlaw(request, operation, answer, replayed);
+  if (WATCH_OPERATIONS.includes(operation.type)) return null;
+  if (isListing(operation)) return checkListing(request, operation, answer, replayed);
   const expected = replayed.reads.get(request);
   if (expected !== undefined && expected.code === answer.code && sameValue(expected.result, answer.result)) return null;
   return `contains ${answer.code} ${show(answer.result)}; expected ${expected?.code} ${show(expected?.result ?? null)}`;

@@ -1,13 +1,13 @@
 import { ErrorCode } from '@grove/wire';
 import type { History } from '../history';
-import type { Replayed } from '../replay';
+import type { ReplayResult } from '../replay';
 import type { Report } from '../violation';
 
 /**
  * Checks that a closed session ended at exactly the zxid in the response, and that a session reported as gone has really ended. Other
  * invariants cover writes that race with the close: later entries are rejected, and no ephemeral znode remains.
  */
-export function checkSessionClose(history: History, replayed: Replayed, report: Report): void {
+export function checkSessionClose(history: History, replayed: ReplayResult, report: Report): void {
   for (const { client, sessionId, code, zxid } of history.closes) {
     if (code !== 0 && code !== ErrorCode.SESSIONEXPIRED) continue;
     const end = replayed.sessionEnds.get(sessionId);

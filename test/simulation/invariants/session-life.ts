@@ -15,12 +15,12 @@ const SETTLE_MS = 1_000;
  * that no fault has affected that replica or the leader since. A session must also never expire while its client still considers it valid,
  * so that a lock holder has always stopped first.
  */
-export class SessionLife {
+export class SessionExpiry {
   private readonly timeouts = new Map<number, number>();
   /** Current generation of each session. A session that reattaches after the decision to expire it survives. */
   private readonly generations = new Map<number, number>();
   /** Recent activity times, by session and then by replica. */
-  private readonly heard = new Map<number, Map<number, number[]>>();
+  private readonly activity = new Map<number, Map<number, number[]>>();
   private readonly disturbedUntilMs = new Map<number, number>();
   private readonly electedAtMs = new Map<number, number>();
   expired = 0;
@@ -35,8 +35,8 @@ export class SessionLife {
 
   onHeard(replica: number, sessionId: number): void {
     if (sessionId === 0) return;
-    let byReplica = this.heard.get(sessionId);
-    if (byReplica === undefined) this.heard.set(sessionId, (byReplica = new Map<number, number[]>()));
+    let byReplica = this.activity.get(sessionId);
+    if (byReplica === undefined) this.activity.set(sessionId, (byReplica = new Map<number, number[]>()));
     const nowMs = this.nowMs();
     const times = byReplica.get(replica);
     if (times === undefined) byReplica.set(replica, [nowMs]);
@@ -86,19 +86,19 @@ export class SessionLife {
       this.report('session life', `session ${sessionId} expired in term ${term} while its client still considered it valid`);
       return;
     }
-    for (const [replica, times] of this.heard.get(sessionId) ?? []) {
+    for (const [replica, times] of this.activity.get(sessionId) ?? []) {
       const soundSinceMs = Math.max(
         this.disturbedUntilMs.get(replica) ?? 0,
         this.disturbedUntilMs.get(leader) ?? 0,
         this.electedAtMs.get(term) ?? Infinity,
       );
-      const heardMs = times.find(
+      const activeMs = times.find(
         (atMs) => nowMs - atMs < timeoutMs - SLACK_MS && nowMs - atMs > REPORTED_WITHIN_MS && atMs > soundSinceMs + SETTLE_MS,
       );
-      if (heardMs === undefined) continue;
+      if (activeMs === undefined) continue;
       this.report(
         'session life',
-        `session ${sessionId} (timeout ${timeoutMs} ms) was expired at ${nowMs} ms by replica ${leader}, but was active on replica ${replica} at ${heardMs} ms`,
+        `session ${sessionId} (timeout ${timeoutMs} ms) was expired at ${nowMs} ms by replica ${leader}, but was active on replica ${replica} at ${activeMs} ms`,
       );
       return;
     }

@@ -1,5 +1,5 @@
 import type { History, RequestRecord } from '../history';
-import type { Replayed } from '../replay';
+import type { ReplayResult } from '../replay';
 import type { Report } from '../violation';
 
 /** Name prefix of the clients that make unary calls. */
@@ -9,7 +9,7 @@ const UNARY_CALLER = 'u';
  * Checks that within a session, across all of its connections, zxids never decrease (P2, P4), write zxids strictly increase, and no write
  * follows the end of the session.
  */
-export function checkSessionOrder(history: History, replayed: Replayed, report: Report): void {
+export function checkSessionOrder(history: History, replayed: ReplayResult, report: Report): void {
   for (const { id, entries } of history.sessions) {
     let zxid = 0;
     let writeZxid = 0;

@@ -3,7 +3,7 @@ import type { ReplicaProcess } from '../simulated-replica';
 import type { Report } from '../violation';
 
 /** Access to a field of the replicated state that clients cannot see but the digest covers. */
-interface Memory {
+interface EngineState {
   readonly live: { tree(): { readonly state: { featureLevel: number } } } | null;
 }
 
@@ -21,19 +21,19 @@ export class SilentDivergence {
   ) {}
 
   corrupt(process: ReplicaProcess): void {
-    const live = process.engine === null ? null : (process.engine as EngineApi & Partial<Memory>).live;
+    const live = process.engine === null ? null : (process.engine as EngineApi & Partial<EngineState>).live;
     if (live === null || live === undefined) throw new Error('cannot corrupt the state: the engine has no private field `live`; update this invariant');
     live.tree().state.featureLevel += 1;
     this.process = process;
   }
 
   /** Whether the corrupted process has exited. */
-  get isOver(): boolean {
+  get hasExited(): boolean {
     return this.process !== null && !this.process.alive;
   }
 
   /** Called when a process sends a message that exposes its state. */
-  onTold(process: ReplicaProcess): void {
+  onStateExposed(process: ReplicaProcess): void {
     if (process !== this.process || process.engine?.status().diverged !== true) return;
     this.report('P11', `replica ${process.id} served from its state at ${this.nowMs()} ms although it knew that it had diverged`);
   }

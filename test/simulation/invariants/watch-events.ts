@@ -1,11 +1,11 @@
 import type { WatchEventType } from '@grove/wire';
 import { grants } from '@grove/tree/dist/testing/reference-access';
 import type { ReferenceChange } from '@grove/tree/dist/testing/reference-tree';
-import type { History, SeenEvent, SessionEntry, SessionRecord, WatchName } from '../history';
-import type { Replayed } from '../replay';
+import type { History, ObservedEvent, SessionEntry, SessionRecord, WatchName } from '../history';
+import type { ReplayResult } from '../replay';
 import type { Report } from '../violation';
 import { PERSISTENT_WATCH_ROOT, RECURSIVE_WATCH_ROOT } from '../workload';
-import { valuesFlaw, type WantedValues } from './event-values';
+import { checkEventValues, type RequestedValues } from './event-values';
 import { KINDS_OF, oneShotOf } from './watch-requests';
 
 const READ = 1;
@@ -14,11 +14,11 @@ const READ = 1;
  * Checks watch events across all connections of a session (P6, P7). Events are complete, ordered, not duplicated, caused by a change, and
  * delivered only to clients with READ permission. Each arrives before any response that shows its change.
  */
-export function checkWatchEvents(history: History, replayed: Replayed, report: Report): void {
+export function checkWatchEvents(history: History, replayed: ReplayResult, report: Report): void {
   for (const session of history.sessions) {
     const problem =
-      checkStaying(session, 'recursive', replayed) ??
-      checkStaying(session, 'persistent', replayed) ??
+      checkPersistent(session, 'recursive', replayed) ??
+      checkPersistent(session, 'persistent', replayed) ??
       checkOneShot(session, replayed.changes);
     if (problem !== null) {
       report('watch events', `session ${session.id} of ${session.client}: ${problem}`);
@@ -35,8 +35,8 @@ export function eventsOf(
   afterZxid: number,
   identities: readonly string[],
   types: readonly WatchEventType[] = [],
-): SeenEvent[] {
-  const events: SeenEvent[] = [];
+): ObservedEvent[] {
+  const events: ObservedEvent[] = [];
   const isWanted = (type: WatchEventType): boolean => types.length === 0 || types.includes(type);
   const mayRead = (acl: ReferenceChange['acl']): boolean => grants(acl, READ, { session: identities, call: [] });
   for (const change of changes) {
@@ -53,11 +53,11 @@ export function eventsOf(
   return events;
 }
 
-function checkStaying(session: SessionRecord, watch: 'recursive' | 'persistent', replayed: Replayed): string | null {
+function checkPersistent(session: SessionRecord, watch: 'recursive' | 'persistent', replayed: ReplayResult): string | null {
   const root = watch === 'recursive' ? RECURSIVE_WATCH_ROOT : PERSISTENT_WATCH_ROOT;
   const identities = [...(replayed.identities.get(session.id) ?? []), ...session.identities];
-  let expected: SeenEvent[] | null = null;
-  let wanted: WantedValues = {};
+  let expected: ObservedEvent[] | null = null;
+  let wanted: RequestedValues = {};
   let at = 0;
   let moved = false;
   for (const entry of session.entries) {
@@ -67,13 +67,13 @@ function checkStaying(session: SessionRecord, watch: 'recursive' | 'persistent',
       if (entry.watch === watch) expected = null;
     } else if (entry.type === 'event') {
       if (entry.watch !== watch) continue;
-      at = pastRepeats(expected, at, entry, moved);
+      at = skipDuplicates(expected, at, entry, moved);
       const next = expected?.[at];
       if (next === undefined || !isSame(next, entry)) {
         return `the ${watch} watch reported ${show(entry)}, but the next change was ${next === undefined ? 'none' : show(next)}`;
       }
-      const flaw = valuesFlaw(entry, wanted, next);
-      if (flaw !== null) return `the ${watch} watch reported ${show(entry)}, which ${flaw}`;
+      const problem = checkEventValues(entry, wanted, next);
+      if (problem !== null) return `the ${watch} watch reported ${show(entry)}, which ${problem}`;
       at++;
     } else {
       const { operation } = entry.request;
@@ -84,7 +84,7 @@ function checkStaying(session: SessionRecord, watch: 'recursive' | 'persistent',
         moved = false;
         continue;
       }
-      at = pastRepeats(expected, at, null, moved);
+      at = skipDuplicates(expected, at, null, moved);
       const next = expected?.[at];
       if (next !== undefined && next.zxid <= entry.answer.zxid) {
         return `a response at zxid ${entry.answer.zxid} arrived before the event ${show(next)} of the ${watch} watch`;
@@ -106,23 +106,23 @@ function removes({ request, answer }: Extract<SessionEntry, { type: 'answer' }>,
  * Skips expected events that repeat the last one received. After an interrupted replay, identical changes within one multi may be reported
  * once.
  */
-function pastRepeats(expected: readonly SeenEvent[] | null, from: number, told: SeenEvent | null, moved: boolean): number {
+function skipDuplicates(expected: readonly ObservedEvent[] | null, from: number, received: ObservedEvent | null, moved: boolean): number {
   if (expected === null || !moved) return from;
   let at = from;
   for (;;) {
     const before = expected[at - 1];
     const next = expected[at];
-    if (before === undefined || next === undefined || !isSame(before, next) || (told !== null && isSame(next, told))) return at;
+    if (before === undefined || next === undefined || !isSame(before, next) || (received !== null && isSame(next, received))) return at;
     at++;
   }
 }
 
 /** An active one-shot watch, set by exists or getData on /e/…, or by getChildren on /q or /e. */
-interface Armed {
+interface OneShotWatch {
   readonly watch: WatchName;
   readonly path: string;
   readonly zxid: number;
-  due: SeenEvent | undefined;
+  due: ObservedEvent | undefined;
   /**
    * If the watch was restored on another replica, a lower bound for the zxid of the restore. The event then reflects the current state
    * rather than the first change.
@@ -131,7 +131,7 @@ interface Armed {
 }
 
 function checkOneShot(session: SessionRecord, changes: readonly ReferenceChange[]): string | null {
-  const armed = new Map<string, Armed>();
+  const armed = new Map<string, OneShotWatch>();
   for (const entry of session.entries) {
     if (entry.type === 'started') {
       for (const watch of armed.values()) watch.movedZxid = entry.zxid;
@@ -139,13 +139,13 @@ function checkOneShot(session: SessionRecord, changes: readonly ReferenceChange[
       if (entry.watch === 'recursive' || entry.watch === 'persistent') continue;
       const key = `${entry.watch} ${entry.path}`;
       const watch = armed.get(key);
-      if (watch === undefined || !isDue(watch, entry, changes)) {
+      if (watch === undefined || !isExpectedEvent(watch, entry, changes)) {
         return `a one-shot watch (${key}) reported ${show(entry)}; expected ${watch?.due === undefined ? 'none' : show(watch.due)}`;
       }
       armed.delete(key);
     } else if (entry.type === 'answer') {
       for (const [key, watch] of armed) {
-        passUndone(watch, entry.answer.zxid, changes);
+        skipUndoneCreation(watch, entry.answer.zxid, changes);
         const { due } = watch;
         if (due !== undefined && due.zxid <= entry.answer.zxid) {
           return `a response at zxid ${entry.answer.zxid} arrived before the one-shot event ${show(due)} (${key})`;
@@ -158,7 +158,7 @@ function checkOneShot(session: SessionRecord, changes: readonly ReferenceChange[
   return null;
 }
 
-function arm(entry: Extract<SessionEntry, { type: 'answer' }>, armed: Map<string, Armed>, changes: readonly ReferenceChange[]): void {
+function arm(entry: Extract<SessionEntry, { type: 'answer' }>, armed: Map<string, OneShotWatch>, changes: readonly ReferenceChange[]): void {
   const { operation } = entry.request;
   const { code, zxid } = entry.answer;
   if (!('watch' in operation) || !operation.watch) return;
@@ -173,7 +173,7 @@ function arm(entry: Extract<SessionEntry, { type: 'answer' }>, armed: Map<string
  * Skips a creation that was undone before the watch was restored, which is reported only if it is still in the watch history. The first
  * responses after a reconnect may belong to much older resent writes, so this uses the state at which the watch was restored.
  */
-function passUndone(armed: Armed, answeredZxid: number, changes: readonly ReferenceChange[]): void {
+function skipUndoneCreation(armed: OneShotWatch, answeredZxid: number, changes: readonly ReferenceChange[]): void {
   if (armed.movedZxid === null || armed.watch !== 'exists') return;
   const upToZxid = Math.max(answeredZxid, armed.movedZxid);
   while (armed.due?.eventType === 'created' && armed.due.zxid <= upToZxid) {
@@ -184,7 +184,7 @@ function passUndone(armed: Armed, answeredZxid: number, changes: readonly Refere
   }
 }
 
-function isDue(armed: Armed, event: SeenEvent, changes: readonly ReferenceChange[]): boolean {
+function isExpectedEvent(armed: OneShotWatch, event: ObservedEvent, changes: readonly ReferenceChange[]): boolean {
   if (armed.due !== undefined && isSame(armed.due, event)) return true;
   if (armed.movedZxid === null || armed.due === undefined) return false;
   // Check only that the znode is deleted. If the deletion is no longer in the watch history, the event has the zxid of the state that was
@@ -209,7 +209,7 @@ function isDue(armed: Armed, event: SeenEvent, changes: readonly ReferenceChange
   });
 }
 
-function firstEvent(watch: WatchName, path: string, afterZxid: number, changes: readonly ReferenceChange[]): SeenEvent | undefined {
+function firstEvent(watch: WatchName, path: string, afterZxid: number, changes: readonly ReferenceChange[]): ObservedEvent | undefined {
   for (const change of changes) {
     if (change.zxid <= afterZxid || change.kind === 'aclChanged') continue;
     const { zxid } = change;
@@ -229,10 +229,10 @@ function parentOf(path: string): string {
   return path.slice(0, path.lastIndexOf('/')) || '/';
 }
 
-function isSame(a: SeenEvent, b: SeenEvent): boolean {
+function isSame(a: ObservedEvent, b: ObservedEvent): boolean {
   return a.zxid === b.zxid && a.path === b.path && a.eventType === b.eventType;
 }
 
-function show(event: SeenEvent): string {
+function show(event: ObservedEvent): string {
   return `${event.eventType} ${event.path} at ${event.zxid}`;
 }

@@ -18,14 +18,14 @@ export const KINDS_OF: Readonly<Record<WatcherType, readonly WatchName[]>> = {
  */
 export function checkWatchRequests(history: History, report: Report): void {
   for (const session of history.sessions) {
-    const flaw = flawOf(session);
-    if (flaw === null) continue;
-    report('watch requests', `session ${session.id} of ${session.client}: ${flaw}`);
+    const problem = checkSession(session);
+    if (problem === null) continue;
+    report('watch requests', `session ${session.id} of ${session.client}: ${problem}`);
     return;
   }
 }
 
-function flawOf(session: SessionRecord): string | null {
+function checkSession(session: SessionRecord): string | null {
   const watches = new Set<string>();
   for (const entry of session.entries) {
     if (entry.type === 'lost')
@@ -40,8 +40,8 @@ function flawOf(session: SessionRecord): string | null {
     } else if (operation.type === 'checkWatches' || operation.type === 'removeWatches') {
       const { type, path, watcherType = 'any' } = operation;
       const found = KINDS_OF[watcherType].map((kind) => `${kind} ${path}`).filter((key) => watches.has(key));
-      const due = found.length > 0 ? 0 : ErrorCode.NOWATCHER;
-      if (code !== due) return `${type} of ${watcherType} on ${path} returned code ${code} at zxid ${zxid}; expected ${due}`;
+      const expectedCode = found.length > 0 ? 0 : ErrorCode.NOWATCHER;
+      if (code !== expectedCode) return `${type} of ${watcherType} on ${path} returned code ${code} at zxid ${zxid}; expected ${expectedCode}`;
       if (type === 'removeWatches') for (const key of found) watches.delete(key);
     } else if ('watch' in operation && operation.watch) {
       const kind = oneShotOf(operation.type, code);

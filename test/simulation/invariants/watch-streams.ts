@@ -1,12 +1,12 @@
 import type { History } from '../history';
-import type { Replayed } from '../replay';
+import type { ReplayResult } from '../replay';
 import type { Report } from '../violation';
-import { valuesFlaw } from './event-values';
+import { checkEventValues } from './event-values';
 import { show } from './same-value';
 import { eventsOf } from './watch-events';
 
 /** Checks that a Watch stream resumed from its cursor reports every change once and in order, across replicas (P7). */
-export function checkWatchStreams(history: History, replayed: Replayed, report: Report): void {
+export function checkWatchStreams(history: History, replayed: ReplayResult, report: Report): void {
   for (const watcher of history.watchers) {
     const { name, path, recursive, types, identities, runs } = watcher;
     for (const { startZxid, events, endZxid } of runs) {
@@ -21,9 +21,9 @@ export function checkWatchStreams(history: History, replayed: Replayed, report: 
           );
           return;
         }
-        const flaw = valuesFlaw(event, watcher, next);
-        if (flaw !== null) {
-          report('watch streams', `${name} on ${path} received ${show(event)}, which ${flaw}`);
+        const problem = checkEventValues(event, watcher, next);
+        if (problem !== null) {
+          report('watch streams', `${name} on ${path} received ${show(event)}, which ${problem}`);
           return;
         }
       }

@@ -1,11 +1,11 @@
 import { OperationField, decodeResult, operationTypeOf } from '@grove/wire';
-import type { AnswerView, OperationPlace, OperationResult, OperationType } from '@grove/wire';
+import type { AnswerView, OperationSlice, OperationResult, OperationType } from '@grove/wire';
 import type { AnswerTaker } from './received-order';
-import { HELD_BYTES_MIN } from './small-parts';
+import { RETAINED_BYTES_MIN } from './small-parts';
 
 const noBytes: Uint8Array = new Uint8Array(0);
 /** Results above this size get their own copy instead of sharing one. */
-const COPIED_BYTES_MAX = HELD_BYTES_MIN / 4;
+const COPIED_BYTES_MAX = RETAINED_BYTES_MIN / 4;
 
 /**
  * The response to one request. The object is reused and is valid only during the callback that receives it.
@@ -41,11 +41,11 @@ export class Answer {
   resultToKeep(): OperationResult | null {
     const { frame, resultStart, resultEnd } = this;
     this.isKept =
-      this.resultField === OperationField.getData && resultEnd - resultStart <= COPIED_BYTES_MAX && frame.length > HELD_BYTES_MIN;
+      this.resultField === OperationField.getData && resultEnd - resultStart <= COPIED_BYTES_MAX && frame.length > RETAINED_BYTES_MIN;
     if (!this.isKept) return this.result();
     if (resultStart < this.copyStart || resultEnd > this.copyStart + this.copy.length) {
       // Buffer's own `slice` would return a view.
-      this.copy = Uint8Array.prototype.slice.call(frame, resultStart, resultStart + HELD_BYTES_MIN);
+      this.copy = Uint8Array.prototype.slice.call(frame, resultStart, resultStart + RETAINED_BYTES_MIN);
       this.copyStart = resultStart;
     }
     return decodeResult('getData', this.copy, resultStart - this.copyStart, resultEnd - this.copyStart);
@@ -85,7 +85,7 @@ export type RequestCallback = (answer: Answer) => void;
  * and its encoded operation is a range in a shared buffer.
  * @internal
  */
-export abstract class PendingRequest implements OperationPlace {
+export abstract class PendingRequest implements OperationSlice {
   /** True for setWatches requests, which the session rebuilds after a reconnect instead of resending. */
   readonly isInternal: boolean = false;
   /** The oneof field of a Request, tag included: buffer[start, end). */

@@ -10,7 +10,7 @@ import type { ClientClock } from './ports';
 export type AnswerTaker = 'callback' | 'promise' | 'generator';
 
 /** Sentinel for deliveries that span several zxids. It equals no real zxid. */
-const SEVERAL = -1;
+const MULTIPLE_ZXIDS = -1;
 
 /**
  * Preserves zxid order for programs that use `await`. A callback runs immediately but a promise continuation runs later, so an event could
@@ -20,12 +20,12 @@ const SEVERAL = -1;
  * Promise responses keep their relative order without help, and callback responses have no continuations, so frames without events are
  * never delayed.
  */
-export class ReceivedOrder implements ItemHold {
+export class DeliveryOrder implements ItemHold {
   isHeld = false;
   /** The zxid of delivered items whose continuations may still be pending; null if there are none. */
   private awaitedZxid: number | null = null;
   /** True if all such items are responses to directly returned promises. */
-  private isInStep = true;
+  private isSameDepth = true;
   /** Queued steps, the first of which has started. Each returns true when it is complete. */
   private readonly waiting: (() => boolean)[] = [];
 
@@ -33,23 +33,23 @@ export class ReceivedOrder implements ItemHold {
 
   /** Returns true if delivery of an item must wait; the item is then visited again later. Events use `callback`. */
   holds(zxid: number, taker: AnswerTaker): boolean {
-    this.isHeld = this.awaitedZxid !== null && this.awaitedZxid !== zxid && !(this.isInStep && taker !== 'callback');
+    this.isHeld = this.awaitedZxid !== null && this.awaitedZxid !== zxid && !(this.isSameDepth && taker !== 'callback');
     return this.isHeld;
   }
 
   /** Records the delivery of an item that the program may await. */
-  told(zxid: number, isInStep: boolean): void {
+  markDelivered(zxid: number, isSameDepth: boolean): void {
     // Without this hook, all consumers are callbacks.
     if (this.clock.afterContinuations === undefined) return;
-    this.awaitedZxid = this.awaitedZxid === null || this.awaitedZxid === zxid ? zxid : SEVERAL;
-    if (!isInStep) this.isInStep = false;
+    this.awaitedZxid = this.awaitedZxid === null || this.awaitedZxid === zxid ? zxid : MULTIPLE_ZXIDS;
+    if (!isSameDepth) this.isSameDepth = false;
   }
 
   /**
    * Delivers the items of a frame in order. `isWanted` is checked each time reading resumes. `done` receives false if the frame is
    * malformed.
    */
-  read(frame: Uint8Array, visitor: SessionResponseVisitor, isWanted: () => boolean, done: (isWhole: boolean) => void): void {
+  read(frame: Uint8Array, visitor: SessionResponseVisitor, isWanted: () => boolean, done: (isValid: boolean) => void): void {
     let position = 0;
     this.inOrder(() => {
       if (!isWanted()) return true;
@@ -64,16 +64,16 @@ export class ReceivedOrder implements ItemHold {
   inOrder(step: () => boolean): void {
     if (this.waiting.length === 0 && step()) return;
     this.waiting.push(step);
-    if (this.waiting.length === 1) this.clock.afterContinuations?.(this.goOn);
+    if (this.waiting.length === 1) this.clock.afterContinuations?.(this.resume);
   }
 
-  private readonly goOn = (): void => {
+  private readonly resume = (): void => {
     this.isHeld = false;
     this.awaitedZxid = null;
-    this.isInStep = true;
+    this.isSameDepth = true;
     for (let step = this.waiting[0]; step !== undefined; step = this.waiting[0]) {
       if (!step()) {
-        this.clock.afterContinuations?.(this.goOn);
+        this.clock.afterContinuations?.(this.resume);
         return;
       }
       this.waiting.shift();

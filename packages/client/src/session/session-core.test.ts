@@ -22,7 +22,7 @@ function setUp(options: Partial<SessionOptions> = {}) {
   core.start();
   const connect = (): void => {
     transport.last.started().flush();
-    clock.turn();
+    clock.runDeferred();
   };
   return { clock, transport, core, states, answers, submit, connect };
 }
@@ -38,7 +38,7 @@ describe('frames', () => {
     submit(set('/a'), 'a');
     submit(read('/b'), 'b');
     submit(set('/c'), 'c');
-    clock.turn();
+    clock.runDeferred();
     const { last } = transport;
     expect(last.open).toBe(10_000);
     expect(last.frames).toEqual([0, 1, 3]);
@@ -58,10 +58,10 @@ describe('frames', () => {
     connect();
     submit(set('/a'), 'a');
     submit(set('/b'), 'b');
-    clock.turn();
+    clock.runDeferred();
     transport.last.answer(transport.last.requests[0], 11).flush();
     submit(read('/c'), 'c');
-    clock.turn();
+    clock.runDeferred();
     expect(transport.last.acknowledged).toBe(1);
   });
 
@@ -69,10 +69,10 @@ describe('frames', () => {
     const { transport, clock, submit, connect } = setUp({ maxInFlight: 2 });
     connect();
     for (const label of ['a', 'b', 'c']) submit(set(`/${label}`), label);
-    clock.turn();
+    clock.runDeferred();
     expect(transport.last.requests).toHaveLength(2);
     transport.last.answer(transport.last.requests[0], 11).flush();
-    clock.turn();
+    clock.runDeferred();
     expect(transport.last.requests).toHaveLength(3);
   });
 
@@ -81,7 +81,7 @@ describe('frames', () => {
     connect();
     submit({ type: 'setData', path: '/a', data: new Uint8Array(5 * 1024 * 1024), version: null }, 'large');
     submit(set('/b'), 'b');
-    clock.turn();
+    clock.runDeferred();
     expect(answers).toEqual([`large:${ErrorCode.DATATOOLARGE}@0`]);
     expect(transport.last.requests.map(({ sequence }) => sequence)).toEqual([1]);
   });
@@ -93,7 +93,7 @@ describe('a lost connection', () => {
     connect();
     for (const label of ['a', 'b', 'c']) submit(set(`/${label}`), label);
     submit(read('/d'), 'd');
-    clock.turn();
+    clock.runDeferred();
     const first = transport.last;
     first.answer(first.requests[0], 40).flush();
     first.break();
@@ -104,7 +104,7 @@ describe('a lost connection', () => {
     expect(second.attach).toEqual({ sessionId: 77, secret: [1, 2, 3], lastZxidSeen: 40 });
     expect(second.requests).toEqual([]);
     second.started({ zxid: 41, lastSequence: 3 }).flush();
-    clock.turn();
+    clock.runDeferred();
     expect(second.requests.map(({ sequence, operation }) => [sequence, operation.type])).toEqual([
       [2, 'setData'],
       [3, 'setData'],
@@ -123,7 +123,7 @@ describe('a lost connection', () => {
     const { transport, clock, submit, connect, answers } = setUp();
     connect();
     submit(set('/a'), 'a');
-    clock.turn();
+    clock.runDeferred();
     const first = transport.last;
     first.break();
     clock.advance(0);
@@ -164,7 +164,7 @@ describe('a lost connection', () => {
       const { transport, clock, submit, connect, answers } = setUp();
       connect();
       submit(set('/a'), 'a');
-      clock.turn();
+      clock.runDeferred();
       const { last } = transport;
       const request = last.requests[0];
       if (fault === 'garbage') last.raw(Uint8Array.of(255, 255));
@@ -173,7 +173,7 @@ describe('a lost connection', () => {
       clock.advance(0);
       expect(transport.connections).toHaveLength(2);
       transport.last.started({ zxid: 30 }).flush();
-      clock.turn();
+      clock.runDeferred();
       transport.last.answer(transport.last.requests[0], 31).flush();
       expect(answers).toEqual(['a:0@31']);
     }
@@ -186,7 +186,7 @@ describe('session termination', () => {
     connect();
     submit(set('/sent'), 'sent');
     submit(read('/r'), 'read');
-    clock.turn();
+    clock.runDeferred();
     transport.last.break();
     submit(set('/never'), 'never');
     clock.advance(0);
@@ -198,7 +198,7 @@ describe('session termination', () => {
     ]);
     expect(states.at(-1)).toBe('EXPIRED');
     submit(set('/late'), 'late');
-    clock.turn();
+    clock.runDeferred();
     expect(answers.at(-1)).toBe(`late:${ErrorCode.SESSIONEXPIRED}@0`);
     clock.advance(60_000);
     expect(transport.connections).toHaveLength(2);
@@ -209,7 +209,7 @@ describe('session termination', () => {
     connect();
     submit(set('/a'), 'a');
     core.close((code) => answers.push(`close:${code}`));
-    clock.turn();
+    clock.runDeferred();
     const { last } = transport;
     expect(last.requests.map(({ operation, sequence }) => [operation.type, sequence])).toEqual([
       ['setData', 1],
@@ -225,7 +225,7 @@ describe('session termination', () => {
     const { transport, clock, core, connect, answers } = setUp();
     connect();
     core.close((code) => answers.push(`close:${code}`));
-    clock.turn();
+    clock.runDeferred();
     transport.last.break();
     clock.advance(0);
     transport.last.ended(ErrorCode.SESSIONEXPIRED).flush();
@@ -237,7 +237,7 @@ describe('session termination', () => {
     const { transport, clock, submit, connect, core, answers } = setUp();
     connect();
     submit(read('/a'), 'a');
-    clock.turn();
+    clock.runDeferred();
     transport.last.ended(ErrorCode.SESSIONMOVED).flush();
     expect(answers).toEqual([`a:${ErrorCode.SESSIONMOVED}@0`]);
     expect(core.state).toBe('CLOSED');
@@ -247,7 +247,7 @@ describe('session termination', () => {
     const { transport, clock, submit, core, answers, connect } = setUp();
     connect();
     submit(set('/a'), 'a');
-    clock.turn();
+    clock.runDeferred();
     transport.last.break();
     clock.advance(100);
     // The replica forwards the attach and crashes. The attach on the next replica is applied first.
@@ -255,12 +255,12 @@ describe('session termination', () => {
     transport.last.break();
     clock.advance(100);
     transport.last.started({ generation: 2 }).flush();
-    clock.turn();
+    clock.runDeferred();
     transport.last.ended(ErrorCode.SESSIONMOVED).flush();
     expect(core.state).not.toBe('CLOSED');
     clock.advance(100);
     transport.last.started({ generation: 4, zxid: 20 }).flush();
-    clock.turn();
+    clock.runDeferred();
     transport.last.answer(transport.last.requests[0], 21).flush();
     expect(answers).toEqual(['a:0@21']);
     transport.last.ended(ErrorCode.SESSIONMOVED).flush();
@@ -385,7 +385,7 @@ describe('watches', () => {
     clock.advance(0);
     const { last } = transport;
     last.started({ zxid: 60 }).flush();
-    clock.turn();
+    clock.runDeferred();
     expect(last.requests.map(({ operation }) => operation)).toEqual([
       {
         type: 'setWatches',
@@ -420,7 +420,7 @@ describe('watches', () => {
       clock.advance(0);
       const { last } = transport;
       last.started({ zxid: 60 }).flush();
-      clock.turn();
+      clock.runDeferred();
       last.answer(last.requests[0], 60).flush();
       return last.requests[0]?.operation;
     };
@@ -447,7 +447,7 @@ describe('watches', () => {
     clock.advance(0);
     const { last } = transport;
     last.started({ zxid: 60 }).flush();
-    clock.turn();
+    clock.runDeferred();
     const watch = { type: 'addWatch', path: '/a', mode: 'persistent', types: ['deleted', 'created'], withData: true };
     expect(last.requests[0]?.operation).toMatchObject({ persistentPaths: [], persistentWatches: [watch] });
     last
@@ -466,7 +466,7 @@ describe('watches', () => {
     clock.advance(0);
     const { last } = transport;
     last.started({ zxid: 60 }).flush();
-    clock.turn();
+    clock.runDeferred();
     last.answer(last.requests[0], 60, undefined, ErrorCode.COMPACTED).answer(last.requests[1], 60).event(3, '/a', 61).flush();
     expect(events).toEqual([`lost ${ErrorCode.COMPACTED}`, 'data dataChanged /a 61']);
   });
@@ -478,13 +478,13 @@ describe('watches', () => {
     transport.last.break();
     clock.advance(0);
     transport.last.started({ zxid: 60 }).flush();
-    clock.turn();
+    clock.runDeferred();
     transport.last.event(3, '/z', 40).flush();
     transport.last.break();
     clock.advance(0);
     const { last } = transport;
     last.started({ zxid: 70 }).flush();
-    clock.turn();
+    clock.runDeferred();
     expect(last.requests.map(({ operation }) => operation)).toEqual([expect.objectContaining({ type: 'setWatches', relativeZxid: 30 })]);
     last.event(3, '/z', 40).event(3, '/z', 50).answer(last.requests[0], 70).event(3, '/z', 71).flush();
     expect(events).toEqual([30, 40, 50, 71].map((zxid) => `recursive dataChanged /z ${zxid}`));
@@ -498,7 +498,7 @@ describe('watches', () => {
       transport.last.break();
       clock.advance(0);
       transport.last.started({ zxid: 60 }).flush();
-      clock.turn();
+      clock.runDeferred();
     };
     back();
     transport.last.event(3, '/z', 40).flush();
@@ -517,7 +517,7 @@ describe('watches', () => {
     core.watches.addOneShot('data', '/a', listener('second'));
     transport.last.event(3, '/a', 20).flush();
     expect(events).toEqual(['second dataChanged /a 20']);
-    expect(() => clock.turn()).toThrow('from a listener');
+    expect(() => clock.runDeferred()).toThrow('from a listener');
   });
 });
 
@@ -544,7 +544,7 @@ describe('S66: a process paused for longer than its session timeout', () => {
     all.clock.advance(1_000);
     const seen: unknown[] = [];
     all.core.submit('getData', false, encodeOperation(read('/a')), 0, 0, () => seen.push([...all.states]));
-    all.clock.turn();
+    all.clock.runDeferred();
     all.clock.stop(7_000);
     const { last } = all.transport;
     last.pong(11, 0).answer(last.requests[0], 11).answer(last.requests[1], 11).flush();
@@ -557,11 +557,11 @@ describe('S66: a process paused for longer than its session timeout', () => {
     const { last } = transport;
     submit(read('/b'), 'read');
     submit(set('/a'), 'write');
-    clock.turn();
+    clock.runDeferred();
     expect(last.requests.map(({ operation }) => operation.type)).toEqual(['getData']);
     // The pong for a ping sent before the pause does not confirm the session.
     last.answer(last.requests[0], 11).pong(11, 0).flush();
-    clock.turn();
+    clock.runDeferred();
     expect(last.requests).toHaveLength(1);
     expect(last.pings).toHaveLength(2);
     last.ended(ErrorCode.SESSIONEXPIRED).flush();
@@ -573,11 +573,11 @@ describe('S66: a process paused for longer than its session timeout', () => {
     const { transport, clock, submit, core } = stopped();
     const { last } = transport;
     submit(set('/a'), 'write');
-    clock.turn();
+    clock.runDeferred();
     last.pong(11, 0).flush();
-    clock.turn();
+    clock.runDeferred();
     last.pong(11, 100).flush();
-    clock.turn();
+    clock.runDeferred();
     expect(core.state).toBe('CONNECTED');
     expect(last.requests.map(({ sequence }) => sequence)).toEqual([1]);
   });
@@ -586,16 +586,16 @@ describe('S66: a process paused for longer than its session timeout', () => {
     const { transport, clock, submit } = stopped();
     const { last } = transport;
     submit(set('/a'), 'write');
-    clock.turn();
+    clock.runDeferred();
     last.pong(11, 0).flush();
-    clock.turn();
+    clock.runDeferred();
     last.pong(11, 9_000).flush();
-    clock.turn();
+    clock.runDeferred();
     expect([last.pings.length, last.requests.length]).toEqual([2, 0]);
     clock.advance(600);
     expect(last.pings).toHaveLength(3);
     last.pong(11, 10).flush();
-    clock.turn();
+    clock.runDeferred();
     expect(last.requests).toHaveLength(1);
   });
 });
@@ -623,7 +623,7 @@ describe('a replica without a leader', () => {
     first.started({ ...readOnly, sessionId: 0 }).flush();
     submit(set('/a'), 'write');
     submit(read('/a'), 'read');
-    clock.turn();
+    clock.runDeferred();
     expect(first.requests.map(({ sequence }) => sequence)).toEqual([0, 0]);
     first.answer(first.requests[0], 10, undefined, ErrorCode.NOTREADONLY).answer(first.requests[1], 10).flush();
     expect(answers).toEqual([`write:${ErrorCode.NOTREADONLY}@10`, 'read:0@10']);
@@ -637,7 +637,7 @@ describe('a replica without a leader', () => {
     expect(second.open).toBe(10_000);
     second.started().flush();
     submit(set('/b'), 'b');
-    clock.turn();
+    clock.runDeferred();
     expect(second.requests.map(({ sequence }) => sequence)).toEqual([1]);
     expect(states).toEqual(['CONNECTED_READ_ONLY', 'CONNECTING', 'CONNECTED']);
   });
@@ -647,7 +647,7 @@ describe('a replica without a leader', () => {
     connect();
     submit(set('/a'), 'a');
     submit(read('/a'), 'read');
-    clock.turn();
+    clock.runDeferred();
     transport.last.break();
     clock.advance(0);
     const second = transport.last;
@@ -659,7 +659,7 @@ describe('a replica without a leader', () => {
     clock.advance(100);
     const third = transport.last;
     third.started({ zxid: 12, lastSequence: 1 }).flush();
-    clock.turn();
+    clock.runDeferred();
     expect(third.requests.map(({ sequence }) => sequence)).toEqual([1, 0]);
     third.answer(third.requests[0], 11).answer(third.requests[1], 12).flush();
     expect(answers).toEqual(['a:0@11', 'read:0@12']);
@@ -669,7 +669,7 @@ describe('a replica without a leader', () => {
     const { transport, clock, submit, answers, core } = setUp({ allowReadOnly: true });
     transport.last.started({ ...readOnly, sessionId: 0 }).flush();
     submit(read('/a'), 'read');
-    clock.turn();
+    clock.runDeferred();
     transport.last.answer(transport.last.requests[0], 10).flush();
     transport.last.break();
     clock.advance(100);
@@ -681,7 +681,7 @@ describe('a replica without a leader', () => {
     expect(core.lastConnectionFailure).toContain('the client has seen 10');
     expect(transport.last).not.toBe(older);
     transport.last.started({ ...readOnly, sessionId: 0 }).flush();
-    clock.turn();
+    clock.runDeferred();
     transport.last.answer(transport.last.requests[0], 10).flush();
     expect(answers).toEqual(['read:0@10', 'again:0@10']);
   });
@@ -704,7 +704,7 @@ test('a rejected credential closes the client with AUTH_FAILED', () => {
   connect();
   submit(set('/a'), 'a');
   submit(read('/b'), 'b');
-  clock.turn();
+  clock.runDeferred();
   transport.last.ended(ErrorCode.AUTHFAILED, 'a credential was refused').flush();
   clock.advance(5_000);
   expect(states).toEqual(['CONNECTED', 'AUTH_FAILED']);

@@ -12,12 +12,12 @@ import { EndpointRotation } from './endpoint-rotation';
 import { Answer, CallbackRequest, PendingRequests } from './pending-requests';
 import type { PendingRequest, RequestCallback } from './pending-requests';
 import type { ClientClock, ClientConnection, ClientRandom, ClientTransport, TimerHandle } from './ports';
-import { ReceivedOrder } from './received-order';
+import { DeliveryOrder } from './received-order';
 import type { AnswerTaker } from './received-order';
 import { Confirmation } from './session-state';
 import type { SessionState, StateListener } from './session-state';
 import type { SessionOptions } from './session-options';
-import { ownEvent } from './small-parts';
+import { detachEvent } from './small-parts';
 import { WatchRegistry } from './watch-registry';
 
 /** Target size of a frame. A single request may exceed it, up to the server's limit. */
@@ -28,9 +28,9 @@ const FRAME_BYTES_SOFT_MAX = 1024 * 1024;
  */
 const OPERATION_BYTES_MAX = 4 * 1024 * 1024 - 64 * 1024;
 /** The minimum interval between pings while a write is waiting for the session to be confirmed. */
-const ASK_AGAIN_MS = 50;
+const CONFIRMATION_PING_INTERVAL_MS = 50;
 
-interface Attempt {
+interface ConnectionAttempt {
   readonly endpoint: string;
   readonly connection: ClientConnection;
   readonly startedAtMs: number;
@@ -77,12 +77,12 @@ export class SessionCore implements SessionResponseVisitor {
   private readonly answer = new Answer();
   private readonly confirmation = new Confirmation();
   private readonly rotation: EndpointRotation;
-  private readonly order: ReceivedOrder;
+  private readonly order: DeliveryOrder;
   private readonly listeners = new Set<StateListener>();
   /** State changes waiting to be reported to listeners. The first is being reported now. */
   private readonly changes: { readonly state: SessionState; readonly previous: SessionState }[] = [];
   private currentState: SessionState = 'CONNECTING';
-  private attempt: Attempt | null = null;
+  private attempt: ConnectionAttempt | null = null;
   private retryTimer: TimerHandle | null = null;
   private tickTimer: TimerHandle | null = null;
   private tickDueMs = 0;
@@ -97,7 +97,7 @@ export class SessionCore implements SessionResponseVisitor {
   /** Watches have received every change up to this zxid. Lags behind `lastZxid` while watches are being restored. */
   private watchedZxid = 0;
   /** The position within the zxid after `watchedZxid`, if only some of its events have arrived; otherwise null. */
-  private within: { readonly zxid: number; readonly cursor: Uint8Array } | null = null;
+  private partialZxid: { readonly zxid: number; readonly cursor: Uint8Array } | null = null;
   private isReplaying = false;
   private lastSequence = 0;
   private acknowledgedSequence = 0;
@@ -119,7 +119,7 @@ export class SessionCore implements SessionResponseVisitor {
       options.backoffMsMin,
       options.backoffMsMax,
     );
-    this.order = new ReceivedOrder(ports.clock);
+    this.order = new DeliveryOrder(ports.clock);
     this.unusableSinceMs = ports.clock.nowMs();
   }
 
@@ -208,7 +208,7 @@ export class SessionCore implements SessionResponseVisitor {
       return;
     }
     this.pending.push(request);
-    this.wantFlush();
+    this.scheduleFlush();
   }
 
   /**
@@ -237,7 +237,7 @@ export class SessionCore implements SessionResponseVisitor {
 
   // Sending.
 
-  private wantFlush(): void {
+  private scheduleFlush(): void {
     if (this.flushScheduled || this.attempt?.isStarted !== true) return;
     this.flushScheduled = true;
     this.ports.clock.defer(this.flushNow);
@@ -255,13 +255,13 @@ export class SessionCore implements SessionResponseVisitor {
     const nowMs = this.ports.clock.nowMs();
     // Hold back writes if the session may have expired, for example after a process pause. The replica may not know yet, and the caller may
     // have lost its locks.
-    const isOutdated = !attempt.isReadOnly && this.confirmation.isOutdated(nowMs);
+    const isOutdated = !attempt.isReadOnly && this.confirmation.mayHaveExpired(nowMs);
     if (isOutdated) this.updateState(nowMs);
     for (;;) {
       const request = pending.peekUnsent();
       if (request === undefined || pending.inFlight >= options.maxInFlight) break;
       if (isOutdated && request.isWrite && request.type !== 'close') {
-        if (attempt.pingSentAtMs === null && nowMs - attempt.lastPingAtMs >= ASK_AGAIN_MS) this.ping(attempt, nowMs);
+        if (attempt.pingSentAtMs === null && nowMs - attempt.lastPingAtMs >= CONFIRMATION_PING_INTERVAL_MS) this.ping(attempt, nowMs);
         break;
       }
       // A write with an unknown outcome must wait for a leader, as must all requests after it (P2).
@@ -352,7 +352,7 @@ export class SessionCore implements SessionResponseVisitor {
 
   // Receiving.
 
-  private onFrame(frame: Uint8Array, attempt: Attempt): void {
+  private onFrame(frame: Uint8Array, attempt: ConnectionAttempt): void {
     const nowMs = this.ports.clock.nowMs();
     attempt.lastFrameAtMs = nowMs;
     // Update the state first: data buffered before a process pause does not show that the session is still alive.
@@ -361,9 +361,9 @@ export class SessionCore implements SessionResponseVisitor {
       frame,
       this,
       () => this.attempt === attempt,
-      (isWhole) => {
-        if (!isWhole && this.attempt === attempt) this.onLost(`${attempt.endpoint} sent a malformed SessionResponse`);
-        if (this.pending.peekUnsent() !== undefined) this.wantFlush();
+      (isValid) => {
+        if (!isValid && this.attempt === attempt) this.onLost(`${attempt.endpoint} sent a malformed SessionResponse`);
+        if (this.pending.peekUnsent() !== undefined) this.scheduleFlush();
       },
     );
   }
@@ -392,15 +392,15 @@ export class SessionCore implements SessionResponseVisitor {
     this.confirmation.timeoutMs = started.timeoutMs;
     if (!started.readOnly) this.confirmation.confirm(attempt.startedAtMs, 0);
     this.rotation.succeeded();
-    const setWatches = this.watches.setWatches(this.watchedZxid, this.within?.cursor);
+    const setWatches = this.watches.setWatches(this.watchedZxid, this.partialZxid?.cursor);
     this.isReplaying = setWatches.length > 0;
-    this.seen(started.zxid);
+    this.observeZxid(started.zxid);
     if (this.isReplaying) {
       this.watches.startReplay();
       this.pending.pushFirst(setWatches.map((request, index) => this.newSetWatches(request, index === setWatches.length - 1)));
     }
     this.updateState();
-    if (this.pending.size > 0) this.wantFlush();
+    if (this.pending.size > 0) this.scheduleFlush();
     this.scheduleTick();
   }
 
@@ -411,7 +411,7 @@ export class SessionCore implements SessionResponseVisitor {
         this.watches.endReplay();
         this.isReplaying = false;
         this.watchedZxid = this.lastZxid;
-        this.within = null;
+        this.partialZxid = null;
       }
       if (answer.code === 0) return;
       const code = answer.code;
@@ -437,34 +437,34 @@ export class SessionCore implements SessionResponseVisitor {
     if (this.order.holds(view.zxid, request.taker)) return;
     this.pending.pop();
     if (!request.isInternal) attempt.hasServed = true;
-    this.seen(view.zxid);
+    this.observeZxid(view.zxid);
     if (request.sequence > this.acknowledgedSequence) this.acknowledgedSequence = request.sequence;
-    if (request.taker !== 'callback') this.order.told(view.zxid, request.taker === 'promise');
-    this.tell(request, this.answer.show(frame, view));
+    if (request.taker !== 'callback') this.order.markDelivered(view.zxid, request.taker === 'promise');
+    this.deliver(request, this.answer.show(frame, view));
   }
 
   onEvent(type: WatchEventType, path: string, zxid: number, details?: EventDetails): void {
     if (this.attempt === null || this.order.holds(zxid, 'callback')) return;
     if (details?.cursor === undefined || this.isReplaying) {
-      this.seen(zxid);
+      this.observeZxid(zxid);
     } else {
       // More events of this zxid may follow, so watches must resume from this event's cursor rather than from the zxid.
       if (zxid > this.lastZxid) this.lastZxid = zxid;
       this.watchedZxid = Math.max(this.watchedZxid, zxid - 1);
-      this.within = { zxid, cursor: new Uint8Array(details.cursor) };
+      this.partialZxid = { zxid, cursor: new Uint8Array(details.cursor) };
     }
     const event = { type, path, zxid, ...details };
     const listeners = this.watches.take(event);
     if (listeners.length === 0) return;
-    if (details !== undefined) ownEvent(event);
-    this.order.told(zxid, false);
+    if (details !== undefined) detachEvent(event);
+    this.order.markDelivered(zxid, false);
     for (const listener of listeners) this.guard(() => listener(event));
   }
 
   onPong(id: number, zxid: number, confirmedMsAgo: number): void {
     const attempt = this.attempt;
     if (attempt === null) return;
-    this.seen(zxid);
+    this.observeZxid(zxid);
     if (id !== attempt.pingId || attempt.pingSentAtMs === null) return;
     if (!attempt.isReadOnly) this.confirmation.confirm(attempt.pingSentAtMs, confirmedMsAgo);
     attempt.pingSentAtMs = null;
@@ -474,7 +474,7 @@ export class SessionCore implements SessionResponseVisitor {
 
   onBookmark(zxid: number, _cursor?: Uint8Array, accessChanged = false): void {
     if (this.attempt === null) return;
-    this.seen(zxid);
+    this.observeZxid(zxid);
     if (accessChanged) this.reportAccessChange();
   }
 
@@ -516,10 +516,10 @@ export class SessionCore implements SessionResponseVisitor {
     this.onLost(`${attempt.endpoint}: ${reason}`);
   }
 
-  private seen(zxid: number): void {
+  private observeZxid(zxid: number): void {
     if (zxid > this.lastZxid) this.lastZxid = zxid;
-    if (this.isReplaying || (this.within !== null && zxid < this.within.zxid)) return;
-    this.within = null;
+    if (this.isReplaying || (this.partialZxid !== null && zxid < this.partialZxid.zxid)) return;
+    this.partialZxid = null;
     this.watchedZxid = this.lastZxid;
   }
 
@@ -574,10 +574,10 @@ export class SessionCore implements SessionResponseVisitor {
     const isDue = nowMs - attempt.lastPingAtMs >= timeoutMs / 6;
     const isQuiet = this.pending.inFlight > 0 && nowMs - attempt.lastFrameAtMs >= silenceMs / 4;
     if (isDue || isQuiet) this.ping(attempt, nowMs);
-    else if (this.pending.peekUnsent() !== undefined) this.wantFlush();
+    else if (this.pending.peekUnsent() !== undefined) this.scheduleFlush();
   }
 
-  private ping(attempt: Attempt, nowMs: number): void {
+  private ping(attempt: ConnectionAttempt, nowMs: number): void {
     attempt.pingId++;
     attempt.pingSentAtMs = nowMs;
     attempt.lastPingAtMs = nowMs;
@@ -594,7 +594,7 @@ export class SessionCore implements SessionResponseVisitor {
   private updateState(nowMs = this.ports.clock.nowMs()): void {
     if (this.end !== null) return;
     if (this.attempt?.isStarted === true && this.attempt.isReadOnly) this.setState('CONNECTED_READ_ONLY');
-    else if (this.confirmation.isDoubtful(nowMs)) this.setState('SUSPENDED');
+    else if (this.confirmation.isSuspended(nowMs)) this.setState('SUSPENDED');
     else this.setState(this.attempt?.isStarted === true ? 'CONNECTED' : 'CONNECTING');
   }
 
@@ -629,11 +629,11 @@ export class SessionCore implements SessionResponseVisitor {
     for (const request of this.pending.drain()) {
       if (request.isInternal) continue;
       const isUnknown = request.sequence !== 0 && request.type !== 'close';
-      this.tell(request, this.answer.showFailure(isUnknown ? ErrorCode.OUTCOMEUNKNOWN : code, message));
+      this.deliver(request, this.answer.showFailure(isUnknown ? ErrorCode.OUTCOMEUNKNOWN : code, message));
     }
   }
 
-  private tell(request: PendingRequest, answer: Answer): void {
+  private deliver(request: PendingRequest, answer: Answer): void {
     try {
       request.answered(answer);
     } catch (error) {

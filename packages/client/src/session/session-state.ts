@@ -27,17 +27,17 @@ export class Confirmation {
     if (this.confirmedAtMs === null || atMs > this.confirmedAtMs) this.confirmedAtMs = atMs;
   }
 
-  isDoubtful(nowMs: number): boolean {
+  isSuspended(nowMs: number): boolean {
     return this.confirmedAtMs !== null && nowMs - this.confirmedAtMs >= this.timeoutMs * (2 / 3);
   }
 
   /** Returns true if the leader may have expired the session. */
-  isOutdated(nowMs: number): boolean {
+  mayHaveExpired(nowMs: number): boolean {
     return this.confirmedAtMs !== null && nowMs - this.confirmedAtMs >= this.timeoutMs;
   }
 
   /** Returns when the session becomes suspended unless it is confirmed again; null before the first confirmation. */
-  doubtfulAtMs(): number | null {
+  suspendedAtMs(): number | null {
     return this.confirmedAtMs === null ? null : this.confirmedAtMs + this.timeoutMs * (2 / 3);
   }
 }

@@ -73,17 +73,17 @@ export class WatchRegistry {
    * How many times each event has been delivered to persistent watches during the replay, including interrupted attempts; null outside a
    * replay. It is a count because one zxid can produce several identical events.
    */
-  private given: Map<string, number> | null = null;
+  private deliveredCounts: Map<string, number> | null = null;
   /**
    * How many times the current SetWatches request has replayed each event. The server replays all events for each request, regardless of
    * earlier requests.
    */
-  private readonly told = new Map<string, number>();
-  private lastToldZxid = 0;
+  private readonly replayedCounts = new Map<string, number>();
+  private lastReplayedZxid = 0;
   /** The number of outstanding SetWatches requests for persistent watches. */
   private unanswered = 0;
   /** The replay for persistent watches covered all events up to this zxid. Later duplicates are meant only for one-shot watches. */
-  private toldZxid = 0;
+  private replayedUpToZxid = 0;
 
   addOneShot(kind: OneShotKind, path: string, listener: WatchListener): void {
     add(this.oneShot[kind], path, listener);
@@ -125,13 +125,13 @@ export class WatchRegistry {
 
   /** Starts deduplicating replayed events. The server may replay a change once for each watch that covers it. */
   startReplay(): void {
-    this.given ??= new Map();
-    this.told.clear();
+    this.deliveredCounts ??= new Map();
+    this.replayedCounts.clear();
   }
 
   endReplay(): void {
-    this.given = null;
-    this.told.clear();
+    this.deliveredCounts = null;
+    this.replayedCounts.clear();
   }
 
   /** Returns the listeners for an event and removes the one-shot watches that it triggers. */
@@ -153,7 +153,7 @@ export class WatchRegistry {
         break;
     }
     const covering = this.covering(event);
-    if (event.zxid > this.toldZxid && !this.isRepeat(event, covering.length > 0)) {
+    if (event.zxid > this.replayedUpToZxid && !this.isRepeat(event, covering.length > 0)) {
       for (const listeners of covering) {
         for (const { onEvent, options } of listeners) {
           const types = options?.types ?? [];
@@ -183,7 +183,7 @@ export class WatchRegistry {
     const put = (key: PathList, paths: Iterable<string>): void => {
       for (const path of paths) listFor(path)[key].push(path);
     };
-    const putStaying = (key: PathList, mode: WatchMode, registry: Registry<PersistentListener>): void => {
+    const putPersistent = (key: PathList, mode: WatchMode, registry: Registry<PersistentListener>): void => {
       for (const [path, listeners] of registry) {
         const options = unionOf(listeners);
         const list = listFor(path);
@@ -191,8 +191,8 @@ export class WatchRegistry {
         else watches[watches.length - 1]?.push({ type: 'addWatch', path, mode, ...options });
       }
     };
-    putStaying('persistentPaths', 'persistent', this.persistent);
-    putStaying('persistentRecursivePaths', 'persistentRecursive', this.recursive);
+    putPersistent('persistentPaths', 'persistent', this.persistent);
+    putPersistent('persistentRecursivePaths', 'persistentRecursive', this.recursive);
     this.unanswered = lists.length;
     // Start a new request: one-shot watches need no history and must not fail with COMPACTED along with persistent ones.
     bytes = PATH_BYTES_PER_REQUEST;
@@ -213,12 +213,12 @@ export class WatchRegistry {
 
   /** Records that a SetWatches request completed at `zxid`. */
   answered(request: SetWatchesOperation, zxid: number): void {
-    this.told.clear();
-    const isStaying =
+    this.replayedCounts.clear();
+    const hasPersistent =
       request.persistentPaths.length + request.persistentRecursivePaths.length + (request.persistentWatches?.length ?? 0) > 0;
-    if (!isStaying) return;
+    if (!hasPersistent) return;
     this.unanswered -= 1;
-    if (this.unanswered === 0) this.toldZxid = zxid;
+    if (this.unanswered === 0) this.replayedUpToZxid = zxid;
   }
 
   /** Removes the persistent watches of a failed SetWatches request and returns their listeners. */
@@ -254,11 +254,11 @@ export class WatchRegistry {
   }
 
   private isRepeat(event: SessionWatchEvent, isCovered: boolean): boolean {
-    const { given, told } = this;
+    const { deliveredCounts: given, replayedCounts: told } = this;
     if (given === null || !isCovered) return false;
     // A lower zxid means that the preceding events were live events for watches restored by an earlier request.
-    if (event.zxid < this.lastToldZxid) told.clear();
-    this.lastToldZxid = event.zxid;
+    if (event.zxid < this.lastReplayedZxid) told.clear();
+    this.lastReplayedZxid = event.zxid;
     const key = `${event.zxid} ${event.type} ${event.path}`;
     const times = (told.get(key) ?? 0) + 1;
     told.set(key, times);

@@ -28,7 +28,7 @@ export class FakeClock implements ClientClock {
   }
 
   /** Runs all deferred callbacks, as at the end of an event loop iteration. */
-  turn(): void {
+  runDeferred(): void {
     while (this.deferred.length > 0) for (const fire of this.deferred.splice(0)) fire();
   }
 
@@ -40,7 +40,7 @@ export class FakeClock implements ClientClock {
   advance(ms: number): void {
     const until = this.now + ms;
     for (;;) {
-      this.turn();
+      this.runDeferred();
       const next = [...this.timers].sort((a, b) => a.atMs - b.atMs)[0];
       if (next === undefined || next.atMs > until) break;
       this.timers = this.timers.filter((each) => each !== next);
@@ -48,7 +48,7 @@ export class FakeClock implements ClientClock {
       next.fire();
     }
     this.now = until;
-    this.turn();
+    this.runDeferred();
   }
 }
 
@@ -78,7 +78,7 @@ export class FakeConnection {
 
   receive(frame: Uint8Array): void {
     let count = 0;
-    const isWhole = visitSessionRequest(frame, {
+    const isValid = visitSessionRequest(frame, {
       onOpen: (timeoutMs, allowReadOnly) => {
         this.open = timeoutMs;
         this.allowsReadOnly = allowReadOnly;
@@ -96,7 +96,7 @@ export class FakeConnection {
       },
       onPing: (id) => this.pings.push(id),
     });
-    if (!isWhole) throw new Error('the client sent a malformed frame');
+    if (!isValid) throw new Error('the client sent a malformed frame');
     this.frames.push(count);
   }
 

@@ -11,10 +11,10 @@ export interface Activity {
   readonly slowWriteMs: number | null;
 }
 
-const KEPT_MS = 5 * 60_000;
+const RETENTION_MS = 5 * 60_000;
 /** Samples further apart than this are too coarse to plot. */
-const APART_MS_MAX = 10_000;
-const WITHIN = /^writes-within-(\d+)-us-count$/;
+const SAMPLE_GAP_MS_MAX = 10_000;
+const LATENCY_BUCKET_PATTERN = /^writes-within-(\d+)-us-count$/;
 
 /** Cumulative counters since the replica started. */
 interface Counts {
@@ -41,7 +41,7 @@ export class ActivityLog {
       return before === undefined ? [] : (difference(before, now) ?? []);
     });
     if (since.length > 0) this.kept = [...this.kept, activityOf(atMs, since)];
-    this.kept = this.kept.filter((activity) => atMs - activity.atMs <= KEPT_MS);
+    this.kept = this.kept.filter((activity) => atMs - activity.atMs <= RETENTION_MS);
     return this.kept;
   }
 }
@@ -50,7 +50,7 @@ function countsOf({ figures }: Examination): Counts | null {
   const { 'uptime-ms': uptimeMs, 'reads-total-count': reads, 'writes-total-count': writes } = figures;
   if (uptimeMs === undefined || reads === undefined || writes === undefined) return null;
   const within = Object.entries(figures).flatMap(([name, count]) => {
-    const [, bound] = WITHIN.exec(name) ?? [];
+    const [, bound] = LATENCY_BUCKET_PATTERN.exec(name) ?? [];
     return bound === undefined ? [] : [{ boundMs: Number(bound) / 1_000, count }];
   });
   return { uptimeMs, reads, writes, within: within.sort((one, other) => one.boundMs - other.boundMs) };
@@ -59,7 +59,7 @@ function countsOf({ figures }: Examination): Counts | null {
 /** Returns null if the replica restarted or the previous poll is too old. */
 function difference(before: Counts, now: Counts): Counts | null {
   const uptimeMs = now.uptimeMs - before.uptimeMs;
-  if (uptimeMs <= 0 || uptimeMs > APART_MS_MAX) return null;
+  if (uptimeMs <= 0 || uptimeMs > SAMPLE_GAP_MS_MAX) return null;
   const within = now.within.map(({ boundMs, count }, at) => ({ boundMs, count: count - (before.within[at]?.count ?? 0) }));
   return { uptimeMs, reads: now.reads - before.reads, writes: now.writes - before.writes, within };
 }
@@ -73,13 +73,13 @@ function activityOf(atMs: number, since: readonly Counts[]): Activity {
     atMs,
     readsPerSecond: sum(({ reads, uptimeMs }) => (1_000 * reads) / uptimeMs),
     writesPerSecond: sum((counts) => (1_000 * counts.writes) / counts.uptimeMs),
-    medianWriteMs: withinMs(within, writes, 0.5),
-    slowWriteMs: withinMs(within, writes, 0.99),
+    medianWriteMs: quantileMs(within, writes, 0.5),
+    slowWriteMs: quantileMs(within, writes, 0.99),
   };
 }
 
 /** Estimates a latency quantile by linear interpolation within a histogram bucket. */
-function withinMs(within: Counts['within'], writes: number, share: number): number | null {
+function quantileMs(within: Counts['within'], writes: number, share: number): number | null {
   if (writes === 0 || within.length === 0) return null;
   const wanted = share * writes;
   let below = { boundMs: 0, count: 0 };

@@ -1,14 +1,14 @@
 import type { ClusterMember } from '@grove/wire';
-import type { Silence } from '../../src/diagnosis';
+import type { ProbeFailure } from '../../src/diagnosis';
 import { CallError, call } from '../calls';
 import { memberOf, type MemberJson } from './examination-json';
 
 /** Response timeout per replica, the same as in `grove check`. */
-const ANSWER_MS = 2_000;
-const MEMBERS_KEPT_MS = 10_000;
+const RESPONSE_TIMEOUT_MS = 2_000;
+const MEMBERS_CACHE_MS = 10_000;
 
-export type Answer<T> = { readonly replica: number; readonly sentMs: number } & (
-  { readonly answer: T; readonly silence: null } | { readonly answer: null; readonly silence: Silence }
+export type ReplicaResponse<T> = { readonly replica: number; readonly sentMs: number } & (
+  { readonly answer: T; readonly silence: null } | { readonly answer: null; readonly silence: ProbeFailure }
 );
 
 let known: readonly ClusterMember[] = [];
@@ -17,7 +17,7 @@ let readMs = -Infinity;
 /** Returns the cached member list and refreshes it in the background. Rejects with a CallError if the list has never been loaded. */
 export async function clusterMembers(): Promise<readonly ClusterMember[]> {
   if (known.length === 0) await readMembers();
-  else if (Date.now() - readMs > MEMBERS_KEPT_MS) void readMembers().catch(() => undefined);
+  else if (Date.now() - readMs > MEMBERS_CACHE_MS) void readMembers().catch(() => undefined);
   return known;
 }
 
@@ -31,23 +31,23 @@ async function readMembers(): Promise<void> {
 const hanging = new Set<number>();
 
 /** Sends a request to one specific replica, without failover. */
-export async function askReplica<T>(replica: number, method: string, request: object, service: string): Promise<Answer<T>> {
-  let answer = await askOnce<T>(replica, method, request, service);
+export async function queryReplica<T>(replica: number, method: string, request: object, service: string): Promise<ReplicaResponse<T>> {
+  let answer = await queryOnce<T>(replica, method, request, service);
   // Retry once before reporting a replica as hung: its first request can be slow.
-  if (answer.silence?.kind === 'hangs' && !hanging.has(replica)) answer = await askOnce<T>(replica, method, request, service);
+  if (answer.silence?.kind === 'hangs' && !hanging.has(replica)) answer = await queryOnce<T>(replica, method, request, service);
   if (answer.silence?.kind === 'hangs') hanging.add(replica);
   else hanging.delete(replica);
   return answer;
 }
 
-async function askOnce<T>(replica: number, method: string, request: object, service: string): Promise<Answer<T>> {
+async function queryOnce<T>(replica: number, method: string, request: object, service: string): Promise<ReplicaResponse<T>> {
   const late = new AbortController();
-  const timer = setTimeout(() => late.abort(), ANSWER_MS);
+  const timer = setTimeout(() => late.abort(), RESPONSE_TIMEOUT_MS);
   const sentMs = Date.now();
   try {
     return { replica, sentMs, answer: await call<T>(method, request, { service, replica, signal: late.signal }), silence: null };
   } catch (error) {
-    const silence: Silence = late.signal.aborted ? { kind: 'hangs', reason: `no response within ${ANSWER_MS / 1_000} s` } : silenceOf(error);
+    const silence: ProbeFailure = late.signal.aborted ? { kind: 'hangs', reason: `no response within ${RESPONSE_TIMEOUT_MS / 1_000} s` } : failureOf(error);
     return { replica, sentMs, answer: null, silence };
   } finally {
     clearTimeout(timer);
@@ -55,12 +55,12 @@ async function askOnce<T>(replica: number, method: string, request: object, serv
 }
 
 /** Sends the same request to all members in parallel. */
-export async function askReplicas<T>(method: string, request: object, service: string): Promise<readonly Answer<T>[]> {
+export async function queryReplicas<T>(method: string, request: object, service: string): Promise<readonly ReplicaResponse<T>[]> {
   const members = await clusterMembers();
-  return Promise.all(members.map(({ replica }) => askReplica<T>(replica, method, request, service)));
+  return Promise.all(members.map(({ replica }) => queryReplica<T>(replica, method, request, service)));
 }
 
-function silenceOf(error: unknown): Silence {
+function failureOf(error: unknown): ProbeFailure {
   const { code, reason, message: told } = error instanceof CallError ? error : { code: '', reason: '', message: String(error) };
   // Strip the error name and the address. The page already shows which replica failed.
   const message = told.replace(/^[A-Z]+: ([^ ]+:\d+: )?/, '');

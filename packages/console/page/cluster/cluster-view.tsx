@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { isAnswering, type WholeCluster } from '../../src/diagnosis';
+import { isResponding, type ClusterOverview } from '../../src/diagnosis';
 import { ErrorNote } from '../parts';
 import { Busiest } from './busiest';
 import { Charts } from './charts';
@@ -15,11 +15,11 @@ export function ClusterView(): JSX.Element {
   const rates = useTraffic();
   if (look === null) return error === null ? <p class="faint">Contacting replicas…</p> : <Unreachable error={error} />;
   const { cluster, findings, activity, atMs, isRefused } = look;
-  const isWell = findings.every(({ severity }) => severity !== 'problem');
+  const isHealthy = findings.every(({ severity }) => severity !== 'problem');
   return (
     <div class="cluster-view">
-      <h1 class={`verdict is-${isWell ? 'good' : 'problem'}`} aria-live="polite">
-        {verdict(cluster, isWell)}
+      <h1 class={`verdict is-${isHealthy ? 'good' : 'problem'}`} aria-live="polite">
+        {healthSummary(cluster, isHealthy)}
       </h1>
       {findings.length > 0 && <FindingList findings={findings} />}
       {isRefused ? <SuperuserNote what="resource usage and traffic" /> : <Charts activity={activity} nowMs={atMs} />}
@@ -37,12 +37,12 @@ export function ClusterView(): JSX.Element {
   );
 }
 
-function verdict({ asked, members, leader }: WholeCluster, isWell: boolean): string {
+function healthSummary({ asked, members, leader }: ClusterOverview, isHealthy: boolean): string {
   const count = members.length || asked.length;
   const isCounted = (replica: number): boolean => members.length === 0 || members.some((member) => member.replica === replica);
-  const answering = asked.filter((each) => isAnswering(each) && isCounted(each.replica)).length;
+  const answering = asked.filter((each) => isResponding(each) && isCounted(each.replica)).length;
   const leads = leader === 0 ? 'there is no leader' : `replica ${leader} is the leader`;
-  return `${isWell ? 'The cluster is healthy' : 'The cluster has a problem'}: ${answering} of ${count} replicas are up, ${leads}`;
+  return `${isHealthy ? 'The cluster is healthy' : 'The cluster has a problem'}: ${answering} of ${count} replicas are up, ${leads}`;
 }
 
 function Unreachable({ error }: { readonly error: unknown }): JSX.Element {

@@ -1,7 +1,7 @@
 import type { ClusterMember } from '@grove/wire';
-import type { AskedReplica } from '../../src/diagnosis';
+import type { ProbedReplica } from '../../src/diagnosis';
 import { duration } from '../human';
-import type { ClusterLook } from './use-cluster';
+import type { ClusterPoll } from './use-cluster';
 
 export interface MemberState {
   readonly tone: 'good' | 'plain' | 'warning' | 'problem';
@@ -10,9 +10,9 @@ export interface MemberState {
 
 /** Returns a short label for a replica's state. */
 export function memberState(
-  { replica, status, silence }: AskedReplica,
+  { replica, status, silence }: ProbedReplica,
   member: ClusterMember | undefined,
-  { atMs, cluster, missedSinceMs }: Pick<ClusterLook, 'atMs' | 'cluster' | 'missedSinceMs'>,
+  { atMs, cluster, missedSinceMs }: Pick<ClusterPoll, 'atMs' | 'cluster' | 'missedSinceMs'>,
 ): MemberState {
   if (status === null) {
     if (member?.voter === false && member.incarnation === '') return { tone: 'warning', text: 'never joined' };

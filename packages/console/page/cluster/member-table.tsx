@@ -1,13 +1,13 @@
 import type { JSX } from 'preact';
 import type { ClusterMember } from '@grove/wire';
-import type { AskedReplica } from '../../src/diagnosis';
-import { duration, whole } from '../human';
+import type { ProbedReplica } from '../../src/diagnosis';
+import { duration, formatCount } from '../human';
 import { Bytes } from '../parts';
 import { memberState } from './member-state';
-import type { ClusterLook } from './use-cluster';
+import type { ClusterPoll } from './use-cluster';
 
 /** Table of cluster members with their role, replication lag and resource usage. */
-export function MemberTable({ look }: { readonly look: ClusterLook }): JSX.Element {
+export function MemberTable({ look }: { readonly look: ClusterPoll }): JSX.Element {
   const { members, asked } = look.cluster;
   const rows = asked.map((each) => ({ asked: each, member: members.find(({ replica }) => replica === each.replica) }));
   return (
@@ -34,9 +34,9 @@ export function MemberTable({ look }: { readonly look: ClusterLook }): JSX.Eleme
 }
 
 interface RowProps {
-  readonly asked: AskedReplica;
+  readonly asked: ProbedReplica;
   readonly member: ClusterMember | undefined;
-  readonly look: ClusterLook;
+  readonly look: ClusterPoll;
 }
 
 function MemberRow({ asked, member, look }: RowProps): JSX.Element {
@@ -53,11 +53,11 @@ function MemberRow({ asked, member, look }: RowProps): JSX.Element {
         <span class={`state is-${tone}`}>{text}</span>
       </td>
       <td data-label="Replication">
-        {status === null || status.leader === 0 ? '–' : behind === 0 ? 'up to date' : `${whole(behind)} writes behind`}
+        {status === null || status.leader === 0 ? '–' : behind === 0 ? 'up to date' : `${formatCount(behind)} writes behind`}
       </td>
       <td data-label="Disk free">{diskFree === undefined ? '–' : <Bytes count={diskFree} />}</td>
       <td data-label="Memory">{examination === null ? '–' : <Memory figures={examination.figures} />}</td>
-      <td data-label="Clients">{status === null ? '–' : whole(status.connections)}</td>
+      <td data-label="Clients">{status === null ? '–' : formatCount(status.connections)}</td>
       <td data-label="Version">{status?.version ?? '–'}</td>
       <td data-label="Uptime">{uptimeMs === undefined ? '–' : duration(uptimeMs)}</td>
     </tr>

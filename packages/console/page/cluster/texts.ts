@@ -1,9 +1,9 @@
 import { roundedRate } from '../../src/diagnosis';
-import { whole } from '../human';
+import { formatCount } from '../human';
 
 export function rateText(perSecond: number): string {
   if (perSecond > 0 && perSecond < 0.1) return '< 0.1/s';
-  return `${perSecond >= 1_000 ? whole(Math.round(perSecond)) : roundedRate(perSecond)}/s`;
+  return `${perSecond >= 1_000 ? formatCount(Math.round(perSecond)) : roundedRate(perSecond)}/s`;
 }
 
 export function latencyText(ms: number): string {

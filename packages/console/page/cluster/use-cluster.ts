@@ -1,20 +1,20 @@
 import { useRef, useState } from 'preact/hooks';
-import { behindOf, committedOf, isAnswering, judgeCluster, wholeOf } from '../../src/diagnosis';
-import type { AskedReplica, ClusterFinding, WholeCluster } from '../../src/diagnosis';
+import { laggingReplicas, highestCommitIndex, isResponding, diagnoseCluster, overviewOf } from '../../src/diagnosis';
+import type { ProbedReplica, ClusterFinding, ClusterOverview } from '../../src/diagnosis';
 import { ActivityLog, type Activity } from './activity';
-import { askReplica, clusterMembers } from './ask-replicas';
+import { queryReplica, clusterMembers } from './ask-replicas';
 import { examinationOf, statusOf, type ExaminationJson, type StatusJson } from './examination-json';
-import { useRepeatedly } from './use-repeatedly';
+import { usePolling } from './use-repeatedly';
 
-const LOOK_EVERY_MS = 2_000;
+const POLL_INTERVAL_MS = 2_000;
 /** Poll interval while another view is open. */
-const COUNT_EVERY_MS = 5_000;
+const BACKGROUND_POLL_INTERVAL_MS = 5_000;
 /** Wait this long for an election to finish before reporting that there is no leader. */
 const ELECTION_MS = 600;
 
-export interface ClusterLook {
+export interface ClusterPoll {
   readonly atMs: number;
-  readonly cluster: WholeCluster;
+  readonly cluster: ClusterOverview;
   readonly findings: readonly ClusterFinding[];
   /** True if the replicas denied diagnostics because the caller is not the superuser. Only their status is available. */
   readonly isRefused: boolean;
@@ -28,14 +28,14 @@ export interface ClusterLook {
 const log = new ActivityLog();
 
 /** Polls the cluster's health. `error` is set if the member list could not be loaded. */
-export function useCluster(): { readonly look: ClusterLook | null; readonly error: unknown } {
-  const [state, setState] = useState<{ readonly look: ClusterLook | null; readonly error: unknown }>({ look: null, error: null });
-  const last = useRef<ClusterLook | null>(null);
-  useRepeatedly(
-    LOOK_EVERY_MS,
+export function useCluster(): { readonly look: ClusterPoll | null; readonly error: unknown } {
+  const [state, setState] = useState<{ readonly look: ClusterPoll | null; readonly error: unknown }>({ look: null, error: null });
+  const last = useRef<ClusterPoll | null>(null);
+  usePolling(
+    POLL_INTERVAL_MS,
     async (signal) => {
       try {
-        const look = await lookAgain(last.current);
+        const look = await pollCluster(last.current);
         if (signal.aborted) return;
         last.current = look;
         setState({ look, error: null });
@@ -50,7 +50,7 @@ export function useCluster(): { readonly look: ClusterLook | null; readonly erro
 
 /** Collects load samples while the Cluster view is closed, so that its charts have history when it opens. */
 export function useLoadCounts(isWanted: boolean): void {
-  useRepeatedly(COUNT_EVERY_MS, async () => {
+  usePolling(BACKGROUND_POLL_INTERVAL_MS, async () => {
     if (!isWanted) return;
     try {
       const asked = await examineAll();
@@ -64,29 +64,29 @@ export function useLoadCounts(isWanted: boolean): void {
   }, [isWanted]);
 }
 
-async function lookAgain(before: ClusterLook | null): Promise<ClusterLook> {
+async function pollCluster(before: ClusterPoll | null): Promise<ClusterPoll> {
   let asked = await examineAll();
-  if (wholeOf(asked).leader === 0 && before?.cluster.leader !== 0 && asked.some(isAnswering)) {
+  if (overviewOf(asked).leader === 0 && before?.cluster.leader !== 0 && asked.some(isResponding)) {
     await new Promise((resolve) => setTimeout(resolve, ELECTION_MS));
     // Poll only the replicas that responded. The others are unlikely to have recovered yet.
-    asked = await Promise.all(asked.map(async (each) => (isAnswering(each) ? examine(each.replica, each.endpoint) : each)));
+    asked = await Promise.all(asked.map(async (each) => (isResponding(each) ? examine(each.replica, each.endpoint) : each)));
   }
   const atMs = Date.now();
   // A replica is lagging if it has not applied what was already committed at the previous poll.
-  const cluster = wholeOf(asked, before === null ? [] : behindOf(asked, committedOf(before.cluster.asked)));
+  const cluster = overviewOf(asked, before === null ? [] : laggingReplicas(asked, highestCommitIndex(before.cluster.asked)));
   const examinations = asked.flatMap(({ examination }) => examination ?? []);
   const isRefused = examinations.length === 0 && asked.some(({ silence }) => silence?.kind === 'refuses');
   return {
     atMs,
     cluster,
-    findings: judgeCluster(cluster).filter(({ name }) => !isRefused || name !== 'superuser-differs'),
+    findings: diagnoseCluster(cluster).filter(({ name }) => !isRefused || name !== 'superuser-differs'),
     isRefused,
     activity: log.add(atMs, examinations),
     missedSinceMs: missedSince(asked, atMs, before),
   };
 }
 
-function missedSince(asked: readonly AskedReplica[], atMs: number, before: ClusterLook | null): ClusterLook['missedSinceMs'] {
+function missedSince(asked: readonly ProbedReplica[], atMs: number, before: ClusterPoll | null): ClusterPoll['missedSinceMs'] {
   const since = (replica: number): number | null => {
     if (before === null) return null;
     return before.missedSinceMs.has(replica) ? (before.missedSinceMs.get(replica) ?? null) : atMs;
@@ -94,19 +94,19 @@ function missedSince(asked: readonly AskedReplica[], atMs: number, before: Clust
   return new Map(asked.flatMap(({ replica, status }) => (replica === null || status !== null ? [] : [[replica, since(replica)] as const])));
 }
 
-async function examineAll(): Promise<readonly AskedReplica[]> {
+async function examineAll(): Promise<readonly ProbedReplica[]> {
   const members = await clusterMembers();
   return Promise.all(members.map(({ replica, clientAddress }) => examine(replica, clientAddress)));
 }
 
-async function examine(replica: number, endpoint: string): Promise<AskedReplica> {
-  const { sentMs, answer, silence } = await askReplica<ExaminationJson>(replica, 'Examine', {}, 'DiagnosticsService');
+async function examine(replica: number, endpoint: string): Promise<ProbedReplica> {
+  const { sentMs, answer, silence } = await queryReplica<ExaminationJson>(replica, 'Examine', {}, 'DiagnosticsService');
   if (answer !== null) {
     const examination = examinationOf(answer);
     const clockAheadMs = { least: examination.clockMs - Date.now(), most: examination.clockMs - sentMs };
     return { endpoint, replica, status: examination.status, examination, silence, clockAheadMs };
   }
   const answers = silence.kind === 'refuses' || silence.kind === 'old';
-  const status = answers ? (await askReplica<StatusJson>(replica, 'Status', {}, 'MaintenanceService')).answer : null;
+  const status = answers ? (await queryReplica<StatusJson>(replica, 'Status', {}, 'MaintenanceService')).answer : null;
   return { endpoint, replica, status: status === null ? null : statusOf(status), examination: null, silence, clockAheadMs: null };
 }

@@ -3,13 +3,13 @@ import { useEffect } from 'preact/hooks';
 /** Minimum pause between two runs. */
 const PAUSE_MS_MIN = 200;
 /** A `restShare` for work that grows with the cluster. It limits the duty cycle to 20%. */
-export const MOSTLY_RESTING = 4;
+export const LOW_DUTY_CYCLE = 4;
 
 /**
  * Runs `work` immediately and then every `everyMs`, without overlap, while the component is mounted and the tab is visible. `signal` is
  * aborted on unmount or when one of `inputs` changes. The pause after a run is at least `restShare` times the run's duration.
  */
-export function useRepeatedly(
+export function usePolling(
   everyMs: number,
   work: (signal: AbortSignal) => Promise<void>,
   inputs: readonly unknown[],

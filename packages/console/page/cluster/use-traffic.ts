@@ -1,21 +1,21 @@
 import { useState } from 'preact/hooks';
 import { trafficRates, type TrafficRates } from '../../src/diagnosis';
-import { askReplicas } from './ask-replicas';
+import { queryReplicas } from './ask-replicas';
 import { trafficOf, type TrafficJson } from './examination-json';
-import { useRepeatedly } from './use-repeatedly';
+import { usePolling } from './use-repeatedly';
 
-const ASK_EVERY_MS = 5_000;
+const POLL_INTERVAL_MS = 5_000;
 /** Request more rows than are shown: a path can rank low on each replica but high in total. */
-const ASKED = 100;
+const ROWS_PER_REPLICA = 100;
 
 /** Polls the request rates of the busiest clients and paths. Returns null until a replica has responded. */
 export function useTraffic(): TrafficRates | null {
   const [rates, setRates] = useState<TrafficRates | null>(null);
-  useRepeatedly(
-    ASK_EVERY_MS,
+  usePolling(
+    POLL_INTERVAL_MS,
     async (signal) => {
       try {
-        const answers = await askReplicas<TrafficJson>('ListTraffic', { limit: ASKED }, 'DiagnosticsService');
+        const answers = await queryReplicas<TrafficJson>('ListTraffic', { limit: ROWS_PER_REPLICA }, 'DiagnosticsService');
         const told = answers.flatMap(({ replica, answer }) => (answer === null ? [] : [{ replica, traffic: trafficOf(answer) }]));
         if (!signal.aborted && told.length > 0) setRates(trafficRates(told));
       } catch {

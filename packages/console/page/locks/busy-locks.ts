@@ -11,7 +11,7 @@ export interface BusyLocks {
   /** Number of sessions scanned. */
   readonly sessions: number;
   /** True if the scan covered every session and all of their ephemeral znodes. */
-  readonly isWhole: boolean;
+  readonly isComplete: boolean;
 }
 
 /** Returns the most contended locks. Ephemeral ownership is replicated, so any replica can serve the request. */
@@ -34,5 +34,5 @@ export async function busiestLocks(): Promise<BusyLocks> {
     afterSessionId = answer.nextAfter ?? '0';
     if (afterSessionId === '0') break;
   }
-  return { locks: locksAmong(paths).slice(0, SHOWN_MAX), sessions, isWhole: afterSessionId === '0' && !isCut };
+  return { locks: locksAmong(paths).slice(0, SHOWN_MAX), sessions, isComplete: afterSessionId === '0' && !isCut };
 }

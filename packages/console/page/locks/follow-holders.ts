@@ -30,19 +30,19 @@ interface HoldersJson {
 }
 
 /** Entries beyond this limit are counted but not shown. */
-const TOLD_MAX = 500;
+const HOLDERS_MAX = 500;
 /** Idle timeout of the stream. The server sends the list every few seconds even if nothing changed. */
-const SILENT_MS = 15_000;
-const AGAIN_MS = 1_000;
+const IDLE_TIMEOUT_MS = 15_000;
+const RETRY_DELAY_MS = 1_000;
 /** Errors that are not retried. */
-const FINAL = ['NOAUTH', 'AUTHFAILED', 'BADARGUMENTS', 'UNIMPLEMENTED'];
+const PERMANENT_ERRORS = ['NOAUTH', 'AUTHFAILED', 'BADARGUMENTS', 'UNIMPLEMENTED'];
 
 /**
  * Streams the holders and waiters of a lock: the current queue first, then after every change. Reports errors to `fail` and retries unless
  * the error is permanent. Pauses while the tab is hidden, because browsers limit connections per server. Returns a function that cancels
  * the stream.
  */
-export function followHolders(path: string, tell: (queue: Queue) => void, fail: (error: CallError) => void): () => void {
+export function followHolders(path: string, onQueue: (queue: Queue) => void, fail: (error: CallError) => void): () => void {
   let stop: (() => void) | null = null;
   let timer: ReturnType<typeof setTimeout> | undefined;
 
@@ -54,20 +54,20 @@ export function followHolders(path: string, tell: (queue: Queue) => void, fail: 
   const onEnd = (error: CallError | null): void => {
     rest();
     if (error !== null) fail(error);
-    if (error === null || !FINAL.includes(error.reason)) timer = setTimeout(start, AGAIN_MS);
+    if (error === null || !PERMANENT_ERRORS.includes(error.reason)) timer = setTimeout(start, RETRY_DELAY_MS);
   };
   const listen = (): void => {
     clearTimeout(timer);
-    timer = setTimeout(() => onEnd(null), SILENT_MS);
+    timer = setTimeout(() => onEnd(null), IDLE_TIMEOUT_MS);
   };
   const onMessage = (message: HoldersJson): void => {
     listen();
-    tell(queueOf(message));
+    onQueue(queueOf(message));
   };
   const start = (): void => {
     if (stop !== null || document.hidden) return;
     listen();
-    stop = stream<HoldersJson>('FollowHolders', { path, limit: TOLD_MAX }, onMessage, { service: 'RecipeService', onEnd });
+    stop = stream<HoldersJson>('FollowHolders', { path, limit: HOLDERS_MAX }, onMessage, { service: 'RecipeService', onEnd });
   };
   const onVisibility = (): void => (document.hidden ? rest() : start());
 

@@ -1,25 +1,25 @@
 import { useState } from 'preact/hooks';
 import type { JSX } from 'preact';
-import { MOSTLY_RESTING, useRepeatedly } from '../cluster/use-repeatedly';
-import { whole } from '../human';
+import { LOW_DUTY_CYCLE, usePolling } from '../cluster/use-repeatedly';
+import { formatCount } from '../human';
 import { hashOf } from '../route';
 import { busiestLocks, type BusyLocks } from './busy-locks';
 import { recentLocks } from './recent-locks';
 
-const ASK_EVERY_MS = 5_000;
+const POLL_INTERVAL_MS = 5_000;
 
 /** Sidebar that lists active and recently viewed locks. */
-export function LockChoice({ chosen }: { readonly chosen: string }): JSX.Element {
+export function LockPicker({ chosen }: { readonly chosen: string }): JSX.Element {
   const [busy, setBusy] = useState<BusyLocks | 'untold' | null>(null);
-  useRepeatedly(
-    ASK_EVERY_MS,
+  usePolling(
+    POLL_INTERVAL_MS,
     async (signal) => {
       // A user who may not list sessions can still enter a path.
       const locks = await busiestLocks().catch(() => 'untold' as const);
       if (!signal.aborted) setBusy(locks);
     },
     [],
-    MOSTLY_RESTING,
+    LOW_DUTY_CYCLE,
   );
   const locks = busy === 'untold' || busy === null ? [] : busy.locks;
   const recent = recentLocks().filter((path) => !locks.some((lock) => lock.path === path));
@@ -32,7 +32,7 @@ export function LockChoice({ chosen }: { readonly chosen: string }): JSX.Element
       <ul>
         {locks.map(({ path, places }) => (
           <li key={path}>
-            <LockLink path={path} chosen={chosen} note={places === 1 ? 'held' : `${whole(places - 1)} queued`} />
+            <LockLink path={path} chosen={chosen} note={places === 1 ? 'held' : `${formatCount(places - 1)} queued`} />
           </li>
         ))}
       </ul>
@@ -52,9 +52,9 @@ export function LockChoice({ chosen }: { readonly chosen: string }): JSX.Element
   );
 }
 
-function noneText({ sessions, isWhole }: BusyLocks): string {
+function noneText({ sessions, isComplete: isWhole }: BusyLocks): string {
   if (isWhole) return 'No locks are held.';
-  return `No locks found in the first ${whole(sessions)} sessions (up to 100 znodes each). Enter a lock path instead.`;
+  return `No locks found in the first ${formatCount(sessions)} sessions (up to 100 znodes each). Enter a lock path instead.`;
 }
 
 function LockLink({ path, chosen, note }: { readonly path: string; readonly chosen: string; readonly note?: string }): JSX.Element {

@@ -1,6 +1,6 @@
 import { useEffect, useRef } from 'preact/hooks';
 import type { JSX } from 'preact';
-import { whole } from '../human';
+import { formatCount } from '../human';
 import { Ago, ErrorNote, PathLink } from '../parts';
 import { hashOf } from '../route';
 import type { Holder } from './follow-holders';
@@ -58,7 +58,7 @@ export function LockQueue({ path }: { readonly path: string }): JSX.Element {
           </tbody>
         </table>
       )}
-      {count > holders.length && <p class="faint">{`${whole(count - holders.length)} more waiters are not shown.`}</p>}
+      {count > holders.length && <p class="faint">{`${formatCount(count - holders.length)} more waiters are not shown.`}</p>}
       {holders.length > 0 && (
         <p class="faint">
           To release a stuck lock, stop the client that holds it. If you delete its lock node or close its session instead, the next waiter acquires the lock immediately, and only fencing tokens protect the resource from the previous holder.
@@ -79,7 +79,7 @@ function summary(holders: readonly Holder[], count: number): string {
   if (count === 0) return 'Not held, no waiters';
   const [first] = holding;
   const who = holding.length === 1 && first !== undefined ? `Held by ${first.name || 'one client'}` : `Held by ${holding.length} clients`;
-  return `${who}, ${waiting === 0 ? 'no waiters' : `${whole(waiting)} ${waiting === 1 ? 'waiter' : 'waiters'}`}`;
+  return `${who}, ${waiting === 0 ? 'no waiters' : `${formatCount(waiting)} ${waiting === 1 ? 'waiter' : 'waiters'}`}`;
 }
 
 interface RowProps {

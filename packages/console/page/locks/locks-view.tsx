@@ -1,13 +1,13 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { go } from '../route';
-import { LockChoice } from './lock-choice';
+import { LockPicker } from './lock-choice';
 import { LockQueue } from './lock-queue';
 import { rememberLock } from './recent-locks';
 
 /** The Locks view. `rest` is the path of the selected lock. */
 export function LocksView({ rest }: { readonly rest: string }): JSX.Element {
-  const path = wholePath(rest);
+  const path = normalizePath(rest);
   const [typed, setTyped] = useState(path);
   useEffect(() => {
     setTyped(path);
@@ -15,7 +15,7 @@ export function LocksView({ rest }: { readonly rest: string }): JSX.Element {
   }, [path]);
   const open = (event: Event): void => {
     event.preventDefault();
-    go('locks', wholePath(`/${typed.trim()}`));
+    go('locks', normalizePath(`/${typed.trim()}`));
   };
   return (
     <div class="locks-view">
@@ -44,12 +44,12 @@ export function LocksView({ rest }: { readonly rest: string }): JSX.Element {
           <LockQueue key={path} path={path} />
         )}
       </section>
-      <LockChoice chosen={path} />
+      <LockPicker chosen={path} />
     </div>
   );
 }
 
 /** Normalizes the leading and trailing slashes of a typed path. */
-function wholePath(text: string): string {
+function normalizePath(text: string): string {
   return text === '' ? '' : `/${text.replace(/^\/+|\/+$/g, '')}`;
 }

@@ -1,4 +1,4 @@
-import { keep, recall } from '../browser-storage';
+import { writeStored, readStored } from '../browser-storage';
 
 const KEY = 'grove-recent-locks';
 const KEPT_MAX = 6;
@@ -6,7 +6,7 @@ const KEPT_MAX = 6;
 /** Returns the lock paths viewed in this browser, most recent first. */
 export function recentLocks(): readonly string[] {
   try {
-    const kept: unknown = JSON.parse(recall(KEY) ?? '[]');
+    const kept: unknown = JSON.parse(readStored(KEY) ?? '[]');
     return Array.isArray(kept) ? kept.filter((path) => typeof path === 'string') : [];
   } catch {
     return [];
@@ -14,5 +14,5 @@ export function recentLocks(): readonly string[] {
 }
 
 export function rememberLock(path: string): void {
-  keep(KEY, JSON.stringify([path, ...recentLocks().filter((other) => other !== path)].slice(0, KEPT_MAX)));
+  writeStored(KEY, JSON.stringify([path, ...recentLocks().filter((other) => other !== path)].slice(0, KEPT_MAX)));
 }

@@ -1,12 +1,12 @@
 import { useRef, useState } from 'preact/hooks';
-import { MOSTLY_RESTING, useRepeatedly } from '../cluster/use-repeatedly';
+import { LOW_DUTY_CYCLE, usePolling } from '../cluster/use-repeatedly';
 import { readSessions } from '../sessions/read-sessions';
 import type { Queue } from './follow-holders';
 
 /** How often to check for new holders whose address is not known yet. */
-const LOOK_EVERY_MS = 500;
+const POLL_INTERVAL_MS = 500;
 /** How often to refresh known addresses. A session can reconnect from another address. */
-const ASK_EVERY_MS = 10_000;
+const REFRESH_INTERVAL_MS = 10_000;
 
 /** Returns the client addresses of a lock's holders and waiters, by session ID. */
 export function useAddresses(path: string, queue: Queue | null): ReadonlyMap<number, string> {
@@ -14,15 +14,15 @@ export function useAddresses(path: string, queue: Queue | null): ReadonlyMap<num
   const holders = useRef(queue?.holders ?? []);
   holders.current = queue?.holders ?? [];
   const asked = useRef({ ids: new Set<number>(), atMs: -Infinity });
-  useRepeatedly(
-    LOOK_EVERY_MS,
+  usePolling(
+    POLL_INTERVAL_MS,
     async (signal) => {
       const ids = holders.current.map(({ sessionId }) => sessionId).filter((id) => id !== 0);
-      const isDue = Date.now() - asked.current.atMs >= ASK_EVERY_MS;
+      const isDue = Date.now() - asked.current.atMs >= REFRESH_INTERVAL_MS;
       if (ids.length === 0 || (!isDue && ids.every((id) => asked.current.ids.has(id)))) return;
       asked.current = { ids: new Set(ids), atMs: Date.now() };
       try {
-        await readSessions({ owningBelow: path }, signal, ({ sessions, isWhole, isTold }) => {
+        await readSessions({ owningBelow: path }, signal, ({ sessions, isComplete: isWhole, hasResponse: isTold }) => {
           const found = [...sessions.values()].map(({ sessionId, address }) => [sessionId, address] as const);
           if (isTold) setAddresses((before) => new Map([...(isWhole ? [] : before), ...found]));
         });
@@ -31,7 +31,7 @@ export function useAddresses(path: string, queue: Queue | null): ReadonlyMap<num
       }
     },
     [path],
-    MOSTLY_RESTING,
+    LOW_DUTY_CYCLE,
   );
   return addresses;
 }

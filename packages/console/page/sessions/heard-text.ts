@@ -4,7 +4,7 @@ import { duration } from '../human';
  * Formats the time since a session's last activity, which replicas sample every 100 ms. `silentMs` is null if no reachable replica knows
  * it.
  */
-export function heardText(silentMs: number | null): string {
+export function lastSeenText(silentMs: number | null): string {
   if (silentMs === null) return 'unknown';
   return silentMs < 1_000 ? 'now' : `${duration(silentMs)} ago`;
 }

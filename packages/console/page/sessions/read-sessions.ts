@@ -1,6 +1,6 @@
 import { addSession, type KnownSession } from '../../src/diagnosis';
-import type { Silence } from '../../src/diagnosis';
-import { askReplica, clusterMembers } from '../cluster/ask-replicas';
+import type { ProbeFailure } from '../../src/diagnosis';
+import { queryReplica, clusterMembers } from '../cluster/ask-replicas';
 import { sessionOf, type SessionJson } from '../cluster/examination-json';
 
 /** Number of ephemeral paths shown per row. The details panel loads more. */
@@ -9,12 +9,12 @@ export const PATHS_SHOWN = 3;
 export interface SessionsRead {
   readonly sessions: ReadonlyMap<number, KnownSession>;
   /** Replicas that did not respond. For clients connected to them, only the host is known. */
-  readonly missing: readonly { readonly replica: number; readonly silence: Silence }[];
-  readonly isWhole: boolean;
+  readonly missing: readonly { readonly replica: number; readonly silence: ProbeFailure }[];
+  readonly isComplete: boolean;
   /** True if at least one replica returned its last page, so every session is listed. */
   readonly hasAll: boolean;
   /** True if at least one replica responded. */
-  readonly isTold: boolean;
+  readonly hasResponse: boolean;
 }
 
 export interface SessionsFilter {
@@ -32,18 +32,18 @@ interface SessionsJson {
 export async function readSessions(
   filter: SessionsFilter,
   signal: AbortSignal,
-  tell: (read: SessionsRead) => void,
+  onProgress: (read: SessionsRead) => void,
   pathsKept = PATHS_SHOWN,
 ): Promise<void> {
   const sessions = new Map<number, KnownSession>();
   const missing: SessionsRead['missing'][number][] = [];
-  let isTold = false;
+  let hasResponse = false;
   let hasAll = false;
   let asked = (await clusterMembers()).map(({ replica }) => ({ replica, afterSessionId: '0' }));
   while (asked.length > 0 && !signal.aborted) {
     const answers = await Promise.all(
       asked.map(({ replica, afterSessionId }) =>
-        askReplica<SessionsJson>(replica, 'ListSessions', { ...filter, afterSessionId }, 'DiagnosticsService'),
+        queryReplica<SessionsJson>(replica, 'ListSessions', { ...filter, afterSessionId }, 'DiagnosticsService'),
       ),
     );
     asked = [];
@@ -52,7 +52,7 @@ export async function readSessions(
         missing.push({ replica, silence });
         continue;
       }
-      isTold = true;
+      hasResponse = true;
       for (const json of answer.sessions ?? []) {
         const session = sessionOf(json);
         addSession(sessions, { ...session, paths: session.paths.slice(0, pathsKept) }, replica);
@@ -61,6 +61,6 @@ export async function readSessions(
       if (nextAfter === '0') hasAll = true;
       else asked.push({ replica, afterSessionId: nextAfter });
     }
-    if (!signal.aborted) tell({ sessions, missing, isWhole: asked.length === 0, hasAll, isTold });
+    if (!signal.aborted) onProgress({ sessions, missing, isComplete: asked.length === 0, hasAll, hasResponse });
   }
 }

@@ -3,15 +3,15 @@ import type { JSX } from 'preact';
 import type { KnownSession } from '../../src/diagnosis';
 import { isLockNode } from '../locks/locks-among';
 import { SuperuserNote } from '../cluster/superuser-note';
-import { useRepeatedly } from '../cluster/use-repeatedly';
-import { duration, whole } from '../human';
+import { usePolling } from '../cluster/use-repeatedly';
+import { duration, formatCount } from '../human';
 import { shortPath } from '../locks/short-path';
 import { ErrorNote } from '../parts';
 import { hashOf } from '../route';
-import { heardText } from './heard-text';
+import { lastSeenText } from './heard-text';
 import { readSessions, type SessionsRead } from './read-sessions';
 
-const ASK_EVERY_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 /** The maximum number of paths that a replica returns per session. */
 const PATHS_MAX = 100;
 
@@ -31,13 +31,13 @@ interface State {
 /** Details of one session: its client, its connection and its ephemeral znodes. */
 export function SessionDetails({ sessionId }: { readonly sessionId: number }): JSX.Element {
   const [state, setState] = useState<State>({ session: null, read: null, error: null });
-  useRepeatedly(
-    ASK_EVERY_MS,
+  usePolling(
+    POLL_INTERVAL_MS,
     async (signal) => {
       try {
         const tell = (read: SessionsRead): void =>
           // Keep the last known state while no replica responds.
-          setState((before) => ({ session: read.isTold ? (read.sessions.get(sessionId) ?? null) : before.session, read, error: null }));
+          setState((before) => ({ session: read.hasResponse ? (read.sessions.get(sessionId) ?? null) : before.session, read, error: null }));
         await readSessions({ sessionId: String(sessionId) }, signal, tell, PATHS_MAX);
       } catch (error) {
         if (!signal.aborted) setState((before) => ({ ...before, error }));
@@ -53,21 +53,21 @@ export function SessionDetails({ sessionId }: { readonly sessionId: number }): J
         <a href={hashOf('sessions')}>Close</a>
       </div>
       {error !== null && <ErrorNote error={error} />}
-      {session !== null && <Facts session={session} />}
-      {read?.isTold === false && <Untold missing={read.missing} />}
-      {read?.isTold === true && session === null && <p>This session has ended. Its ephemeral znodes, including locks and service registrations, were deleted.</p>}
+      {session !== null && <SessionFields session={session} />}
+      {read?.hasResponse === false && <StateUnavailable missing={read.missing} />}
+      {read?.hasResponse === true && session === null && <p>This session has ended. Its ephemeral znodes, including locks and service registrations, were deleted.</p>}
     </aside>
   );
 }
 
 /** Shown if no replica returned the session's state. */
-function Untold({ missing }: Pick<SessionsRead, 'missing'>): JSX.Element {
+function StateUnavailable({ missing }: Pick<SessionsRead, 'missing'>): JSX.Element {
   if (missing.every(({ silence }) => silence.kind === 'refuses')) return <SuperuserNote what="session details" />;
   const reasons = missing.map(({ replica, silence }) => `replica ${replica}: ${silence.reason}`);
   return <p class="warning">{`Could not get the session's state from any replica (${reasons.join('; ')}).`}</p>;
 }
 
-function Facts({ session }: { readonly session: KnownSession }): JSX.Element {
+function SessionFields({ session }: { readonly session: KnownSession }): JSX.Element {
   const { address, replica, protocol, timeoutMs, silentMs, outstandingRequests, watches, ephemerals, paths } = session;
   return (
     <>
@@ -79,11 +79,11 @@ function Facts({ session }: { readonly session: KnownSession }): JSX.Element {
         <dt>Protocol</dt>
         <dd>{protocols[protocol] ?? protocol}</dd>
         <dt>Last seen</dt>
-        <dd>{`${heardText(silentMs)}; session timeout ${duration(timeoutMs)}`}</dd>
+        <dd>{`${lastSeenText(silentMs)}; session timeout ${duration(timeoutMs)}`}</dd>
         <dt>Activity</dt>
         <dd>{`${outstandingRequests} pending ${outstandingRequests === 1 ? 'request' : 'requests'}, ${watches} ${watches === 1 ? 'watch' : 'watches'}`}</dd>
       </dl>
-      <h3>{ephemerals === 0 ? 'No ephemeral znodes' : `${whole(ephemerals)} ephemeral ${ephemerals === 1 ? 'znode' : 'znodes'}`}</h3>
+      <h3>{ephemerals === 0 ? 'No ephemeral znodes' : `${formatCount(ephemerals)} ephemeral ${ephemerals === 1 ? 'znode' : 'znodes'}`}</h3>
       {ephemerals > 0 && <p class="faint">Ephemeral znodes are deleted when the session ends.</p>}
       <ul class="owned">
         {paths.map((path) => (
@@ -95,7 +95,7 @@ function Facts({ session }: { readonly session: KnownSession }): JSX.Element {
           </li>
         ))}
       </ul>
-      {ephemerals > paths.length && <p class="faint">{`and ${whole(ephemerals - paths.length)} more`}</p>}
+      {ephemerals > paths.length && <p class="faint">{`and ${formatCount(ephemerals - paths.length)} more`}</p>}
     </>
   );
 }

@@ -1,9 +1,9 @@
 import type { JSX } from 'preact';
 import type { KnownSession } from '../../src/diagnosis';
-import { whole } from '../human';
+import { formatCount } from '../human';
 import { hashOf } from '../route';
 import { shortPath } from '../locks/short-path';
-import { heardText } from './heard-text';
+import { lastSeenText } from './heard-text';
 import { PATHS_SHOWN } from './read-sessions';
 import type { Order, Sorting } from './session-order';
 import { useVisibleRows } from './visible-rows';
@@ -85,7 +85,7 @@ interface RowProps {
 function SessionRow({ session, index, isOpened }: RowProps): JSX.Element {
   const { sessionId, silentMs, timeoutMs, ephemerals, paths, replica } = session;
   const isFading = silentMs === null || silentMs > timeoutMs / 2;
-  const more = ephemerals > PATHS_SHOWN ? ` and ${whole(ephemerals - PATHS_SHOWN)} more` : '';
+  const more = ephemerals > PATHS_SHOWN ? ` and ${formatCount(ephemerals - PATHS_SHOWN)} more` : '';
   return (
     <tr aria-rowindex={index} class={isOpened ? 'is-opened' : ''} data-session={sessionId}>
       <td class="column-address">
@@ -93,7 +93,7 @@ function SessionRow({ session, index, isOpened }: RowProps): JSX.Element {
           {session.address || 'unknown address'}
         </a>
       </td>
-      <td class={`column-silent ${isFading ? 'is-fading' : ''}`}>{heardText(silentMs)}</td>
+      <td class={`column-silent ${isFading ? 'is-fading' : ''}`}>{lastSeenText(silentMs)}</td>
       <td class="column-owns">{ephemerals === 0 ? <span class="faint">none</span> : `${paths.map(shortPath).join(' ')}${more}`}</td>
       <td class="column-replica">{replica ?? '–'}</td>
       <td class="column-session">{sessionId}</td>

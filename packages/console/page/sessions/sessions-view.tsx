@@ -1,6 +1,6 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
-import { whole } from '../human';
+import { formatCount } from '../human';
 import { ErrorNote } from '../parts';
 import { SuperuserNote } from '../cluster/superuser-note';
 import { PATHS_SHOWN, type SessionsRead } from './read-sessions';
@@ -9,7 +9,7 @@ import { selectSessions, type Order } from './session-order';
 import { SessionTable } from './session-table';
 import { useSessions } from './use-sessions';
 
-const TYPING_MS = 300;
+const DEBOUNCE_MS = 300;
 
 /** The Sessions view. A `rest` of `/17` opens that session, and `/of/10.0.0.7` searches for that client address. */
 export function SessionsView({ rest }: { readonly rest: string }): JSX.Element {
@@ -20,7 +20,7 @@ export function SessionsView({ rest }: { readonly rest: string }): JSX.Element {
   }, [rest]);
   const [order, setOrder] = useState<Order>({ by: 'session', isDescending: false });
   const path = pathIn(search);
-  const { read, error } = useSessions(useSettled(path));
+  const { read, error } = useSessions(useDebounced(path));
   const sessions = useMemo(() => selectSessions(read?.sessions.values() ?? [], path === '' ? search : '', order), [read, search, order]);
   return (
     <div class="sessions-view">
@@ -44,7 +44,7 @@ export function SessionsView({ rest }: { readonly rest: string }): JSX.Element {
       {read !== null && <Missing missing={read.missing} />}
       <div class={`with-details ${opened === 0 ? '' : 'has-details'}`}>
         {sessions.length > 0 && <SessionTable sessions={sessions} order={order} onOrder={setOrder} opened={opened} />}
-        {read?.isWhole === true && read.isTold && sessions.length === 0 && <Nobody search={search} hasAll={read.hasAll} />}
+        {read?.isComplete === true && read.hasResponse && sessions.length === 0 && <NoSessions search={search} hasAll={read.hasAll} />}
         {opened !== 0 && <SessionDetails key={opened} sessionId={opened} />}
       </div>
     </div>
@@ -61,10 +61,10 @@ function pathIn(search: string): string {
 }
 
 /** Returns the text after it has stopped changing. */
-function useSettled(text: string): string {
+function useDebounced(text: string): string {
   const [settled, setSettled] = useState(text);
   useEffect(() => {
-    const timer = setTimeout(() => setSettled(text), TYPING_MS);
+    const timer = setTimeout(() => setSettled(text), DEBOUNCE_MS);
     return () => clearTimeout(timer);
   }, [text]);
   return settled;
@@ -72,10 +72,10 @@ function useSettled(text: string): string {
 
 function countText(shown: number, read: SessionsRead | null, search: string): string {
   if (read === null) return 'Loading…';
-  if (!read.isTold) return '';
+  if (!read.hasResponse) return '';
   const all = read.sessions.size;
-  const found = search === '' || pathIn(search) !== '' ? '' : `${whole(shown)} of `;
-  return `${found}${whole(all)} ${all === 1 ? 'session' : 'sessions'}${read.isWhole ? (read.hasAll ? '' : ', possibly more') : ' so far…'}`;
+  const found = search === '' || pathIn(search) !== '' ? '' : `${formatCount(shown)} of `;
+  return `${found}${formatCount(all)} ${all === 1 ? 'session' : 'sessions'}${read.isComplete ? (read.hasAll ? '' : ', possibly more') : ' so far…'}`;
 }
 
 function Missing({ missing }: Pick<SessionsRead, 'missing'>): JSX.Element | null {
@@ -92,7 +92,7 @@ function Missing({ missing }: Pick<SessionsRead, 'missing'>): JSX.Element | null
   );
 }
 
-function Nobody({ search, hasAll }: { readonly search: string; readonly hasAll: boolean }): JSX.Element {
+function NoSessions({ search, hasAll }: { readonly search: string; readonly hasAll: boolean }): JSX.Element {
   if (!hasAll) return <p class="faint">No sessions found, but the list is incomplete because the replicas stopped responding.</p>;
   if (search === '')
     return <p class="faint">There are no open sessions.</p>;

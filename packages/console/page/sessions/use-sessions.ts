@@ -1,5 +1,5 @@
 import { useRef, useState } from 'preact/hooks';
-import { MOSTLY_RESTING, useRepeatedly } from '../cluster/use-repeatedly';
+import { LOW_DUTY_CYCLE, usePolling } from '../cluster/use-repeatedly';
 import { readSessions, type SessionsRead } from './read-sessions';
 
 const READ_EVERY_MS = 2_000;
@@ -8,7 +8,7 @@ const READ_EVERY_MS = 2_000;
 export function useSessions(owningBelow: string): { readonly read: SessionsRead | null; readonly error: unknown } {
   const [state, setState] = useState<{ readonly read: SessionsRead | null; readonly error: unknown }>({ read: null, error: null });
   const shown = useRef({ owningBelow, isWhole: false });
-  useRepeatedly(
+  usePolling(
     READ_EVERY_MS,
     async (signal) => {
       if (shown.current.owningBelow !== owningBelow) {
@@ -18,8 +18,8 @@ export function useSessions(owningBelow: string): { readonly read: SessionsRead 
       try {
         await readSessions(owningBelow === '' ? {} : { owningBelow }, signal, (read) => {
           // Show partial results during the first load only. After that, replace the list only with a complete one.
-          if (!read.isWhole && shown.current.isWhole) return;
-          shown.current.isWhole ||= read.isWhole;
+          if (!read.isComplete && shown.current.isWhole) return;
+          shown.current.isWhole ||= read.isComplete;
           setState({ read: { ...read, sessions: new Map(read.sessions) }, error: null });
         });
       } catch (error) {
@@ -27,7 +27,7 @@ export function useSessions(owningBelow: string): { readonly read: SessionsRead 
       }
     },
     [owningBelow],
-    MOSTLY_RESTING,
+    LOW_DUTY_CYCLE,
   );
   return state;
 }

@@ -2,7 +2,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { RefObject } from 'preact';
 
 /** Extra rows rendered beyond each edge, so that keyboard navigation can reach the next row. */
-const BEYOND = 8;
+const OVERSCAN_ROWS = 8;
 
 export interface VisibleRows {
   /** Ref for the scroll container. */
@@ -30,6 +30,6 @@ export function useVisibleRows(count: number, rowPx: number): VisibleRows {
 }
 
 export function rowsIn(count: number, rowPx: number, topPx: number, heightPx: number): { readonly first: number; readonly end: number } {
-  const end = Math.min(count, Math.ceil((topPx + heightPx) / rowPx) + BEYOND);
-  return { first: Math.max(0, Math.min(Math.floor(topPx / rowPx) - BEYOND, end)), end };
+  const end = Math.min(count, Math.ceil((topPx + heightPx) / rowPx) + OVERSCAN_ROWS);
+  return { first: Math.max(0, Math.min(Math.floor(topPx / rowPx) - OVERSCAN_ROWS, end)), end };
 }

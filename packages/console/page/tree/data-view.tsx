@@ -1,7 +1,7 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { Bytes as Size } from '../parts';
 import { fromBase64, gunzip, isGzip, type Bytes } from './bytes';
-import { readingOf } from './reading';
+import { displayOf } from './reading';
 import type { Znode } from './znode';
 
 /** Initial display limit. Browsers are slow to render a megabyte of text. */
@@ -11,7 +11,7 @@ const charactersAtFirst = 50_000;
 export function DataView({ znode }: { readonly znode: Znode }) {
   const bytes = useMemo(() => fromBase64(znode.data ?? ''), [znode.data]);
   const { isDamaged, unpacked } = useUnpacked(bytes);
-  const { kind, text, remark } = useMemo(() => readingOf(unpacked ?? bytes), [bytes, unpacked]);
+  const { kind, text, remark } = useMemo(() => displayOf(unpacked ?? bytes), [bytes, unpacked]);
   const [isWhole, setWhole] = useState(false);
   if (kind === 'empty') return <p class="faint">{znode.noData === true ? 'No data.' : 'Empty data.'}</p>;
   const isShort = isWhole || text.length <= charactersAtFirst;

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { Dialog } from '../dialog';
-import { whole } from '../human';
+import { formatCount } from '../human';
 import { ErrorNote } from '../parts';
 import { go } from '../route';
 import { deleteSubtree } from './delete-subtree';
@@ -11,7 +11,7 @@ import { isEphemeral, type ChildrenPage, type Stat } from './znode';
 const namesShown = 5;
 
 /** The state of the znode that the user is asked to confirm. */
-interface Seen {
+interface DeletePreview {
   readonly stat: Stat;
   /** Number of descendants. */
   readonly count: number;
@@ -20,7 +20,7 @@ interface Seen {
 
 /** Confirmation dialog for deleting a znode and its descendants. */
 export function DeleteDialog({ path, onClose }: { readonly path: string; readonly onClose: () => void }) {
-  const [seen, setSeen] = useState<Seen | null>(null);
+  const [seen, setSeen] = useState<DeletePreview | null>(null);
   const [hasChanged, setChanged] = useState(false);
   const [error, setError] = useState<unknown>(null);
   /** Number of znodes deleted so far, over all attempts. */
@@ -28,7 +28,7 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
   const [isDeleting, setDeleting] = useState(false);
   const closed = useRef(new AbortController());
   useEffect(() => {
-    look(path).then(setSeen, setError);
+    readPreview(path).then(setSeen, setError);
     return () => closed.current.abort();
   }, []);
 
@@ -40,7 +40,7 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
     setDeleting(true);
     try {
       // The confirmation covers only what the dialog showed, so check for changes first.
-      const now = await look(path);
+      const now = await readPreview(path);
       if (signal.aborted) return;
       const isMore = now.count > seen.count || now.stat.czxid !== seen.stat.czxid || now.stat.version !== seen.stat.version;
       setSeen(now);
@@ -57,7 +57,7 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
       if (signal.aborted) return;
       setError(failure);
       // Refresh the count after a partial deletion.
-      look(path).then(setSeen, () => undefined);
+      readPreview(path).then(setSeen, () => undefined);
     }
     setDeleting(false);
   };
@@ -74,7 +74,7 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
         )}
         {count > 0 && (
           <p class="warning">
-            This also deletes {count === 1 ? 'the znode' : `all ${whole(count)} znodes`} below it:{' '}
+            This also deletes {count === 1 ? 'the znode' : `all ${formatCount(count)} znodes`} below it:{' '}
             <span class="path">{names.join(', ')}</span>
             {count > names.length && ' and more'}.
           </p>
@@ -83,13 +83,13 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
           <p class="warning">This ephemeral znode belongs to session {stat.ownerSessionId}, which may be using it to hold a lock.</p>
         )}
         <ErrorNote error={error} />
-        {error !== null && deleted > 0 && <p class="warning">{whole(deleted)} already deleted.</p>}
+        {error !== null && deleted > 0 && <p class="warning">{formatCount(deleted)} already deleted.</p>}
         <div class="actions">
           <button type="button" onClick={onClose}>
             {isDeleting ? 'Stop' : 'Cancel'}
           </button>
           <button type="submit" class="danger" disabled={seen === null || isDeleting}>
-            {isDeleting ? `Deleted ${whole(deleted)} …` : count > 0 ? `Delete ${whole(count + 1)} znodes` : 'Delete'}
+            {isDeleting ? `Deleted ${formatCount(deleted)} …` : count > 0 ? `Delete ${formatCount(count + 1)} znodes` : 'Delete'}
           </button>
         </div>
       </form>
@@ -98,7 +98,7 @@ export function DeleteDialog({ path, onClose }: { readonly path: string; readonl
 }
 
 /** Reads the znode's stat and descendants with linearizable consistency. */
-async function look(path: string): Promise<Seen> {
+async function readPreview(path: string): Promise<DeletePreview> {
   const request = { path, call: { consistency: 'CONSISTENCY_LINEARIZABLE' } };
   const [{ count = '0' }, { children = [], stat = {} }] = await Promise.all([
     callInOrder<{ readonly count?: string; readonly zxid?: string }>('GetAllChildrenNumber', request),

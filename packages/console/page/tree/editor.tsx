@@ -5,8 +5,8 @@ import { fromBase64, toBase64 } from './bytes';
 import { DataView } from './data-view';
 import { bytesOf, draftOf } from './draft';
 import { callInOrder } from './in-order';
-import { isJson, laidOut } from './json-layout';
-import { replacedIn, unsaved, type Edited, type Replaced } from './unsaved';
+import { isJson, formatJson } from './json-layout';
+import { editBaseOf, unsaved, type Edited, type EditBase } from './unsaved';
 import type { Znode } from './znode';
 
 /**
@@ -22,7 +22,7 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
 
   useEffect(() => {
     if (edited !== null) return;
-    void draftOf(fromBase64(current.data ?? '')).then((draft) => setEdited({ ...draft, ...replacedIn(current) }));
+    void draftOf(fromBase64(current.data ?? '')).then((draft) => setEdited({ ...draft, ...editBaseOf(current) }));
   }, []);
   if (edited === null) return null;
 
@@ -35,7 +35,7 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
     onClose();
   };
 
-  const save = async ({ version, mzxid }: Replaced): Promise<void> => {
+  const save = async ({ version, mzxid }: EditBase): Promise<void> => {
     setSaving(true);
     setError(null);
     try {
@@ -43,7 +43,7 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
       if (bytes === null) throw new Error('Invalid hex data. Use two hex digits per byte.');
       const data = toBase64(bytes);
       const newest = await readNewest(path);
-      if (replacedIn(newest).mzxid !== mzxid) {
+      if (editBaseOf(newest).mzxid !== mzxid) {
         // Identical data is not a conflict. An earlier save attempt may have been applied.
         if ((newest.data ?? '') === data) close();
         else setOther(newest);
@@ -86,13 +86,13 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
           <button type="button" onClick={close}>
             Keep theirs
           </button>
-          <button type="button" class="danger" disabled={isSaving} onClick={() => void save(replacedIn(other))}>
+          <button type="button" class="danger" disabled={isSaving} onClick={() => void save(editBaseOf(other))}>
             Overwrite with yours
           </button>
           <button
             type="button"
             onClick={() => {
-              change({ ...edited, ...replacedIn(other) });
+              change({ ...edited, ...editBaseOf(other) });
               setOther(null);
             }}
           >
@@ -103,8 +103,8 @@ export function Editor({ path, current, onClose }: { readonly path: string; read
     );
   }
 
-  const isLate = replacedIn(current).mzxid !== edited.mzxid;
-  const layout = edited.form === 'text' ? laidOut(edited.text) : null;
+  const isLate = editBaseOf(current).mzxid !== edited.mzxid;
+  const layout = edited.form === 'text' ? formatJson(edited.text) : null;
   const wasJson = isJsonText(current);
   const submit = (event: Event): void => {
     event.preventDefault();

@@ -11,10 +11,10 @@ const parentsAtOnce = 4;
 const longList = 500;
 
 /** The results of one search step. */
-export interface Found {
+export interface SearchStep {
   readonly paths: readonly string[];
   /** Number of znodes scanned in this step. */
-  readonly lookedAt: number;
+  readonly scanned: number;
 }
 
 /** A znode whose children have not been scanned yet, with their count. */
@@ -27,7 +27,7 @@ interface Parent {
  * Searches the tree breadth-first for znodes whose name contains the text, ignoring case. Text that starts with `/` is a path prefix, and
  * only matching subtrees are scanned. The search advances only while the caller iterates.
  */
-export async function* findZnodes(text: string, signal: AbortSignal): AsyncGenerator<Found> {
+export async function* findZnodes(text: string, signal: AbortSignal): AsyncGenerator<SearchStep> {
   const isPath = text.startsWith('/');
   const wanted = isPath ? text : text.toLowerCase();
   const matches = (path: string, name: string): boolean => (isPath ? path.startsWith(wanted) : name.toLowerCase().includes(wanted));
@@ -42,7 +42,7 @@ export async function* findZnodes(text: string, signal: AbortSignal): AsyncGener
           if (isFound) paths.push(path);
           if (children > 0 && (!isPath || isFound)) next.push({ path, children });
         }
-        yield { paths: paths.sort(), lookedAt: page.length };
+        yield { paths: paths.sort(), scanned: page.length };
       }
     }
     parents = next;
@@ -65,7 +65,7 @@ async function* pagesOf(parents: readonly Parent[], signal: AbortSignal): AsyncG
   while (open.length > 0) {
     const answers = await Promise.all(
       open.map(async (each) => {
-        const page = await unlessHidden(callInOrder<ChildrenPage>('GetChildren', { ...each.request, pageToken: each.pageToken }, signal));
+        const page = await nullIfUnreadable(callInOrder<ChildrenPage>('GetChildren', { ...each.request, pageToken: each.pageToken }, signal));
         return { ...each, page: page ?? {}, pageToken: page?.nextPageToken ?? '' };
       }),
     );
@@ -84,14 +84,14 @@ async function* pagesOf(parents: readonly Parent[], signal: AbortSignal): AsyncG
 async function isFlat(path: string, children: number, signal: AbortSignal): Promise<boolean> {
   if (children < longList) return false;
   const [all, own] = await Promise.all([
-    unlessHidden(callInOrder<{ readonly count?: string; readonly zxid?: string }>('GetAllChildrenNumber', { path }, signal)),
-    unlessHidden(callInOrder<ChildrenPage>('Exists', { path }, signal)),
+    nullIfUnreadable(callInOrder<{ readonly count?: string; readonly zxid?: string }>('GetAllChildrenNumber', { path }, signal)),
+    nullIfUnreadable(callInOrder<ChildrenPage>('Exists', { path }, signal)),
   ]);
   return all !== null && Number(all.count ?? 0) === own?.stat?.numChildren;
 }
 
 /** Returns null if the znode no longer exists or the caller may not read it, so that the search skips it. */
-async function unlessHidden<T>(answer: Promise<T>): Promise<T | null> {
+async function nullIfUnreadable<T>(answer: Promise<T>): Promise<T | null> {
   try {
     return await answer;
   } catch (error) {

@@ -7,15 +7,15 @@ let seenZxid = 0;
 export async function callInOrder<T extends { readonly zxid?: string }>(method: string, request: object, signal?: AbortSignal): Promise<T> {
   const options = seenZxid > 0 ? { call: { minZxid: String(seenZxid) } } : {};
   const answer = await call<T>(method, { ...options, ...request }, signal === undefined ? {} : { signal });
-  saw(answer.zxid);
+  observeZxid(answer.zxid);
   return answer;
 }
 
-export function saw(zxid: string | undefined): void {
+export function observeZxid(zxid: string | undefined): void {
   seenZxid = Math.max(seenZxid, Number(zxid ?? 0));
 }
 
 /** Resets the highest seen zxid. The console may now be connected to a different cluster with lower zxids. */
-export function sawNothing(): void {
+export function resetSeenZxid(): void {
   seenZxid = 0;
 }

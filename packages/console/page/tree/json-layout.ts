@@ -5,7 +5,7 @@ const indentedMax = 30;
  * Pretty-prints JSON, or returns null if the text is not a JSON object or array. Only whitespace changes. Unlike parsing and serializing,
  * this preserves long numbers and duplicate keys.
  */
-export function laidOut(text: string): string | null {
+export function formatJson(text: string): string | null {
   if (!/^\s*[[{]/.test(text) || !isJson(text)) return null;
   let depth = 0;
   let before = '';

@@ -1,8 +1,8 @@
 import { fromBase64, fromHex, gzip, isGzip, toBase64, toHex, type Bytes } from './bytes';
 import { bytesOf, draftOf } from './draft';
-import { laidOut } from './json-layout';
-import { readingOf } from './reading';
-import { identityInWords, rightsInWords } from './rights';
+import { formatJson } from './json-layout';
+import { displayOf } from './reading';
+import { describeIdentity, describePermissions } from './rights';
 
 const utf8 = (text: string): Bytes => new TextEncoder().encode(text);
 
@@ -16,21 +16,21 @@ test.each([
   ['1766400000', 'number', '1766400000', 'as a timestamp: 2025-12-22T10:40:00.000Z'],
   ['1766400000000', 'number', '1766400000000', 'as a timestamp: 2025-12-22T10:40:00.000Z'],
 ])('displays %j as %s', (data, kind, text, remark) => {
-  expect(readingOf(utf8(data))).toEqual({ kind, text, remark });
+  expect(displayOf(utf8(data))).toEqual({ kind, text, remark });
 });
 
 test('displays binary data as hex, with its integer value', () => {
-  expect(readingOf(Uint8Array.of(0, 0, 0, 42))).toEqual({
+  expect(displayOf(Uint8Array.of(0, 0, 0, 42))).toEqual({
     kind: 'binary',
     text: `000000  00 00 00 2a${' '.repeat(39)}···*`,
     remark: 'as an integer: 42',
   });
-  expect(readingOf(Uint8Array.of(255, 255, 255, 255, 255, 255, 255, 254)).remark).toBe('as an integer: -2');
+  expect(displayOf(Uint8Array.of(255, 255, 255, 255, 255, 255, 255, 254)).remark).toBe('as an integer: -2');
 });
 
 test('formatting JSON changes only whitespace', () => {
   const text = '{"n":12345678901234567890,"n":1.0e0,"s":"a\\"{,}\\\\ b"}';
-  expect(laidOut(text)).toBe('{\n  "n": 12345678901234567890,\n  "n": 1.0e0,\n  "s": "a\\"{,}\\\\ b"\n}');
+  expect(formatJson(text)).toBe('{\n  "n": 12345678901234567890,\n  "n": 1.0e0,\n  "s": "a\\"{,}\\\\ b"\n}');
 });
 
 test('formats large and deeply nested JSON quickly', () => {
@@ -38,7 +38,7 @@ test('formats large and deeply nested JSON quickly', () => {
   const deep = '['.repeat(5_000) + ']'.repeat(5_000);
   expect(wide.length).toBeGreaterThan(1_000_000);
   const startedAt = performance.now();
-  const texts = [wide, deep].map(laidOut);
+  const texts = [wide, deep].map(formatJson);
   expect(performance.now() - startedAt).toBeLessThan(1_000);
   expect(texts.map((text) => text?.replace(/\s/g, ''))).toEqual([wide, deep]);
 });
@@ -67,7 +67,7 @@ test('bytes round-trip through base64 and hex', () => {
 
 test('describes ACL entries in words', () => {
   const words = (rights: number, scheme: string, id: string): string =>
-    `${identityInWords({ identity: { scheme, id } })}: ${rightsInWords({ rights })}`;
+    `${describeIdentity({ identity: { scheme, id } })}: ${describePermissions({ rights })}`;
   expect(words(31, 'world', 'anyone')).toBe('Anyone (world:anyone): all permissions');
   expect(words(5, 'digest', 'bob:x')).toBe('User bob: read, create children');
   expect(words(0, 'ip', '10.0.0.0/8')).toBe('Clients from 10.0.0.0/8: no permissions');

@@ -1,8 +1,8 @@
 import { hexLines } from './bytes';
-import { laidOut } from './json-layout';
+import { formatJson } from './json-layout';
 
 /** Znode data formatted for display. */
-export interface Reading {
+export interface DataDisplay {
   readonly kind: 'empty' | 'text' | 'JSON' | 'number' | 'binary';
   readonly text: string;
   /** An alternative interpretation, such as a timestamp. May be empty. */
@@ -19,12 +19,12 @@ export function textOf(bytes: Uint8Array): string | null {
   }
 }
 
-export function readingOf(bytes: Uint8Array): Reading {
+export function displayOf(bytes: Uint8Array): DataDisplay {
   if (bytes.length === 0) return { kind: 'empty', text: '', remark: '' };
   const text = textOf(bytes);
   if (text === null) return { kind: 'binary', text: hexLines(bytes), remark: binaryNumberOf(bytes) };
-  if (/^\s*[+-]?\d+(\.\d+)?([eE][+-]?\d+)?\s*$/.test(text)) return { kind: 'number', text, remark: momentOf(Number(text)) };
-  const json = laidOut(text);
+  if (/^\s*[+-]?\d+(\.\d+)?([eE][+-]?\d+)?\s*$/.test(text)) return { kind: 'number', text, remark: timestampRemark(Number(text)) };
+  const json = formatJson(text);
   return json === null ? { kind: 'text', text, remark: '' } : { kind: 'JSON', text: json, remark: '' };
 }
 
@@ -36,7 +36,7 @@ function binaryNumberOf(bytes: Uint8Array): string {
 }
 
 /** Interprets a number as Unix seconds or milliseconds, if that gives a date in this century. */
-function momentOf(value: number): string {
+function timestampRemark(value: number): string {
   const ms = value > 1e11 ? value : value * 1_000;
   const isLikely = Number.isInteger(value) && ms >= Date.UTC(2001) && ms < Date.UTC(2100);
   return isLikely ? `as a timestamp: ${new Date(ms).toISOString()}` : '';

@@ -9,14 +9,14 @@ const words: readonly (readonly [number, string])[] = [
 ];
 
 /** Describes the permissions of an ACL entry. */
-export function rightsInWords({ rights = 0 }: Acl): string {
+export function describePermissions({ rights = 0 }: Acl): string {
   if (rights === 31) return 'all permissions';
   const allowed = words.filter(([right]) => (rights & right) !== 0).map(([, word]) => word);
   return allowed.length === 0 ? 'no permissions' : allowed.join(', ');
 }
 
 /** Describes the identity of an ACL entry. */
-export function identityInWords({ identity = {} }: Acl): string {
+export function describeIdentity({ identity = {} }: Acl): string {
   const { scheme = '', id = '' } = identity;
   switch (scheme) {
     case 'world':

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { whole } from '../human';
+import { formatCount } from '../human';
 import { ErrorNote, PathLink } from '../parts';
 import { findZnodes } from './find-znodes';
 
@@ -28,7 +28,7 @@ export function SearchResults({ text, onChosen }: { readonly text: string; reado
       let [foundMax, lookedMax] = [foundAtOnce, lookedAtOnce];
       for await (const step of findZnodes(text, over.signal)) {
         if (over.signal.aborted) return;
-        lookedAt += step.lookedAt;
+        lookedAt += step.scanned;
         // A single step can return thousands of matches.
         let left = step.paths;
         do {
@@ -60,7 +60,7 @@ export function SearchResults({ text, onChosen }: { readonly text: string; reado
   }, [text]);
 
   const { paths, lookedAt, state, error } = progress;
-  const counted = `${whole(paths.length)} found, ${whole(lookedAt)} scanned`;
+  const counted = `${formatCount(paths.length)} found, ${formatCount(lookedAt)} scanned`;
   return (
     <div class="search-results" onKeyDown={moveFocus}>
       <p class="faint" role="status">

@@ -1,7 +1,7 @@
 /** Operations on a sorted array of unique names, which can have more than 100,000 entries. */
 
 /** Returns the index of a name, or the index at which it would be inserted. */
-export function placeOf(names: readonly string[], name: string): number {
+export function lowerBound(names: readonly string[], name: string): number {
   let low = 0;
   let high = names.length;
   while (low < high) {
@@ -13,16 +13,16 @@ export function placeOf(names: readonly string[], name: string): number {
 }
 
 export function has(names: readonly string[], name: string): boolean {
-  return names[placeOf(names, name)] === name;
+  return names[lowerBound(names, name)] === name;
 }
 
 export function insert(names: string[], name: string): void {
-  const place = placeOf(names, name);
+  const place = lowerBound(names, name);
   if (names[place] !== name) names.splice(place, 0, name);
 }
 
 export function remove(names: string[], name: string): void {
-  const place = placeOf(names, name);
+  const place = lowerBound(names, name);
   if (names[place] === name) names.splice(place, 1);
 }
 

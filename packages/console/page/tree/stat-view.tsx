@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact';
-import { duration, whole } from '../human';
+import { duration, formatCount } from '../human';
 import { Ago, Bytes } from '../parts';
 import { hashOf } from '../route';
-import { identityInWords, rightsInWords } from './rights';
+import { describeIdentity, describePermissions } from './rights';
 import type { Acl, Stat } from './znode';
 
 const kinds: Readonly<Record<string, string>> = {
@@ -16,41 +16,41 @@ export function StatView({ stat }: { readonly stat: Stat }) {
   const { ctimeMs = '0', mtimeMs = '0', version = 0, cversion = 0, aversion = 0, kind = '', ownerSessionId = '0', ttlMs = '0' } = stat;
   return (
     <dl class="facts">
-      <Fact name="Kind">
+      <StatField name="Kind">
         {kinds[kind] ?? 'Persistent'}
         {ttlMs !== '0' && `: expires ${duration(Number(ttlMs))} after the last change`}
-      </Fact>
+      </StatField>
       {ownerSessionId !== '0' && (
-        <Fact name="Owner">
+        <StatField name="Owner">
           <a href={hashOf('sessions', `/${ownerSessionId}`)}>session {ownerSessionId}</a>
-        </Fact>
+        </StatField>
       )}
       {/* The root has no timestamps. */}
       {ctimeMs !== '0' && (
-        <Fact name="Created">
+        <StatField name="Created">
           <Ago ms={ctimeMs} />
-        </Fact>
+        </StatField>
       )}
       {mtimeMs !== '0' && (
-        <Fact name="Modified">
+        <StatField name="Modified">
           <Ago ms={mtimeMs} />
-        </Fact>
+        </StatField>
       )}
-      <Fact name="Data size">
+      <StatField name="Data size">
         <Bytes count={stat.dataLength ?? 0} />
-      </Fact>
-      <Fact name="Children">{whole(stat.numChildren ?? 0)}</Fact>
-      <Fact name="Versions">
+      </StatField>
+      <StatField name="Children">{formatCount(stat.numChildren ?? 0)}</StatField>
+      <StatField name="Versions">
         data {version}, children {cversion}, ACL {aversion}
-      </Fact>
-      <Fact name="Zxids">
+      </StatField>
+      <StatField name="Zxids">
         created {stat.czxid ?? 0}, data {stat.mzxid ?? 0}, children {stat.pzxid ?? 0}
-      </Fact>
+      </StatField>
     </dl>
   );
 }
 
-function Fact({ name, children }: { readonly name: string; readonly children: ComponentChildren }) {
+function StatField({ name, children }: { readonly name: string; readonly children: ComponentChildren }) {
   return (
     <div>
       <dt>{name}</dt>
@@ -60,12 +60,12 @@ function Fact({ name, children }: { readonly name: string; readonly children: Co
 }
 
 /** Shows a znode's ACL, one entry per line. */
-export function RightsView({ acl }: { readonly acl: readonly Acl[] }) {
+export function AclView({ acl }: { readonly acl: readonly Acl[] }) {
   return (
     <ul class="rights">
       {acl.map((entry, index) => (
         <li key={index}>
-          <strong>{identityInWords(entry)}</strong>: {rightsInWords(entry)}
+          <strong>{describeIdentity(entry)}</strong>: {describePermissions(entry)}
         </li>
       ))}
     </ul>

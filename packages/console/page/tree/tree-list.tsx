@@ -1,5 +1,5 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { whole } from '../human';
+import { formatCount } from '../human';
 import { hashOf, go } from '../route';
 import { useStore } from '../store';
 import { ancestorsOf, parentOf } from './paths';
@@ -10,7 +10,7 @@ import { isEphemeral } from './znode';
 /** Touch screens need taller rows. */
 const rowPx = matchMedia('(pointer: coarse)').matches ? 40 : 28;
 /** Extra rows rendered above and below the viewport for fast scrolling. */
-const spareRows = 10;
+const overscanRows = 10;
 
 /** A virtualized list of the expanded tree. `selected` is the path of the znode in the details pane, or ''. */
 export function TreeList({ selected }: { readonly selected: string }) {
@@ -26,10 +26,10 @@ export function TreeList({ selected }: { readonly selected: string }) {
 
   const edgeIndex = tree.rows.indexOf(edge.current.path);
   const top = view.top === 0 || edgeIndex < 0 ? view.top : edgeIndex * rowPx + edge.current.offset;
-  const first = Math.max(0, Math.floor(top / rowPx) - spareRows);
-  const rows = tree.rows.slice(first, Math.ceil(view.height / rowPx) + 2 * spareRows);
+  const first = Math.max(0, Math.floor(top / rowPx) - overscanRows);
+  const rows = tree.rows.slice(first, Math.ceil(view.height / rowPx) + 2 * overscanRows);
 
-  const look = (): void => {
+  const updateViewport = (): void => {
     const element = frame.current;
     if (element === null) return;
     const index = Math.floor(element.scrollTop / rowPx);
@@ -43,14 +43,14 @@ export function TreeList({ selected }: { readonly selected: string }) {
     const top = index * rowPx;
     if (top < element.scrollTop) element.scrollTop = top;
     else if (top + rowPx > element.scrollTop + element.clientHeight) element.scrollTop = top + rowPx - element.clientHeight;
-    look();
+    updateViewport();
     return true;
   };
 
   useEffect(() => {
     const element = frame.current;
     if (element === null) return undefined;
-    const observer = new ResizeObserver(look);
+    const observer = new ResizeObserver(updateViewport);
     observer.observe(element);
     return () => observer.disconnect();
   }, []);
@@ -66,7 +66,7 @@ export function TreeList({ selected }: { readonly selected: string }) {
     const element = frame.current;
     if (element !== null && element.scrollTop > 0 && Math.abs(element.scrollTop - top) >= 1) element.scrollTop = top;
   }, [version]);
-  useEffect(() => void tree.want(rows.map(({ path }) => path)), [version, view]);
+  useEffect(() => void tree.setVisiblePaths(rows.map(({ path }) => path)), [version, view]);
 
   const move = (index: number): void => {
     const [row] = tree.rows.slice(Math.min(Math.max(0, index), tree.rows.count - 1), 1);
@@ -106,7 +106,7 @@ export function TreeList({ selected }: { readonly selected: string }) {
       aria-label="Znodes"
       tabIndex={0}
       ref={frame}
-      onScroll={look}
+      onScroll={updateViewport}
       onKeyDown={onKeyDown}
       {...(rows.some(({ path }) => path === active) && { 'aria-activedescendant': idOf(active) })}
     >
@@ -175,9 +175,9 @@ function TreeRow({
         </span>
       )}
       {children > 0 && (
-        <span class="count" title={`${whole(children)} children`}>
-          {isOpen && !tree.rows.isWhole(path) ? `${whole(tree.rows.childrenKnown(path))} of ` : ''}
-          {whole(children)}
+        <span class="count" title={`${formatCount(children)} children`}>
+          {isOpen && !tree.rows.isComplete(path) ? `${formatCount(tree.rows.childrenKnown(path))} of ` : ''}
+          {formatCount(children)}
         </span>
       )}
     </div>

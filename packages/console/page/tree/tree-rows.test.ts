@@ -49,7 +49,7 @@ test('a truncated list of children is marked incomplete and drops its recorded d
   tree.clear('/');
   tree.addPage('/', ['a', 'b'], 5);
   tree.finish('/', false);
-  expect(tree.isWhole('/')).toBe(false);
+  expect(tree.isComplete('/')).toBe(false);
   tree.deleted('/a', 9);
   tree.addPage('/', ['a'], 8);
   expect(paths(tree)).toEqual(['/', '/a', '/b']);

@@ -1,5 +1,5 @@
 import { childOf, nameOf, parentOf } from './paths';
-import { has, insert, merged, placeOf, remove } from './sorted-names';
+import { has, insert, merged, lowerBound, remove } from './sorted-names';
 
 /** A row of the tree view. */
 export interface Row {
@@ -20,12 +20,12 @@ class OpenNode {
   /** Names deleted while the children were loading, with the zxid of the deletion. An older page may still contain them. */
   readonly deleted = new Map<string, number>();
   isReading = true;
-  isWhole = false;
+  isComplete = false;
 
   /** Returns the expanded children with their indexes, in order. */
   openChildren(): { readonly place: number; readonly node: OpenNode }[] {
     return [...this.opened]
-      .map(([name, node]) => ({ name, place: placeOf(this.names, name), node }))
+      .map(([name, node]) => ({ name, place: lowerBound(this.names, name), node }))
       .filter(({ name, place }) => this.names[place] === name)
       .sort((one, other) => one.place - other.place);
   }
@@ -64,8 +64,8 @@ export class TreeRows {
   }
 
   /** Returns true if all children have been loaded. */
-  isWhole(path: string): boolean {
-    return this.find(path)?.isWhole === true;
+  isComplete(path: string): boolean {
+    return this.find(path)?.isComplete === true;
   }
 
   childrenKnown(path: string): number {
@@ -90,7 +90,7 @@ export class TreeRows {
     node.names = [];
     node.deleted.clear();
     node.isReading = true;
-    node.isWhole = false;
+    node.isComplete = false;
   }
 
   /** Adds a page of children that was read at `zxid`. */
@@ -104,11 +104,11 @@ export class TreeRows {
   }
 
   /** Marks loading as finished. `isComplete` is false if pages were left unread. */
-  finish(path: string, isWhole = true): void {
+  finish(path: string, isComplete = true): void {
     const node = this.find(path);
     if (node === null) return;
     node.isReading = false;
-    node.isWhole = isWhole;
+    node.isComplete = isComplete;
     node.deleted.clear();
     for (const name of node.opened.keys()) if (!has(node.names, name)) node.opened.delete(name);
   }
@@ -146,7 +146,7 @@ export class TreeRows {
     let node = this.root;
     for (const name of path.slice(1).split('/')) {
       if (node === null || !has(node.names, name)) return -1;
-      const place = placeOf(node.names, name);
+      const place = lowerBound(node.names, name);
       const before = node.openChildren().filter((child) => child.place < place);
       index += 1 + place + before.reduce((sum, child) => sum + child.node.lines(), 0);
       node = node.opened.get(name) ?? null;

@@ -1,7 +1,7 @@
 import { CallError } from '../calls';
 import { followChanges, type ChangeEvent } from '../follow-changes';
 import { Store } from '../store';
-import { callInOrder, saw, sawNothing } from './in-order';
+import { callInOrder, observeZxid, resetSeenZxid } from './in-order';
 import { parentOf } from './paths';
 import { TreeRows } from './tree-rows';
 import type { ChildrenPage, Stat } from './znode';
@@ -10,14 +10,14 @@ const pageSize = 10_000;
 /** Browsers cannot render an element much taller than this many rows. */
 const childrenMax = 400_000;
 /** Size of the stat cache. Stats of visible rows are reloaded on demand. */
-const factsMax = 5_000;
+const cachedStatsMax = 5_000;
 const flashMs = 1_600;
 /** Poll interval for the stats of visible rows. Watching data changes in the whole tree would be too expensive. */
-const lookMs = 1_000;
+const pollIntervalMs = 1_000;
 /** Minimum interval between two renders. */
-const pictureMs = 80;
+const renderIntervalMs = 80;
 
-interface Fact {
+interface CachedStat {
   readonly stat: Stat | null;
   /** The zxid of the change that made this entry stale, or 0 if it is current. */
   readonly staleSinceZxid: number;
@@ -34,11 +34,11 @@ class TreeStore {
   /** Incremented on every visible change. */
   readonly version = new Store(0);
   readonly failure = new Store<unknown>(null);
-  private readonly facts = new Map<string, Fact>();
+  private readonly stats = new Map<string, CachedStat>();
   private readonly changedAtMs = new Map<string, number>();
   private shown: readonly string[] = [];
   private readonly reading = new Map<string, AbortController>();
-  private isReadingFacts = false;
+  private isReadingStats = false;
   private isDrawing = false;
   private drawnAtMs = -Infinity;
 
@@ -47,16 +47,16 @@ class TreeStore {
     this.rows.open('/');
     const stop = followChanges('/', ['EVENT_TYPE_NODE_CREATED', 'EVENT_TYPE_NODE_DELETED'], {
       onEvents: (events) => this.apply(events),
-      onAnew: (zxid) => {
-        sawNothing();
-        saw(zxid);
+      onReset: (zxid) => {
+        resetSeenZxid();
+        observeZxid(zxid);
         this.failure.set(null);
-        this.facts.clear();
+        this.stats.clear();
         for (const path of this.rows.openPaths) void this.read(path);
       },
       onFailure: (error: CallError) => this.failure.set(error),
     });
-    const timer = setInterval(() => void this.lookAgain(), lookMs);
+    const timer = setInterval(() => void this.pollStats(), pollIntervalMs);
     return () => {
       stop();
       clearInterval(timer);
@@ -84,7 +84,7 @@ class TreeStore {
 
   /** Returns null if the stat is not loaded. */
   statOf(path: string): Stat | null {
-    return this.facts.get(path)?.stat ?? null;
+    return this.stats.get(path)?.stat ?? null;
   }
 
   /** Returns true if the znode changed recently enough to be highlighted. */
@@ -93,35 +93,35 @@ class TreeStore {
   }
 
   /** Sets the visible paths, and loads their stats if they are missing or stale. */
-  async want(paths: readonly string[]): Promise<void> {
+  async setVisiblePaths(paths: readonly string[]): Promise<void> {
     this.shown = paths;
     const missing = paths.filter((path) => {
-      const fact = this.facts.get(path);
+      const fact = this.stats.get(path);
       return fact === undefined || fact.staleSinceZxid > 0;
     });
-    await this.readFacts(missing);
+    await this.readStats(missing);
   }
 
-  private async lookAgain(): Promise<void> {
-    if (!document.hidden) await this.readFacts(this.shown);
+  private async pollStats(): Promise<void> {
+    if (!document.hidden) await this.readStats(this.shown);
   }
 
-  private async readFacts(paths: readonly string[]): Promise<void> {
-    if (this.isReadingFacts || paths.length === 0) return;
-    this.isReadingFacts = true;
+  private async readStats(paths: readonly string[]): Promise<void> {
+    if (this.isReadingStats || paths.length === 0) return;
+    this.isReadingStats = true;
     let isNews = false;
     try {
       const request = { parts: paths.map((path) => ({ exists: { path } })) };
       const { results = [], zxid = '0' } = await callInOrder<MultiReadResponse>('MultiRead', request);
-      if (this.facts.size > factsMax) this.facts.clear();
+      if (this.stats.size > cachedStatsMax) this.stats.clear();
       for (const [index, path] of paths.entries()) {
-        const before = this.facts.get(path);
+        const before = this.stats.get(path);
         const staleSinceZxid = before?.staleSinceZxid ?? 0;
         const stat = results[index]?.exists?.stat ?? null;
         if (before === undefined || staleSinceZxid > 0 || before.stat?.mzxid !== stat?.mzxid) isNews = true;
         if (before !== undefined && before.stat !== null && before.stat.mzxid !== stat?.mzxid)
           this.changedAtMs.set(path, performance.now());
-        this.facts.set(path, {
+        this.stats.set(path, {
           stat,
           staleSinceZxid: staleSinceZxid > Number(zxid) ? staleSinceZxid : 0,
         });
@@ -130,7 +130,7 @@ class TreeStore {
     } catch {
       // The next poll retries. The page header reports connection failures.
     } finally {
-      this.isReadingFacts = false;
+      this.isReadingStats = false;
     }
   }
 
@@ -164,34 +164,34 @@ class TreeStore {
   }
 
   private apply(events: readonly ChangeEvent[]): void {
-    saw(events.at(-1)?.zxid);
+    observeZxid(events.at(-1)?.zxid);
     const nowMs = performance.now();
-    if (this.changedAtMs.size > factsMax) this.changedAtMs.clear();
+    if (this.changedAtMs.size > cachedStatsMax) this.changedAtMs.clear();
     for (const { type, path, zxid } of events) {
       if (type === 'EVENT_TYPE_NODE_DELETED') this.rows.deleted(path, Number(zxid));
       else this.changedAtMs.set(path, nowMs);
       if (type === 'EVENT_TYPE_NODE_CREATED') this.rows.created(path);
-      this.outdate(path, Number(zxid));
-      this.outdate(parentOf(path), Number(zxid));
+      this.markStale(path, Number(zxid));
+      this.markStale(parentOf(path), Number(zxid));
     }
     this.draw();
   }
 
-  private outdate(path: string, zxid: number): void {
-    const fact = this.facts.get(path);
-    if (fact !== undefined) this.facts.set(path, { stat: fact.stat, staleSinceZxid: zxid });
+  private markStale(path: string, zxid: number): void {
+    const fact = this.stats.get(path);
+    if (fact !== undefined) this.stats.set(path, { stat: fact.stat, staleSinceZxid: zxid });
   }
 
   /** Schedules one render for all changes until the next frame. */
   private draw(): void {
     if (this.isDrawing) return;
     this.isDrawing = true;
-    const picture = (): void => {
+    const render = (): void => {
       this.isDrawing = false;
       this.drawnAtMs = performance.now();
       this.version.set(this.version.get() + 1);
     };
-    setTimeout(() => requestAnimationFrame(picture), this.drawnAtMs + pictureMs - performance.now());
+    setTimeout(() => requestAnimationFrame(render), this.drawnAtMs + renderIntervalMs - performance.now());
   }
 }
 

@@ -5,15 +5,15 @@ import type { Znode } from './znode';
  * Identifies the data that an edit is based on. The version alone is not enough, because it restarts at 0 if the znode is deleted and
  * recreated.
  */
-export interface Replaced {
+export interface EditBase {
   readonly version: number;
   readonly mzxid: string;
 }
 
 /** An edit in progress. */
-export interface Edited extends Draft, Replaced {}
+export interface Edited extends Draft, EditBase {}
 
-export function replacedIn({ stat = {} }: Znode): Replaced {
+export function editBaseOf({ stat = {} }: Znode): EditBase {
   return { version: stat.version ?? 0, mzxid: stat.mzxid ?? '0' };
 }
 

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { CallError } from '../calls';
-import { useRepeatedly } from '../cluster/use-repeatedly';
+import { usePolling } from '../cluster/use-repeatedly';
 import { useKeys } from '../keys';
 import { ErrorNote } from '../parts';
 import { go, hashOf } from '../route';
@@ -11,17 +11,17 @@ import { Editor } from './editor';
 import { callInOrder } from './in-order';
 import { LostEdit } from './lost-edit';
 import { ancestorsOf, nameOf } from './paths';
-import { RightsView, StatView } from './stat-view';
+import { AclView, StatView } from './stat-view';
 import { unsaved } from './unsaved';
 import { isEphemeral, type Acl, type Stat, type Znode } from './znode';
 
-interface AclAnswer {
+interface GetAclResponse {
   readonly acl?: readonly Acl[];
   readonly zxid?: string;
 }
 
 /** The znode is polled, because a dedicated watch would use one of the six connections that the browser allows for all tabs. */
-const lookMs = 250;
+const pollIntervalMs = 250;
 
 /** Live view of a znode's data, stat and ACL. */
 export function ZnodeView({ path }: { readonly path: string }) {
@@ -35,7 +35,7 @@ export function ZnodeView({ path }: { readonly path: string }) {
   const isThere = znode !== null && !isGone;
   const mayHaveChildren = isThere && !isEphemeral(stat);
   // The root and the reserved /zookeeper subtree cannot be deleted.
-  const mayGo = isThere && !/^\/(zookeeper(\/|$)|$)/.test(path);
+  const mayDelete = isThere && !/^\/(zookeeper(\/|$)|$)/.test(path);
   const openByKey = (what: typeof open) => () => {
     // On a narrow screen the tree hides the details pane, so show the znode before acting on it.
     if (article.current?.offsetParent === null) go('tree', path);
@@ -44,7 +44,7 @@ export function ZnodeView({ path }: { readonly path: string }) {
   useKeys({
     ...(isThere && { e: openByKey('editor') }),
     ...(mayHaveChildren && { n: openByKey('create') }),
-    ...(mayGo && { Delete: openByKey('delete') }),
+    ...(mayDelete && { Delete: openByKey('delete') }),
   });
 
   return (
@@ -67,7 +67,7 @@ export function ZnodeView({ path }: { readonly path: string }) {
         <button type="button" disabled={!mayHaveChildren} onClick={() => setOpen('create')} title="Create a child znode (n)">
           New child
         </button>
-        <button type="button" class="danger" disabled={!mayGo} onClick={() => setOpen('delete')} title="Delete this znode (Delete)">
+        <button type="button" class="danger" disabled={!mayDelete} onClick={() => setOpen('delete')} title="Delete this znode (Delete)">
           Delete
         </button>
       </div>
@@ -83,7 +83,7 @@ export function ZnodeView({ path }: { readonly path: string }) {
             </section>
           )}
           <StatView stat={stat} />
-          {acl !== null && <RightsView acl={acl} />}
+          {acl !== null && <AclView acl={acl} />}
         </>
       )}
       {open === 'create' && <CreateDialog parent={path} onClose={close} />}
@@ -108,8 +108,8 @@ function useZnode(path: string): Current {
   const [current, setCurrent] = useState<Current>({ znode: null, changes: 0, error: null });
   /** The stat of the last read, or null if that read failed. */
   const read = useRef<Stat | null>(null);
-  useRepeatedly(
-    lookMs,
+  usePolling(
+    pollIntervalMs,
     async (signal) => {
       try {
         if (read.current !== null) {
@@ -148,7 +148,7 @@ function useAcl(path: string, stat: Stat | undefined): readonly Acl[] | null {
   useEffect(() => {
     if (stat === undefined) return undefined;
     const given = new AbortController();
-    callInOrder<AclAnswer>('GetAcl', { path }, given.signal).then(
+    callInOrder<GetAclResponse>('GetAcl', { path }, given.signal).then(
       (answer) => setAcl(answer.acl ?? []),
       () => {
         if (!given.signal.aborted) setAcl(null);

@@ -1,7 +1,7 @@
 import type { Examination, ReplicaStatus } from '@grove/wire';
 
 /** The reason why a replica returned no diagnostics. */
-export interface Silence {
+export interface ProbeFailure {
   /**
    * `hangs`: the request timed out. `down`: the replica is unreachable. `refuses`: the caller is not the replica's superuser. `old`: the
    * replica's version does not implement the RPC.
@@ -10,7 +10,7 @@ export interface Silence {
   readonly reason: string;
 }
 
-export interface AskedReplica {
+export interface ProbedReplica {
   readonly endpoint: string;
   /** The replica ID, or null if it is not known which replica is at this endpoint. */
   readonly replica: number | null;
@@ -18,13 +18,13 @@ export interface AskedReplica {
   readonly status: ReplicaStatus | null;
   /** Null if the request failed; `silence` has the reason. */
   readonly examination: Examination | null;
-  readonly silence: Silence | null;
+  readonly silence: ProbeFailure | null;
   /** Lower and upper bound on how far the replica's clock is ahead of the local clock. Null if unknown. */
   readonly clockAheadMs: { readonly least: number; readonly most: number } | null;
 }
 
-type Answering = AskedReplica & { readonly status: ReplicaStatus; readonly replica: number };
+type RespondingReplica = ProbedReplica & { readonly status: ReplicaStatus; readonly replica: number };
 
-export function isAnswering(asked: AskedReplica): asked is Answering {
+export function isResponding(asked: ProbedReplica): asked is RespondingReplica {
   return asked.status !== null && asked.replica !== null;
 }

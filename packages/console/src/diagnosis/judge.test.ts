@@ -1,7 +1,7 @@
 import type { Examination, ReplicaStatus } from '@grove/wire';
-import type { AskedReplica, Silence } from './asked-replica';
-import { judgeCluster } from './judge';
-import { wholeOf, type ClusterFinding, type Lag } from './whole-cluster';
+import type { ProbedReplica, ProbeFailure } from './asked-replica';
+import { diagnoseCluster } from './judge';
+import { overviewOf, type ClusterFinding, type Lag } from './whole-cluster';
 
 const status: ReplicaStatus = {
   replica: 1,
@@ -37,7 +37,7 @@ interface Changes extends Partial<ReplicaStatus> {
   readonly aheadMs?: number;
 }
 
-function answers(replica: number, { examination, aheadMs = 0, ...changes }: Changes = {}): AskedReplica {
+function answers(replica: number, { examination, aheadMs = 0, ...changes }: Changes = {}): ProbedReplica {
   const own = { ...status, replica, role: replica === 1 ? ('leader' as const) : status.role, ...changes };
   const inStep = replica === 1 ? [2, 3] : [];
   const whole = { status: own, findings: [], clockMs: 0, figures: {}, members: members(3), inStep, featureLevelSupported: 2 };
@@ -51,7 +51,7 @@ function answers(replica: number, { examination, aheadMs = 0, ...changes }: Chan
   };
 }
 
-function silent(replica: number | null, kind: Silence['kind'] = 'down', known: ReplicaStatus | null = null): AskedReplica {
+function silent(replica: number | null, kind: ProbeFailure['kind'] = 'down', known: ReplicaStatus | null = null): ProbedReplica {
   return {
     endpoint: `h${replica ?? 9}:7410`,
     replica,
@@ -62,8 +62,8 @@ function silent(replica: number | null, kind: Silence['kind'] = 'down', known: R
   };
 }
 
-function judged(asked: readonly AskedReplica[], behind: readonly Lag[] = []): readonly ClusterFinding[] {
-  return judgeCluster(wholeOf(asked, behind));
+function judged(asked: readonly ProbedReplica[], behind: readonly Lag[] = []): readonly ClusterFinding[] {
+  return diagnoseCluster(overviewOf(asked, behind));
 }
 
 const found = (...[asked, behind]: Parameters<typeof judged>): string[] =>
@@ -75,9 +75,9 @@ test('a healthy cluster has no findings', () => {
   expect(found([answers(1), answers(2, { aheadMs: 1_900 }), answers(3)])).toEqual([]);
 });
 
-const withoutThird = (): AskedReplica[] => [answers(1, { examination: { inStep: [2] } }), answers(2)];
+const withoutThird = (): ProbedReplica[] => [answers(1, { examination: { inStep: [2] } }), answers(2)];
 
-test.each<[string, readonly AskedReplica[], readonly string[]]>([
+test.each<[string, readonly ProbedReplica[], readonly string[]]>([
   ['a replica is down', [...withoutThird(), silent(3)], ['problem replica-down 3', 'warning no-spare']],
   ['a replica hangs', [...withoutThird(), silent(3, 'hangs')], ['problem replica-hangs 3', 'warning no-spare']],
   ['a replica is unreachable from the client', [answers(1), answers(2), silent(3, 'hangs')], ['warning not-reached 3']],

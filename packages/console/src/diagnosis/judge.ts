@@ -1,35 +1,35 @@
 import type { ClusterMember } from '@grove/wire';
-import { isAnswering, type AskedReplica } from './asked-replica';
-import type { ClusterFinding, WholeCluster } from './whole-cluster';
+import { isResponding, type ProbedReplica } from './asked-replica';
+import type { ClusterFinding, ClusterOverview } from './whole-cluster';
 
 /** Clock skew that triggers a warning. Znode timestamps and certificate expiry depend on wall clocks; sessions and elections do not. */
-const CLOCKS_APART_MS = 2_000;
+const CLOCK_SKEW_WARNING_MS = 2_000;
 
 const order = ['problem', 'warning', 'note'];
 
 /** Returns the cluster's health findings, most severe first. They combine each replica's own findings with checks across replicas. */
-export function judgeCluster(cluster: WholeCluster): readonly ClusterFinding[] {
+export function diagnoseCluster(cluster: ClusterOverview): readonly ClusterFinding[] {
   const found = [
     ...leadership(cluster),
-    ...absence(cluster),
-    ...spares(cluster),
+    ...unreachableReplicas(cluster),
+    ...faultTolerance(cluster),
     ...ownFindings(cluster),
     ...lag(cluster),
-    ...clocks(cluster),
+    ...clockSkew(cluster),
     ...versions(cluster),
     ...notExamined(cluster),
   ];
   return found.sort((one, other) => order.indexOf(one.severity) - order.indexOf(other.severity));
 }
 
-function majority({ members }: WholeCluster): { voters: readonly ClusterMember[]; needed: number } {
+function majority({ members }: ClusterOverview): { voters: readonly ClusterMember[]; needed: number } {
   const voters = members.filter(({ voter }) => voter);
   return { voters, needed: Math.floor(voters.length / 2) + 1 };
 }
 
-function* leadership(cluster: WholeCluster): Iterable<ClusterFinding> {
+function* leadership(cluster: ClusterOverview): Iterable<ClusterFinding> {
   const { asked, members, leader } = cluster;
-  const answering = asked.filter(isAnswering);
+  const answering = asked.filter(isResponding);
   if (answering.length === 0) {
     yield {
       severity: 'problem',
@@ -83,7 +83,7 @@ function peerOf(members: readonly ClusterMember[], replica: number): string {
 }
 
 /** Reports unresponsive members and dead endpoints. */
-function* absence({ asked, members, leader, heard }: WholeCluster): Iterable<ClusterFinding> {
+function* unreachableReplicas({ asked, members, leader, heard }: ClusterOverview): Iterable<ClusterFinding> {
   for (const each of asked) {
     const { replica, endpoint, silence } = each;
     if (each.status !== null || silence === null) continue;
@@ -124,13 +124,13 @@ function* absence({ asked, members, leader, heard }: WholeCluster): Iterable<Clu
         replicas,
       };
     } else {
-      const forGood =
+      const moveHint =
         replica === null || leader === 0 ? '' : `. If its machine is lost, move it to another with \`grove member move ${replica}=HOST:PEERPORT\``;
       yield {
         severity: 'problem',
         name: 'replica-down',
         problem: `${where} is unreachable: ${silence.reason}`,
-        remedy: `restart the replica; the last lines of its log show why it exited${forGood}`,
+        remedy: `restart the replica; the last lines of its log show why it exited${moveHint}`,
         replicas,
       };
     }
@@ -138,12 +138,12 @@ function* absence({ asked, members, leader, heard }: WholeCluster): Iterable<Clu
 }
 
 /** Warns if the cluster cannot tolerate another failure. */
-function* spares(cluster: WholeCluster): Iterable<ClusterFinding> {
+function* faultTolerance(cluster: ClusterOverview): Iterable<ClusterFinding> {
   const { asked, leader, heard } = cluster;
   const { voters, needed } = majority(cluster);
   if (leader === 0 || voters.length === 0) return;
   const follows = (replica: number): boolean =>
-    heard.includes(replica) || asked.some((each) => each.replica === replica && isAnswering(each) && each.status.leader !== 0);
+    heard.includes(replica) || asked.some((each) => each.replica === replica && isResponding(each) && each.status.leader !== 0);
   const working = voters.filter(({ replica }) => follows(replica)).length;
   if (voters.length === 1) {
     yield {
@@ -171,7 +171,7 @@ function* spares(cluster: WholeCluster): Iterable<ClusterFinding> {
 }
 
 /** Collects the replicas' own findings and merges identical ones. */
-function ownFindings({ asked }: WholeCluster): ClusterFinding[] {
+function ownFindings({ asked }: ClusterOverview): ClusterFinding[] {
   const merged = new Map<string, ClusterFinding>();
   for (const { replica, examination } of asked) {
     for (const { ofCluster, ...finding } of examination?.findings ?? []) {
@@ -182,7 +182,7 @@ function ownFindings({ asked }: WholeCluster): ClusterFinding[] {
   return [...merged.values()];
 }
 
-function lag({ behind }: WholeCluster): ClusterFinding[] {
+function lag({ behind }: ClusterOverview): ClusterFinding[] {
   return behind.map(({ replica, entries }) => ({
     severity: 'warning',
     name: 'replica-behind',
@@ -193,13 +193,13 @@ function lag({ behind }: WholeCluster): ClusterFinding[] {
 }
 
 /** Reports only clock skew that request latency cannot explain. */
-function* clocks({ asked }: WholeCluster): Iterable<ClusterFinding> {
+function* clockSkew({ asked }: ClusterOverview): Iterable<ClusterFinding> {
   const known = asked.flatMap(({ replica, clockAheadMs }) =>
     replica === null || clockAheadMs === null ? [] : [{ replica, ...clockAheadMs }],
   );
   const [first] = [...known].sort((one, other) => other.least - one.least);
   const [last] = [...known].sort((one, other) => one.most - other.most);
-  if (first === undefined || last === undefined || first.least - last.most < CLOCKS_APART_MS) return;
+  if (first === undefined || last === undefined || first.least - last.most < CLOCK_SKEW_WARNING_MS) return;
   yield {
     severity: 'warning',
     name: 'clocks-apart',
@@ -209,8 +209,8 @@ function* clocks({ asked }: WholeCluster): Iterable<ClusterFinding> {
   };
 }
 
-function* versions({ asked }: WholeCluster): Iterable<ClusterFinding> {
-  const answering = asked.filter(isAnswering);
+function* versions({ asked }: ClusterOverview): Iterable<ClusterFinding> {
+  const answering = asked.filter(isResponding);
   const known = [...new Set(answering.map(({ status }) => status.version))];
   if (known.length > 1) {
     const each = known.map((version) => `${version} on ${numbersOf(answering.filter(({ status }) => status.version === version))}`);
@@ -235,15 +235,15 @@ function* versions({ asked }: WholeCluster): Iterable<ClusterFinding> {
   };
 }
 
-function* notExamined({ asked }: WholeCluster): Iterable<ClusterFinding> {
-  const notLookedAt = 'its disk, memory, clock and certificates were not checked';
+function* notExamined({ asked }: ClusterOverview): Iterable<ClusterFinding> {
+  const notChecked = 'its disk, memory, clock and certificates were not checked';
   for (const { replica, silence } of asked) {
     if (replica === null) continue;
     if (silence?.kind === 'refuses') {
       yield {
         severity: 'warning',
         name: 'superuser-differs',
-        problem: `this replica rejects superuser credentials that the others accept, so ${notLookedAt}`,
+        problem: `this replica rejects superuser credentials that the others accept, so ${notChecked}`,
         remedy: 'configure it with the same --superuser-digest or --superuser-x509 as the other replicas',
         replicas: [replica],
       };
@@ -251,7 +251,7 @@ function* notExamined({ asked }: WholeCluster): Iterable<ClusterFinding> {
       yield {
         severity: 'note',
         name: 'not-examined',
-        problem: `this replica's version has no health checks, so ${notLookedAt}`,
+        problem: `this replica's version has no health checks, so ${notChecked}`,
         remedy: 'upgrade it; until then, monitor its metrics',
         replicas: [replica],
       };
@@ -259,6 +259,6 @@ function* notExamined({ asked }: WholeCluster): Iterable<ClusterFinding> {
   }
 }
 
-function numbersOf(replicas: readonly AskedReplica[]): string {
+function numbersOf(replicas: readonly ProbedReplica[]): string {
   return `replica ${replicas.map(({ replica }) => String(replica)).join(', ')}`;
 }

@@ -20,11 +20,11 @@ export interface TrafficRates {
 }
 
 /** Combines the replicas' traffic reports. Clients are listed per replica; paths are summed over all replicas. */
-export function trafficRates(told: readonly { readonly replica: number | null; readonly traffic: Traffic }[]): TrafficRates {
-  const clients = told.flatMap(({ replica, traffic }) => traffic.clients.map((share) => rateOf(share, traffic, replica)));
-  const paths = together(told.flatMap(({ traffic }) => traffic.paths.map((share) => rateOf(share, traffic, null))));
-  const [total = null] = together(told.map(({ traffic }) => rateOf(traffic.total, traffic, null)));
-  return { total, clients: mostFirst(clients), paths: mostFirst(paths) };
+export function trafficRates(reports: readonly { readonly replica: number | null; readonly traffic: Traffic }[]): TrafficRates {
+  const clients = reports.flatMap(({ replica, traffic }) => traffic.clients.map((share) => rateOf(share, traffic, replica)));
+  const paths = sumByName(reports.flatMap(({ traffic }) => traffic.paths.map((share) => rateOf(share, traffic, null))));
+  const [total = null] = sumByName(reports.map(({ traffic }) => rateOf(traffic.total, traffic, null)));
+  return { total, clients: busiestFirst(clients), paths: busiestFirst(paths) };
 }
 
 function rateOf({ name, reads, writes, requestBytes, sessionIds }: TrafficShare, { periodMs }: Traffic, replica: number | null): Rate {
@@ -33,7 +33,7 @@ function rateOf({ name, reads, writes, requestBytes, sessionIds }: TrafficShare,
 }
 
 /** Sums the rates that have the same name. */
-function together(rates: readonly Rate[]): Rate[] {
+function sumByName(rates: readonly Rate[]): Rate[] {
   const byName = new Map<string, Rate>();
   for (const rate of rates) {
     const { reads = 0, writes = 0, bytes = 0 } = byName.get(rate.name) ?? {};
@@ -42,7 +42,7 @@ function together(rates: readonly Rate[]): Rate[] {
   return [...byName.values()];
 }
 
-function mostFirst(rates: readonly Rate[]): Rate[] {
+function busiestFirst(rates: readonly Rate[]): Rate[] {
   return [...rates].sort((one, other) => other.reads + other.writes - one.reads - one.writes);
 }
 

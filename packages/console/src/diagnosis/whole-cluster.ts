@@ -1,9 +1,9 @@
 import type { ClusterMember, Finding } from '@grove/wire';
-import { isAnswering, type AskedReplica } from './asked-replica';
+import { isResponding, type ProbedReplica } from './asked-replica';
 
 /** The cluster's state, combined from the responses of all replicas. */
-export interface WholeCluster {
-  readonly asked: readonly AskedReplica[];
+export interface ClusterOverview {
+  readonly asked: readonly ProbedReplica[];
   /** Membership according to the most up-to-date replica. Empty if no replica's version reports it. */
   readonly members: readonly ClusterMember[];
   /** ID of the leader in the highest reported term, or 0 if there is no leader. */
@@ -25,8 +25,8 @@ export interface ClusterFinding extends Omit<Finding, 'ofCluster'> {
 }
 
 /** The caller computes `behind` from a second poll. */
-export function wholeOf(asked: readonly AskedReplica[], behind: readonly Lag[] = []): WholeCluster {
-  const answering = asked.filter(isAnswering);
+export function overviewOf(asked: readonly ProbedReplica[], behind: readonly Lag[] = []): ClusterOverview {
+  const answering = asked.filter(isResponding);
   const furthest = [...answering].sort((one, other) => other.status.appliedIndex - one.status.appliedIndex);
   const members = furthest.find(({ examination }) => (examination?.members.length ?? 0) > 0)?.examination?.members ?? [];
   const newest = answering.filter(({ status }) => status.leader !== 0).sort((one, other) => other.status.term - one.status.term)[0];
@@ -37,7 +37,7 @@ export function wholeOf(asked: readonly AskedReplica[], behind: readonly Lag[] =
 }
 
 /** Returns the highest commit index that any replica reports. */
-export function committedOf(asked: readonly AskedReplica[]): number {
+export function highestCommitIndex(asked: readonly ProbedReplica[]): number {
   return Math.max(0, ...asked.map(({ status }) => status?.commitIndex ?? 0));
 }
 
@@ -45,8 +45,8 @@ export function committedOf(asked: readonly AskedReplica[]): number {
  * Returns the replicas that have not applied `committed`, a commit index from an earlier poll. Replicas without a leader are reported
  * separately.
  */
-export function behindOf(asked: readonly AskedReplica[], committed: number): readonly Lag[] {
-  return asked.filter(isAnswering).flatMap(({ replica, status }) => {
+export function laggingReplicas(asked: readonly ProbedReplica[], committed: number): readonly Lag[] {
+  return asked.filter(isResponding).flatMap(({ replica, status }) => {
     const entries = committed - status.appliedIndex;
     return status.leader !== 0 && entries > 0 ? [{ replica, entries }] : [];
   });

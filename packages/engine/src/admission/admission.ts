@@ -2,7 +2,7 @@ import { ByteReader, ErrorCode, OperationField, decodeUtf8 } from '@grove/wire';
 import { fixedLimits } from '../defaults';
 import type { Forwarder } from '../log/forwarder';
 import type { EngineOptions } from '../ports';
-import type { ClusterShortage } from './cluster-shortage';
+import type { ClusterPressure } from './cluster-shortage';
 import { grows } from './growth';
 
 export type AdmissionLimits = Pick<
@@ -19,8 +19,8 @@ const RETRY_AFTER_MS_MAX = 1000;
 /** Lower bound for the limit on pending session starts, in case `maxSessions` is small. */
 const STARTS_PENDING_MIN = 1_000;
 /** Retry delay under memory or disk pressure, which takes longer to clear than a full queue. */
-const RETRY_AFTER_SHORTAGE_MS = 5000;
-const TOO_MANY_WAIT = 'too many outstanding requests';
+const RETRY_AFTER_PRESSURE_MS = 5000;
+const TOO_MANY_OUTSTANDING = 'too many outstanding requests';
 
 /** Protobuf field numbers of the messages that carry data or ACLs. */
 const Field = { path: 1, sequential: 4, data: 2, setAclEntries: 2, createAclEntries: 6, parts: 1, partCreate: 1, partSetData: 3 } as const;
@@ -48,9 +48,9 @@ export class Admission {
   constructor(
     readonly limits: AdmissionLimits,
     private readonly forwarder: Pick<Forwarder, 'pendingBytes' | 'withdrawablePending'>,
-    private readonly shortage: Pick<ClusterShortage, 'refused' | 'reason'>,
+    private readonly shortage: Pick<ClusterPressure, 'refused' | 'reason'>,
     /** Returns the current data size of a znode, in bytes. */
-    private readonly lengthOf: (path: string) => number,
+    private readonly dataSizeOf: (path: string) => number,
     private readonly exists: (path: string) => boolean,
   ) {}
 
@@ -72,7 +72,7 @@ export class Admission {
   refusal(field: number, buffer: Uint8Array, start: number, end: number, outstanding: number, waits = false): number {
     const { limits, shortage } = this;
     if (outstanding >= limits.maxOutstandingRequests || !(waits || this.hasRoom)) return ErrorCode.THROTTLEDOP;
-    if (shortage.refused !== 0 && grows(shortage.refused, field, buffer.subarray(start, end), this.lengthOf))
+    if (shortage.refused !== 0 && grows(shortage.refused, field, buffer.subarray(start, end), this.dataSizeOf))
       return waits ? ErrorCode.QUOTAEXCEEDED : ErrorCode.THROTTLEDOP;
     if (end - start > limits.maxFrameBytes) return ErrorCode.DATATOOLARGE;
     const reader = this.reader.reset(buffer, start, end);
@@ -190,7 +190,7 @@ export class Admission {
       case ErrorCode.INVALIDACL:
         return `an ACL can have at most ${fixedLimits.maxAclEntries} entries`;
       case ErrorCode.THROTTLEDOP:
-        return this.shortage.refused === 0 ? TOO_MANY_WAIT : this.shortage.reason;
+        return this.shortage.refused === 0 ? TOO_MANY_OUTSTANDING : this.shortage.reason;
       default:
         return '';
     }
@@ -198,7 +198,7 @@ export class Admission {
 
   /** Returns the delay that a throttled client should wait. It grows with the pending queue and is never 0. */
   retryAfterMs(): number {
-    if (this.shortage.refused !== 0) return RETRY_AFTER_SHORTAGE_MS;
+    if (this.shortage.refused !== 0) return RETRY_AFTER_PRESSURE_MS;
     const full = Math.min(1, this.forwarder.pendingBytes / Math.max(1, this.limits.maxPendingBytes));
     return Math.round(RETRY_AFTER_MS_MIN + full * (RETRY_AFTER_MS_MAX - RETRY_AFTER_MS_MIN));
   }

@@ -12,7 +12,7 @@ const CREDENTIAL_BYTES_MAX = 1024;
 /** Size of a digest identity without the user name: `digest:`, a colon and the hash. */
 const DIGEST_BYTES = 7 + 1 + 28;
 
-const NOBODY: readonly string[] = [];
+const NO_IDENTITIES: readonly string[] = [];
 const COLON = 0x3a;
 const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 
@@ -48,10 +48,10 @@ export class CallerIdentities {
 
   /** Returns the connection's identities: its address, its certificate, and `super:` if the certificate is the superuser's. */
   ofConnection(caller: Caller | undefined): readonly string[] {
-    if (caller === undefined) return NOBODY;
+    if (caller === undefined) return NO_IDENTITIES;
     // Accept only the schemes that the transport authenticates. Any other identity would be trusted without a credential.
-    const proven = caller.identities.filter((identity) => identity.startsWith('ip:') || identity.startsWith('x509:'));
-    return this.superX509 !== null && proven.includes(this.superX509) ? [...proven, SUPER_IDENTITY] : proven;
+    const authenticated = caller.identities.filter((identity) => identity.startsWith('ip:') || identity.startsWith('x509:'));
+    return this.superX509 !== null && authenticated.includes(this.superX509) ? [...authenticated, SUPER_IDENTITY] : authenticated;
   }
 
   /**
@@ -60,10 +60,10 @@ export class CallerIdentities {
    * As in ZooKeeper's digest scheme, there is no user database: the identity is derived from the password.
    */
   ofCredential(credential: Credential, takesAnyDigest = false): CallerResult {
-    if (credential.scheme !== 'digest') return refused(`unsupported authentication scheme '${credential.scheme.slice(0, 32)}'`);
-    if (credential.credential.length > CREDENTIAL_BYTES_MAX) return refused(`the credential is longer than ${CREDENTIAL_BYTES_MAX} bytes`);
+    if (credential.scheme !== 'digest') return authFailure(`unsupported authentication scheme '${credential.scheme.slice(0, 32)}'`);
+    if (credential.credential.length > CREDENTIAL_BYTES_MAX) return authFailure(`the credential is longer than ${CREDENTIAL_BYTES_MAX} bytes`);
     const user = userOf(credential.credential, takesAnyDigest);
-    if (user === null) return refused('a digest credential must be `user:password` in UTF-8');
+    if (user === null) return authFailure('a digest credential must be `user:password` in UTF-8');
     const identity = `digest:${user}:${base64(sha1(credential.credential))}`;
     return { ok: true, identities: identity === this.superDigest ? [identity, SUPER_IDENTITY] : [identity] };
   }
@@ -85,7 +85,7 @@ export class CallerIdentities {
   }
 }
 
-export function refused(message: string): CallerResult {
+export function authFailure(message: string): CallerResult {
   return { ok: false, code: ErrorCode.AUTHFAILED, message };
 }
 

@@ -1,12 +1,12 @@
 import type { ClusterConfig } from '@grove/raft';
 import { Shortage } from '@grove/wire';
-import { ClusterShortage } from './cluster-shortage';
+import { ClusterPressure } from './cluster-shortage';
 
 const member = (id: number, voter: boolean) => ({ id, incarnation: `v${id}`, voter, peerAddress: `r${id}:1`, clientAddress: `r${id}:2` });
 
 /** Replica 1 is the leader and has disk space. The replicas in `short` report disk pressure. */
-function leader(config: ClusterConfig, short: readonly number[], memoryShort: readonly number[] = []): ClusterShortage {
-  const shortage = new ClusterShortage({
+function leader(config: ClusterConfig, short: readonly number[], memoryShort: readonly number[] = []): ClusterPressure {
+  const shortage = new ClusterPressure({
     replica: 1,
     memory: { isReached: false },
     disk: { isReached: false, leftBytes: 1e9, reserveBytes: 1, spend: () => undefined },
@@ -17,7 +17,7 @@ function leader(config: ClusterConfig, short: readonly number[], memoryShort: re
     catchUp: () => undefined,
   });
   for (const { id } of config.members) {
-    shortage.hear(id, (short.includes(id) ? Shortage.disk : 0) | (memoryShort.includes(id) ? Shortage.memory : 0));
+    shortage.recordReport(id, (short.includes(id) ? Shortage.disk : 0) | (memoryShort.includes(id) ? Shortage.memory : 0));
   }
   return shortage;
 }

@@ -8,13 +8,13 @@ import type { IntakeEvents } from './log-intake';
 import type { MemoryLimit } from './memory-limit';
 
 /** The cluster-wide resource pressure that the leader announces. */
-export interface ToldShortage {
+export interface PressureDecision {
   /** Bit set of exhausted resources. While it is nonzero, every replica rejects writes that grow the tree. */
   readonly shortage: number;
   readonly shortReplicas: readonly number[];
 }
 
-export interface ShortageParts extends IntakeEvents {
+export interface ClusterPressureDeps extends IntakeEvents {
   readonly replica: ReplicaId;
   readonly memory: Pick<MemoryLimit, 'isReached'>;
   readonly disk: Pick<DiskReserve, 'isReached' | 'leftBytes' | 'reserveBytes' | 'spend'>;
@@ -29,7 +29,7 @@ interface Report {
   readonly atMs: number;
 }
 
-const NONE: ToldShortage = { shortage: 0, shortReplicas: [] };
+const NONE: PressureDecision = { shortage: 0, shortReplicas: [] };
 
 /** Members report ten times per second. A member that is silent for this long counts as down, whatever its disk space. */
 const SILENT_MS = 5_000;
@@ -44,19 +44,19 @@ const SILENT_MS = 5_000;
  * log entries for a while (`log-intake.ts`). Without such a quorum, more writes would fill a disk that is needed to commit anything,
  * including deletions.
  */
-export class ClusterShortage {
+export class ClusterPressure {
   /** Bit set of exhausted resources for which this replica rejects writes that grow the tree. */
   refused = 0;
   /** Decides whether this replica has disk space for the leader's appends. */
   readonly intake: LogIntake;
-  private told = NONE;
+  private decision = NONE;
   private readonly reports = new Map<ReplicaId, Report>();
   /** The previous leader's decision. It stays in effect until the members have reported to this leader. */
   private inherited = NONE;
-  private leadsSinceMs: number | null = null;
+  private leaderSinceMs: number | null = null;
 
-  constructor(private readonly parts: ShortageParts) {
-    this.intake = new LogIntake({ ...parts, isClusterShort: () => (this.refused & Shortage.disk) !== 0 });
+  constructor(private readonly parts: ClusterPressureDeps) {
+    this.intake = new LogIntake({ ...parts, isClusterLowOnDisk: () => (this.refused & Shortage.disk) !== 0 });
   }
 
   /** Bit set of the resources that are exhausted on this replica. */
@@ -67,16 +67,16 @@ export class ClusterShortage {
 
   /** The replicas whose resource pressure causes writes to be rejected. */
   get shortReplicas(): readonly number[] {
-    return this.told.shortReplicas.length > 0 ? this.told.shortReplicas : [this.parts.replica];
+    return this.decision.shortReplicas.length > 0 ? this.decision.shortReplicas : [this.parts.replica];
   }
 
   /** Records a member's resource pressure, which arrives with its session report. Older versions always report 0. */
-  hear(from: ReplicaId, shortage: number): void {
+  recordReport(from: ReplicaId, shortage: number): void {
     this.reports.set(from, { shortage, atMs: this.parts.nowMs() });
   }
 
   /** Computes the decision that the leader returns for each report. */
-  decide(): ToldShortage {
+  decide(): PressureDecision {
     const { nowMs, replica } = this.parts;
     const config = this.parts.config();
     const shortOfMemory: ReplicaId[] = [];
@@ -92,7 +92,7 @@ export class ClusterShortage {
       if ((shortage & Shortage.disk) !== 0) shortOfDisk.push(id);
     }
     // A newly elected leader has not received any reports yet.
-    const isNew = silent.length > 0 && this.leadsSinceMs !== null && nowMs() - this.leadsSinceMs < SILENT_MS;
+    const isNew = silent.length > 0 && this.leaderSinceMs !== null && nowMs() - this.leaderSinceMs < SILENT_MS;
     const hasSpace = (id: ReplicaId): boolean => !shortOfDisk.includes(id) && (isNew || !silent.includes(id));
     const lacksDisk = shortOfDisk.length > 0 && !isQuorum(electorateOf(config), hasSpace);
     const before = isNew ? this.inherited : NONE;
@@ -108,26 +108,26 @@ export class ClusterShortage {
   }
 
   /** Applies the leader's decision. */
-  onTold(told: ToldShortage): void {
-    this.told = told;
-    this.settle();
+  onDecision(decision: PressureDecision): void {
+    this.decision = decision;
+    this.updateRefused();
   }
 
   beginLeading(): void {
     this.intake.beginLeading();
-    this.leadsSinceMs = this.parts.nowMs();
-    this.inherited = this.told;
+    this.leaderSinceMs = this.parts.nowMs();
+    this.inherited = this.decision;
   }
 
   endLeading(): void {
-    this.leadsSinceMs = null;
+    this.leaderSinceMs = null;
     this.reports.clear();
   }
 
   /** Must be called several times per second. */
-  look(): void {
-    if (this.leadsSinceMs !== null) this.told = this.decide();
-    this.settle();
+  poll(): void {
+    if (this.leaderSinceMs !== null) this.decision = this.decide();
+    this.updateRefused();
   }
 
   /** If this leader is low on disk space, returns the most up-to-date voter that has space. Otherwise returns null. */
@@ -142,10 +142,10 @@ export class ClusterShortage {
   }
 
   /** Updates `refused`. Local memory pressure applies immediately, even if the leader runs a version that announces no decision. */
-  private settle(): void {
+  private updateRefused(): void {
     const { config, log, memory, replica } = this.parts;
     const isVoter = memory.isReached && votersOf(config()).includes(replica);
-    const refused = this.told.shortage | (isVoter ? Shortage.memory : 0);
+    const refused = this.decision.shortage | (isVoter ? Shortage.memory : 0);
     if (refused === this.refused) return;
     const grew = refused > this.refused;
     this.refused = refused;
@@ -156,7 +156,7 @@ export class ClusterShortage {
   /** The error message for a rejected write, with the cause and the remedy. */
   get reason(): string {
     const { refused } = this;
-    const what = [
+    const causes = [
       ...((refused & Shortage.memory) === 0 ? [] : ['the data has reached the memory limit']),
       ...((refused & Shortage.disk) === 0 ? [] : ['the disk is nearly full']),
     ];
@@ -165,10 +165,10 @@ export class ClusterShortage {
       ...((refused & Shortage.memory) === 0 ? [] : ['give the replicas more memory']),
       ...((refused & Shortage.disk) === 0 ? [] : ['free up disk space']),
     ];
-    return `${what.join(' and ')} (${replicasInWords(this.shortReplicas)}): writes that add data are rejected; ${remedy.join(', or ')}`;
+    return `${causes.join(' and ')} (${formatReplicas(this.shortReplicas)}): writes that add data are rejected; ${remedy.join(', or ')}`;
   }
 }
 
-function replicasInWords(ids: readonly number[]): string {
+function formatReplicas(ids: readonly number[]): string {
   return `${ids.length === 1 ? 'replica' : 'replicas'} ${ids.join(', ')}`;
 }

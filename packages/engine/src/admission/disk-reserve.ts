@@ -1,14 +1,14 @@
 import type { DiskSpace, Host } from '../ports';
 
 /** Polling intervals for free disk space: normal, and when space is low. */
-const LOOK_EVERY_MS = 2_000;
-const LOOK_CLOSELY_EVERY_MS = 250;
+const POLL_INTERVAL_MS = 2_000;
+const FAST_POLL_INTERVAL_MS = 250;
 /** Poll faster when free space is below this multiple of the reserve. */
-const CLOSE_FACTOR = 2;
+const FAST_POLL_FACTOR = 2;
 /** Retry a free-space query after this long, because a hung file system never responds. */
-const ANSWER_MS_MAX = 30_000;
+const QUERY_TIMEOUT_MS = 30_000;
 /** Hysteresis: disk pressure clears only when this multiple of the reserve is free. */
-const RETURN_FACTOR = 1.25;
+const RECOVERY_FACTOR = 1.25;
 /** Log data is briefly stored twice: in the write-ahead log and in the table that replaces it. */
 const WRITTEN_FACTOR = 2;
 
@@ -32,7 +32,7 @@ export interface ReserveOptions {
 export class DiskReserve {
   private low = false;
   private free: number | null = null;
-  private askedMs: number | null = null;
+  private queriedMs: number | null = null;
   private dueMs = 0;
   /** Bytes written since the last measurement. */
   private writtenBytes = 0;
@@ -64,23 +64,23 @@ export class DiskReserve {
   }
 
   /** Must be called periodically with the monotonic time. */
-  look(nowMs: number): void {
+  poll(nowMs: number): void {
     const { space, reserveBytes } = this.host;
     if (space === undefined || reserveBytes === 0) return;
-    const isClose = this.leftBytes < reserveBytes * CLOSE_FACTOR + this.host.snapshotBytes();
-    if (nowMs < (isClose ? this.dueMs - LOOK_EVERY_MS + LOOK_CLOSELY_EVERY_MS : this.dueMs)) return;
-    if (this.askedMs !== null && nowMs - this.askedMs < ANSWER_MS_MAX) return;
-    this.askedMs = nowMs;
-    this.dueMs = nowMs + LOOK_EVERY_MS;
+    const isClose = this.leftBytes < reserveBytes * FAST_POLL_FACTOR + this.host.snapshotBytes();
+    if (nowMs < (isClose ? this.dueMs - POLL_INTERVAL_MS + FAST_POLL_INTERVAL_MS : this.dueMs)) return;
+    if (this.queriedMs !== null && nowMs - this.queriedMs < QUERY_TIMEOUT_MS) return;
+    this.queriedMs = nowMs;
+    this.dueMs = nowMs + POLL_INTERVAL_MS;
     const writtenBefore = this.writtenBytes;
     space.freeBytes((freeBytes) => {
-      this.askedMs = null;
+      this.queriedMs = null;
       this.writtenBytes -= writtenBefore;
-      this.judge(freeBytes);
+      this.onMeasured(freeBytes);
     });
   }
 
-  private judge(freeBytes: number | null): void {
+  private onMeasured(freeBytes: number | null): void {
     this.free = freeBytes;
     // Keep the current state if the query failed. A failed write stops the process anyway.
     if (freeBytes === null) return;
@@ -89,7 +89,7 @@ export class DiskReserve {
     if (!this.low && freeBytes < reserveBytes + snapshotBytes) {
       this.low = true;
       log('error', 'free disk space is below the reserve; free up space or enlarge the disk', { freeBytes, reserveBytes, snapshotBytes });
-    } else if (this.low && freeBytes >= reserveBytes * RETURN_FACTOR + snapshotBytes) {
+    } else if (this.low && freeBytes >= reserveBytes * RECOVERY_FACTOR + snapshotBytes) {
       this.low = false;
       log('info', 'free disk space is above the reserve again', { freeBytes, reserveBytes, snapshotBytes });
     }

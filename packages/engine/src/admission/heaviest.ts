@@ -14,16 +14,16 @@ interface Count {
 }
 
 /** Counts requests by name in bounded memory. The most frequent names are always retained, each with an upper bound on its undercount. */
-export class Heaviest {
+export class HeavyHitters {
   readonly counts = new Map<string, Count>();
   /** The highest count of any evicted name. */
-  forgotten = 0;
+  maxEvictedCount = 0;
 
   add(name: string, isWrite: boolean, times: number, bytes: number, sessionId: number): void {
     let count = this.counts.get(name);
     if (count === undefined) {
-      if (this.counts.size >= NAMES_MAX) this.forgetHalf();
-      count = { reads: 0, writes: 0, bytes: 0, missed: this.forgotten, sessions: [] };
+      if (this.counts.size >= NAMES_MAX) this.evictHalf();
+      count = { reads: 0, writes: 0, bytes: 0, missed: this.maxEvictedCount, sessions: [] };
       this.counts.set(name, count);
     }
     if (isWrite) count.writes += times;
@@ -33,7 +33,7 @@ export class Heaviest {
   }
 
   /** Returns the names with the highest combined counts across `parts`. */
-  static top(parts: readonly Heaviest[], limit: number): TrafficShare[] {
+  static top(parts: readonly HeavyHitters[], limit: number): TrafficShare[] {
     const names = new Set(parts.flatMap(({ counts }) => [...counts.keys()]));
     return [...names]
       .map((name) => shareOf(name, parts))
@@ -41,20 +41,20 @@ export class Heaviest {
       .slice(0, limit);
   }
 
-  private forgetHalf(): void {
+  private evictHalf(): void {
     const weights = [...this.counts.values()].map(weight).sort((one, other) => one - other);
     const median = weights[weights.length >> 1] ?? 0;
     for (const [name, count] of this.counts) {
       if (weight(count) > median) continue;
       this.counts.delete(name);
-      this.forgotten = Math.max(this.forgotten, weight(count) + count.missed);
+      this.maxEvictedCount = Math.max(this.maxEvictedCount, weight(count) + count.missed);
     }
   }
 }
 
-function shareOf(name: string, parts: readonly Heaviest[]): TrafficShare {
+function shareOf(name: string, parts: readonly HeavyHitters[]): TrafficShare {
   const share = { name, reads: 0, writes: 0, requestBytes: 0, error: 0, sessionIds: [] as number[] };
-  for (const { counts, forgotten } of parts) {
+  for (const { counts, maxEvictedCount: forgotten } of parts) {
     const count = counts.get(name);
     share.reads += count?.reads ?? 0;
     share.writes += count?.writes ?? 0;

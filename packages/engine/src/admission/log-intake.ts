@@ -8,11 +8,11 @@ import type { DiskReserve } from './disk-reserve';
 const LEFT_SHARE_MIN = 1 / 2;
 const LEFT_SHARE_MIN_IN_NEED = 1 / 8;
 /** If the commit index stalls this long while entries are pending, the quorum is assumed to need this replica. */
-const STANDSTILL_MS = 1_000;
+const STALL_MS = 1_000;
 /** How long that assumption holds. By then the leader has announced the disk pressure. */
 const NEED_MS = 10_000;
 /** Hysteresis: appends resume at this multiple of the threshold. */
-const RETURN_FACTOR = 1.25;
+const RECOVERY_FACTOR = 1.25;
 
 export interface IntakeEvents {
   /** Called when the replica stops accepting appends and its state starts to become stale. */
@@ -21,10 +21,10 @@ export interface IntakeEvents {
   catchUp(done: () => void): void;
 }
 
-export interface IntakeParts extends IntakeEvents {
+export interface IntakeDeps extends IntakeEvents {
   readonly disk: Pick<DiskReserve, 'leftBytes' | 'reserveBytes' | 'spend'>;
   /** Returns true if the cluster accepts only deletions because of disk pressure. */
-  isClusterShort(): boolean;
+  isClusterLowOnDisk(): boolean;
   nowMs(): number;
   readonly log: Host['log'];
 }
@@ -43,17 +43,17 @@ export class LogIntake {
   /** True until the replica has caught up after a stop. It must not serve clients meanwhile. */
   isBehind = false;
 
-  constructor(private readonly parts: IntakeParts) {}
+  constructor(private readonly parts: IntakeDeps) {}
 
   /**
-   * Returns true if `bytes` may be written, and accounts for them. Called once per message. `inAll` is the space needed for the whole
+   * Returns true if `bytes` may be written, and accounts for them. Called once per message. `totalBytes` is the space needed for the whole
    * transfer, `lastIndex` the message's last log index, and `commitIndex` the leader's commit index.
    */
-  takes(bytes: number, inAll: number, lastIndex: number, commitIndex: number): boolean {
+  accepts(bytes: number, totalBytes: number, lastIndex: number, commitIndex: number): boolean {
     const { disk, log } = this.parts;
-    const left = disk.leftBytes - inAll;
-    if (left < this.leftMin()) {
-      this.lookForNeed(lastIndex, commitIndex);
+    const left = disk.leftBytes - totalBytes;
+    if (left < this.minFreeBytes()) {
+      this.detectStall(lastIndex, commitIndex);
       if (!this.stopped) {
         this.stopped = true;
         this.isBehind = true;
@@ -65,33 +65,33 @@ export class LogIntake {
       return false;
     }
     disk.spend(bytes);
-    if (this.stopped) this.goOn();
+    if (this.stopped) this.resume();
     return true;
   }
 
-  private lookForNeed(lastIndex: number, commitIndex: number): void {
+  private detectStall(lastIndex: number, commitIndex: number): void {
     const nowMs = this.parts.nowMs();
     this.refusedIndex = Math.max(this.refusedIndex, lastIndex);
     if (!this.stopped || commitIndex > this.commitIndex) {
       this.commitIndex = commitIndex;
       this.commitAtMs = nowMs;
-    } else if (this.refusedIndex > commitIndex && nowMs - this.commitAtMs >= STANDSTILL_MS) {
+    } else if (this.refusedIndex > commitIndex && nowMs - this.commitAtMs >= STALL_MS) {
       this.neededUntilMs = nowMs + NEED_MS;
     }
   }
 
-  private leftMin(): number {
-    const { disk, isClusterShort, nowMs } = this.parts;
+  private minFreeBytes(): number {
+    const { disk, isClusterLowOnDisk: isClusterShort, nowMs } = this.parts;
     const isNeeded = isClusterShort() || nowMs() < this.neededUntilMs;
-    return disk.reserveBytes * (isNeeded ? LEFT_SHARE_MIN_IN_NEED : LEFT_SHARE_MIN * (this.stopped ? RETURN_FACTOR : 1));
+    return disk.reserveBytes * (isNeeded ? LEFT_SHARE_MIN_IN_NEED : LEFT_SHARE_MIN * (this.stopped ? RECOVERY_FACTOR : 1));
   }
 
   /** A leader cannot be behind, so it resumes appending. */
   beginLeading(): void {
-    if (this.stopped) this.goOn();
+    if (this.stopped) this.resume();
   }
 
-  private goOn(): void {
+  private resume(): void {
     this.stopped = false;
     this.refusedIndex = 0;
     this.parts.log('info', 'disk space is available again; resuming replication');

@@ -3,14 +3,14 @@ import type { Host } from '../ports';
 import { cacheLimits } from './cache-budget';
 
 /** Hysteresis: writes are accepted again below this fraction of the limit. */
-const RETURN_SHARE = 0.95;
+const RECOVERY_SHARE = 0.95;
 /**
  * Limit for held memory, as a multiple of the memory limit. Held memory includes fragmentation: space freed by deletions can be reused only
  * by values of similar size. services/replica leaves headroom for it.
  */
 const HELD_SHARE_MAX = 1.15;
 /** Fixed allowance on top of that limit, because each size class has a partly filled 1 MiB slab. */
-const HELD_BESIDE_BYTES = 64 * 1024 * 1024;
+const HELD_EXTRA_BYTES = 64 * 1024 * 1024;
 /** Values above 128 KiB need one of a fixed number of handles. This many are reserved for in-flight writes. */
 const LARGE_VALUES_LEFT_MIN = 2_000;
 
@@ -38,7 +38,7 @@ export class MemoryLimit {
   }
 
   /** Must be called several times per second. services/replica leaves headroom for the writes between calls. */
-  look(): void {
+  poll(): void {
     const { maxBytes, log } = this.host;
     const memory = this.memoryAfterShrinking();
     this.liveBytes = memory.liveBytes;
@@ -49,10 +49,10 @@ export class MemoryLimit {
     const { largeValuesLeft } = memory;
     if (maxBytes === 0 && largeValuesLeft >= 2 * LARGE_VALUES_LEFT_MIN) return;
     const limit = maxBytes === 0 ? Infinity : maxBytes;
-    const share = this.isReached ? RETURN_SHARE : 1;
+    const share = this.isReached ? RECOVERY_SHARE : 1;
     const valuesLeftMin = this.isReached ? 2 * LARGE_VALUES_LEFT_MIN : LARGE_VALUES_LEFT_MIN;
     const isFull =
-      liveBytes >= limit * share || heldBytes >= limit * HELD_SHARE_MAX * share + HELD_BESIDE_BYTES || largeValuesLeft < valuesLeftMin;
+      liveBytes >= limit * share || heldBytes >= limit * HELD_SHARE_MAX * share + HELD_EXTRA_BYTES || largeValuesLeft < valuesLeftMin;
     if (isFull === this.isReached) return;
     this.isReached = isFull;
     const fields = { liveBytes, heldBytes, maxBytes };

@@ -1,12 +1,12 @@
 import { encodeOperation, type Operation } from '@grove/wire';
-import { TrafficShares } from './traffic-shares';
+import { TrafficSampler } from './traffic-shares';
 
 let nowMs = 0;
-let shares: TrafficShares;
+let shares: TrafficSampler;
 
 beforeEach(() => {
   nowMs = 1_000;
-  shares = new TrafficShares(() => nowMs);
+  shares = new TrafficSampler(() => nowMs);
 });
 
 const numberOf = { getData: 33, setData: 18, multi: 19, addAuth: 24 } as const;
@@ -26,7 +26,7 @@ test('counts every request by client and path at a low request rate', () => {
   }
   ask({ type: 'setData', path: '/two', data, version: null }, 'b:2', 8);
   ask({ type: 'multi', parts: [{ type: 'setData', path: '/two', data, version: null }] }, 'b:2', 9);
-  const { clients, paths, total, periodMs } = shares.tell(0);
+  const { clients, paths, total, periodMs } = shares.report(0);
   expect(clients.map(({ name, reads, writes, sessionIds }) => [name, reads, writes, sessionIds])).toEqual([
     ['a:1', 3, 0, [7]],
     ['b:2', 0, 2, [8, 9]],
@@ -40,7 +40,7 @@ test('counts every request by client and path at a low request rate', () => {
 
 test('does not report a credential as a path', () => {
   ask({ type: 'addAuth', credential: { scheme: 'digest', credential: Buffer.from('user:secret') } }, 'a:1');
-  expect(shares.tell(0).paths).toEqual([]);
+  expect(shares.report(0).paths).toEqual([]);
 });
 
 test('estimates heavy traffic accurately from a sample', () => {
@@ -49,7 +49,7 @@ test('estimates heavy traffic accurately from a sample', () => {
     nowMs += 0.005;
     read(n % 10 === 0 ? '/hot' : `/cold-${n % 19_997}`, n % 4 === 0 ? 'loud:1' : `quiet-${n % 300}:1`);
   }
-  const { clients, paths, total } = shares.tell(5);
+  const { clients, paths, total } = shares.report(5);
   expect(Math.abs(total.reads - 300_000)).toBeLessThan(10_000);
   expect(paths[0]?.name).toBe('/hot');
   expect(Math.abs((paths[0]?.reads ?? 0) - 30_000)).toBeLessThan(8_000);
@@ -62,9 +62,9 @@ test('drops old traffic from the report', () => {
   read('/old');
   nowMs += 40_000;
   read('/new');
-  expect(shares.tell(0).paths.map(({ name }) => name)).toEqual(['/old', '/new']);
+  expect(shares.report(0).paths.map(({ name }) => name)).toEqual(['/old', '/new']);
   nowMs += 40_000;
-  expect(shares.tell(0).paths.map(({ name }) => name)).toEqual(['/new']);
+  expect(shares.report(0).paths.map(({ name }) => name)).toEqual(['/new']);
   nowMs += 100_000;
-  expect(shares.tell(0).total.reads).toBe(0);
+  expect(shares.report(0).total.reads).toBe(0);
 });

@@ -2,20 +2,20 @@ import { pathOfOperation } from '@grove/wire';
 import type { Traffic, TrafficShare } from '@grove/wire';
 import type { Caller } from '../ports';
 import { isWrite } from './admission';
-import { Heaviest } from './heaviest';
-import { shortened } from '../log/shortened';
+import { HeavyHitters } from './heaviest';
+import { truncatePath } from '../log/shortened';
 
 /** Target sampling rate, independent of the request rate. */
-const LOOKS_PER_SECOND = 250;
+const SAMPLES_PER_SECOND = 250;
 /** How often the sampling interval is adjusted to the request rate. */
-const PACE_MS = 100;
+const ADJUST_INTERVAL_MS = 100;
 /** Length of a period. A report covers the current and the previous period. */
 const PERIOD_MS = 30_000;
-export const TOLD_MAX = 100;
+export const REPORT_LIMIT_MAX = 100;
 
 class Period {
-  readonly clients = new Heaviest();
-  readonly paths = new Heaviest();
+  readonly clients = new HeavyHitters();
+  readonly paths = new HeavyHitters();
   reads = 0;
   writes = 0;
   bytes = 0;
@@ -27,12 +27,12 @@ class Period {
  * Estimates the busiest clients and paths on this replica. Requests are sampled at random intervals, and each sample is weighted by its
  * interval. The estimates are unbiased, and an unsampled request costs one subtraction.
  */
-export class TrafficShares {
+export class TrafficSampler {
   /** Requests until the next sample, and the weight of that sample. */
   private left = 1;
-  private standsFor = 1;
+  private sampleWeight = 1;
   /** Mean sampling interval, in requests. */
-  private distance = 1;
+  private meanInterval = 1;
   private seed = 0x2545f491;
   private pacedMs: number;
   private sincePaced = 0;
@@ -47,17 +47,17 @@ export class TrafficShares {
   /** Counts a request. The operation is buffer[start, end), including its tag. */
   count(field: number, buffer: Uint8Array, start: number, end: number, sessionId: number, caller: Caller | undefined): void {
     this.left -= 1;
-    if (this.left <= 0) this.look(field, buffer, start, end, sessionId, caller);
+    if (this.left <= 0) this.sample(field, buffer, start, end, sessionId, caller);
   }
 
   /** Returns the top `limit` clients and paths. A limit of 0 means 20. */
-  tell(limit: number): Traffic {
-    this.turnPeriod();
+  report(limit: number): Traffic {
+    this.rotatePeriod();
     const { now, before } = this;
-    const most = Math.min(limit > 0 ? limit : 20, TOLD_MAX);
+    const most = Math.min(limit > 0 ? limit : 20, REPORT_LIMIT_MAX);
     const periods = before === null ? [now] : [before, now];
     const top = (kind: 'clients' | 'paths'): TrafficShare[] =>
-      Heaviest.top(
+      HeavyHitters.top(
         periods.map((period) => period[kind]),
         most,
       );
@@ -70,35 +70,35 @@ export class TrafficShares {
     };
   }
 
-  private look(field: number, buffer: Uint8Array, start: number, end: number, sessionId: number, caller: Caller | undefined): void {
-    const times = this.standsFor;
+  private sample(field: number, buffer: Uint8Array, start: number, end: number, sessionId: number, caller: Caller | undefined): void {
+    const times = this.sampleWeight;
     const bytes = (end - start) * times;
     const writes = isWrite(field);
-    this.turnPeriod();
+    this.rotatePeriod();
     const { now } = this;
     if (writes) now.writes += times;
     else now.reads += times;
     now.bytes += bytes;
     now.clients.add(caller?.address ?? '', writes, times, bytes, sessionId);
     const path = pathOfOperation(field, buffer, start, end);
-    if (path !== '') now.paths.add(shortened(path), writes, times, bytes, 0);
-    this.pace(times);
+    if (path !== '') now.paths.add(truncatePath(path), writes, times, bytes, 0);
+    this.adjustInterval(times);
   }
 
-  private pace(times: number): void {
+  private adjustInterval(times: number): void {
     this.sincePaced += times;
     const nowMs = this.nowMs();
     const passedMs = nowMs - this.pacedMs;
-    if (passedMs >= PACE_MS || this.sincePaced >= LOOKS_PER_SECOND * this.distance) {
-      this.distance = Math.max(1, (this.sincePaced * 1_000) / Math.max(1, passedMs) / LOOKS_PER_SECOND);
+    if (passedMs >= ADJUST_INTERVAL_MS || this.sincePaced >= SAMPLES_PER_SECOND * this.meanInterval) {
+      this.meanInterval = Math.max(1, (this.sincePaced * 1_000) / Math.max(1, passedMs) / SAMPLES_PER_SECOND);
       this.pacedMs = nowMs;
       this.sincePaced = 0;
     }
-    this.standsFor = this.distance <= 1 ? 1 : 1 + Math.floor(this.random() * 2 * (this.distance - 1));
-    this.left = this.standsFor;
+    this.sampleWeight = this.meanInterval <= 1 ? 1 : 1 + Math.floor(this.random() * 2 * (this.meanInterval - 1));
+    this.left = this.sampleWeight;
   }
 
-  private turnPeriod(): void {
+  private rotatePeriod(): void {
     const nowMs = this.nowMs();
     if (nowMs - this.now.startMs < PERIOD_MS) return;
     this.before = nowMs - this.now.startMs < 2 * PERIOD_MS ? this.now : null;

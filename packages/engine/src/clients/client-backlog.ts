@@ -7,7 +7,7 @@ import type { ClientSink } from '../ports';
  */
 const READ_AHEAD_BYTES = 2 * clientDrainedBytes;
 /** Each client may always have this many unread bytes, even if the shared backlog limit is reached. */
-const BACKLOG_BORNE_BYTES = 256 * 1024;
+const GUARANTEED_BACKLOG_BYTES = 256 * 1024;
 
 export interface BacklogLimits {
   readonly maxClientBacklogBytes: number;
@@ -42,9 +42,9 @@ export class ClientBacklog {
   }
 
   /** True if the client must be disconnected. The per-client limit shrinks as the shared backlog fills up. */
-  get isTooMuch(): boolean {
+  get isOverLimit(): boolean {
     const { maxClientBacklogBytes, maxBacklogBytes } = this.limits;
     const roomBytes = maxBacklogBytes - (this.sink.backlogOfAllBytes?.() ?? 0);
-    return this.sink.backlogBytes() > Math.min(maxClientBacklogBytes, Math.max(BACKLOG_BORNE_BYTES, roomBytes));
+    return this.sink.backlogBytes() > Math.min(maxClientBacklogBytes, Math.max(GUARANTEED_BACKLOG_BYTES, roomBytes));
   }
 }

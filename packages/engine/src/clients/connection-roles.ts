@@ -32,7 +32,7 @@ export interface SessionWatcher extends ClientConnection {
 /** A connection on which reads are executed and answered. */
 export interface ReadingConnection extends SessionWatcher, BufferedConnection {
   flush(): void;
-  sendGathered(): void;
+  sendBuffered(): void;
   endAfter(id: number): void;
 }
 

@@ -1,5 +1,5 @@
 import type { ReplicaId } from '@grove/raft';
-import type { SessionLife } from './session-life';
+import type { SessionManager } from './session-life';
 
 /** Clients treat the leader as lost after it has been silent for this many maximum election timeouts. */
 export const SILENT_ELECTION_TIMEOUTS = 2;
@@ -11,14 +11,14 @@ export const SILENT_ELECTION_TIMEOUTS = 2;
 export class KnownLeader {
   id: ReplicaId | null = null;
   /** True if this replica is the leader and knows the commit index of earlier terms. */
-  leadsReadily = false;
+  isReadyLeader = false;
   /** True once a leader has been known since startup. The first leader does not count as a leader change. */
-  hasKnownOne = false;
+  hasSeenLeader = false;
   /**
    * Monotonic time of the last Raft message from the leader. Other messages do not count, because a leader also replies to the session
    * reports of a removed replica.
    */
-  heardMs = 0;
+  lastContactMs = 0;
   /** When this replica lost its leader, or null while it has one. */
   private leaderlessSinceMs: number | null;
 
@@ -32,7 +32,7 @@ export class KnownLeader {
 
   /** True if clients have a leader, as of the last `evaluate` call. */
   get isServing(): boolean {
-    return this.id !== null && this.leaderlessSinceMs === null && (this.id !== this.replica || this.leadsReadily);
+    return this.id !== null && this.leaderlessSinceMs === null && (this.id !== this.replica || this.isReadyLeader);
   }
 
   /** Returns how long clients have had no leader as of the last `evaluate` call, or 0 if they have one. */
@@ -41,9 +41,9 @@ export class KnownLeader {
   }
 
   /** Re-evaluates whether there is a leader, and starts or ends read-only service accordingly. */
-  judge(nowMs: number, sessions: SessionLife): void {
-    const { id, heardMs, electionTimeoutMsMax } = this;
-    if (id === this.replica ? this.leadsReadily : id !== null && nowMs - heardMs <= SILENT_ELECTION_TIMEOUTS * electionTimeoutMsMax) {
+  evaluate(nowMs: number, sessions: SessionManager): void {
+    const { id, lastContactMs: heardMs, electionTimeoutMsMax } = this;
+    if (id === this.replica ? this.isReadyLeader : id !== null && nowMs - heardMs <= SILENT_ELECTION_TIMEOUTS * electionTimeoutMsMax) {
       this.leaderlessSinceMs = null;
       sessions.endReadOnly();
       return;

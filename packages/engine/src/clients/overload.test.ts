@@ -35,7 +35,7 @@ describe('ten thousand sessions', () => {
     const clients = Array.from({ length: SESSIONS }, () => new TestClient(made).open(follower, TIMEOUT_MS));
     let waiting = clients;
     const allStarted = (): boolean => {
-      waiting = waiting.filter((client) => client.told.length === 0);
+      waiting = waiting.filter((client) => client.received.length === 0);
       return waiting.length === 0;
     };
     until(made, TIMEOUT_MS, allStarted);
@@ -48,7 +48,7 @@ describe('ten thousand sessions', () => {
     made.replica(follower).crash();
     waiting = clients;
     for (const [at, client] of clients.entries()) {
-      client.told.length = 0;
+      client.received.length = 0;
       client.attach(at % 2 === 0 ? leader : 6 - leader - follower);
     }
     expect(until(made, TIMEOUT_MS, allStarted)).toBeLessThan(1_000);

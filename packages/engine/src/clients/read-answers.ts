@@ -9,7 +9,7 @@ import type { ReadingConnection, SessionWatcher } from './connection-roles';
 import { emptyAnswer } from './empty-answer';
 import type { SessionServices } from './session-services';
 import { OVER_BUDGET, changeWatches, hasRoomFor, isWatchOperation, setWatches } from './watch-operations';
-import type { Watching } from './watch-operations';
+import type { WatchContext } from './watch-operations';
 
 /** A frame is sent once it reaches this size, so large responses in one tick are split across frames. */
 export const FRAME_BYTES_MAX = 512 * 1024;
@@ -20,9 +20,9 @@ const EMPTY = new Uint8Array(0);
 const outcome: ReadOutcome = { code: 0, answer: EMPTY, rows: 0, watch: null };
 
 /** Executes one session's reads and registers their watches. `SessionReads` decides when each read runs. */
-export class ReadAnswers {
+export class ReadExecutor {
   /** The setWatches request at the head of the queue, if it spans several ticks. */
-  private setting: Generator<undefined, number> | null = null;
+  private pendingSetWatches: Generator<undefined, number> | null = null;
   private holdsApply = false;
 
   constructor(
@@ -57,7 +57,7 @@ export class ReadAnswers {
   }
 
   get isSettingWatches(): boolean {
-    return this.setting !== null;
+    return this.pendingSetWatches !== null;
   }
 
   /**
@@ -66,8 +66,8 @@ export class ReadAnswers {
    */
   setWatches(id: number, operation: Uint8Array): boolean {
     const { host, watcher } = this;
-    const setting = this.setting ?? this.begin(operation);
-    const step = setting.next();
+    const pendingSetWatches = this.pendingSetWatches ?? this.begin(operation);
+    const step = pendingSetWatches.next();
     // Clients do not surface a failure to restore one-shot watches. End the stream so that they reconnect to a replica that may have
     // capacity.
     if (step.value === OVER_BUDGET) watcher.end(ErrorCode.THROTTLEDOP, host.watchBudget.refusal);
@@ -80,11 +80,11 @@ export class ReadAnswers {
     }
     host.markDirty(watcher);
     if (step.done !== true) {
-      this.hold(setting);
+      this.hold(pendingSetWatches);
       return false;
     }
-    this.setting = null;
-    this.release(setting);
+    this.pendingSetWatches = null;
+    this.release(pendingSetWatches);
     this.answerWatches(id, OperationField.setWatches, step.value);
     return true;
   }
@@ -95,34 +95,34 @@ export class ReadAnswers {
   }
 
   /** Releases the watch reservation and the apply hold when the connection ends. */
-  giveUp(): void {
+  abort(): void {
     this.host.watchBudget.release(this.watcher);
-    if (this.setting !== null) this.release(this.setting);
-    this.setting = null;
+    if (this.pendingSetWatches !== null) this.release(this.pendingSetWatches);
+    this.pendingSetWatches = null;
   }
 
   private begin(operation: Uint8Array): Generator<undefined, number> {
-    const setting = setWatches(operation, this.watching(), this.replay(), this.host.readTurn, () => {
+    const pendingSetWatches = setWatches(operation, this.watching(), this.replay(), this.host.readTurn, () => {
       const { appliedZxid } = this.host.tree();
       this.watcher.bookmark(appliedZxid, encodeCursor(appliedZxid, WHOLE_ZXID), true);
     });
-    this.setting = setting;
-    return setting;
+    this.pendingSetWatches = pendingSetWatches;
+    return pendingSetWatches;
   }
 
-  private hold(setting: object): void {
+  private hold(pendingSetWatches: object): void {
     if (this.holdsApply) return;
     this.holdsApply = true;
-    this.host.holdApply(setting);
+    this.host.holdApply(pendingSetWatches);
   }
 
-  private release(setting: object): void {
+  private release(pendingSetWatches: object): void {
     if (!this.holdsApply) return;
     this.holdsApply = false;
-    this.host.releaseApply(setting);
+    this.host.releaseApply(pendingSetWatches);
   }
 
-  private watching(): Watching<SessionWatcher> {
+  private watching(): WatchContext<SessionWatcher> {
     const { watches, limits, logins, watchBudget: budget } = this.host;
     const { watcher } = this;
     return { tree: this.host.tree(), watches, watcher, reader: watcher.reader, logins, budget, maxWatches: limits.maxWatchesPerSession };
@@ -133,7 +133,7 @@ export class ReadAnswers {
     return new Replay(this.host.limits.maxClientBacklogBytes, (type, path, zxid, details) => {
       if (this.watcher.isEnded) return;
       this.builder.event(type, path, zxid, details);
-      if (this.builder.byteLength >= FRAME_BYTES_MAX) this.watcher.sendGathered();
+      if (this.builder.byteLength >= FRAME_BYTES_MAX) this.watcher.sendBuffered();
     }).emit;
   }
 

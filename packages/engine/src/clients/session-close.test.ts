@@ -95,7 +95,7 @@ describe('session expiry', () => {
     client.attach(leader);
     made.clock.run(5);
     decide();
-    made.letGo();
+    made.release();
     made.clock.until(() => client.generation === 2);
     made.untilConverged();
     made.clock.run(TIMEOUT_MS - 500);
@@ -119,7 +119,7 @@ describe('session expiry', () => {
       made.clock.until(() => client.confirmedMsAgo >= 0);
       expect(made.clock.nowMs - client.confirmedMsAgo).toBeLessThan(decidedMs);
     }
-    made.letGo();
+    made.release();
     made.clock.until(() => client.ended?.code === ErrorCode.SESSIONEXPIRED);
     made.assertHealthy();
   });

@@ -3,11 +3,11 @@ import { EntryKind, ErrorCode, OperationField, SessionResponseBuilder, encodeSes
 import type { EncodedEventDetails, RequestView, SessionRequestVisitor } from '@grove/wire';
 import { isWrite } from '../admission/admission';
 import type { CallerResult } from '../admission/caller';
-import { joined } from '../admission/logins';
+import { mergeIdentities } from '../admission/logins';
 import { withoutUnsetLimits } from '../admission/quota-limits';
 import { fixedLimits } from '../defaults';
 import type { EntryOwner } from '../log/forwarder';
-import type { Caller, ClientSink, SessionStream, StreamManner } from '../ports';
+import type { Caller, ClientSink, SessionStream, StreamOptions } from '../ports';
 import { encodeCursor } from '../watches/cursor';
 import { detailsBytes } from '../watches/event-details';
 import { ClientBacklog } from './client-backlog';
@@ -30,9 +30,9 @@ const NO_REQUEST = -3;
 /** Maximum encoded size of an event, including its cursor but not its path and values. */
 const EVENT_BYTES_MAX = 128;
 
-const NOT_READ = 'the client is not reading its responses';
-const NOBODY: readonly string[] = [];
-const OWN_MANNER: StreamManner = {};
+const CLIENT_NOT_READING = 'the client is not reading its responses';
+const NO_IDENTITIES: readonly string[] = [];
+const DEFAULT_OPTIONS: StreamOptions = {};
 
 /** Adds connection tracking to the services that a connection shares with its components. */
 export interface ConnectionHost extends SessionServices {
@@ -68,7 +68,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   private readonly start: SessionStart;
   /** ID of the request whose response ends the stream (a rejected credential), or NO_REQUEST. */
   private lastRequestId = NO_REQUEST;
-  private lastWords = '';
+  private authFailureMessage = '';
   private readonly login: SessionLogin;
   /** Frames received before the session started. */
   private early: HeldFrames | null = null;
@@ -98,20 +98,20 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     private readonly host: ConnectionHost,
     private readonly sink: ClientSink,
     readonly caller?: Caller,
-    private readonly manner: StreamManner = OWN_MANNER,
+    private readonly options: StreamOptions = DEFAULT_OPTIONS,
   ) {
     this.queue = new RequestQueue(host.requestMemory);
     this.held = new HeldFrames(host.requestMemory);
-    this.reader = this.readerOf(0, NOBODY);
-    this.login = new SessionLogin(host, this, manner);
+    this.reader = this.readerOf(0, NO_IDENTITIES);
+    this.login = new SessionLogin(host, this, options);
     this.start = new SessionStart(host, this);
-    this.writes = new SessionWrites(host, this, this.queue, manner.quotaWarnsOnly === true);
+    this.writes = new SessionWrites(host, this, this.queue, options.quotaWarnsOnly === true);
     this.backlog = new ClientBacklog(sink, host.limits, host);
     this.reads = new SessionReads(host, this, this.queue, this.builder, this.backlog);
   }
 
   private readerOf(sessionId: number, identities: readonly string[]): ReadCaller {
-    const { listBytesMax } = this.manner;
+    const { listBytesMax } = this.options;
     return { sessionId, identities, ...(listBytesMax !== undefined && { listBytesMax }) };
   }
 
@@ -120,8 +120,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   /** When the entry that starts the session was forwarded. */
-  get askedAtMs(): number {
-    return this.start.askedAtMs;
+  get requestedAtMs(): number {
+    return this.start.requestedAtMs;
   }
 
   get isLive(): boolean {
@@ -157,7 +157,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       this.early.push(frame);
       return;
     }
-    if (this.phase === 'live') this.host.reports.hear(this.sessionId);
+    if (this.phase === 'live') this.host.reports.recordActivity(this.sessionId);
     if (this.isSending) {
       this.held.push(frame);
       this.host.markDirty(this);
@@ -186,10 +186,10 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   private visit(frame: Uint8Array, visitor: SessionRequestVisitor): boolean {
-    if (this.isServed) this.login.judgeFrame();
-    const isWhole = visitSessionRequest(frame, visitor);
-    if (!isWhole) this.end(ErrorCode.MARSHALLINGERROR, 'the frame is not a SessionRequest');
-    return isWhole;
+    if (this.isServed) this.login.evaluateIfChanged();
+    const isValid = visitSessionRequest(frame, visitor);
+    if (!isValid) this.end(ErrorCode.MARSHALLINGERROR, 'the frame is not a SessionRequest');
+    return isValid;
   }
 
   /** Disconnects a client that never acknowledges responses. Stored responses are never dropped. */
@@ -215,9 +215,9 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   /** Called periodically. Disconnects the client if its reads have been paused for a full session timeout, or if its login has expired. */
-  judgeReader(nowMs: number): void {
-    if (this.backlog.isUnreadFor(this.timeoutMs, nowMs)) this.end(ErrorCode.THROTTLEDOP, NOT_READ);
-    else this.login.judge();
+  checkClient(nowMs: number): void {
+    if (this.backlog.isUnreadFor(this.timeoutMs, nowMs)) this.end(ErrorCode.THROTTLEDOP, CLIENT_NOT_READING);
+    else this.login.evaluate();
   }
 
   onOpen(timeoutMs: number, allowReadOnly: boolean): void {
@@ -274,7 +274,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       this.host.hostsReadOnly(this);
     } else {
       this.host.hosts(this);
-      this.host.reports.hear(started.sessionId);
+      this.host.reports.recordActivity(started.sessionId);
     }
     this.host.markDirty(this);
     this.takeEarly();
@@ -286,7 +286,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   onPing(id: number): void {
     if (!this.isServed) return;
-    this.builder.pong(id, this.host.events.toldZxid, this.confirmedMsAgo());
+    this.builder.pong(id, this.host.events.deliveredZxid, this.confirmedMsAgo());
     this.host.markDirty(this);
   }
 
@@ -339,9 +339,9 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     const onChecked = (result: CallerResult): void => {
       if (!result.ok && result.code === ErrorCode.AUTHFAILED) {
         this.lastRequestId = request.id;
-        this.lastWords = result.message;
+        this.authFailureMessage = result.message;
       }
-      if (this.phase === 'readOnly') this.believe(request, result);
+      if (this.phase === 'readOnly') this.addLocalIdentities(request, result);
       else this.forwardIdentities(request, result);
     };
     const credential = decodeCredential(frame, request.operationStart, request.operationEnd);
@@ -354,8 +354,8 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
    * clients resend it after reconnecting. An addAuth with a sequence number is rejected like any write, because its number could not be
    * recorded as used.
    */
-  private believe(request: RequestView, result: CallerResult): void {
-    const identities = joined(this.reader.identities, result.ok ? result.identities : NOBODY);
+  private addLocalIdentities(request: RequestView, result: CallerResult): void {
+    const identities = mergeIdentities(this.reader.identities, result.ok ? result.identities : NO_IDENTITIES);
     const fits = identities.length <= fixedLimits.maxIdentities;
     if (fits) this.reader = { ...this.reader, identities };
     this.login.onIdentities();
@@ -375,7 +375,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   private get waits(): boolean {
-    return this.manner.waitsForRoom === true;
+    return this.options.waitsForRoom === true;
   }
 
   private takeWrite(frame: Uint8Array, request: RequestView): void {
@@ -396,7 +396,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   /** Ends the stream if `id` is the request with the rejected credential. */
   endAfter(id: number): void {
-    if (id === this.lastRequestId) this.end(ErrorCode.AUTHFAILED, this.lastWords);
+    if (id === this.lastRequestId) this.end(ErrorCode.AUTHFAILED, this.authFailureMessage);
   }
 
   // Input from the replica.
@@ -411,7 +411,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
     if (this.phase === 'ended') return;
     if (requestId < 0) {
       const started = this.start.applied(requestId, zxid, outcome);
-      if (started !== null) this.begin(started, NOBODY);
+      if (started !== null) this.begin(started, NO_IDENTITIES);
       return;
     }
     if (this.queue.length === 0 || this.queue.headKind() !== QueuedKind.write) {
@@ -431,7 +431,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
       const refusedAt = outcome.repeated ? zxidOf(outcome.answer) : zxid;
       this.builder.failure(requestId, refusedAt, outcome.code, admission.reason(outcome.code), admission.retryAfterMs());
     } else if (outcome.code === ErrorCode.AUTHFAILED)
-      this.builder.failure(requestId, zxidOf(outcome.answer), outcome.code, this.lastWords, 0);
+      this.builder.failure(requestId, zxidOf(outcome.answer), outcome.code, this.authFailureMessage, 0);
     else if (wasRefused && outcome.code === ErrorCode.BADARGUMENTS)
       this.builder.failure(requestId, zxidOf(outcome.answer), outcome.code, this.host.admission.reason(outcome.code), 0);
     else this.builder.answer(requestId, outcome.answer);
@@ -508,7 +508,7 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   }
 
   /** Sends the buffered output without checking the backlog limit. */
-  sendGathered(): void {
+  sendBuffered(): void {
     this.isSending = true;
     this.sink.send(this.builder.take());
     this.isSending = false;
@@ -517,14 +517,14 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
   /** Sends the buffered output, and disconnects the client if its backlog exceeds the limit. */
   flush(): void {
     if (this.builder.byteLength === 0) return;
-    this.sendGathered();
-    if (this.phase !== 'ended' && this.backlog.isTooMuch) {
-      this.end(ErrorCode.THROTTLEDOP, NOT_READ);
+    this.sendBuffered();
+    if (this.phase !== 'ended' && this.backlog.isOverLimit) {
+      this.end(ErrorCode.THROTTLEDOP, CLIENT_NOT_READING);
     }
   }
 
   /** Discards the buffered output because it came from a diverged state. */
-  withhold(): void {
+  discardOutput(): void {
     if (this.builder.byteLength > 0) this.builder.take();
   }
 
@@ -540,12 +540,12 @@ export class SessionConnection implements SessionStream, EntryOwner, SessionRequ
 
   private release(): void {
     this.phase = 'ended';
-    this.start.takeBack();
+    this.start.withdraw();
     this.queue.clear();
     this.early?.clear();
     this.held.clear();
     this.host.watches.removeWatcher(this);
-    this.reads.giveUp();
+    this.reads.abort();
     this.host.dropped(this);
   }
 }

@@ -11,12 +11,12 @@ const EXPIRED_PER_ENTRY = 100;
 const EPHEMERALS_PER_ENTRY = 2_000;
 
 /** Owner for entries that the leader creates itself, which need no response. */
-const NOBODY: EntryOwner = {
+const NO_OWNER: EntryOwner = {
   onApplied: () => undefined,
   onOutcomeUnknown: () => undefined,
 };
 
-export interface SessionUpkeep {
+export interface SessionManagerDeps {
   readonly replica: ReplicaId;
   readonly forwarder: Forwarder;
   tree(): TreeApi;
@@ -31,7 +31,7 @@ export interface SessionUpkeep {
 /**
  * Tracks the sessions connected to this replica and reports their activity to the leader. On the leader, it also expires inactive sessions.
  */
-export class SessionLife {
+export class SessionManager {
   readonly reports = new SessionReports((id) => this.host.tree().session(id) !== undefined);
   private readonly expiry = new SessionExpiry();
   private readonly hosted = new Map<number, SessionConnection>();
@@ -40,7 +40,7 @@ export class SessionLife {
   private readonly readOnly = new Set<SessionConnection>();
   private leading = false;
 
-  constructor(private readonly host: SessionUpkeep) {}
+  constructor(private readonly host: SessionManagerDeps) {}
 
   startsOrReadsOnly(connection: SessionConnection): void {
     this.starting.add(connection);
@@ -76,10 +76,10 @@ export class SessionLife {
     this.starting.delete(connection);
     const older = this.hosted.get(connection.sessionId);
     this.hosted.set(connection.sessionId, connection);
-    if (older !== undefined && older !== connection) moved(older);
+    if (older !== undefined && older !== connection) endAsMoved(older);
     // The leader accepted the entry after it was requested. Using the request time never understates the confirmation's age, however late
     // this replica applies the entry.
-    this.reports.confirm(connection.sessionId, connection.askedAtMs);
+    this.reports.confirm(connection.sessionId, connection.requestedAtMs);
   }
 
   dropped(connection: SessionConnection): void {
@@ -114,7 +114,7 @@ export class SessionLife {
       case 'attached': {
         if (this.leading) this.attached(change.sessionId, origin);
         const connection = this.hosted.get(change.sessionId);
-        if (connection !== undefined && connection.generation < change.generation) moved(connection);
+        if (connection !== undefined && connection.generation < change.generation) endAsMoved(connection);
         return;
       }
       case 'ended':
@@ -180,7 +180,7 @@ export class SessionLife {
     const tree = this.host.tree();
     const payload = encodeSessionsExpired({ sessionIds, generations: sessionIds.map((id) => tree.session(id)?.generation ?? 0) });
     const entry = { kind: EntryKind.sessionExpire, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
-    this.host.forwarder.addWithdrawable(NOBODY, 0, entry, payload);
+    this.host.forwarder.addWithdrawable(NO_OWNER, 0, entry, payload);
   }
 
   /**
@@ -197,7 +197,7 @@ export class SessionLife {
   /** Disconnects clients that do not read their responses or whose login has expired. */
   endUnread(): void {
     const nowMs = this.host.nowMs();
-    for (const connection of [...this.hosted.values(), ...this.readOnly]) connection.judgeReader(nowMs);
+    for (const connection of [...this.hosted.values(), ...this.readOnly]) connection.checkClient(nowMs);
   }
 
   /** Resumes the requests that were waiting for event delivery. */
@@ -210,8 +210,8 @@ export class SessionLife {
   }
 
   /** Discards the buffered output of all connections. */
-  withholdAll(): void {
-    for (const connection of this.all()) connection.withhold();
+  discardAllOutput(): void {
+    for (const connection of this.all()) connection.discardOutput();
   }
 
   private all(): SessionConnection[] {
@@ -219,6 +219,6 @@ export class SessionLife {
   }
 }
 
-function moved(connection: SessionConnection): void {
+function endAsMoved(connection: SessionConnection): void {
   connection.end(ErrorCode.SESSIONMOVED, 'the session has moved to another connection');
 }

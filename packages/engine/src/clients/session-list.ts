@@ -23,7 +23,7 @@ export interface ListedReplica {
 export function listSessions(query: SessionsQuery, replica: ListedReplica): SessionsPage {
   const { tree } = replica;
   const limit = query.limit > 0 ? Math.min(query.limit, LISTED_MAX) : LISTED_MAX;
-  const ids = query.sessionId === 0 ? idsBehind(tree, query.afterSessionId, SEEN_SESSIONS_MAX) : [query.sessionId];
+  const ids = query.sessionId === 0 ? idsAfter(tree, query.afterSessionId, SEEN_SESSIONS_MAX) : [query.sessionId];
   const sessions: SessionDetails[] = [];
   let ephemerals = 0;
   let paths = 0;
@@ -43,10 +43,10 @@ export function listSessions(query: SessionsQuery, replica: ListedReplica): Sess
 }
 
 /** Returns the `max` lowest session IDs above `after`, in ascending order. */
-function idsBehind(tree: TreeApi, after: number, max: number): number[] {
+function idsAfter(tree: TreeApi, after: number, max: number): number[] {
   const ids: number[] = [];
   let bound = Infinity;
-  const settle = (): void => {
+  const sortAndTrim = (): void => {
     ids.sort((one, other) => one - other);
     ids.length = Math.min(ids.length, max);
   };
@@ -54,10 +54,10 @@ function idsBehind(tree: TreeApi, after: number, max: number): number[] {
     if (id <= after || id > bound) return;
     ids.push(id);
     if (ids.length < 2 * max) return;
-    settle();
+    sortAndTrim();
     bound = ids[max - 1] ?? Infinity;
   });
-  settle();
+  sortAndTrim();
   return ids;
 }
 

@@ -2,7 +2,7 @@ import type { PolicyView } from '@grove/tree';
 import { ErrorCode, type RequestView } from '@grove/wire';
 import type { CallerResult } from '../admission/caller';
 import { ANONYMOUS } from '../admission/logins';
-import type { Credential, StreamManner } from '../ports';
+import type { Credential, StreamOptions } from '../ports';
 import type { AuthenticatingConnection } from './connection-roles';
 import type { SessionServices } from './session-services';
 
@@ -21,7 +21,7 @@ export class SessionLogin {
   constructor(
     private readonly host: SessionServices,
     private readonly connection: AuthenticatingConnection,
-    private readonly manner: StreamManner,
+    private readonly options: StreamOptions,
   ) {}
 
   /** Authenticates the connection and its authorization header. Ends the stream on failure. */
@@ -37,7 +37,7 @@ export class SessionLogin {
   check(credential: Credential, then: (result: CallerResult) => void): void {
     const { connection } = this;
     this.isChecking = true;
-    this.host.logins.ofCredential(credential, connection.caller, this.manner, (result) => {
+    this.host.logins.ofCredential(credential, connection.caller, this.options, (result) => {
       const { waiting } = this;
       this.isChecking = false;
       this.waiting = [];
@@ -68,18 +68,18 @@ export class SessionLogin {
   }
 
   /** Re-evaluates the caller only if the result may have changed. */
-  judgeFrame(): void {
-    if (this.admittedBy !== this.host.tree().callers.policy) this.judge();
+  evaluateIfChanged(): void {
+    if (this.admittedBy !== this.host.tree().callers.policy) this.evaluate();
   }
 
   /** Ends the stream if the caller is no longer allowed. The session remains until its timeout and can be attached with a new token. */
-  judge(): void {
+  evaluate(): void {
     const { host, connection } = this;
     const principal = host.tree().callers.principalOf(connection.reader);
     this.admittedBy = principal.isAdmitted && principal.expiresAtMs === Infinity ? host.tree().callers.policy : undefined;
     this.anonymousSinceMs = principal.isAdmitted ? null : (this.anonymousSinceMs ?? host.nowMs());
     const isOverdue = this.anonymousSinceMs !== null && !this.isChecking && host.nowMs() - this.anonymousSinceMs > ANONYMOUS_MS_MAX;
-    const refusal = host.logins.lapseOf(principal) ?? (isOverdue ? ANONYMOUS : null);
+    const refusal = host.logins.expiryReasonOf(principal) ?? (isOverdue ? ANONYMOUS : null);
     if (refusal === null) return;
     host.logins.record('login', connection.reader, ErrorCode.AUTHFAILED);
     connection.end(ErrorCode.AUTHFAILED, refusal);

@@ -1,16 +1,16 @@
 import { ErrorCode, OperationField } from '@grove/wire';
 import type { RequestView, SessionResponseBuilder } from '@grove/wire';
-import { HOLDING_WORK_PER_TURN, HoldAllowance } from '../reads/read-turn';
+import { BLOCKING_WORK_PER_TURN, BlockingReadAllowance } from '../reads/read-turn';
 import type { WaitingReader } from '../reads/read-turn';
 import type { ClientBacklog } from './client-backlog';
 import type { ReadingConnection } from './connection-roles';
 import { emptyAnswer } from './empty-answer';
-import { FRAME_BYTES_MAX, ReadAnswers } from './read-answers';
+import { FRAME_BYTES_MAX, ReadExecutor } from './read-answers';
 import { QueuedKind } from './request-queue';
 import type { QueuedKindNumber, RequestQueue } from './request-queue';
 import type { SessionServices } from './session-services';
 
-const HOLDS_UP = 'too many reads are queued before a write in this session: wait for their responses before writing';
+const TOO_MANY_BLOCKING_READS = 'too many reads are queued before a write in this session: wait for their responses before writing';
 /** Beyond this many bytes of frames, a queued read copies its operation instead of keeping its whole frame alive. */
 const SHARED_FRAME_BYTES_MAX = 1024 * 1024;
 const EMPTY = new Uint8Array(0);
@@ -20,10 +20,10 @@ const EMPTY = new Uint8Array(0);
  * space in the client's backlog, and for this tick's read budget.
  */
 export class SessionReads implements WaitingReader {
-  private readonly answers: ReadAnswers;
-  private readonly mayHold = new HoldAllowance();
+  private readonly answers: ReadExecutor;
+  private readonly blockingAllowance = new BlockingReadAllowance();
   /** True while this session's reads block one of its writes, and therefore the apply loop. */
-  private holdsUp = false;
+  private blocksApply = false;
   private waitingForZxid = 0;
   /** Number of queued reads, and a time no earlier than the arrival of the oldest. */
   private waitingReads = 0;
@@ -36,7 +36,7 @@ export class SessionReads implements WaitingReader {
     private readonly builder: SessionResponseBuilder,
     private readonly backlog: ClientBacklog,
   ) {
-    this.answers = new ReadAnswers(host, connection, builder);
+    this.answers = new ReadExecutor(host, connection, builder);
   }
 
   take(frame: Uint8Array, request: RequestView): void {
@@ -117,8 +117,8 @@ export class SessionReads implements WaitingReader {
    * is applied. Returns false if they need another tick.
    */
   finishBeforeWrite(): boolean {
-    this.holdsUp = !this.drain(true);
-    return !this.holdsUp;
+    this.blocksApply = !this.drain(true);
+    return !this.blocksApply;
   }
 
   /**
@@ -161,8 +161,8 @@ export class SessionReads implements WaitingReader {
       }
       const field = this.queue.headField();
       // Reads that block the apply loop have their own budget, so that other reads cannot starve them.
-      const isSpent = all && field !== OperationField.setWatches ? workBeforeWrite >= HOLDING_WORK_PER_TURN : readTurn.isSpent;
-      const isRefused = isSpent && all && field !== OperationField.setWatches && this.mayHold.isSpent(this.host.nowMs());
+      const isSpent = all && field !== OperationField.setWatches ? workBeforeWrite >= BLOCKING_WORK_PER_TURN : readTurn.isSpent;
+      const isRefused = isSpent && all && field !== OperationField.setWatches && this.blockingAllowance.isSpent(this.host.nowMs());
       if (isSpent && !isRefused) {
         // Consecutive setWatches requests must see the same state. Otherwise a watch set by the first could deliver an event that the
         // second replays.
@@ -181,13 +181,13 @@ export class SessionReads implements WaitingReader {
       const start = this.queue.headStart();
       const end = this.queue.headEnd();
       this.queue.pop();
-      if (reads === 0) this.lookAtWait(kind, detail, field, frame, start, end);
+      if (reads === 0) this.reportIfSlow(kind, detail, field, frame, start, end);
       reads += 1;
-      if (isRefused) this.answerFailure(id, ErrorCode.THROTTLEDOP, HOLDS_UP);
+      if (isRefused) this.answerFailure(id, ErrorCode.THROTTLEDOP, TOO_MANY_BLOCKING_READS);
       else if (!isBehindSetWatches) {
         const work = this.read(id, field, frame, start, end);
         if (all) workBeforeWrite += work;
-        if (all || this.holdsUp) this.mayHold.spend(work);
+        if (all || this.blocksApply) this.blockingAllowance.spend(work);
       }
     }
     if (reads > 0) {
@@ -199,7 +199,7 @@ export class SessionReads implements WaitingReader {
   }
 
   /** Reports a slow read. Only the first read of a batch is checked, because it has waited longest. */
-  private lookAtWait(kind: number, minZxid: number, field: number, frame: Uint8Array, start: number, end: number): void {
+  private reportIfSlow(kind: number, minZxid: number, field: number, frame: Uint8Array, start: number, end: number): void {
     const { slow } = this.host;
     const ms = this.host.nowMs() - this.waitingSinceMs;
     if (ms < slow.slowMs) return;
@@ -248,9 +248,9 @@ export class SessionReads implements WaitingReader {
   }
 
   /** Cancels pending reads when the connection ends. */
-  giveUp(): void {
+  abort(): void {
     this.host.readTurn.forget(this);
-    this.answers.giveUp();
+    this.answers.abort();
   }
 
   /** Returns true if the client's backlog is full and reads must pause. */

@@ -2,7 +2,7 @@ import { SessionReports } from './session-reports';
 
 test('a confirmation is dated to when the report was sent', () => {
   const reports = new SessionReports(() => true);
-  reports.hear(7);
+  reports.recordActivity(7);
   const report = reports.take(100);
   expect(report.sessionIds).toEqual([7]);
   reports.onConfirmed(report.round, []);
@@ -11,7 +11,7 @@ test('a confirmation is dated to when the report was sent', () => {
 
 test('the sessions of a lost report are reported again', () => {
   const reports = new SessionReports(() => true);
-  reports.hear(7);
+  reports.recordActivity(7);
   reports.take(100);
   const second = reports.take(200);
   expect(second.sessionIds).toEqual([]);
@@ -22,7 +22,7 @@ test('the sessions of a lost report are reported again', () => {
 
 test('S33 sessions that the old leader did not confirm are reported to the new leader', () => {
   const reports = new SessionReports(() => true);
-  reports.hear(7);
+  reports.recordActivity(7);
   reports.take(100);
   reports.onLeaderChanged();
   expect(reports.take(200).sessionIds).toEqual([7]);
@@ -31,7 +31,7 @@ test('S33 sessions that the old leader did not confirm are reported to the new l
 test('a waiter is called when its session is confirmed or ends', () => {
   const reports = new SessionReports(() => true);
   const called: string[] = [];
-  reports.hear(7);
+  reports.recordActivity(7);
   reports.whenConfirmed(7, () => called.push('confirmed'));
   reports.onConfirmed(reports.take(100).round, []);
   reports.whenConfirmed(8, () => called.push('ended'));
@@ -42,7 +42,7 @@ test('a waiter is called when its session is confirmed or ends', () => {
 test('a confirmation for an ended session leaves no state behind', () => {
   const sessions = new Set([7]);
   const reports = new SessionReports((id) => sessions.has(id));
-  reports.hear(7);
+  reports.recordActivity(7);
   const report = reports.take(100);
   sessions.delete(7);
   reports.forget(7);
@@ -54,7 +54,7 @@ test('S34 a refused session keeps its old confirmation time, and its waiter is c
   const reports = new SessionReports(() => true);
   const called: number[] = [];
   for (const id of [7, 8]) {
-    reports.hear(id);
+    reports.recordActivity(id);
     reports.whenConfirmed(id, () => called.push(id));
   }
   reports.onConfirmed(reports.take(100).round, [8]);

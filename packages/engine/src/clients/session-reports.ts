@@ -12,7 +12,7 @@ interface Report {
  * to when the report was sent, so clients never underestimate its age.
  */
 export class SessionReports {
-  private heard = new Set<number>();
+  private active = new Set<number>();
   private readonly unanswered: Report[] = [];
   private readonly confirmedAtMs = new Map<number, number>();
   private readonly waiters = new Map<number, (() => void)[]>();
@@ -22,8 +22,8 @@ export class SessionReports {
   constructor(private readonly isSession: (sessionId: number) => boolean) {}
 
   /** Records activity from a session. */
-  hear(sessionId: number): void {
-    this.heard.add(sessionId);
+  recordActivity(sessionId: number): void {
+    this.active.add(sessionId);
   }
 
   /** Records that the leader knew the session to be alive at `atMs`. */
@@ -33,7 +33,7 @@ export class SessionReports {
   }
 
   forget(sessionId: number): void {
-    this.heard.delete(sessionId);
+    this.active.delete(sessionId);
     this.confirmedAtMs.delete(sessionId);
     this.wake(sessionId);
   }
@@ -45,7 +45,7 @@ export class SessionReports {
 
   /** Returns the time since the session was last active here, accurate to one report interval, or null if it never was. */
   silentMs(sessionId: number, nowMs: number): number | null {
-    if (this.heard.has(sessionId)) return 0;
+    if (this.active.has(sessionId)) return 0;
     const at = this.confirmedAtMs.get(sessionId);
     return at === undefined ? null : Math.max(0, nowMs - at);
   }
@@ -59,12 +59,12 @@ export class SessionReports {
 
   /** Builds the next report. An empty report is still sent, to show that this replica is alive. */
   take(nowMs: number): { round: number; sessionIds: readonly number[] } {
-    const sessionIds = [...this.heard];
-    this.heard = new Set();
+    const sessionIds = [...this.active];
+    this.active = new Set();
     const round = this.nextRound;
     this.nextRound += 1;
     this.unanswered.push({ round, sentAtMs: nowMs, sessionIds });
-    while (this.unanswered.length > ROUNDS_KEPT) this.giveUp(this.unanswered.shift());
+    while (this.unanswered.length > ROUNDS_KEPT) this.requeue(this.unanswered.shift());
     return { round, sessionIds };
   }
 
@@ -76,7 +76,7 @@ export class SessionReports {
       if (report === undefined || report.round > round) return;
       this.unanswered.shift();
       if (report.round < round) {
-        this.giveUp(report);
+        this.requeue(report);
         continue;
       }
       for (const id of report.sessionIds) {
@@ -84,7 +84,7 @@ export class SessionReports {
         if (this.isSession(id)) {
           if (refused.has(id)) {
             // Report it again, because it may have been reattached.
-            this.heard.add(id);
+            this.active.add(id);
             continue;
           }
           this.confirm(id, report.sentAtMs);
@@ -96,12 +96,12 @@ export class SessionReports {
 
   /** Requeues unconfirmed sessions for the report to the new leader. */
   onLeaderChanged(): void {
-    for (const report of this.unanswered.splice(0)) this.giveUp(report);
+    for (const report of this.unanswered.splice(0)) this.requeue(report);
   }
 
   /** Moves the sessions of a lost report into the next one. Activity may be reported late but is never dropped. */
-  private giveUp(report: Report | undefined): void {
-    for (const id of report?.sessionIds ?? []) this.heard.add(id);
+  private requeue(report: Report | undefined): void {
+    for (const id of report?.sessionIds ?? []) this.active.add(id);
   }
 
   private wake(sessionId: number): void {

@@ -1,12 +1,12 @@
 import type { TreeApi, WatchTableApi } from '@grove/tree';
 import type { Admission } from '../admission/admission';
-import type { Logins } from '../admission/logins';
+import type { Authenticator } from '../admission/logins';
 import type { RequestMemory } from '../admission/request-memory';
-import type { TrafficShares } from '../admission/traffic-shares';
+import type { TrafficSampler } from '../admission/traffic-shares';
 import type { Forwarder } from '../log/forwarder';
 import type { SlowRequests } from '../log/slow-requests';
 import type { ReadBarrier } from '../reads/read-barrier';
-import type { ReadTurn } from '../reads/read-turn';
+import type { ReadBudget } from '../reads/read-turn';
 import type { WatchBudget } from '../watches/watch-budget';
 import type { BufferedConnection, SessionWatcher } from './connection-roles';
 import type { SessionReports } from './session-reports';
@@ -25,13 +25,13 @@ export interface SessionServices {
   readonly forwarder: Forwarder;
   readonly slow: SlowRequests;
   readonly barrier: ReadBarrier;
-  readonly readTurn: ReadTurn;
+  readonly readTurn: ReadBudget;
   readonly reports: SessionReports;
   readonly watches: WatchTableApi<SessionWatcher>;
   readonly watchBudget: WatchBudget;
   readonly requestMemory: RequestMemory;
   /** Progress of event delivery for applied entries. */
-  readonly events: { readonly isPending: boolean; readonly toldZxid: number };
+  readonly events: { readonly isPending: boolean; readonly deliveredZxid: number };
   tree(): TreeApi;
   nowMs(): number;
   /** Returns the session timeout granted for a requested timeout. */
@@ -39,7 +39,7 @@ export interface SessionServices {
   /** Generates a session secret. */
   newSecret(): Uint8Array;
   hashSecret(secret: Uint8Array): Uint8Array;
-  readonly logins: Logins;
+  readonly logins: Authenticator;
   /** The superuser's digest identity, or an empty string if none is configured. */
   readonly superuser: string;
   /** Schedules a flush of the connection at the end of this tick. */
@@ -47,7 +47,7 @@ export interface SessionServices {
   /** Pauses the apply loop until `releaseApply`, so that work spanning several ticks sees a single state. */
   holdApply(holder: object): void;
   releaseApply(holder: object): void;
-  readonly shares: TrafficShares;
+  readonly shares: TrafficSampler;
   countReads(count: number): void;
   countWrite(): void;
   /** Counts the response to a write that `countWrite` counted. */

@@ -26,7 +26,7 @@ export interface StartedSession {
 /** Starts a stream's session with an open or attach entry, or read-only from local state if there is no leader. */
 export class SessionStart {
   /** When the open or attach entry was forwarded. */
-  askedAtMs = 0;
+  requestedAtMs = 0;
   private secret: Uint8Array = EMPTY;
   /** The session being attached, or 0 for an open. */
   private attachedId = 0;
@@ -99,12 +99,12 @@ export class SessionStart {
    * a closed connection.
    */
   private forward(kind: number, requestId: number, payload: Uint8Array): void {
-    this.askedAtMs = this.host.nowMs();
+    this.requestedAtMs = this.host.nowMs();
     const entry = { kind, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
     this.number = this.host.forwarder.addWithdrawable(this.connection, requestId, entry, payload, 'owner');
   }
 
-  takeBack(): void {
+  withdraw(): void {
     this.opened();
     if (this.number !== 0) this.host.forwarder.withdrawEntry(this.number);
     this.number = 0;
@@ -126,7 +126,7 @@ export class SessionStart {
     if (this.lastZxidSeen > tree.appliedZxid) return null;
     if (this.attachedId !== 0 && !tree.sessionSecretMatches(this.attachedId, this.host.hashSecret(this.secret))) return null;
     const session = this.attachedId === 0 ? undefined : tree.session(this.attachedId);
-    this.takeBack();
+    this.withdraw();
     this.secret = EMPTY;
     return {
       sessionId: this.attachedId,

@@ -2,7 +2,7 @@ import { EntryKind } from '@grove/wire';
 import type { RequestView } from '@grove/wire';
 import type { EntryOwner } from '../log/forwarder';
 import type { ClientConnection } from './connection-roles';
-import { keepsTooManyAnswers } from './kept-answers';
+import { hasTooManyStoredAnswers } from './kept-answers';
 import { QueuedKind } from './request-queue';
 import type { RequestQueue } from './request-queue';
 import type { SessionServices } from './session-services';
@@ -17,7 +17,7 @@ const WRITE_WINDOW_BYTES = 2 * 1024 * 1024;
 export class SessionWrites {
   private acknowledgedSequence = 0;
   /** Bytes forwarded but not yet applied. */
-  private underWayBytes = 0;
+  private inFlightBytes = 0;
 
   constructor(
     private readonly host: SessionServices,
@@ -27,7 +27,7 @@ export class SessionWrites {
   ) {}
 
   get isWindowFull(): boolean {
-    return this.underWayBytes >= WRITE_WINDOW_BYTES;
+    return this.inFlightBytes >= WRITE_WINDOW_BYTES;
   }
 
   acknowledge(sequence: number): void {
@@ -37,7 +37,7 @@ export class SessionWrites {
   /** Responses are part of the replicated state until the client acknowledges them. */
   get keepsTooManyAnswers(): boolean {
     const session = this.host.tree().session(this.owner.sessionId);
-    return session !== undefined && keepsTooManyAnswers(session, this.acknowledgedSequence);
+    return session !== undefined && hasTooManyStoredAnswers(session, this.acknowledgedSequence);
   }
 
   /** Forwards a write. A write rejected at admission is logged as a no-op so that it still consumes its sequence number (P8). */
@@ -45,7 +45,7 @@ export class SessionWrites {
     const { owner } = this;
     // A rejected write has no payload.
     const bytes = refusal === 0 ? end - start : 0;
-    this.underWayBytes += bytes;
+    this.inFlightBytes += bytes;
     this.queue.push(QueuedKind.write, request.id, 0, null, request.operationField, 0, bytes);
     this.host.forwarder.add(
       owner,
@@ -67,7 +67,7 @@ export class SessionWrites {
 
   /** Removes the applied write from the head of the queue. */
   popApplied(): void {
-    this.underWayBytes -= this.queue.headEnd();
+    this.inFlightBytes -= this.queue.headEnd();
     this.queue.pop();
   }
 }

@@ -59,7 +59,7 @@ describe('overload', () => {
     // The limit applies twice (waiting groups and unapplied log), plus one group and one block.
     expect(most).toBeGreaterThan(200_000);
     expect(most).toBeLessThan(2 * 200_000 + 256 * 1024 + 10_000 + 50_000);
-    made.letGo();
+    made.release();
     const answers = clients.map((client, at) => (asked[at] ?? []).map((id): TestAnswer => client.answerTo(id)));
     const done = answers.flat().filter(({ code }) => code === 0).length;
     const throttled = answers.flat().filter(({ code }) => code === ErrorCode.THROTTLEDOP);
@@ -131,9 +131,9 @@ describe('overload', () => {
     made.heal();
     made.clock.run(1_000);
     made.untilReady();
-    known.told.length = 0;
+    known.received.length = 0;
     known.attach(one);
-    made.clock.until(() => known.told.includes('started'));
+    made.clock.until(() => known.received.includes('started'));
     made.untilConverged();
     made.assertHealthy();
   });
@@ -324,7 +324,7 @@ describe('session lifecycle', () => {
       0,
       0,
     ]);
-    expect(client.told.slice(-4)).toEqual([never, linearizable, write, read].map((id) => `answer ${id}`));
+    expect(client.received.slice(-4)).toEqual([never, linearizable, write, read].map((id) => `answer ${id}`));
     // A read waits for a zxid that the cluster has reached but this replica has not.
     const elsewhere = new TestClient(made).open(leaderOf(made));
     const { zxid } = elsewhere.do(create('/c'));
@@ -403,7 +403,7 @@ describe('read-only', () => {
     const [host = 0] = followersOf(made);
     made.replica(leaderOf(made)).crash();
     const client = new TestClient(made).open(host, 10_000, true);
-    made.clock.until(() => client.told.includes('started'));
+    made.clock.until(() => client.received.includes('started'));
     expect(client.readOnly).toBe(false);
   });
 });
@@ -552,15 +552,15 @@ test.each([true, false])(
     made.clock.run(50);
     if (isKnown) givenUp.disconnect();
     const live = Object.assign(new TestClient(made), same, { nextSequence: 2 }).attach(other);
-    made.clock.until(() => live.told.includes('started'));
-    made.letGo();
+    made.clock.until(() => live.received.includes('started'));
+    made.release();
     made.clock.run(1_000);
     expect(live.ended).toBeNull();
     expect(live.do(create('/b')).code).toBe(0);
     if (!isKnown) expect(givenUp.ended?.code).toBe(ErrorCode.CONNECTIONLOSS);
     // A deliberate attach does take the session.
     const taker = Object.assign(new TestClient(made), same, { lastZxid: live.lastZxid }).attach(slow);
-    made.clock.until(() => taker.told.includes('started') && live.ended !== null);
+    made.clock.until(() => taker.received.includes('started') && live.ended !== null);
     expect(live.ended?.code).toBe(ErrorCode.SESSIONMOVED);
   },
 );

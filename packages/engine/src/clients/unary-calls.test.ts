@@ -4,14 +4,14 @@ import type { Operation } from '@grove/wire';
 import { Admission } from '../admission/admission';
 import { CallerIdentities } from '../admission/caller';
 import { RequestMemory } from '../admission/request-memory';
-import { Logins } from '../admission/logins';
-import { TrafficShares } from '../admission/traffic-shares';
+import { Authenticator } from '../admission/logins';
+import { TrafficSampler } from '../admission/traffic-shares';
 import { defaultEngineOptions } from '../defaults';
 import type { EntryOwner, Forwarder } from '../log/forwarder';
 import type { UnaryCall } from '../ports';
 import type { Clock } from '../ports';
 import type { ReadBarrier } from '../reads/read-barrier';
-import { READ_WORK_PER_TURN, ReadTurn } from '../reads/read-turn';
+import { READ_WORK_PER_TURN, ReadBudget } from '../reads/read-turn';
 import { SessionReports } from './session-reports';
 import { UnaryCalls } from './unary-calls';
 
@@ -43,7 +43,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
     ...sessions,
   } as unknown as TreeApi;
   const clock = { nowMs: 0 };
-  const readTurn = new ReadTurn(() => undefined);
+  const readTurn = new ReadBudget(() => undefined);
   const calls = new UnaryCalls({
     forwarder,
     barrier: { linearizable: () => undefined } as unknown as ReadBarrier,
@@ -57,7 +57,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
       () => false,
     ),
     requestMemory: new RequestMemory(defaultEngineOptions.maxBacklogBytes),
-    logins: new Logins(
+    logins: new Authenticator(
       new CallerIdentities(defaultEngineOptions),
       { clock: {} as Clock },
       { tree: () => tree, isFresh: () => true, catchUp: (then) => then() },
@@ -69,7 +69,7 @@ function setUp(sessions: { sessionSecretMatches?: () => boolean; session?: () =>
     isFresh: () => isFresh,
     isCutOff: () => false,
     hashSecret: (secret) => secret,
-    shares: new TrafficShares(() => clock.nowMs),
+    shares: new TrafficSampler(() => clock.nowMs),
     countReads: () => undefined,
     countWrite: () => undefined,
     countAnswer: () => undefined,

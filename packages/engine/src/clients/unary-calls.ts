@@ -2,9 +2,9 @@ import { openerMarkers } from '@grove/tree';
 import type { Outcome, ReadCaller, ReadOutcome, TreeApi } from '@grove/tree';
 import { ByteWriter, EntryKind, ErrorCode, OperationField, closeOperation, encodeSessionOpened } from '@grove/wire';
 import { isWrite } from '../admission/admission';
-import type { TrafficShares } from '../admission/traffic-shares';
+import type { TrafficSampler } from '../admission/traffic-shares';
 import type { Admission } from '../admission/admission';
-import type { Logins } from '../admission/logins';
+import type { Authenticator } from '../admission/logins';
 import { withoutUnsetLimits } from '../admission/quota-limits';
 import type { RequestMemory } from '../admission/request-memory';
 import type { EntryOwner, Forwarder } from '../log/forwarder';
@@ -12,14 +12,14 @@ import type { AnswerBytes, Caller, Credential, MembershipCall, SessionCredential
 import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/freshness';
 import type { ReadBarrier } from '../reads/read-barrier';
 import { readWork } from '../reads/read-turn';
-import type { ReadTurn } from '../reads/read-turn';
+import type { ReadBudget } from '../reads/read-turn';
 import { emptyAnswer } from './empty-answer';
 import type { SessionReports } from './session-reports';
 
 export interface UnaryServices {
   readonly forwarder: Forwarder;
   readonly barrier: ReadBarrier;
-  readonly readTurn: ReadTurn;
+  readonly readTurn: ReadBudget;
   readonly reports: SessionReports;
   readonly admission: Admission;
   readonly requestMemory: RequestMemory;
@@ -32,8 +32,8 @@ export interface UnaryServices {
   /** Returns true if the replica was caught up earlier but has no leader now. */
   isCutOff(): boolean;
   hashSecret(secret: Uint8Array): Uint8Array;
-  readonly logins: Logins;
-  readonly shares: TrafficShares;
+  readonly logins: Authenticator;
+  readonly shares: TrafficSampler;
   countReads(count: number): void;
   countWrite(): void;
   countAnswer(): void;
@@ -41,7 +41,7 @@ export interface UnaryServices {
 
 /** Maximum time that a call waits for a leader or a zxid. */
 const CALL_TIMEOUT_MS = 15_000;
-const SESSION_OVER = 'session not found, or wrong session secret';
+const SESSION_NOT_FOUND = 'session not found, or wrong session secret';
 
 const REQUEST_ID_BYTES = 16;
 /** Smaller reads are not charged to request memory; the limit on concurrent calls bounds them. */
@@ -64,10 +64,10 @@ type Opened = (result: SessionResult<{ sessionId: number; sessionSecret: Uint8Ar
 type Fail = (code: number, message: string, retryAfterMs?: number) => void;
 
 /** The consistency that a read requires. */
-export type WantedState = Pick<UnaryCall, 'sessionId' | 'linearizable' | 'minZxid' | 'allowReadOnly'>;
+export type ReadConsistency = Pick<UnaryCall, 'sessionId' | 'linearizable' | 'minZxid' | 'allowReadOnly'>;
 
 /** Requires a linearizable read. */
-export const NEWEST: WantedState = { sessionId: 0, linearizable: true, minZxid: 0 };
+export const LINEARIZABLE: ReadConsistency = { sessionId: 0, linearizable: true, minZxid: 0 };
 
 /** The parts of a call that go into its log entry. */
 interface Submission {
@@ -84,7 +84,7 @@ interface Pending {
   readonly applied: (zxid: number, outcome: Outcome) => void;
   readonly failed: Fail;
   /** Resubmits the call if its outcome is unknown. Set only if a request ID makes the call idempotent. */
-  readonly again: (() => void) | null;
+  readonly retry: (() => void) | null;
 }
 
 /** A local read that waits for the replica to catch up. */
@@ -136,31 +136,31 @@ export class UnaryCalls implements EntryOwner {
       fail(ErrorCode.BADARGUMENTS, `a request ID must be ${REQUEST_ID_BYTES} bytes long`);
       return;
     }
-    this.whoCalls(call, fail, ({ identities }) => {
+    this.resolveCaller(call, fail, ({ identities }) => {
       this.dispatch(call, field, identities, done, fail);
     });
   }
 
   /** Authenticates a call from its connection, its credentials and, if it names a session, the session's secret. */
-  whoCalls(
+  resolveCaller(
     call: SessionCredentials & Pick<MembershipCall, 'caller' | 'credentials' | 'isOwn'>,
     fail: (code: number, message: string) => void,
     then: (caller: ReadCaller) => void,
   ): void {
     const { logins } = this.host;
-    logins.ofCall(call.caller, call.credentials, (proven) => {
-      if (!proven.ok) {
-        fail(proven.code, proven.message);
+    logins.ofCall(call.caller, call.credentials, (authResult) => {
+      if (!authResult.ok) {
+        fail(authResult.code, authResult.message);
         return;
       }
-      const caller = { sessionId: call.sessionId, identities: proven.identities };
+      const caller = { sessionId: call.sessionId, identities: authResult.identities };
       const admit = (isKnown: boolean): void => {
         const refusal = isKnown && call.isOwn !== true ? logins.refusalOf(caller) : null;
-        if (!isKnown) fail(ErrorCode.SESSIONEXPIRED, SESSION_OVER);
+        if (!isKnown) fail(ErrorCode.SESSIONEXPIRED, SESSION_NOT_FOUND);
         else if (refusal !== null) fail(ErrorCode.AUTHFAILED, refusal);
         else {
           // Only an accepted call renews its session.
-          if (call.sessionId !== 0) this.host.reports.hear(call.sessionId);
+          if (call.sessionId !== 0) this.host.reports.recordActivity(call.sessionId);
           then(caller);
         }
       };
@@ -219,11 +219,11 @@ export class UnaryCalls implements EntryOwner {
       this.whenFresh(call, fail, () => {
         // The session may have ended since its secret was verified.
         if (call.sessionId !== 0 && host.tree().session(call.sessionId) === undefined) {
-          fail(ErrorCode.SESSIONEXPIRED, SESSION_OVER);
+          fail(ErrorCode.SESSIONEXPIRED, SESSION_NOT_FOUND);
           return;
         }
         const caller: ReadCaller = { sessionId: call.sessionId, identities };
-        this.inTurn(fail, () => {
+        this.withinReadBudget(fail, () => {
           const { readOutcome } = this;
           host.tree().read(call.operation, 0, call.operation.length, readOutcome, caller);
           host.readTurn.spend(readWork(readOutcome.rows, readOutcome.answer.length));
@@ -243,7 +243,7 @@ export class UnaryCalls implements EntryOwner {
   }
 
   /** Runs `then` in this tick if the read budget allows, otherwise in a later tick. */
-  private inTurn(fail: Fail, then: () => void): void {
+  private withinReadBudget(fail: Fail, then: () => void): void {
     const { readTurn, admission } = this.host;
     if (!readTurn.isSpent) {
       then();
@@ -274,7 +274,7 @@ export class UnaryCalls implements EntryOwner {
    * A session's read without `minZxid` waits for the leader's state, because the session may have seen newer state on another replica (P4).
    * A replica without a leader serves the other non-linearizable reads from local state.
    */
-  whenFresh(wanted: WantedState, fail: Fail, then: () => void): void {
+  whenFresh(wanted: ReadConsistency, fail: Fail, then: () => void): void {
     const { linearizable, minZxid, allowReadOnly = false } = wanted;
     if (!linearizable && minZxid <= this.host.tree().appliedZxid) {
       const mayBeBehind = wanted.sessionId === 0 || minZxid > 0;
@@ -322,11 +322,11 @@ export class UnaryCalls implements EntryOwner {
   private submit(submission: Submission, applied: (zxid: number, outcome: Outcome) => void, failed: Fail, deadlineMs?: number): void {
     const deadline = deadlineMs ?? this.host.nowMs() + CALL_TIMEOUT_MS;
     const mayRepeat = (submission.requestId?.length ?? 0) > 0;
-    const again = (): void => {
+    const retry = (): void => {
       this.submit(submission, applied, failed, deadline);
     };
-    const id = this.add(applied, failed, deadline, mayRepeat ? again : null);
-    const { kind, sessionId, operation, requestId = NO_BYTES, caller = NOBODY } = submission;
+    const id = this.add(applied, failed, deadline, mayRepeat ? retry : null);
+    const { kind, sessionId, operation, requestId = NO_BYTES, caller = NO_IDENTITIES } = submission;
     const entry = { kind, sessionId, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0, requestId, caller };
     this.host.forwarder.add(this, id, entry, operation, 0, operation.length);
   }
@@ -345,7 +345,7 @@ export class UnaryCalls implements EntryOwner {
       done(false);
       return;
     }
-    this.whenFresh(NEWEST, failed, () => {
+    this.whenFresh(LINEARIZABLE, failed, () => {
       done(this.host.tree().sessionSecretMatches(credentials.sessionId, hash));
     });
   }
@@ -355,7 +355,7 @@ export class UnaryCalls implements EntryOwner {
     credentials: readonly Credential[],
     done: (result: SessionResult<readonly string[]>) => void,
   ): void {
-    this.whoCalls(
+    this.resolveCaller(
       { sessionId: 0, sessionSecret: NO_BYTES, credentials, ...(caller !== undefined && { caller }) },
       (code, message) => done({ ok: false, code, message }),
       ({ identities }) => done({ ok: true, value: identities }),
@@ -408,7 +408,7 @@ export class UnaryCalls implements EntryOwner {
     done: (result: SessionResult<{ confirmedMsAgo: number; timeoutMs: number; zxid: number }>) => void,
   ): void {
     const expired = (): void => {
-      done({ ok: false, code: ErrorCode.SESSIONEXPIRED, message: SESSION_OVER });
+      done({ ok: false, code: ErrorCode.SESSIONEXPIRED, message: SESSION_NOT_FOUND });
     };
     const answer = (): void => {
       const session = this.host.tree().session(credentials.sessionId);
@@ -433,7 +433,7 @@ export class UnaryCalls implements EntryOwner {
         failed(ErrorCode.AUTHFAILED, refusal);
         return;
       }
-      this.host.reports.hear(credentials.sessionId);
+      this.host.reports.recordActivity(credentials.sessionId);
       if (this.host.reports.confirmedAt(credentials.sessionId) !== undefined) {
         answer();
         return;
@@ -457,7 +457,7 @@ export class UnaryCalls implements EntryOwner {
       credentials,
       (known) => {
         if (known) this.terminateSession(credentials.sessionId, done);
-        else done({ ok: false, code: ErrorCode.SESSIONEXPIRED, message: SESSION_OVER });
+        else done({ ok: false, code: ErrorCode.SESSIONEXPIRED, message: SESSION_NOT_FOUND });
       },
       (code, message) => done({ ok: false, code, message }),
     );
@@ -481,7 +481,7 @@ export class UnaryCalls implements EntryOwner {
   onOutcomeUnknown(requestId: number): void {
     const call = this.settle(requestId);
     if (call === null) return;
-    if (call.again !== null) call.again();
+    if (call.retry !== null) call.retry();
     else call.failed(ErrorCode.OUTCOMEUNKNOWN, 'the replica installed a snapshot; the write may or may not have been applied');
   }
 
@@ -518,11 +518,11 @@ export class UnaryCalls implements EntryOwner {
     applied: (zxid: number, outcome: Outcome) => void,
     failed: Fail,
     deadlineMs = this.host.nowMs() + CALL_TIMEOUT_MS,
-    again: (() => void) | null = null,
+    retry: (() => void) | null = null,
   ): number {
     const id = this.nextId;
     this.nextId += 1;
-    this.pending.set(id, { deadlineMs, applied, failed, again });
+    this.pending.set(id, { deadlineMs, applied, failed, retry });
     return id;
   }
 
@@ -553,4 +553,4 @@ function failedAnswer(zxid: number, code: number, message: string, retryAfterMs:
 /** Marks a pending call as a read, which has no effect and can be retried on another replica. */
 const NOT_LOGGED = (): void => undefined;
 const NO_BYTES = new Uint8Array(0);
-const NOBODY: readonly string[] = [];
+const NO_IDENTITIES: readonly string[] = [];

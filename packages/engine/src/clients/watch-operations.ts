@@ -1,8 +1,8 @@
 import type { ReadCaller, TreeApi, WatchKind, WatchTableApi } from '@grove/tree';
 import { ErrorCode, OperationField } from '@grove/wire';
-import type { Logins } from '../admission/logins';
-import type { ReadTurn } from '../reads/read-turn';
-import { sees } from '../watches/event-sight';
+import type { Authenticator } from '../admission/logins';
+import type { ReadBudget } from '../reads/read-turn';
+import { isVisible } from '../watches/event-sight';
 import type { WatchBudget } from '../watches/watch-budget';
 import { rearm } from '../watches/watch-rearm';
 import type { Emit } from '../watches/watch-rearm';
@@ -20,12 +20,12 @@ export function isWatchOperation(field: number): boolean {
 }
 
 /** The state and limits needed to change one session's watches. */
-export interface Watching<W> {
+export interface WatchContext<W> {
   readonly tree: TreeApi;
   readonly watches: WatchTableApi<W>;
   readonly watcher: W;
   readonly reader: ReadCaller;
-  readonly logins: Logins;
+  readonly logins: Authenticator;
   readonly maxWatches: number;
   readonly budget: WatchBudget;
 }
@@ -52,9 +52,9 @@ export const OVER_BUDGET = 1;
  */
 export function* setWatches<W>(
   operation: Uint8Array,
-  watching: Watching<W>,
+  watching: WatchContext<W>,
   emit: Emit,
-  turn: Pick<ReadTurn, 'isSpent' | 'spend'>,
+  turn: Pick<ReadBudget, 'isSpent' | 'spend'>,
   onAccessChanged: () => void,
 ): Generator<undefined, number, undefined> {
   const { tree, watches, watcher } = watching;
@@ -69,14 +69,14 @@ export function* setWatches<W>(
 }
 
 /** Executes addWatch, removeWatches or checkWatches and returns an ErrorCode. */
-export function changeWatches<W>(field: number, operation: Uint8Array, watching: Watching<W>): number {
+export function changeWatches<W>(field: number, operation: Uint8Array, watching: WatchContext<W>): number {
   const { tree, watches, watcher } = watching;
   switch (field) {
     case OperationField.addWatch: {
       const request = decodeAddWatch(operation);
       if (request === null) return ErrorCode.MARSHALLINGERROR;
       if (request === 'badMode' || !tree.isValidPath(request.path)) return ErrorCode.BADARGUMENTS;
-      if (!sees(tree, watching.reader, request.path, false)) {
+      if (!isVisible(tree, watching.reader, request.path, false)) {
         watching.logins.record('addWatch', watching.reader, ErrorCode.NOAUTH, request.path);
         return ErrorCode.NOAUTH;
       }

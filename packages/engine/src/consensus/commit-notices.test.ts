@@ -1,5 +1,5 @@
 import type { Message } from '@grove/raft';
-import { CommitNotices, isCommitNotice, UNHURRIED_MS } from './commit-notices';
+import { CommitNotices, isCommitNotice, NOTICE_DELAY_MS_MAX } from './commit-notices';
 
 type Heartbeat = Extract<Message, { type: 'heartbeat' }>;
 type Append = Extract<Message, { type: 'append' }>;
@@ -64,13 +64,13 @@ describe('a follower with no waiting clients', () => {
     notices.onReport(2, true);
     notices.add(2, notice(7), 100);
     notices.add(3, notice(7), 100);
-    expect(endOfTurn(notices, 100)).toEqual({ sent: [[3, 7]], dueMs: 100 + UNHURRIED_MS });
+    expect(endOfTurn(notices, 100)).toEqual({ sent: [[3, 7]], dueMs: 100 + NOTICE_DELAY_MS_MAX });
     // No new notice, so no flush is needed.
     expect(notices.isWaiting).toBe(false);
     // A later commit does not extend the delay.
     notices.add(2, notice(8), 103);
-    expect(endOfTurn(notices, 103)).toEqual({ sent: [], dueMs: 100 + UNHURRIED_MS });
-    expect(endOfTurn(notices, 100 + UNHURRIED_MS)).toEqual({ sent: [[2, 8]], dueMs: null });
+    expect(endOfTurn(notices, 103)).toEqual({ sent: [], dueMs: 100 + NOTICE_DELAY_MS_MAX });
+    expect(endOfTurn(notices, 100 + NOTICE_DELAY_MS_MAX)).toEqual({ sent: [[2, 8]], dueMs: null });
     notices.add(2, notice(9), 200);
     notices.carriedBy(2, append(9));
     expect(endOfTurn(notices, 300)).toEqual({ sent: [], dueMs: null });

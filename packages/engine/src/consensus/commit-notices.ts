@@ -4,7 +4,7 @@ type Heartbeat = Extract<Message, { type: 'heartbeat' }>;
 type Append = Extract<Message, { type: 'append' }>;
 
 /** Maximum delay of a commit notice that no client is waiting for. An append within this time replaces the notice. */
-export const UNHURRIED_MS = 5;
+export const NOTICE_DELAY_MS_MAX = 5;
 /** For this long after a follower forwards a write, its clients are assumed to be waiting for commits. */
 const FORWARDED_MS = 1_000;
 
@@ -29,7 +29,7 @@ interface Waiting {
 export class CommitNotices {
   private readonly notices = new Map<ReplicaId, Waiting>();
   /** Followers that have reported that no client waits for commits. Older versions never report this. */
-  private readonly unhurried = new Set<ReplicaId>();
+  private readonly delayable = new Set<ReplicaId>();
   private readonly forwardedAtMs = new Map<ReplicaId, number>();
   private isNew = false;
 
@@ -50,9 +50,9 @@ export class CommitNotices {
   }
 
   /** Records whether a follower's notices may be delayed. */
-  onReport(from: ReplicaId, isUnhurried: boolean): void {
-    if (isUnhurried) this.unhurried.add(from);
-    else this.unhurried.delete(from);
+  onReport(from: ReplicaId, isDelayable: boolean): void {
+    if (isDelayable) this.delayable.add(from);
+    else this.delayable.delete(from);
   }
 
   /** Records that a follower has forwarded a write. */
@@ -65,7 +65,7 @@ export class CommitNotices {
     this.isNew = false;
     let dueMs: number | null = null;
     for (const [to, { notice, sinceMs }] of [...this.notices]) {
-      const untilMs = sinceMs + UNHURRIED_MS;
+      const untilMs = sinceMs + NOTICE_DELAY_MS_MAX;
       if (this.mayWait(to, nowMs) && nowMs < untilMs) {
         dueMs = dueMs === null ? untilMs : Math.min(dueMs, untilMs);
         continue;
@@ -86,13 +86,13 @@ export class CommitNotices {
   /** Resets all state on a role change, because follower reports apply to one term. */
   clear(): void {
     this.notices.clear();
-    this.unhurried.clear();
+    this.delayable.clear();
     this.forwardedAtMs.clear();
     this.isNew = false;
   }
 
   /** Returns true if no client of this follower is waiting for commits. */
   mayWait(to: ReplicaId, nowMs: number): boolean {
-    return this.unhurried.has(to) && nowMs - (this.forwardedAtMs.get(to) ?? -Infinity) >= FORWARDED_MS;
+    return this.delayable.has(to) && nowMs - (this.forwardedAtMs.get(to) ?? -Infinity) >= FORWARDED_MS;
   }
 }

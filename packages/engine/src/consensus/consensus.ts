@@ -5,7 +5,7 @@ import type { LogStore } from '@grove/storage';
 import type { Clock, Host, PeerTransport, TimerHandle } from '../ports';
 import { CommitNotices, isCommitNotice } from './commit-notices';
 import { encodeRaftMessage } from './peer-codec';
-import type { DigestNews } from './peer-codec';
+import type { DigestReport } from './peer-codec';
 import { SpareFollowers } from './spare-followers';
 
 /** Callbacks on the write path. */
@@ -19,7 +19,7 @@ export interface LogEvents {
   /** Requests a call to `sendCommitNotices` at the end of this tick. */
   onCommitNotices(): void;
   /** Returns true if no local client has a write in flight and no write is waiting for a block. */
-  isOnlyAwaitedElsewhere(): boolean;
+  hasOnlyRemoteWaiters(): boolean;
 }
 
 /** Consensus callbacks outside the write path. */
@@ -31,7 +31,7 @@ export interface ConsensusEvents {
   onLoadChunk(peer: ReplicaId, lastIndex: number, chunk: number): void;
   onInstallSnapshot(from: ReplicaId, meta: SnapshotMeta): void;
   /** Returns the digest information to piggyback on the next heartbeat. */
-  digestNews(): DigestNews;
+  digestNews(): DigestReport;
 }
 
 type Append = Extract<Message, { type: 'append' }>;
@@ -43,7 +43,7 @@ interface HeldMessage {
 }
 
 /** A timer that fires this late indicates that the event loop was blocked. */
-const LATE_TURN_MS = 20;
+const LATE_TIMER_MS = 20;
 
 /**
  * Drives the Raft core and executes its effects in order: log writes, messages and timers.
@@ -89,7 +89,7 @@ export class Consensus {
   /** Feeds one input to Raft. A re-entrant call is queued until the current effects have been executed. */
   step(input: Input): void {
     if (this.stopped) return;
-    if (input.type === 'message') this.spares.hear(input.from, input.message);
+    if (input.type === 'message') this.spares.onMessage(input.from, input.message);
     this.inputs.push(input);
     if (this.running) return;
     this.running = true;
@@ -122,7 +122,7 @@ export class Consensus {
    * Messages that depend on the write still wait in `held`.
    */
   private performAll(effects: readonly Effect[]): void {
-    if (effects[0]?.type === 'commit' && effects.length > 1 && this.blocks.isOnlyAwaitedElsewhere() && this.noticesFirst(effects)) return;
+    if (effects[0]?.type === 'commit' && effects.length > 1 && this.blocks.hasOnlyRemoteWaiters() && this.noticesFirst(effects)) return;
     let persist: Effect | null = null;
     for (const effect of effects) {
       if (persist !== null && effect.type !== 'send') {
@@ -286,7 +286,7 @@ export class Consensus {
       const lateMs = this.clock.nowMs() - this.timerDueMs;
       // After the event loop was blocked, read the sockets before checking timeouts. Otherwise a pause of this process would look like a
       // failure of its peers.
-      if (lateMs > LATE_TURN_MS) {
+      if (lateMs > LATE_TIMER_MS) {
         this.clock.defer(() => {
           this.tick();
         });

@@ -1,9 +1,9 @@
 import type { ClusterConfig } from '@grove/raft';
 import { encodeConfig } from '@grove/storage';
-import { FORMED_LINEAGE } from '@grove/wire';
+import { BOOTSTRAP_LINEAGE } from '@grove/wire';
 import { defaultEngineOptions } from '../defaults';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
-import { Formation } from './formation';
+import { Bootstrap } from './formation';
 
 const member = (id: number, host = `r${id}`) => ({
   id,
@@ -16,7 +16,7 @@ const member = (id: number, host = `r${id}`) => ({
 function formation(replica: number, named: readonly number[]) {
   const formed: ClusterConfig[] = [];
   const peers: ReadonlyMap<number, string>[] = [];
-  const made = new Formation(
+  const made = new Bootstrap(
     { ...defaultEngineOptions, replica, initialMembers: named.map((id) => member(id)) },
     `new-${replica}`,
     true,
@@ -43,7 +43,7 @@ function formation(replica: number, named: readonly number[]) {
       version,
       challenge: 0,
       featureLevel: 0,
-      lineage: FORMED_LINEAGE,
+      lineage: BOOTSTRAP_LINEAGE,
     });
   };
   const heard = (id: number): void => {
@@ -114,7 +114,7 @@ test('--form is ignored with a warning if data exists or other members are liste
   made.replica(2).crash();
   made.replica(2).start();
   made.untilReady();
-  const ignored = made.replica(2).said.filter((line) => line.includes('--form is ignored'));
+  const ignored = made.replica(2).logLines.filter((line) => line.includes('--form is ignored'));
   expect(ignored.map((line) => line.includes('already belongs to a cluster'))).toEqual([false, true]);
   made.assertHealthy();
 });

@@ -1,13 +1,13 @@
-import { FORMED_LINEAGE } from '@grove/wire';
+import { BOOTSTRAP_LINEAGE } from '@grove/wire';
 import type { Lineage } from '@grove/wire';
-import type { PeerIdentity, PeerStanding } from '../ports';
+import type { PeerIdentity, PeerStatus } from '../ports';
 
 /**
  * Compares the cluster IDs of this replica and a peer. A cluster gets a new ID when it is recovered or restored; otherwise lost members
  * could return with old data, form a quorum and overwrite the recovered state. Returns null if the IDs match or either side has no cluster
  * yet.
  */
-export function standingByLineage(own: Lineage | null, { lineage = FORMED_LINEAGE }: PeerIdentity): PeerStanding | null {
+export function statusByLineage(own: Lineage | null, { lineage = BOOTSTRAP_LINEAGE }: PeerIdentity): PeerStatus | null {
   if (own === null || lineage === null || own.clusterId === lineage.clusterId) return null;
   return own.earlierClusterIds.includes(lineage.clusterId) ? 'superseded' : 'foreign';
 }

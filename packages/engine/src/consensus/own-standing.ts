@@ -1,7 +1,7 @@
 import type { ReplicaId } from '@grove/raft';
-import type { Host, PeerStanding } from '../ports';
+import type { Host, PeerStatus } from '../ports';
 
-export interface OwnProcess extends Pick<Host, 'log' | 'fatal'> {
+export interface OwnStatusDeps extends Pick<Host, 'log' | 'fatal'> {
   readonly replica: ReplicaId;
   /** Returns this replica's address in the membership, or null if it is not a member. */
   address(): string | null;
@@ -9,9 +9,9 @@ export interface OwnProcess extends Pick<Host, 'log' | 'fatal'> {
 }
 
 /** Grace period for DNS updates and for a peer's listener to start. */
-const SAY_AFTER_MS = 3_000;
+const WARN_AFTER_MS = 3_000;
 
-const whyNot: { readonly [Standing in PeerStanding]?: string } = {
+const warnings: { readonly [Standing in PeerStatus]?: string } = {
   other:
     'another process with a different data directory is running at the registered address of this replica; stop one of the two, and empty its data directory if it should rejoin',
   unreached:
@@ -25,22 +25,22 @@ const whyNot: { readonly [Standing in PeerStanding]?: string } = {
  * Acts on the status that peers report for this process. A process cannot detect on its own that its data directory is a copy or was rolled
  * back.
  */
-export class OwnStanding {
+export class OwnStatusMonitor {
   /** The latest status from each peer. It is kept while the peer is down, because the peer may accept this process again. */
-  private readonly words = new Map<ReplicaId, { readonly standing: PeerStanding; readonly sinceMs: number; isSaid: boolean }>();
+  private readonly reports = new Map<ReplicaId, { readonly standing: PeerStatus; readonly sinceMs: number; isLogged: boolean }>();
 
   /** Peers that have accepted this process since it started. */
-  private readonly countedBy = new Set<ReplicaId>();
+  private readonly acceptedBy = new Set<ReplicaId>();
 
-  constructor(private readonly host: OwnProcess) {}
+  constructor(private readonly host: OwnStatusDeps) {}
 
-  hear(peer: ReplicaId, standing: PeerStanding): void {
+  onPeerReport(peer: ReplicaId, standing: PeerStatus): void {
     const nowMs = this.host.nowMs();
-    const known = this.words.get(peer);
-    const word = known?.standing === standing ? known : { standing, sinceMs: nowMs, isSaid: false };
-    this.words.set(peer, word);
+    const known = this.reports.get(peer);
+    const report = known?.standing === standing ? known : { standing, sinceMs: nowMs, isSaid: false };
+    this.reports.set(peer, report);
     if (standing === 'counts') {
-      this.countedBy.add(peer);
+      this.acceptedBy.add(peer);
       return;
     }
     const address = this.host.address();
@@ -49,19 +49,19 @@ export class OwnStanding {
         `this data directory is older than the state that replica ${this.host.replica} acknowledged to replica ${peer}, for example because old files were restored; restart with an empty data directory to resynchronize from the other replicas`,
         null,
       );
-    } else if (standing === 'superseded' && !this.countedBy.has(peer)) {
+    } else if (standing === 'superseded' && !this.acceptedBy.has(peer)) {
       this.host.fatal(
         `this data directory predates a recovery of the cluster, and replica ${peer} has the recovered data; move the directory aside and restart with an empty one to resynchronize from the other replicas`,
         null,
       );
-    } else if (standing === 'copy' && ![...this.words.values()].some((each) => each.standing === 'counts')) {
+    } else if (standing === 'copy' && ![...this.reports.values()].some((each) => each.standing === 'counts')) {
       this.host.fatal(
         `this data directory is a copy: replica ${this.host.replica} is already running ${address === null ? 'at its address' : `at ${address}`}, according to replica ${peer}; exiting`,
         null,
       );
-    } else if (address !== null && !word.isSaid && nowMs - word.sinceMs >= SAY_AFTER_MS) {
-      word.isSaid = true;
-      this.host.log('warn', whyNot[standing] ?? 'a peer has accepted another process with a copy of this data directory instead of this process', {
+    } else if (address !== null && !report.isLogged && nowMs - report.sinceMs >= WARN_AFTER_MS) {
+      report.isLogged = true;
+      this.host.log('warn', warnings[standing] ?? 'a peer has accepted another process with a copy of this data directory instead of this process', {
         peer,
         address,
       });

@@ -46,21 +46,21 @@ test('stays connected to a removed member for a grace period', () => {
   spokenTo(peers, all, 1, 100);
   expect(spokenTo(peers, without, 1, 200)).toContainEqual({ id: 3, address: 'first-3:7400' });
   expect(spokenTo(peers, without, 1, 1_000)).toContainEqual({ id: 3, address: 'first-3:7400' });
-  expect(peers.hasLeft(1_199)).toBe(false);
-  expect(peers.hasLeft(1_200)).toBe(true);
+  expect(peers.hasExpiredGrace(1_199)).toBe(false);
+  expect(peers.hasExpiredGrace(1_200)).toBe(true);
   expect(spokenTo(peers, without, 1, 1_200)).toEqual([{ id: 2, address: 'first-2:7400' }]);
-  expect(peers.hasLeft(9_000)).toBe(false);
+  expect(peers.hasExpiredGrace(9_000)).toBe(false);
   // The grace period starts when the removal is committed.
   const late = new PeerAddresses(1, []);
   spokenTo(late, all, 1, 100);
   expect(late.of(without, all, 1, 200)).toContainEqual({ id: 3, address: 'first-3:7400' });
-  expect(late.hasLeft(5_000)).toBe(false);
+  expect(late.hasExpiredGrace(5_000)).toBe(false);
   expect(spokenTo(late, without, 1, 5_000)).toContainEqual({ id: 3, address: 'first-3:7400' });
-  expect(late.hasLeft(5_999)).toBe(false);
-  expect(late.hasLeft(6_000)).toBe(true);
+  expect(late.hasExpiredGrace(5_999)).toBe(false);
+  expect(late.hasExpiredGrace(6_000)).toBe(true);
   // A member that is added again has no grace period.
   spokenTo(peers, all, 1, 9_000);
-  expect(peers.hasLeft(99_000)).toBe(false);
+  expect(peers.hasExpiredGrace(99_000)).toBe(false);
 });
 
 test("uses a moved member's old address until shortly after the commit or a timeout, but the new address after a restart", () => {
@@ -71,10 +71,10 @@ test("uses a moved member's old address until shortly after the commit or a time
   expect(peers.of(before, before, 2, 0)).toEqual(at('first'));
   expect(peers.of(after, before, 2, 100)).toEqual(at('first'));
   expect(peers.of(after, after, 2, 3_000)).toEqual(at('first'));
-  expect(peers.hasLeft(3_999)).toBe(false);
-  expect(peers.hasLeft(4_000)).toBe(true);
+  expect(peers.hasExpiredGrace(3_999)).toBe(false);
+  expect(peers.hasExpiredGrace(4_000)).toBe(true);
   expect(peers.of(after, after, 2, 4_000)).toEqual(at('moved'));
-  expect(peers.hasLeft(9_000)).toBe(false);
+  expect(peers.hasExpiredGrace(9_000)).toBe(false);
   // A reverted move takes effect immediately.
   expect(peers.of(before, after, 2, 10_000)).toEqual(at('moved'));
   expect(peers.of(after, after, 2, 10_100)).toEqual(at('moved'));
@@ -88,7 +88,7 @@ test('leaves no pending grace period for a member that is moved and then removed
   spokenTo(peers, config(member(1), member(2), member(3)), 1, 0);
   spokenTo(peers, config(member(1), member(2), member(3, 'moved')), 1, 100);
   spokenTo(peers, config(member(1), member(2)), 1, 200);
-  expect(peers.hasLeft(1_200)).toBe(true);
+  expect(peers.hasExpiredGrace(1_200)).toBe(true);
   spokenTo(peers, config(member(1), member(2)), 1, 1_200);
-  expect(peers.hasLeft(99_000)).toBe(false);
+  expect(peers.hasExpiredGrace(99_000)).toBe(false);
 });

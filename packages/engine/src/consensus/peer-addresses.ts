@@ -7,7 +7,7 @@ export interface PeerAddress {
 }
 
 /** How long a removed member stays connected after its removal is committed, so that it learns of the removal. */
-export const FAREWELL_MS = 1_000;
+export const REMOVED_GRACE_MS = 1_000;
 
 /** A new address is used after this long even if it is uncommitted, because committing it may require that member. */
 const UNCOMMITTED_MS = 5_000;
@@ -26,7 +26,7 @@ export class PeerAddresses {
   /** The address in use for each member. */
   private readonly used = new Map<ReplicaId, string>();
   /** Member addresses from a newer membership version than this replica has. */
-  private told: { readonly version: number; readonly addresses: ReadonlyMap<ReplicaId, string> } | null = null;
+  private announced: { readonly version: number; readonly addresses: ReadonlyMap<ReplicaId, string> } | null = null;
 
   constructor(
     private readonly replica: ReplicaId,
@@ -36,19 +36,19 @@ export class PeerAddresses {
   }
 
   of(config: ClusterConfig, committed: ClusterConfig, leader: ReplicaId | null, nowMs: number): readonly PeerAddress[] {
-    if (leader === null && this.told !== null) return this.toldOnes(config);
+    if (leader === null && this.announced !== null) return this.announcedPeers(config);
     this.follow(new Set([...config.members, ...committed.members].map(({ id }) => id)), nowMs);
     const peers: PeerAddress[] = [];
     for (const { id, peerAddress } of config.members) {
       this.known.set(id, peerAddress);
-      if (id === this.replica || (id === leader && this.told !== null)) continue;
+      if (id === this.replica || (id === leader && this.announced !== null)) continue;
       const isCommitted = committed.members.some((member) => member.id === id && member.peerAddress === peerAddress);
       const address = this.addressOf(id, peerAddress, isCommitted, nowMs);
       this.used.set(id, address);
       peers.push({ id, address });
     }
     for (const id of [...this.members, ...this.left.keys(), ...(leader === null ? [] : [leader])]) {
-      const address = (id === leader ? this.told?.addresses.get(id) : undefined) ?? this.known.get(id);
+      const address = (id === leader ? this.announced?.addresses.get(id) : undefined) ?? this.known.get(id);
       if (id !== this.replica && address !== undefined && !peers.some((peer) => peer.id === id)) peers.push({ id, address });
     }
     return peers;
@@ -58,8 +58,8 @@ export class PeerAddresses {
    * Returns the peers to use while the leader is unknown. Any announced member may be the leader, and it is accepted only at its current
    * address.
    */
-  private toldOnes({ members }: ClusterConfig): readonly PeerAddress[] {
-    const addresses = new Map([...members.map(({ id, peerAddress }) => [id, peerAddress] as const), ...(this.told?.addresses ?? [])]);
+  private announcedPeers({ members }: ClusterConfig): readonly PeerAddress[] {
+    const addresses = new Map([...members.map(({ id, peerAddress }) => [id, peerAddress] as const), ...(this.announced?.addresses ?? [])]);
     addresses.delete(this.replica);
     return [...addresses].map(([id, address]) => ({ id, address }));
   }
@@ -68,14 +68,14 @@ export class PeerAddresses {
    * Records the membership that a leader announces to an unresponsive replica, whose log may have no current address for that leader. This
    * affects only where messages are sent; Raft decides which leader to follow.
    */
-  hear(version: number, { members }: ClusterConfig): void {
-    if (version <= (this.told?.version ?? 0)) return;
-    this.told = { version, addresses: new Map(members.map(({ id, peerAddress }) => [id, peerAddress])) };
+  onAnnounced(version: number, { members }: ClusterConfig): void {
+    if (version <= (this.announced?.version ?? 0)) return;
+    this.announced = { version, addresses: new Map(members.map(({ id, peerAddress }) => [id, peerAddress])) };
   }
 
   /** Drops the announced membership once the local state has reached its version. */
-  came(version: number): void {
-    if (this.told !== null && version >= this.told.version) this.told = null;
+  onVersionReached(version: number): void {
+    if (this.announced !== null && version >= this.announced.version) this.announced = null;
   }
 
   /**
@@ -102,17 +102,17 @@ export class PeerAddresses {
   }
 
   /** Returns the address in use for a member. */
-  placeOf(id: ReplicaId): string | undefined {
+  currentAddressOf(id: ReplicaId): string | undefined {
     return this.used.get(id);
   }
 
   /** Keeps a removed member connected until `untilMs`. */
-  speakTo(id: ReplicaId, untilMs: number): void {
+  keepConnected(id: ReplicaId, untilMs: number): void {
     if (!this.members.has(id)) this.left.set(id, untilMs);
   }
 
   /** Returns true if a grace period has ended, so the peer list must be recomputed. */
-  hasLeft(nowMs: number): boolean {
+  hasExpiredGrace(nowMs: number): boolean {
     for (const untilMs of this.left.values()) if (untilMs <= nowMs) return true;
     for (const { untilMs } of this.moved.values()) if (untilMs <= nowMs) return true;
     return false;
@@ -120,7 +120,7 @@ export class PeerAddresses {
 
   private follow(members: ReadonlySet<ReplicaId>, nowMs: number): void {
     for (const [id, untilMs] of this.left) if (untilMs <= nowMs) this.left.delete(id);
-    for (const id of this.members) this.left.set(id, this.left.get(id) ?? nowMs + FAREWELL_MS);
+    for (const id of this.members) this.left.set(id, this.left.get(id) ?? nowMs + REMOVED_GRACE_MS);
     for (const id of members) this.left.delete(id);
     this.members = members;
     for (const map of [this.used, this.moved]) for (const id of map.keys()) if (!members.has(id)) map.delete(id);

@@ -16,15 +16,15 @@ export interface EncodedPeerMessage {
 }
 
 /** Digests piggybacked on heartbeats: the sender's newest checkpoint and, from a leader, the newest checkpoint that a quorum agrees on. */
-export interface DigestNews {
+export interface DigestReport {
   readonly newest: DigestCheckpoint | null;
   readonly agreed: DigestCheckpoint | null;
 }
 
-const NO_NEWS: DigestNews = { newest: null, agreed: null };
+const NO_DIGESTS: DigestReport = { newest: null, agreed: null };
 
 /** Encodes a Raft message. Heartbeats carry digests (P11); vote and heartbeat replies carry the sender's wall clock. */
-export function encodeRaftMessage(message: Message, { newest, agreed }: DigestNews = NO_NEWS, wallMs = 0): EncodedPeerMessage {
+export function encodeRaftMessage(message: Message, { newest, agreed }: DigestReport = NO_DIGESTS, wallMs = 0): EncodedPeerMessage {
   const digestZxid = newest?.zxid ?? 0;
   const digest = newest?.digest ?? '';
   switch (message.type) {
@@ -101,7 +101,7 @@ export function encodeRaftMessage(message: Message, { newest, agreed }: DigestNe
 
 /** A decoded control message: either a Raft message or one that the engine handles itself. */
 export type DecodedControl =
-  | { readonly kind: 'raft'; readonly message: Message; readonly digests: DigestNews; readonly wallMs?: number | undefined }
+  | { readonly kind: 'raft'; readonly message: Message; readonly digests: DigestReport; readonly wallMs?: number | undefined }
   | { readonly kind: 'other'; readonly message: ControlMessage };
 
 export function decodeControlMessage(bytes: Uint8Array): DecodedControl | null {
@@ -110,13 +110,13 @@ export function decodeControlMessage(bytes: Uint8Array): DecodedControl | null {
   switch (message.type) {
     case 'voteReply': {
       const { wallMs, ...reply } = message;
-      return { kind: 'raft', message: reply, digests: NO_NEWS, wallMs };
+      return { kind: 'raft', message: reply, digests: NO_DIGESTS, wallMs };
     }
     case 'vote':
     case 'readIndex':
     case 'readIndexReply':
     case 'timeoutNow':
-      return { kind: 'raft', message, digests: NO_NEWS };
+      return { kind: 'raft', message, digests: NO_DIGESTS };
     case 'heartbeat':
       return {
         kind: 'raft',

@@ -1,4 +1,4 @@
-import type { PeerIdentity, PeerStanding } from '../ports';
+import type { PeerIdentity, PeerStatus } from '../ports';
 import { PeerProcesses } from './peer-processes';
 
 const identity = (process: string, incarnation = 'volume'): PeerIdentity => ({ incarnation, process, volumeAge: null });
@@ -21,27 +21,27 @@ class Peers {
         this.left.push(process);
       },
     },
-    hasForgotten: (_peer, { process }) => process === this.forgotten,
+    isRolledBack: (_peer, { process }) => process === this.forgotten,
   });
 
-  asks(dialler: PeerIdentity): { standing: PeerStanding | null; answer(): void } {
-    const asked: { standing: PeerStanding | null; answer(): void } = { standing: null, answer: () => undefined };
+  asks(dialler: PeerIdentity): { standing: PeerStatus | null; answer(): void } {
+    const asked: { standing: PeerStatus | null; answer(): void } = { standing: null, answer: () => undefined };
     const before = this.open.length;
-    this.processes.judge(2, dialler, (standing) => {
+    this.processes.verify(2, dialler, (standing) => {
       asked.standing = standing;
     });
     asked.answer = this.open[before] ?? asked.answer;
     return asked;
   }
 
-  judged(dialler: PeerIdentity): PeerStanding | null {
+  judged(dialler: PeerIdentity): PeerStatus | null {
     const asked = this.asks(dialler);
     asked.answer();
     return asked.standing;
   }
 
   counts(...processes: string[]): boolean[] {
-    return processes.map((process) => this.processes.counts(2, process));
+    return processes.map((process) => this.processes.isAccepted(2, process));
   }
 }
 

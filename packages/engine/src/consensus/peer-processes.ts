@@ -1,10 +1,10 @@
 import type { ReplicaId } from '@grove/raft';
-import type { PeerIdentity, PeerStanding, PeerTransport } from '../ports';
+import type { PeerIdentity, PeerStatus, PeerTransport } from '../ports';
 
 export interface PeerLookup {
   readonly transport: Pick<PeerTransport, 'identify' | 'leave'>;
   /** Returns true if the peer's data directory is known to have been rolled back. */
-  hasForgotten(peer: ReplicaId, identity: PeerIdentity): boolean;
+  isRolledBack(peer: ReplicaId, identity: PeerIdentity): boolean;
 }
 
 /**
@@ -15,10 +15,10 @@ export interface PeerLookup {
  * process does not change.
  */
 export class PeerProcesses {
-  private readonly counted = new Map<ReplicaId, string>();
-  private asked = 0;
+  private readonly accepted = new Map<ReplicaId, string>();
+  private lookupCount = 0;
   /** The newest completed lookup per peer. Results of older lookups that arrive later are ignored. */
-  private readonly answered = new Map<ReplicaId, number>();
+  private readonly completedLookups = new Map<ReplicaId, number>();
 
   constructor(private readonly host: PeerLookup) {}
 
@@ -26,47 +26,47 @@ export class PeerProcesses {
    * Returns true if `process` is the accepted process for the peer. Older versions send no process ID and are accepted until a process with
    * an ID is.
    */
-  counts(peer: ReplicaId, process: string): boolean {
-    return (this.counted.get(peer) ?? '') === process;
+  isAccepted(peer: ReplicaId, process: string): boolean {
+    return (this.accepted.get(peer) ?? '') === process;
   }
 
   /**
    * Determines the status of a process that connects as `peer`. The address is looked up after the connection arrives, because an earlier
    * lookup could have found the process's predecessor.
    */
-  judge(peer: ReplicaId, dialler: PeerIdentity, judged: (standing: PeerStanding) => void): void {
-    if (this.counted.get(peer) === dialler.process) {
-      judged('counts');
+  verify(peer: ReplicaId, dialer: PeerIdentity, done: (standing: PeerStatus) => void): void {
+    if (this.accepted.get(peer) === dialer.process) {
+      done('counts');
       return;
     }
-    this.asked += 1;
-    const question = this.asked;
-    this.host.transport.identify(peer, (there) => {
-      let hasForgotten = false;
-      if (there !== null && question > (this.answered.get(peer) ?? 0)) {
-        this.answered.set(peer, question);
-        hasForgotten = this.counted.get(peer) !== there.process && this.host.hasForgotten(peer, there);
-        if (!hasForgotten) this.found(peer, there.process);
+    this.lookupCount += 1;
+    const lookup = this.lookupCount;
+    this.host.transport.identify(peer, (atAddress) => {
+      let isRolledBack = false;
+      if (atAddress !== null && lookup > (this.completedLookups.get(peer) ?? 0)) {
+        this.completedLookups.set(peer, lookup);
+        isRolledBack = this.accepted.get(peer) !== atAddress.process && this.host.isRolledBack(peer, atAddress);
+        if (!isRolledBack) this.accept(peer, atAddress.process);
       }
-      judged(hasForgotten && there?.process === dialler.process ? 'forgotten' : this.standingOf(peer, dialler, there));
+      done(isRolledBack && atAddress?.process === dialer.process ? 'forgotten' : this.statusOf(peer, dialer, atAddress));
     });
   }
 
-  private found(peer: ReplicaId, process: string): void {
-    if (this.counted.get(peer) === process) return;
-    this.counted.set(peer, process);
+  private accept(peer: ReplicaId, process: string): void {
+    if (this.accepted.get(peer) === process) return;
+    this.accepted.set(peer, process);
     this.host.transport.leave(peer, process);
   }
 
-  private standingOf(peer: ReplicaId, dialler: PeerIdentity, there: PeerIdentity | null): PeerStanding {
-    const counted = this.counted.get(peer);
-    if (counted === dialler.process) return 'counts';
-    if (there === null) {
+  private statusOf(peer: ReplicaId, dialer: PeerIdentity, atAddress: PeerIdentity | null): PeerStatus {
+    const accepted = this.accepted.get(peer);
+    if (accepted === dialer.process) return 'counts';
+    if (atAddress === null) {
       // Older versions send no process ID and are accepted without a lookup.
-      return dialler.process === '' && counted === undefined ? 'counts' : 'unreached';
+      return dialer.process === '' && accepted === undefined ? 'counts' : 'unreached';
     }
     // This lookup found the process, but a newer lookup has found a different one.
-    if (there.process === dialler.process) return 'unreached';
-    return there.incarnation !== '' && there.incarnation === dialler.incarnation ? 'copy' : 'other';
+    if (atAddress.process === dialer.process) return 'unreached';
+    return atAddress.incarnation !== '' && atAddress.incarnation === dialer.incarnation ? 'copy' : 'other';
   }
 }

@@ -1,7 +1,7 @@
 import type { ReplicaId } from '@grove/raft';
 import type { PeerIdentity } from '../ports';
 
-interface Known {
+interface PeerRecord {
   readonly incarnation: string;
   /** Process ID and start count of the newest accepted process. */
   process: string;
@@ -16,14 +16,14 @@ interface Known {
  * Number of samples kept. Only the oldest is enforced, because a write-ahead log can silently lose its newest records, which the leader
  * then resends.
  */
-const LOOKS_KEPT = 3;
+const SAMPLES_KEPT = 3;
 
 /**
  * Detects, on a best-effort basis, that a peer's data directory was replaced by an older copy. Such a voter could vote twice in a term, or
  * help elect a leader that lacks an acknowledged write.
  */
-export class PromiseMemory {
-  private readonly known = new Map<ReplicaId, Known>();
+export class RollbackDetector {
+  private readonly known = new Map<ReplicaId, PeerRecord>();
   /** Incarnations found to be rolled back. They are remembered because each restart makes them look newer. */
   private readonly old = new Set<string>();
 
@@ -39,7 +39,7 @@ export class PromiseMemory {
     if (acknowledged === undefined || index === newest) return;
     if (index < newest) acknowledged.length = 0;
     acknowledged.push(index);
-    if (acknowledged.length > LOOKS_KEPT) acknowledged.shift();
+    if (acknowledged.length > SAMPLES_KEPT) acknowledged.shift();
   }
 
   /** Clears the acknowledged indexes, because the next leader may overwrite those entries. */
@@ -48,7 +48,7 @@ export class PromiseMemory {
   }
 
   /** Returns true if the peer's data directory was rolled back. `ledTerm` is the term that this replica leads, or 0. */
-  hasForgotten(peer: ReplicaId, { incarnation, process, volumeAge }: PeerIdentity, ledTerm: number): boolean {
+  isRolledBack(peer: ReplicaId, { incarnation, process, volumeAge }: PeerIdentity, ledTerm: number): boolean {
     if (incarnation === '' || volumeAge === null) return false;
     if (this.old.has(incarnation)) return true;
     const { starts, term, lastIndex } = volumeAge;
@@ -57,7 +57,7 @@ export class PromiseMemory {
       this.known.set(peer, { incarnation, process, starts, led: 0, acknowledged: [] });
       return false;
     }
-    const [acknowledged = 0] = known.acknowledged.length === LOOKS_KEPT ? known.acknowledged : [];
+    const [acknowledged = 0] = known.acknowledged.length === SAMPLES_KEPT ? known.acknowledged : [];
     const isOld =
       (known.process !== process && starts <= known.starts) ||
       term < known.led ||

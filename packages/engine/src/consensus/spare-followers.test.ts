@@ -1,4 +1,4 @@
-import { UNHURRIED_MS } from './commit-notices';
+import { NOTICE_DELAY_MS_MAX } from './commit-notices';
 import { SpareFollowers } from './spare-followers';
 
 /** A leader after one write to both followers, which follower 3 acknowledged before follower 2. */
@@ -18,7 +18,7 @@ function leader(hurried: readonly number[] = []) {
     const block = { type: 'entries', term: 1, firstIndex: prev.index + 1, lastIndex: index, chain: 0, bytes: new Uint8Array(100) } as const;
     for (const to of [2, 3]) spares.take(to, { type: 'append', term: 1, prev, commitIndex: raft.commitIndex, blocks: [block] });
     for (const from of [3, 2])
-      spares.hear(from, { type: 'appendReply', term: 1, accepted: true, index, hintTerm: 1, hintChain: 0, refusedIndex: 0 });
+      spares.onMessage(from, { type: 'appendReply', term: 1, accepted: true, index, hintTerm: 1, hintChain: 0, refusedIndex: 0 });
     raft.commitIndex = index;
     return sent.splice(0);
   };
@@ -32,7 +32,7 @@ afterEach(() => jest.useRealTimers());
 test('sends back-to-back single writes immediately to the fastest follower and batched to the other, and to both after a pause', () => {
   const { write, sent } = leader();
   expect([write(), write()]).toEqual([['3 gets 2 commit 1'], ['3 gets 3 commit 2']]);
-  jest.advanceTimersByTime(UNHURRIED_MS);
+  jest.advanceTimersByTime(NOTICE_DELAY_MS_MAX);
   expect(sent.splice(0)).toEqual(['2 gets 2,3 commit 3']);
   expect(write()).toEqual(['2 gets 4 commit 3', '3 gets 4 commit 3']);
 });
@@ -51,7 +51,7 @@ test('sends a block with several entries to all followers, after any delayed blo
 test("a linearizable read releases its follower's delayed blocks immediately", () => {
   const { write, spares, sent } = leader();
   write();
-  spares.hear(2, { type: 'readIndex', term: 1, token: 1 });
+  spares.onMessage(2, { type: 'readIndex', term: 1, token: 1 });
   expect(sent.splice(0)).toEqual(['2 gets 2 commit 2']);
   expect(write()).toEqual(['2 gets 3 commit 2']);
 });

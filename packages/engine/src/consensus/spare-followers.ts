@@ -1,14 +1,14 @@
 import type { Message, Raft, ReplicaId } from '@grove/raft';
 import type { Clock, TimerHandle } from '../ports';
-import { UNHURRIED_MS } from './commit-notices';
+import { NOTICE_DELAY_MS_MAX } from './commit-notices';
 
 type Append = Extract<Message, { type: 'append' }>;
 
 /** How often a block is sent to all followers at once, to measure which are fastest. */
 const RACE_EVERY_MS = 1_000;
 /** For this long after a follower requests a read index, its clients are assumed to be waiting. */
-const ASKED_MS = 1_000;
-const LONE_BYTES_MAX = 4_096;
+const READ_INDEX_WINDOW_MS = 1_000;
+const SINGLE_WRITE_BYTES_MAX = 4_096;
 
 /**
  * Sends back-to-back single writes immediately only to a quorum: the followers with waiting clients, then the fastest. The other followers
@@ -19,7 +19,7 @@ const LONE_BYTES_MAX = 4_096;
 export class SpareFollowers {
   private readonly held = new Map<ReplicaId, Append>();
   private timer: TimerHandle | null = null;
-  private readonly askedAtMs = new Map<ReplicaId, number>();
+  private readonly readIndexAtMs = new Map<ReplicaId, number>();
   /** The last block sent to all followers, and the order of their acknowledgements. */
   private race = { index: 0, atMs: -Infinity, order: [] as ReplicaId[] };
   /** The newest block and the followers that receive it immediately (null for all). */
@@ -29,13 +29,13 @@ export class SpareFollowers {
     private readonly raft: Pick<Raft, 'term' | 'commitIndex' | 'lastIndex' | 'isQuorumWith'>,
     private readonly clock: Pick<Clock, 'nowMs' | 'setTimer' | 'clearTimer'>,
     /** Returns true if no client of this follower is waiting for commits. */
-    private readonly isUnhurried: (follower: ReplicaId, nowMs: number) => boolean,
+    private readonly isDelayable: (follower: ReplicaId, nowMs: number) => boolean,
     private readonly send: (to: ReplicaId, append: Append) => void,
   ) {}
 
   /** Sends an append immediately or after a short delay, preserving order. */
   take(to: ReplicaId, append: Append): void {
-    const mayWait = this.isLone(append) && this.isSpare(to);
+    const mayWait = this.isSingleWrite(append) && this.isSpare(to);
     const before = this.held.get(to);
     if (mayWait && before?.term === append.term && before.blocks.at(-1)?.lastIndex === append.prev.index) {
       this.held.set(to, { ...before, blocks: before.blocks.concat(append.blocks) });
@@ -44,15 +44,15 @@ export class SpareFollowers {
     this.release(to);
     if (!mayWait) return this.send(to, append);
     this.held.set(to, append);
-    this.timer ??= this.clock.setTimer(UNHURRIED_MS, () => {
+    this.timer ??= this.clock.setTimer(NOTICE_DELAY_MS_MAX, () => {
       this.timer = null;
       for (const follower of this.held.keys()) this.release(follower);
     });
   }
 
-  hear(from: ReplicaId, message: Message): void {
+  onMessage(from: ReplicaId, message: Message): void {
     if (message.type === 'readIndex') {
-      this.askedAtMs.set(from, this.clock.nowMs());
+      this.readIndexAtMs.set(from, this.clock.nowMs());
       this.release(from);
     } else if (message.type === 'appendReply' && message.accepted && message.index === this.race.index) this.race.order.push(from);
   }
@@ -61,13 +61,13 @@ export class SpareFollowers {
     if (this.timer !== null) this.clock.clearTimer(this.timer);
   }
 
-  private isLone({ prev, commitIndex, blocks }: Append): boolean {
+  private isSingleWrite({ prev, commitIndex, blocks }: Append): boolean {
     const block = blocks[0];
     return (
       prev.index === commitIndex &&
       block?.type === 'entries' &&
       block.firstIndex === this.raft.lastIndex &&
-      block.bytes.length <= LONE_BYTES_MAX
+      block.bytes.length <= SINGLE_WRITE_BYTES_MAX
     );
   }
 
@@ -75,8 +75,8 @@ export class SpareFollowers {
     const index = this.raft.lastIndex;
     if (index !== this.newest.index) {
       const atMs = this.clock.nowMs();
-      const isInRow = index === this.newest.index + 1 && atMs - this.newest.atMs < UNHURRIED_MS && atMs - this.race.atMs < RACE_EVERY_MS;
-      this.newest = { index, atMs, quorum: isInRow ? this.quorum(atMs) : null };
+      const isBackToBack = index === this.newest.index + 1 && atMs - this.newest.atMs < NOTICE_DELAY_MS_MAX && atMs - this.race.atMs < RACE_EVERY_MS;
+      this.newest = { index, atMs, quorum: isBackToBack ? this.quorum(atMs) : null };
       if (this.newest.quorum === null) this.race = { index, atMs, order: [] };
     }
     return this.newest.quorum?.includes(follower) === false && this.mayWait(follower, this.newest.atMs);
@@ -93,7 +93,7 @@ export class SpareFollowers {
   }
 
   private mayWait(follower: ReplicaId, nowMs: number): boolean {
-    return this.isUnhurried(follower, nowMs) && nowMs - (this.askedAtMs.get(follower) ?? -Infinity) >= ASKED_MS;
+    return this.isDelayable(follower, nowMs) && nowMs - (this.readIndexAtMs.get(follower) ?? -Infinity) >= READ_INDEX_WINDOW_MS;
   }
 
   private release(to: ReplicaId): void {

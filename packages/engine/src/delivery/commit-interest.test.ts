@@ -9,19 +9,19 @@ test('allows delayed commit notices only if no watch exists or was set since the
       reports += 1;
     },
   );
-  expect(interest.takeIsUnhurried()).toBe(true);
+  expect(interest.takeIsDelayable()).toBe(true);
   // The first watch is reported immediately.
   watches = 1;
   interest.onWatch();
   expect(reports).toBe(1);
-  expect(interest.takeIsUnhurried()).toBe(false);
+  expect(interest.takeIsDelayable()).toBe(false);
   // A second watch needs no report.
   interest.onWatch();
   expect(reports).toBe(1);
   // The one-shot watch has fired, but the client may set it again.
   watches = 0;
-  expect(interest.takeIsUnhurried()).toBe(false);
-  expect(interest.takeIsUnhurried()).toBe(true);
+  expect(interest.takeIsDelayable()).toBe(false);
+  expect(interest.takeIsDelayable()).toBe(true);
   interest.onWatch();
   expect(reports).toBe(2);
 });

@@ -3,8 +3,8 @@
  * set since the last report. The first watch after a negative report triggers a new report immediately.
  */
 export class CommitInterest {
-  private saidNobody = false;
-  private cameSinceReport = false;
+  private reportedIdle = false;
+  private watchAddedSinceReport = false;
 
   constructor(
     /** Returns the number of watches and Watch streams on this replica. */
@@ -15,17 +15,17 @@ export class CommitInterest {
 
   /** Called when a watch or a Watch stream is added. */
   onWatch(): void {
-    this.cameSinceReport = true;
-    if (!this.saidNobody) return;
-    this.saidNobody = false;
+    this.watchAddedSinceReport = true;
+    if (!this.reportedIdle) return;
+    this.reportedIdle = false;
     this.report();
   }
 
   /** Returns true if commit notices may be delayed, and starts a new reporting period. */
-  takeIsUnhurried(): boolean {
-    const isUnhurried = !this.cameSinceReport && this.watchers() === 0;
-    this.cameSinceReport = false;
-    this.saidNobody = isUnhurried;
-    return isUnhurried;
+  takeIsDelayable(): boolean {
+    const isDelayable = !this.watchAddedSinceReport && this.watchers() === 0;
+    this.watchAddedSinceReport = false;
+    this.reportedIdle = isDelayable;
+    return isDelayable;
   }
 }

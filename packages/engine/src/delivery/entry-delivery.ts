@@ -3,7 +3,7 @@ import type { ApplyLoop } from '../log/apply-loop';
 import type { EventDispatch } from './event-dispatch';
 import type { OutgoingFrames } from './outgoing-frames';
 
-export interface DeliverySteps {
+export interface EntryDeliveryDeps {
   readonly events: EventDispatch;
   readonly frames: OutgoingFrames;
   apply(): ApplyLoop;
@@ -13,7 +13,7 @@ export interface DeliverySteps {
   drainAll(): void;
   wantFlush(): void;
   /** Runs the callback at the end of the next tick. */
-  defer(goOn: () => void): void;
+  defer(callback: () => void): void;
 }
 
 /**
@@ -23,14 +23,14 @@ export interface DeliverySteps {
 export class EntryDelivery {
   /** The last applied entry, while its events span several ticks. */
   private held: { readonly zxid: number; readonly origin: Origin; readonly outcome: Outcome } | null = null;
-  private isTelling = false;
+  private isDelivering = false;
 
-  constructor(private readonly host: DeliverySteps) {}
+  constructor(private readonly host: EntryDeliveryDeps) {}
 
   /** Drops pending deliveries after the state is replaced. */
   restart(): void {
     this.held = null;
-    this.isTelling = false;
+    this.isDelivering = false;
     this.host.events.restart();
   }
 
@@ -53,28 +53,28 @@ export class EntryDelivery {
 
   private hold(): void {
     this.host.apply().hold(this);
-    this.isTelling = true;
-    this.tellLater();
+    this.isDelivering = true;
+    this.continueNextTick();
   }
 
   /** Called after frames are sent. Resumes applying if enough clients have been served. */
-  framesLeft(): void {
+  onFramesSent(): void {
     const { frames } = this.host;
     if (!frames.isBehind) this.host.apply().release(frames);
   }
 
-  private tellLater(): void {
+  private continueNextTick(): void {
     const { host } = this;
     host.wantFlush();
     host.defer(() => {
-      if (!this.isTelling) return;
+      if (!this.isDelivering) return;
       if (host.frames.isBehind || !host.events.dispatch()) {
-        this.tellLater();
+        this.continueNextTick();
         return;
       }
       const { held } = this;
       this.held = null;
-      this.isTelling = false;
+      this.isDelivering = false;
       if (held !== null) host.afterEvents(held.zxid, held.origin, held.outcome);
       host.drainAll();
       host.wantFlush();

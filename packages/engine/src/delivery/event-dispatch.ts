@@ -4,18 +4,18 @@ import { POLICY_PATH } from '@grove/wire';
 import type { SessionWatcher } from '../clients/connection-roles';
 import { WHOLE_ZXID, encodeCursor } from '../watches/cursor';
 import { detailsBytes } from '../watches/event-details';
-import { mayHear, sees, visibleDetails } from '../watches/event-sight';
+import { mayReceive, isVisible, visibleDetails } from '../watches/event-sight';
 
-export interface WatchedState {
+export interface EventDispatchDeps {
   tree(): TreeApi;
   nowMs(): number;
   /** Called if changes were dropped from the history before they could be delivered. */
-  historyGone(): void;
+  onHistoryLost(): void;
   countEvents(count: number): void;
   /** Called when a watch that requests values is set. */
   valuesWanted(): void;
   /** Called when any watch is set. */
-  watchCame(): void;
+  onWatchAdded(): void;
 }
 
 /** Per-tick limits on changes examined, events sent and bytes sent. */
@@ -23,10 +23,10 @@ export const CHANGES_PER_TURN = 2_000;
 export const EVENTS_PER_TURN = 2_000;
 const BYTES_PER_TURN = 4 * 1024 * 1024;
 /** Per-tick time limit, and how often the clock is read. */
-const TELLING_MS_PER_TURN = 8;
-const EVENTS_PER_LOOK = 64;
+const DISPATCH_MS_PER_TURN = 8;
+const EVENTS_PER_CLOCK_CHECK = 64;
 /** An entry with several changes but at most this many possible events is delivered in one tick, without cursors. */
-const EVENTS_UNCUT_MAX = 100;
+const UNSPLIT_EVENTS_MAX = 100;
 
 /**
  * Delivers watch events to the sessions on this replica, in history order.
@@ -45,9 +45,9 @@ export class EventDispatch {
       this.host.valuesWanted();
     },
     () => {
-      this.host.watchCame();
+      this.host.onWatchAdded();
     },
-    (connection, path, type) => sees(this.host.tree(), connection.reader, path, type === EventType.dataChanged),
+    (connection, path, type) => isVisible(this.host.tree(), connection.reader, path, type === EventType.dataChanged),
   );
   /** True while some events of the last entry have not been sent. */
   isPending = false;
@@ -57,16 +57,16 @@ export class EventDispatch {
   /** True if the current entry's events carry cursors and may span several ticks. */
   private inParts = false;
   /** True if the current entry must be delivered in one tick, because it has several changes and no cursors. */
-  private isWhole = false;
-  private readonly toldInParts = new Set<SessionWatcher>();
+  private isUnsplittable = false;
+  private readonly awaitingBookmark = new Set<SessionWatcher>();
   /** The connections whose closing bookmark reports an access change. */
   private readonly accessChanged = new Set<SessionWatcher>();
   private eventsLeft = 0;
   private bytesLeft = 0;
   private turnStartMs = 0;
-  private eventsTold = 0;
+  private eventsSent = 0;
 
-  constructor(private readonly host: WatchedState) {
+  constructor(private readonly host: EventDispatchDeps) {
     this.position = host.tree().history.nextPosition;
   }
 
@@ -75,13 +75,13 @@ export class EventDispatch {
     this.position = this.host.tree().history.nextPosition;
     this.isPending = false;
     this.change = null;
-    this.watches.forgetTold();
-    this.toldInParts.clear();
+    this.watches.cancelDelivery();
+    this.awaitingBookmark.clear();
     this.accessChanged.clear();
   }
 
   /** The zxid up to which all events have been sent. */
-  get toldZxid(): number {
+  get deliveredZxid(): number {
     const { appliedZxid } = this.host.tree();
     return this.isPending ? appliedZxid - 1 : appliedZxid;
   }
@@ -93,27 +93,27 @@ export class EventDispatch {
     if (!this.isPending) {
       if (this.watches.size > 0 && this.position < history.oldestPosition) {
         // One entry made more changes than the history holds. Clients must not assume that they received every event.
-        this.host.historyGone();
+        this.host.onHistoryLost();
       }
       this.position = this.watches.size === 0 ? next : Math.max(this.position, history.oldestPosition);
       if (this.position === next) return true;
       const changes = next - this.position;
-      this.inParts = changes > 1 && changes * this.watches.watchers > EVENTS_UNCUT_MAX;
-      this.isWhole = changes > 1 && !this.inParts;
+      this.inParts = changes > 1 && changes * this.watches.watchers > UNSPLIT_EVENTS_MAX;
+      this.isUnsplittable = changes > 1 && !this.inParts;
     }
-    this.isPending = !this.tellOn(next);
-    if (this.eventsTold > 0) this.host.countEvents(this.eventsTold);
-    this.eventsTold = 0;
+    this.isPending = !this.deliverUpTo(next);
+    if (this.eventsSent > 0) this.host.countEvents(this.eventsSent);
+    this.eventsSent = 0;
     return !this.isPending;
   }
 
   /** Returns false if delivery must continue in the next tick. */
-  private tellOn(next: number): boolean {
+  private deliverUpTo(next: number): boolean {
     this.eventsLeft = EVENTS_PER_TURN;
     this.bytesLeft = BYTES_PER_TURN;
     this.turnStartMs = this.host.nowMs();
     if (this.change !== null) {
-      if (!this.watches.goOn(this.tell, this.isSpent)) return false;
+      if (!this.watches.resumeDelivery(this.deliver, this.isSpent)) return false;
       this.change = null;
     }
     const { history } = this.host.tree();
@@ -124,7 +124,7 @@ export class EventDispatch {
       this.change = history.at(this.position);
       this.position += 1;
       if (this.change.kind === 'aclChanged' || this.change.path === POLICY_PATH) this.noteAccessChange(this.change.path);
-      if (!this.watches.onChange(this.change, this.tell, this.isSpent)) return false;
+      if (!this.watches.onChange(this.change, this.deliver, this.isSpent)) return false;
       this.change = null;
     }
     if (this.watches.size === 0) this.position = next;
@@ -134,39 +134,39 @@ export class EventDispatch {
   private noteAccessChange(path: string): void {
     const isPolicy = path === POLICY_PATH;
     for (const connection of isPolicy ? this.watches.allWatchers() : this.watches.watchersOf(path)) {
-      if (!isPolicy && !sees(this.host.tree(), connection.reader, path, false)) continue;
+      if (!isPolicy && !isVisible(this.host.tree(), connection.reader, path, false)) continue;
       this.accessChanged.add(connection);
-      this.toldInParts.add(connection);
+      this.awaitingBookmark.add(connection);
     }
   }
 
-  private readonly tell = (connection: SessionWatcher, type: EventTypeNumber, path: string, wanted: number): void => {
+  private readonly deliver = (connection: SessionWatcher, type: EventTypeNumber, path: string, wanted: number): void => {
     const { change } = this;
     if (change === null) return;
     const tree = this.host.tree();
     // A suppressed event also counts against the budget.
     this.eventsLeft -= 1;
-    if (!mayHear(tree, connection.reader, change, type)) return;
+    if (!mayReceive(tree, connection.reader, change, type)) return;
     const details = visibleDetails(tree, connection.reader, this.position - 1, change, type, wanted);
     this.bytesLeft -= detailsBytes(details) + path.length;
     connection.event(type, path, change.zxid, change.ordinal, details, this.inParts);
-    if (this.inParts) this.toldInParts.add(connection);
-    this.eventsTold += 1;
+    if (this.inParts) this.awaitingBookmark.add(connection);
+    this.eventsSent += 1;
   };
 
   private readonly isSpent = (): boolean => {
-    if (this.isWhole) return false;
+    if (this.isUnsplittable) return false;
     if (this.eventsLeft <= 0 || this.bytesLeft <= 0) return true;
-    return this.eventsLeft % EVENTS_PER_LOOK === 0 && this.host.nowMs() - this.turnStartMs > TELLING_MS_PER_TURN;
+    return this.eventsLeft % EVENTS_PER_CLOCK_CHECK === 0 && this.host.nowMs() - this.turnStartMs > DISPATCH_MS_PER_TURN;
   };
 
   private closeZxid(): boolean {
-    if (this.toldInParts.size === 0) return true;
+    if (this.awaitingBookmark.size === 0) return true;
     const { appliedZxid } = this.host.tree();
     const cursor = encodeCursor(appliedZxid, WHOLE_ZXID);
-    for (const connection of this.toldInParts) {
+    for (const connection of this.awaitingBookmark) {
       if (this.isSpent()) return false;
-      this.toldInParts.delete(connection);
+      this.awaitingBookmark.delete(connection);
       connection.bookmark(appliedZxid, cursor, this.accessChanged.delete(connection));
       this.eventsLeft -= 1;
     }

@@ -6,7 +6,7 @@ import type { BufferedConnection } from '../clients/connection-roles';
 export const FRAMES_PER_TURN = 500;
 /** Per-tick time limit, and how often the clock is read. */
 const SENDING_MS_PER_TURN = 8;
-const FRAMES_PER_LOOK = 32;
+const FRAMES_PER_CLOCK_CHECK = 32;
 /** If at most this many clients are waiting, their responses are sent immediately after a commit. */
 const FRAMES_AT_ONCE = 4;
 
@@ -43,12 +43,12 @@ export class OutgoingFrames {
     if (waiting.length === 0) return;
     this.waiting = [];
     const count = Math.min(waiting.length, FRAMES_PER_TURN);
-    const startMs = count > FRAMES_PER_LOOK ? nowMs() : 0;
+    const startMs = count > FRAMES_PER_CLOCK_CHECK ? nowMs() : 0;
     let sent = 0;
     for (; sent < count; sent += 1) {
       const connection = waiting[sent];
       if (connection === undefined) break;
-      if (sent > 0 && sent % FRAMES_PER_LOOK === 0 && nowMs() - startMs > SENDING_MS_PER_TURN) break;
+      if (sent > 0 && sent % FRAMES_PER_CLOCK_CHECK === 0 && nowMs() - startMs > SENDING_MS_PER_TURN) break;
       connection.dirty = false;
       connection.endOfTurn();
     }

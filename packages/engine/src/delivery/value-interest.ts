@@ -16,13 +16,13 @@ const STARTING_BYTES = 4 * 1024 * 1024;
  */
 export class ValueInterest {
   /** True once any watch has requested values. */
-  isThere = false;
+  isActive = false;
   private isStarting = true;
 
   constructor(
     private readonly tree: () => TreeApi,
     /** Announces the interest to the leader or, on the leader, to all voters. */
-    private readonly tell: () => void,
+    private readonly announce: () => void,
   ) {}
 
   /** Must be called at startup, before any entry is applied. */
@@ -33,20 +33,20 @@ export class ValueInterest {
   /** Called when the maximum session timeout has elapsed since startup. */
   onStarted(): void {
     this.isStarting = false;
-    if (!this.isThere) this.tree().dropValues();
+    if (!this.isActive) this.tree().dropValues();
   }
 
   /** Starts keeping values, for a local watch or after another replica's announcement. */
-  arise(): void {
-    if (this.isThere) return;
-    this.isThere = true;
+  activate(): void {
+    if (this.isActive) return;
+    this.isActive = true;
     this.tree().keepValues();
-    this.tell();
+    this.announce();
   }
 
   /** Reapplies the setting after the tree is replaced. */
   onReplaced(): void {
-    if (this.isThere) this.tree().keepValues();
+    if (this.isActive) this.tree().keepValues();
     else if (this.isStarting) this.tree().keepValues(STARTING_BYTES);
   }
 }

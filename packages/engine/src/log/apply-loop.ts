@@ -12,13 +12,13 @@ export interface ApplyEvents {
   /** Called after each entry is applied, to send its watch events and then its response (P6). */
   onEntry(zxid: number, origin: Origin, outcome: Outcome): void;
   /** Called after a configuration block is applied. */
-  onOwnChange(): void;
+  onConfigBlock(): void;
   /** Called with the configuration that takes effect at this index and term. Later snapshots must include it. */
   onConfigApplied(config: ClusterConfig, index: number, term: number): void;
   /** Called when the feature level is raised at this index and term. */
   onLevelApplied(index: number, term: number): void;
   /** Called with the leader's timestamp and the term of a block. */
-  onStamp(timeMs: number, term: number): void;
+  onTimestamp(timeMs: number, term: number): void;
   /** Called after each run that completes blocks. The next block may be partly applied. */
   onProgress(appliedIndex: number, entries: number, durationMs: number): void;
 }
@@ -33,7 +33,7 @@ const TURN_BUDGET_MS = 4;
  * Makes a block without a timestamp use the last timestamp in the state. The last one seen by this loop would not be deterministic: it
  * depends on where replay began, and on blocks that had no effect.
  */
-const NO_STAMP = 0;
+const NO_TIMESTAMP = 0;
 
 /**
  * Applies committed blocks to the tree in order, exactly once, with bounded work per tick. The state between two entries of a block is
@@ -48,8 +48,8 @@ export class ApplyLoop {
   private running = false;
   private paused = false;
   /** True if applied blocks have not been reported to `onProgress` yet. */
-  private isUntold = false;
-  private untoldEntries = 0;
+  private hasUnreportedProgress = false;
+  private unreportedEntries = 0;
   /** While this set is not empty, no entry is applied, even within a block. */
   private readonly holders = new Set<object>();
   /** True once this tick's time budget is used up. */
@@ -125,8 +125,8 @@ export class ApplyLoop {
     this.blocks = [];
     this.heldBytes = 0;
     this.holders.clear();
-    this.isUntold = false;
-    this.untoldEntries = 0;
+    this.hasUnreportedProgress = false;
+    this.unreportedEntries = 0;
     this.doneInBlock = 0;
     this.reader = null;
   }
@@ -148,7 +148,7 @@ export class ApplyLoop {
 
   private run(): void {
     if (this.running || this.paused || this.holders.size > 0) return;
-    if (this.position.index >= this.committed && !this.isUntold) return;
+    if (this.position.index >= this.committed && !this.hasUnreportedProgress) return;
     this.running = true;
     this.isSpent = false;
     const startMs = this.clock.nowMs();
@@ -159,7 +159,7 @@ export class ApplyLoop {
         if (block.lastIndex > this.committed || this.holders.size > 0) break;
         if (!this.applyBlock(block)) break;
         done += 1;
-        this.untoldEntries += block.lastIndex - block.firstIndex + 1;
+        this.unreportedEntries += block.lastIndex - block.firstIndex + 1;
         if (this.isSpent || this.clock.nowMs() - startMs > TURN_BUDGET_MS) break;
       }
     } finally {
@@ -167,13 +167,13 @@ export class ApplyLoop {
     }
     if (done > 0) {
       this.blocks.splice(0, done);
-      this.isUntold = true;
+      this.hasUnreportedProgress = true;
     }
     if (this.holders.size > 0) return;
-    if (this.isUntold) {
-      const entries = this.untoldEntries;
-      this.isUntold = false;
-      this.untoldEntries = 0;
+    if (this.hasUnreportedProgress) {
+      const entries = this.unreportedEntries;
+      this.hasUnreportedProgress = false;
+      this.unreportedEntries = 0;
       this.events.onProgress(this.position.index, entries, this.clock.nowMs() - startMs);
     }
     if (this.position.index < this.committed && this.blocks.length > 0 && !this.scheduled) {
@@ -199,9 +199,9 @@ export class ApplyLoop {
         this.events.onLevelApplied(block.lastIndex, block.term);
         break;
       case 'config':
-        this.tree.applyConfig(block.firstIndex, NO_STAMP, encodeUtf8(configText(block.config ?? { members: [] })));
+        this.tree.applyConfig(block.firstIndex, NO_TIMESTAMP, encodeUtf8(configText(block.config ?? { members: [] })));
         if (block.config !== undefined) this.events.onConfigApplied(block.config, block.lastIndex, block.term);
-        this.events.onOwnChange();
+        this.events.onConfigBlock();
         break;
       case 'entries':
         if (!this.applyEntries(block)) return false;
@@ -216,7 +216,7 @@ export class ApplyLoop {
   private applyEntries(block: Block): boolean {
     const reader = this.reader ?? this.beginEntries(block);
     const { origin, entry } = reader;
-    const stamp = reader.timeMs ?? NO_STAMP;
+    const stamp = reader.timeMs ?? NO_TIMESTAMP;
     while (this.isEntryWaiting || reader.next()) {
       this.isEntryWaiting = this.isSpent || this.holders.size > 0 || !this.events.beforeEntry(origin);
       if (this.isEntryWaiting) return false;
@@ -238,7 +238,7 @@ export class ApplyLoop {
     const reader = new BlockBodyReader(bodyOf(block), block.lastIndex - block.firstIndex + 1);
     this.reader = reader;
     this.isEntryWaiting = false;
-    if (reader.timeMs !== null) this.events.onStamp(reader.timeMs, block.term);
+    if (reader.timeMs !== null) this.events.onTimestamp(reader.timeMs, block.term);
     return reader;
   }
 }

@@ -1,4 +1,4 @@
-import { EntryGroupBuilder, EntryKind, groupOfEpoch } from '@grove/wire';
+import { EntryGroupBuilder, EntryKind, withOriginEpoch } from '@grove/wire';
 import type { EntryFields } from '@grove/wire';
 import type { Disposition, Outcome } from '@grove/tree';
 import type { Caller } from '../ports';
@@ -25,7 +25,7 @@ interface SentGroup {
   sentMs: number;
   /** Who may withdraw the group. A withdrawn group becomes a no-op with the same number. */
   readonly by: Withdrawer | null;
-  isTakenBack: boolean;
+  isWithdrawn: boolean;
 }
 
 /** 'leader': withdrawn when this replica loses leadership. 'owner': withdrawn by the submitter. */
@@ -47,7 +47,7 @@ const GROUP_BYTES_MAX = 256 * 1024;
 const NO_EPOCH = 0;
 
 const NO_BYTES = new Uint8Array(0);
-const NOTHING = { kind: EntryKind.noop, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
+const NOOP_ENTRY = { kind: EntryKind.noop, sessionId: 0, generation: 0, sequence: 0, acknowledgedSequence: 0, refusalCode: 0 };
 
 /**
  * Unapplied groups are resent after this long without progress, because they can be lost without notice, for example in a leader change.
@@ -63,7 +63,7 @@ const RESEND_AFTER_MS = 500;
 export class Forwarder {
   private readonly builder = new EntryGroupBuilder();
   /** A separate builder for the no-ops that replace withdrawn groups. */
-  private readonly nothing = new EntryGroupBuilder();
+  private readonly noopBuilder = new EntryGroupBuilder();
   /** Owners and request IDs of unapplied entries, in rings indexed by entry number. The size is a power of two. */
   private owners: (EntryOwner | null)[] = new Array<EntryOwner | null>(1024).fill(null);
   private requestIds = new Float64Array(1024);
@@ -75,14 +75,14 @@ export class Forwarder {
   private sentHead = 0;
   private sentBytes = 0;
   /** The end of the groups in `sent` that were sent to the current leader, and their size from `sentHead` on. */
-  private onTheWayEnd = 0;
-  private onTheWayBytes = 0;
+  private inFlightEnd = 0;
+  private inFlightBytes = 0;
   /** The number from which groups were last resent at the leader's request; 0 after a full resend. */
   private resentFrom = 0;
   private lastProgressMs = 0;
   /** Number of unapplied entries that their owners may withdraw or have withdrawn. Each is its own group. */
   withdrawablePending = 0;
-  private epochNow = NO_EPOCH;
+  private currentEpoch = NO_EPOCH;
 
   constructor(
     private readonly replica: number,
@@ -94,11 +94,11 @@ export class Forwarder {
 
   /** The epoch of forwarded entries, or 0 until it is chosen. */
   get epoch(): number {
-    return this.epochNow;
+    return this.currentEpoch;
   }
 
   get hasBegun(): boolean {
-    return this.epochNow !== NO_EPOCH;
+    return this.currentEpoch !== NO_EPOCH;
   }
 
   /**
@@ -106,12 +106,12 @@ export class Forwarder {
    * ID.
    */
   begin(epoch: number): void {
-    this.epochNow = epoch;
+    this.currentEpoch = epoch;
     for (let at = this.sentHead; at < this.sent.length; at += 1) {
       const group = this.sent[at];
       if (group === undefined || group === null) continue;
       this.sentBytes -= group.bytes.length;
-      group.bytes = groupOfEpoch(group.bytes, epoch);
+      group.bytes = withOriginEpoch(group.bytes, epoch);
       this.sentBytes += group.bytes.length;
     }
     this.wantFlush();
@@ -124,7 +124,7 @@ export class Forwarder {
   end(): void {
     this.cut();
     this.skipTo(this.nextNumber - 1);
-    this.epochNow = NO_EPOCH;
+    this.currentEpoch = NO_EPOCH;
     this.nextNumber = 1;
     this.firstPending = 1;
   }
@@ -169,15 +169,15 @@ export class Forwarder {
 
   /** Withdraws the entries that this replica created as leader, so that they are not sent to the next leader. */
   withdraw(): void {
-    for (let at = this.sentHead; at < this.sent.length; at += 1) if (this.sent[at]?.by === 'leader') this.takeBack(at);
+    for (let at = this.sentHead; at < this.sent.length; at += 1) if (this.sent[at]?.by === 'leader') this.withdrawAt(at);
   }
 
   /** Withdraws an entry for its owner. The owner gets no further callback. */
   withdrawEntry(number: number): void {
-    const at = this.placeOf(number);
+    const at = this.indexOf(number);
     const group = this.sent[at];
     if (group?.firstNumber !== number || group.by !== 'owner') return;
-    this.takeBack(at);
+    this.withdrawAt(at);
     this.owners[number & (this.owners.length - 1)] = null;
   }
 
@@ -185,7 +185,7 @@ export class Forwarder {
    * Returns the index of the first group in `sent` that does not end before `number`. Uses binary search because thousands of entries may
    * be withdrawn at once.
    */
-  private placeOf(number: number): number {
+  private indexOf(number: number): number {
     let low = this.sentHead;
     let high = this.sent.length;
     while (low < high) {
@@ -197,16 +197,16 @@ export class Forwarder {
     return low;
   }
 
-  private takeBack(at: number): void {
+  private withdrawAt(at: number): void {
     const group = this.sent[at];
-    if (group === undefined || group === null || group.by === null || group.isTakenBack) return;
-    this.nothing.add(NOTHING, NO_BYTES, 0, 0);
-    const bytes = this.nothing.take(this.replica, this.epochNow, group.firstNumber);
+    if (group === undefined || group === null || group.by === null || group.isWithdrawn) return;
+    this.noopBuilder.add(NOOP_ENTRY, NO_BYTES, 0, 0);
+    const bytes = this.noopBuilder.take(this.replica, this.currentEpoch, group.firstNumber);
     const more = bytes.length - group.bytes.length;
     this.sentBytes += more;
-    if (at < this.onTheWayEnd) this.onTheWayBytes += more;
+    if (at < this.inFlightEnd) this.inFlightBytes += more;
     group.bytes = bytes;
-    group.isTakenBack = true;
+    group.isWithdrawn = true;
   }
 
   private register(owner: EntryOwner, requestId: number): void {
@@ -220,7 +220,7 @@ export class Forwarder {
   /** Sends this tick's entries and any groups that were waiting for window space. */
   flush(nowMs: number): void {
     this.cut();
-    this.pushOn();
+    this.sendWithinWindow();
     if (!this.isSending) this.lastProgressMs = nowMs;
   }
 
@@ -228,10 +228,10 @@ export class Forwarder {
     const count = this.builder.count;
     if (count === 0) return;
     const firstNumber = this.nextNumber - count;
-    const bytes = this.builder.take(this.replica, this.epochNow, firstNumber);
-    this.sent.push({ firstNumber, count, bytes, cameMs: this.nowMs(), sentMs: 0, by, isTakenBack: false });
+    const bytes = this.builder.take(this.replica, this.currentEpoch, firstNumber);
+    this.sent.push({ firstNumber, count, bytes, cameMs: this.nowMs(), sentMs: 0, by, isWithdrawn: false });
     this.sentBytes += bytes.length;
-    this.pushOn();
+    this.sendWithinWindow();
   }
 
   private get isSending(): boolean {
@@ -239,13 +239,13 @@ export class Forwarder {
   }
 
   /** Sends groups while the window has space. A group counts as sent even if there is no leader, because a leader change resends it. */
-  private pushOn(): void {
-    if (this.epochNow === NO_EPOCH) return;
-    while (this.onTheWayEnd < this.sent.length && (this.onTheWayEnd === this.sentHead || this.onTheWayBytes < WINDOW_BYTES_MAX)) {
-      const group = this.sent[this.onTheWayEnd];
+  private sendWithinWindow(): void {
+    if (this.currentEpoch === NO_EPOCH) return;
+    while (this.inFlightEnd < this.sent.length && (this.inFlightEnd === this.sentHead || this.inFlightBytes < WINDOW_BYTES_MAX)) {
+      const group = this.sent[this.inFlightEnd];
       if (group === undefined || group === null) return;
-      this.onTheWayEnd += 1;
-      this.onTheWayBytes += group.bytes.length;
+      this.inFlightEnd += 1;
+      this.inFlightBytes += group.bytes.length;
       group.sentMs = this.nowMs();
       this.sendGroup(group.bytes);
     }
@@ -255,9 +255,9 @@ export class Forwarder {
   resend(nowMs: number): void {
     this.resentFrom = 0;
     this.lastProgressMs = nowMs;
-    this.onTheWayEnd = this.sentHead;
-    this.onTheWayBytes = 0;
-    this.pushOn();
+    this.inFlightEnd = this.sentHead;
+    this.inFlightBytes = 0;
+    this.sendWithinWindow();
   }
 
   /** Resends from the entry number that the leader expects next. */
@@ -266,10 +266,10 @@ export class Forwarder {
     if (number === this.resentFrom) return;
     this.resentFrom = number;
     this.lastProgressMs = nowMs;
-    this.onTheWayEnd = this.placeOf(number);
-    this.onTheWayBytes = 0;
-    for (let at = this.sentHead; at < this.onTheWayEnd; at += 1) this.onTheWayBytes += this.sent[at]?.bytes.length ?? 0;
-    this.pushOn();
+    this.inFlightEnd = this.indexOf(number);
+    this.inFlightBytes = 0;
+    for (let at = this.sentHead; at < this.inFlightEnd; at += 1) this.inFlightBytes += this.sent[at]?.bytes.length ?? 0;
+    this.sendWithinWindow();
   }
 
   /** Called periodically to recover from lost messages. */
@@ -327,16 +327,16 @@ export class Forwarder {
       if (group === undefined || group === null || group.firstNumber + group.count > this.firstPending) break;
       this.sentBytes -= group.bytes.length;
       if (group.by === 'owner') this.withdrawablePending -= 1;
-      if (this.sentHead < this.onTheWayEnd) this.onTheWayBytes -= group.bytes.length;
+      if (this.sentHead < this.inFlightEnd) this.inFlightBytes -= group.bytes.length;
       this.sent[this.sentHead] = null;
     }
     if (this.sentHead === head) return;
-    this.onTheWayEnd = Math.max(this.onTheWayEnd, this.sentHead);
-    if (this.onTheWayEnd < this.sent.length) this.wantFlush();
+    this.inFlightEnd = Math.max(this.inFlightEnd, this.sentHead);
+    if (this.inFlightEnd < this.sent.length) this.wantFlush();
     // Trim only when half of the array is applied, which amortizes the copy.
     if (this.sentHead * 2 < this.sent.length) return;
     this.sent = this.sent.slice(this.sentHead);
-    this.onTheWayEnd -= this.sentHead;
+    this.inFlightEnd -= this.sentHead;
     this.sentHead = 0;
   }
 

@@ -97,10 +97,10 @@ test.each(kinds)('S23 %s: the replica starts, repairs itself from its peers and 
   // The repair survives the next restart.
   victim.crash();
   other?.start();
-  const said = victim.said.length;
+  const said = victim.logLines.length;
   victim.start();
   cluster.clock.until(() => cluster.replicas.every(({ engine }) => engine?.status().ready === true));
   cluster.untilConverged();
-  expect(victim.said.slice(said).join('\n')).not.toContain('damaged');
+  expect(victim.logLines.slice(said).join('\n')).not.toContain('damaged');
   cluster.assertHealthy();
 });

@@ -1,5 +1,5 @@
 import { epochAbove, epochOf } from '../state/startup';
-import { address, ask, cluster, doneBy, seenBy } from '../testing/member-commands';
+import { address, requestChange, cluster, awaitSuccess, seenBy } from '../testing/member-commands';
 import { TestClient, create } from '../testing/test-cluster';
 import type { TestCluster, TestReplica } from '../testing/test-cluster';
 
@@ -15,7 +15,7 @@ function untilTakenIn(made: TestCluster, { id }: TestReplica): void {
 }
 
 test('S31 a wiped replica can forward writes even if its clock was set back', () => {
-  const { made, follower } = cluster();
+  const { testCluster: made, follower } = cluster();
   writes(made, follower, '/before');
   follower.crash();
   const fresh = made.replaced(follower);
@@ -33,22 +33,22 @@ test('S31 a wiped replica can forward writes even if its clock was set back', ()
 });
 
 test('writes succeed when a replica ID moves to another data directory and back', () => {
-  const { made, leader, follower } = cluster();
+  const { testCluster: made, leader, follower } = cluster();
   writes(made, follower, '/first');
-  doneBy(made, ask(leader, { leaving: [follower.id] }));
+  awaitSuccess(made, requestChange(leader, { leaving: [follower.id] }));
   follower.crash();
   made.clock.run(1_000);
   const second = made.replaced(follower);
   second.start();
-  doneBy(made, ask(leader, { joining: [address(second.id)] }));
+  awaitSuccess(made, requestChange(leader, { joining: [address(second.id)] }));
   untilTakenIn(made, second);
   writes(made, second, '/second');
-  doneBy(made, ask(leader, { leaving: [second.id] }));
+  awaitSuccess(made, requestChange(leader, { leaving: [second.id] }));
   made.clock.run(1_000);
   second.crash();
   made.putBack(follower);
   follower.start();
-  doneBy(made, ask(leader, { joining: [address(follower.id)] }));
+  awaitSuccess(made, requestChange(leader, { joining: [address(follower.id)] }));
   untilTakenIn(made, follower);
   writes(made, follower, '/third');
   made.untilConverged();
@@ -56,15 +56,15 @@ test('writes succeed when a replica ID moves to another data directory and back'
 });
 
 test.each([0, -HOUR_MS])('writes succeed when a replica ID returns to a process that kept running (clock offset of the other: %i ms)', (wallOffsetMs) => {
-  const { made, leader, follower } = cluster();
+  const { testCluster: made, leader, follower } = cluster();
   writes(made, follower, '/first');
-  doneBy(made, ask(leader, { leaving: [follower.id] }));
+  awaitSuccess(made, requestChange(leader, { leaving: [follower.id] }));
   made.clock.run(2_000);
-  const second = made.double(follower, 'second:7420');
+  const second = made.duplicate(follower, 'second:7420');
   second.wallOffsetMs = wallOffsetMs;
   second.overrides = { joinsOnly: true };
   second.start();
-  doneBy(made, ask(leader, { joining: [address(second.id, 'second')] }));
+  awaitSuccess(made, requestChange(leader, { joining: [address(second.id, 'second')] }));
   made.clock.until(() => seenBy(leader).includes(second.id), 20_000);
   made.clock.until(() => second.engine?.status().ready === true);
   const client = new TestClient(made);
@@ -73,10 +73,10 @@ test.each([0, -HOUR_MS])('writes succeed when a replica ID returns to a process 
   asked?.openSession(5_000, (result) => seen.push(result.ok ? 0 : result.code));
   made.clock.until(() => seen.length > 0);
   expect(seen).toEqual([0]);
-  doneBy(made, ask(leader, { leaving: [second.id] }));
+  awaitSuccess(made, requestChange(leader, { leaving: [second.id] }));
   made.clock.run(2_000);
   second.crash();
-  doneBy(made, ask(leader, { joining: [address(follower.id)] }));
+  awaitSuccess(made, requestChange(leader, { joining: [address(follower.id)] }));
   untilTakenIn(made, follower);
   expect(client.open(follower.id).do(create('/third')).code).toBe(0);
   made.untilConverged();
@@ -84,10 +84,10 @@ test.each([0, -HOUR_MS])('writes succeed when a replica ID returns to a process 
 });
 
 test('writes forwarded by a removed replica are not logged, even before it learns of its removal', () => {
-  const { made, leader, follower } = cluster();
+  const { testCluster: made, leader, follower } = cluster();
   const client = new TestClient(made).open(follower.id);
   expect(client.do(create('/before')).code).toBe(0);
-  doneBy(made, ask(leader, { leaving: [follower.id] }));
+  awaitSuccess(made, requestChange(leader, { leaving: [follower.id] }));
   const { commitIndex } = leader.engine?.status() ?? { commitIndex: 0 };
   client.add(create('/late'));
   client.flush();

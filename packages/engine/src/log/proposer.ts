@@ -29,7 +29,7 @@ interface Expected {
 
 export type GroupVerdict = { readonly taken: true } | { readonly taken: false; readonly expected: number | null };
 
-const TAKEN: GroupVerdict = { taken: true };
+const ACCEPTED: GroupVerdict = { taken: true };
 
 /**
  * Maximum entries per block, though a block always holds at least one group. A much larger block could block the event loop for a large
@@ -71,7 +71,7 @@ export class Proposer {
   /**
    * True if one entry is waiting and the last block also had just one, so waiting for the end of the tick is unlikely to improve batching.
    */
-  get isLone(): boolean {
+  get hasSingleWrite(): boolean {
     return this.lastBlockEntries === 1 && this.waiting.length === 1 && this.waiting[0]?.count === 1;
   }
 
@@ -79,13 +79,13 @@ export class Proposer {
   add(group: Uint8Array): GroupVerdict {
     if (!this.target.canPropose() || this.waitingBytes >= this.waitingBytesMax) return { taken: false, expected: null };
     const header = readGroupHeader(group);
-    if (header === null || header.count === 0) return TAKEN;
+    if (header === null || header.count === 0) return ACCEPTED;
     const next = header.firstNumber + header.count;
     const expected = this.expected.get(header.originReplica);
     if (expected === undefined) {
       this.expected.set(header.originReplica, { epoch: header.originEpoch, number: next });
     } else if (header.originEpoch < expected.epoch || (header.originEpoch === expected.epoch && next <= expected.number)) {
-      return TAKEN;
+      return ACCEPTED;
     } else if (header.originEpoch === expected.epoch && header.firstNumber > expected.number && !this.followsApplied(header)) {
       return { taken: false, expected: expected.number };
     } else {
@@ -94,7 +94,7 @@ export class Proposer {
     }
     this.waiting.push({ bytes: group, count: header.count });
     this.waitingBytes += group.length;
-    return TAKEN;
+    return ACCEPTED;
   }
 
   /** An origin does not resend entries that an earlier leader committed, so a gap that only these entries leave is not a loss. */

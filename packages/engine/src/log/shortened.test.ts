@@ -1,6 +1,6 @@
-import { shortened } from './shortened';
+import { truncatePath } from './shortened';
 
 test('truncates only very long paths', () => {
-  expect(shortened('/a/ü')).toBe('/a/ü');
-  expect(shortened(`/${'x'.repeat(1_000)}`)).toBe(`/${'x'.repeat(299)}…`);
+  expect(truncatePath('/a/ü')).toBe('/a/ü');
+  expect(truncatePath(`/${'x'.repeat(1_000)}`)).toBe(`/${'x'.repeat(299)}…`);
 });

@@ -22,7 +22,7 @@ test('reports a slow write with its path and a latency breakdown', () => {
   const id = client.add({ type: 'setData', path: '/a', data: new Uint8Array(1), version: null });
   client.flush();
   cluster.clock.run(2 * SLOW_MS);
-  cluster.letGo();
+  cluster.release();
   cluster.clock.run(SLOW_MS / 2);
   expect(client.answerTo(id).code).toBe(0);
   const [slow] = follower.slowRequests;
@@ -40,7 +40,7 @@ test('reports a read that waits for an earlier write, but not a fast read', () =
   const id = client.add({ type: 'getData', path: '/a', watch: false });
   client.flush();
   cluster.clock.run(2 * SLOW_MS);
-  cluster.letGo();
+  cluster.release();
   cluster.clock.run(SLOW_MS / 2);
   expect(client.answerTo(id).code).toBe(0);
   const reads = follower.slowRequests.filter(({ operation }) => operation === 'getData');
@@ -56,13 +56,13 @@ test('reports ten of many slow requests and counts the rest', () => {
   const call = { operation, sessionId: 0, sessionSecret: new Uint8Array(0), linearizable: false, minZxid: 0 };
   for (let n = 0; n < 1_000; n++) follower.engine?.call(call, () => undefined);
   cluster.clock.run(2 * SLOW_MS);
-  cluster.letGo();
+  cluster.release();
   cluster.clock.run(10_000);
   expect(follower.slowRequests).toHaveLength(10);
   cluster.hold('append');
   follower.engine?.call(call, () => undefined);
   cluster.clock.run(2 * SLOW_MS);
-  cluster.letGo();
+  cluster.release();
   cluster.clock.run(SLOW_MS / 2);
   expect(follower.slowRequests[10]?.untold).toBe(990);
 });

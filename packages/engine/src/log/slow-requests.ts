@@ -1,11 +1,11 @@
 import { encodeBlockBody, operationTypeOf, pathOfOperation, readGroupHeader, visitBlockBody } from '@grove/wire';
 import type { Caller, SlowRequest } from '../ports';
 import type { BlockTimes } from './block-times';
-import { shortened } from './shortened';
+import { truncatePath } from './shortened';
 
 /** Rate limit for reports. After a disk stall, thousands of requests are slow for the same reason. */
-const TOLD_MAX = 10;
-const TOLD_EVERY_MS = 10_000;
+const REPORTS_MAX = 10;
+const REPORT_WINDOW_MS = 10_000;
 
 /** Timing data for a local client's write, available when it is applied. */
 export interface AppliedWrite {
@@ -36,7 +36,7 @@ export interface AnsweredRead {
 /** Reports slow requests with a latency breakdown. A fast request costs one comparison. */
 export class SlowRequests {
   private untilMs = 0;
-  private told = 0;
+  private reported = 0;
   private untold = 0;
 
   constructor(
@@ -44,11 +44,11 @@ export class SlowRequests {
     readonly slowMs: number,
     private readonly nowMs: () => number,
     private readonly times: BlockTimes,
-    private readonly tell: (request: SlowRequest) => void,
+    private readonly report: (request: SlowRequest) => void,
   ) {}
 
   write({ group, number, zxid, caller, cameMs, sentMs, appliedMs }: AppliedWrite): void {
-    if (!this.mayTell()) return;
+    if (!this.mayReport()) return;
     const time = this.times.of(zxid);
     const parts: { name: string; ms: number }[] = [];
     let fromMs = cameMs;
@@ -82,17 +82,17 @@ export class SlowRequests {
   }
 
   read({ field, frame, start, end, sessionId, caller, ms, waitedFor }: AnsweredRead): void {
-    if (!this.mayTell()) return;
+    if (!this.mayReport()) return;
     this.finish(field, pathOfOperation(field, frame, start, end), sessionId, caller?.address ?? '', ms, [{ name: waitedFor, ms }], null);
   }
 
-  private mayTell(): boolean {
+  private mayReport(): boolean {
     const nowMs = this.nowMs();
     if (nowMs >= this.untilMs) {
-      this.untilMs = nowMs + TOLD_EVERY_MS;
-      this.told = 0;
+      this.untilMs = nowMs + REPORT_WINDOW_MS;
+      this.reported = 0;
     }
-    if (this.told < TOLD_MAX) return true;
+    if (this.reported < REPORTS_MAX) return true;
     this.untold += 1;
     return false;
   }
@@ -106,10 +106,10 @@ export class SlowRequests {
     parts: SlowRequest['parts'],
     diskMs: number | null,
   ): void {
-    this.told += 1;
-    this.tell({
+    this.reported += 1;
+    this.report({
       operation: operationTypeOf(field) ?? 'session',
-      path: shortened(path),
+      path: truncatePath(path),
       sessionId,
       address,
       ms,

@@ -1,24 +1,24 @@
 import { completed, stepTowards } from '@grove/raft';
-import type { ClusterConfig, ConfigObjection, Input, Raft, ReplicaId } from '@grove/raft';
+import type { ClusterConfig, ConfigRejection, Input, Raft, ReplicaId } from '@grove/raft';
 import { encodeLevel } from '@grove/storage';
 import type { TreeApi } from '@grove/tree';
 import { ErrorCode, encodeMembership } from '@grove/wire';
 import type { ControlMessage, DryRun, MembershipChange } from '@grove/wire';
-import { changed, clusterMembers, hasJoint, versionOf } from './configuration-rules';
+import { applyChange, clusterMembers, hasJoint, versionOf } from './configuration-rules';
 import type { LevelObjection } from './feature-levels';
 
 export type MembershipReply = Extract<ControlMessage, { type: 'membershipChangeReply' }>;
 
 type Answer = (code: number, message: string, index?: number, entryTerm?: number) => MembershipReply;
 
-export interface LeaderAccess {
+export interface ChangeProposerDeps {
   readonly replica: ReplicaId;
   raft(): Raft;
   step(input: Input): void;
   tree(): TreeApi;
   appliedIndex(): number;
   /** Returns true if this replica is the leader and has committed its no-op entry. */
-  leadsReadily(): boolean;
+  isReadyLeader(): boolean;
   /** Returns the reason why the feature level cannot be raised to `level` now, or null. */
   objectionToLevel(level: number): LevelObjection | null;
 }
@@ -26,28 +26,28 @@ export interface LeaderAccess {
 /** Maximum number of requests remembered per term. */
 const REMEMBERED_MAX = 100;
 /** A missing quorum must persist for this many 50 ms polls, to rule out a pause of this replica. */
-const LASTING_LOOKS = 3;
+const NO_QUORUM_POLLS = 3;
 /** Polls to wait for the first report from a member that has just started or just found this leader. */
-const UNHEARD_LOOKS = 20;
+const NO_REPORT_POLLS = 20;
 
 /** The leader's side of a membership change: validates each request and proposes it at most once. */
 export class ChangeProposer {
   /** Replies in this term by requester and token, so that a retry after a lost reply is idempotent. */
-  private readonly placed = new Map<string, MembershipReply>();
+  private readonly replies = new Map<string, MembershipReply>();
   /** Voters that were already tried as successors for a leader that is being removed. */
   private readonly declined = new Set<ReplicaId>();
 
   /** Requests that currently lack a reachable quorum, and the poll at which that was first seen. */
-  private readonly doubted = new Map<string, number>();
-  private looks = 0;
+  private readonly blockedSince = new Map<string, number>();
+  private polls = 0;
 
-  constructor(private readonly host: LeaderAccess) {}
+  constructor(private readonly host: ChangeProposerDeps) {}
 
   /** Clears the per-term state after a leader change. */
   forget(): void {
-    this.placed.clear();
+    this.replies.clear();
     this.declined.clear();
-    this.doubted.clear();
+    this.blockedSince.clear();
   }
 
   /**
@@ -57,9 +57,9 @@ export class ChangeProposer {
   take(from: ReplicaId, term: number, token: number, change: MembershipChange, isMember: boolean): MembershipReply | null {
     const { host } = this;
     const raft = host.raft();
-    if (term !== raft.term || !host.leadsReadily()) return null;
+    if (term !== raft.term || !host.isReadyLeader()) return null;
     const key = `${from} ${token}`;
-    const before = this.placed.get(key);
+    const before = this.replies.get(key);
     if (before !== undefined) return before;
     // Ignore non-members, including other incarnations of a member's ID.
     if (!isMember) return null;
@@ -81,17 +81,17 @@ export class ChangeProposer {
       return answer(ErrorCode.BADVERSION, `version mismatch: the current membership version is ${version}`);
     }
     if (change.featureLevel !== undefined) return this.raise(change, key, answer);
-    const wanted = changed(raft.config, change, hasJoint(host.tree()));
+    const wanted = applyChange(raft.config, change, hasJoint(host.tree()));
     if (typeof wanted === 'string') return answer(ErrorCode.BADARGUMENTS, wanted);
     if (wanted === raft.config && change.dryRun !== true) return answer(0, '', version);
     const config = stepTowards(raft.config, wanted);
     const objection = raft.objectionTo(config);
     if (objection?.kind === 'notLeading' || objection?.kind === 'settling') return null;
-    if (objection?.kind === 'noQuorum' && !this.isLasting(key)) return null;
-    if (change.dryRun === true) return { ...answer(0, ''), dryRun: this.tryOut(wanted, objection) };
+    if (objection?.kind === 'noQuorum' && !this.hasPersisted(key)) return null;
+    if (change.dryRun === true) return { ...answer(0, ''), dryRun: this.encodeDryRun(wanted, objection) };
     if (objection !== null) return answer(codeOf(objection), objection.text);
-    this.doubted.delete(key);
-    if (this.isToLeave(raft.config, wanted)) {
+    this.blockedSince.delete(key);
+    if (this.mustStepDown(raft.config, wanted)) {
       // A leader does not remove itself. It transfers leadership and the next leader handles the request, so clients keep a leader
       // throughout.
       const to = this.successor(raft, wanted);
@@ -106,7 +106,7 @@ export class ChangeProposer {
   }
 
   /** Encodes a dry run: the resulting membership and each member's lag. */
-  private tryOut(wanted: ClusterConfig, objection: ConfigObjection | null, featureLevel = this.host.tree().featureLevel): Uint8Array {
+  private encodeDryRun(wanted: ClusterConfig, objection: ConfigRejection | null, featureLevel = this.host.tree().featureLevel): Uint8Array {
     const { host } = this;
     const raft = host.raft();
     const members = clusterMembers(completed(wanted));
@@ -116,7 +116,7 @@ export class ChangeProposer {
       message: objection?.text ?? '',
       members: members.map(({ replica }) => ({
         replica,
-        heard: isSelf(replica) || raft.hasHeard(replica),
+        heard: isSelf(replica) || raft.isPeerActive(replica),
         behind: isSelf(replica) ? 0 : Math.max(0, raft.commitIndex - raft.matchIndexOf(replica)),
       })),
     };
@@ -133,10 +133,10 @@ export class ChangeProposer {
     const isRaised = host.tree().featureLevel >= featureLevel;
     if (isRaised && change.dryRun !== true) return answer(0, '', versionOf(host.tree()));
     const objection = isRaised ? null : host.objectionToLevel(featureLevel);
-    if (objection?.mayPass === true && !this.isLasting(key, UNHEARD_LOOKS)) return null;
+    if (objection?.mayPass === true && !this.hasPersisted(key, NO_REPORT_POLLS)) return null;
     if (change.dryRun === true) {
       const refusal = objection === null ? null : ({ kind: 'notAllowed', text: objection.text } as const);
-      return { ...answer(0, ''), dryRun: this.tryOut(raft.config, refusal, Math.max(featureLevel, host.tree().featureLevel)) };
+      return { ...answer(0, ''), dryRun: this.encodeDryRun(raft.config, refusal, Math.max(featureLevel, host.tree().featureLevel)) };
     }
     if (objection !== null) return answer(ErrorCode.BADARGUMENTS, objection.text);
     const before = raft.lastIndex;
@@ -145,9 +145,9 @@ export class ChangeProposer {
   }
 
   private remember(key: string, reply: MembershipReply): MembershipReply {
-    const [oldest] = this.placed.keys();
-    if (this.placed.size >= REMEMBERED_MAX && oldest !== undefined) this.placed.delete(oldest);
-    this.placed.set(key, reply);
+    const [oldest] = this.replies.keys();
+    if (this.replies.size >= REMEMBERED_MAX && oldest !== undefined) this.replies.delete(oldest);
+    this.replies.set(key, reply);
     return reply;
   }
 
@@ -155,16 +155,16 @@ export class ChangeProposer {
    * Returns true if the request has been blocked for at least `looks` polls. After a pause, this replica needs a few polls to read its
    * peers' messages.
    */
-  private isLasting(key: string, looks = LASTING_LOOKS): boolean {
-    const since = this.doubted.get(key) ?? this.looks;
-    if (this.doubted.size >= REMEMBERED_MAX) this.doubted.clear();
-    this.doubted.set(key, since);
-    return this.looks - since >= looks;
+  private hasPersisted(key: string, polls = NO_QUORUM_POLLS): boolean {
+    const since = this.blockedSince.get(key) ?? this.polls;
+    if (this.blockedSince.size >= REMEMBERED_MAX) this.blockedSince.clear();
+    this.blockedSince.set(key, since);
+    return this.polls - since >= polls;
   }
 
   /** Must be called periodically. */
-  look(): void {
-    this.looks += 1;
+  poll(): void {
+    this.polls += 1;
   }
 
   /**
@@ -184,7 +184,7 @@ export class ChangeProposer {
    * Returns true if the change removes, demotes or moves this leader, so leadership must be transferred first. Returns false for the only
    * voter.
    */
-  private isToLeave(before: ClusterConfig, after: ClusterConfig): boolean {
+  private mustStepDown(before: ClusterConfig, after: ClusterConfig): boolean {
     const { replica } = this.host;
     const present = before.members.find(({ id }) => id === replica);
     const next = after.members.find(({ id }) => id === replica);
@@ -193,6 +193,6 @@ export class ChangeProposer {
   }
 }
 
-function codeOf(objection: ConfigObjection): number {
+function codeOf(objection: ConfigRejection): number {
   return objection.kind === 'noQuorum' ? ErrorCode.NEWCONFIGNOQUORUM : ErrorCode.BADARGUMENTS;
 }

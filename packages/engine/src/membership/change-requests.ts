@@ -25,7 +25,7 @@ interface Request {
   /** The log position at which the leader proposed the change. */
   placed: { readonly index: number; readonly term: number } | null;
   /** True while determining whether a previous leader proposed the change. */
-  isFindingOut: boolean;
+  isResolving: boolean;
 }
 
 interface Applied {
@@ -36,7 +36,7 @@ interface Applied {
   readonly config: ClusterConfig;
 }
 
-export interface LeaderContact {
+export interface ChangeRequestsDeps {
   readonly replica: ReplicaId;
   readonly barrier: ReadBarrier;
   readonly transport: PeerTransport;
@@ -53,12 +53,12 @@ export interface LeaderContact {
 }
 
 /** Each epoch has its own range of request tokens, of this size. */
-const TOKENS_OF_A_LIFE = 2 ** 20;
-const LIVES = 2 ** 32;
+const TOKENS_PER_EPOCH = 2 ** 20;
+const EPOCH_MODULUS = 2 ** 32;
 
 /** Same as the timeout of unary calls. */
 const TIMEOUT_MS = 15_000;
-const SEND_AGAIN_MS = 200;
+const RESEND_INTERVAL_MS = 200;
 /** Number of applied configurations kept for matching against proposed changes. */
 const APPLIED_KEPT = 32;
 
@@ -76,16 +76,16 @@ export class ChangeRequests {
 
   /** `epoch` is unique to this process start. */
   constructor(
-    private readonly host: LeaderContact,
+    private readonly host: ChangeRequestsDeps,
     epoch: number,
     appliedIndex: number,
   ) {
-    this.lastToken = (epoch % LIVES) * TOKENS_OF_A_LIFE;
+    this.lastToken = (epoch % EPOCH_MODULUS) * TOKENS_PER_EPOCH;
     this.knownAfter = appliedIndex;
   }
 
   /** Submits a change. The local state must have caught up with the leader after the request arrived. */
-  ask(change: MembershipChange, done: Done, fail: Fail): void {
+  submit(change: MembershipChange, done: Done, fail: Fail): void {
     const objection = levelObjection(change, hasJoint(this.host.tree()));
     if (objection !== null) {
       fail(ErrorCode.BADARGUMENTS, objection);
@@ -103,18 +103,18 @@ export class ChangeRequests {
       term: 0,
       sentMs: -Infinity,
       placed: null,
-      isFindingOut: false,
+      isResolving: false,
     };
     this.requests.add(request);
-    this.goOn(request);
+    this.advance(request);
   }
 
   /** Called periodically to resend lost requests and time out old ones. */
-  look(): void {
+  poll(): void {
     if (this.requests.size === 0) return;
     const nowMs = this.host.nowMs();
     for (const request of [...this.requests]) {
-      if (request.deadlineMs > nowMs) this.goOn(request);
+      if (request.deadlineMs > nowMs) this.advance(request);
       else if (request.term === 0) this.failed(request, ErrorCode.OPERATIONTIMEOUT, 'timed out waiting for a leader; the membership was not changed');
       else this.failed(request, ErrorCode.OUTCOMEUNKNOWN, 'timed out waiting for the outcome; the membership change may still be applied');
     }
@@ -149,7 +149,7 @@ export class ChangeRequests {
    * Resolves requests after this replica learns that the committed `config` excludes it; it will never apply that entry. A request with an
    * expected version succeeds only if the leader's reply was received.
    */
-  onTakenOut(config: ClusterConfig, version: number): void {
+  onRemoved(config: ClusterConfig, version: number): void {
     for (const request of [...this.requests]) {
       // A removed replica cannot observe a feature level change, and a dry run has no observable effect.
       if (request.change.featureLevel !== undefined || request.change.dryRun === true) continue;
@@ -160,12 +160,12 @@ export class ChangeRequests {
     }
   }
 
-  get areOpen(): boolean {
+  get hasPending(): boolean {
     return this.requests.size > 0;
   }
 
   /** Fails the requests that no leader has received. They had no effect. */
-  letGo(message: string): void {
+  failUnsent(message: string): void {
     for (const request of [...this.requests]) if (request.term === 0) this.failed(request, ErrorCode.CONNECTIONLOSS, message);
   }
 
@@ -178,17 +178,17 @@ export class ChangeRequests {
     return this.lastToken;
   }
 
-  private goOn(request: Request): void {
+  private advance(request: Request): void {
     const { host } = this;
-    if (request.placed !== null || request.isFindingOut) return;
+    if (request.placed !== null || request.isResolving) return;
     const { term } = host.raft();
     if (request.term !== 0 && request.term !== term) {
-      this.findOut(request);
+      this.resolveOutcome(request);
       return;
     }
     const leader = host.leaderId();
     const nowMs = host.nowMs();
-    if (leader === null || nowMs - request.sentMs < SEND_AGAIN_MS) return;
+    if (leader === null || nowMs - request.sentMs < RESEND_INTERVAL_MS) return;
     request.term = term;
     request.sentMs = nowMs;
     const { token, bytes, change } = request;
@@ -222,17 +222,17 @@ export class ChangeRequests {
    * Determines the outcome of a request sent to a previous leader. After catching up with the new leader, any surviving proposal is
    * applied. If the membership is unchanged by then, the request will never take effect.
    */
-  private findOut(request: Request): void {
-    request.isFindingOut = true;
+  private resolveOutcome(request: Request): void {
+    request.isResolving = true;
     this.host.barrier.linearizable({
       onBarrier: () => {
-        request.isFindingOut = false;
+        request.isResolving = false;
         if (!this.requests.has(request)) return;
         const config = this.host.committedConfig();
         const version = versionOf(this.host.tree());
         // The current leader completes a joint configuration. Check again after that.
         if (config.joint !== undefined) return;
-        if (version === request.versionBefore || request.change.dryRun === true) this.again(request);
+        if (version === request.versionBefore || request.change.dryRun === true) this.retry(request);
         else if (request.change.version === null && isInEffect(config, request.change)) this.succeeded(request, config, version);
         else {
           this.failed(request, ErrorCode.OUTCOMEUNKNOWN, 'the leader and the membership both changed, so the outcome is unknown; check with grove member list');
@@ -243,13 +243,13 @@ export class ChangeRequests {
   }
 
   /** Resubmits a request that is known to have had no effect. */
-  private again(request: Request): void {
+  private retry(request: Request): void {
     request.versionBefore = versionOf(this.host.tree());
     request.placed = null;
     request.term = 0;
     request.token = this.takeToken();
     request.sentMs = -Infinity;
-    this.goOn(request);
+    this.advance(request);
   }
 
   private settle(request: Request): void {
@@ -265,7 +265,7 @@ export class ChangeRequests {
       // A committed joint configuration is always completed.
       const end = this.applied.find(({ index, config }) => index >= found.index && config.joint === undefined);
       if (end !== undefined) this.succeeded(request, end.config, end.version);
-    } else if (placed.index > this.knownAfter || versionOf(this.host.tree()) < placed.index) this.again(request);
+    } else if (placed.index > this.knownAfter || versionOf(this.host.tree()) < placed.index) this.retry(request);
     else this.failed(request, ErrorCode.OUTCOMEUNKNOWN, 'the replica installed a snapshot, so the outcome is unknown; check with grove member list');
   }
 

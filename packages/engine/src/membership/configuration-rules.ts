@@ -75,8 +75,8 @@ export function replacement(config: ClusterConfig, probe: { replica: ReplicaId; 
  * Returns an error message if the change needs a higher feature level, or null. The receiving replica checks this, because an older leader
  * would ignore the unknown fields and apply the rest.
  */
-export function levelObjection(change: MembershipChange, severalAtOnce: boolean): string | null {
-  return isExtended(change) && !severalAtOnce ? `observers and voter replacement require ${LEVEL_NEEDED}` : null;
+export function levelObjection(change: MembershipChange, allowsJoint: boolean): string | null {
+  return isExtended(change) && !allowsJoint ? `observers and voter replacement require ${LEVEL_NEEDED}` : null;
 }
 
 function isExtended({ observing = [], promoting = [], replacing = [] }: MembershipChange): boolean {
@@ -87,19 +87,19 @@ function isExtended({ observing = [], promoting = [], replacing = [] }: Membersh
  * Returns the configuration that results from a change, or an error message. A new member starts as a learner without an incarnation, until
  * `replacement` admits its data directory.
  *
- * A change is atomic: one log entry, or a joint change if `severalAtOnce` is set. Otherwise only one voter may leave or move, so that the
+ * A change is atomic: one log entry, or a joint change if `allowsJoint` is set. Otherwise only one voter may leave or move, so that the
  * old and new quorums overlap.
  */
-export function changed(config: ClusterConfig, change: MembershipChange, severalAtOnce: boolean): ClusterConfig | string {
+export function applyChange(config: ClusterConfig, change: MembershipChange, allowsJoint: boolean): ClusterConfig | string {
   const { observing = [], promoting = [], replacing = [] } = change;
   if (change.members !== null && (change.joining.length > 0 || change.leaving.length > 0 || isExtended(change))) {
     return 'specify either the complete member list or incremental changes, not both';
   }
-  const objection = levelObjection(change, severalAtOnce);
+  const objection = levelObjection(change, allowsJoint);
   if (objection !== null) return objection;
   const { joining, leaving } = change.members === null ? change : differences(config, change.members);
-  const mistake = mistakeIn(config, [...(change.members ?? joining), ...observing], [...leaving, ...promoting, ...replacing]);
-  if (mistake !== null) return mistake;
+  const error = validationError(config, [...(change.members ?? joining), ...observing], [...leaving, ...promoting, ...replacing]);
+  if (error !== null) return error;
   const members = new Map(config.members.map((member) => [member.id, member]));
   for (const id of leaving) members.delete(id);
   for (const { replica, peerAddress, clientAddress } of joining) {
@@ -120,11 +120,11 @@ export function changed(config: ClusterConfig, change: MembershipChange, several
   }
   const after = [...members.values()].sort((a, b) => a.id - b.id);
   const addresses = after.flatMap(({ peerAddress, clientAddress }) => [peerAddress, clientAddress]);
-  const twice = addresses.find((address, at) => addresses.indexOf(address) !== at);
-  if (twice !== undefined) return `the address ${twice} is used more than once`;
+  const duplicate = addresses.find((address, at) => addresses.indexOf(address) !== at);
+  if (duplicate !== undefined) return `the address ${duplicate} is used more than once`;
   if (!after.some(({ voter }) => voter)) return 'the change would leave the cluster without voters';
   const touched = config.members.filter((member) => member.voter && !isSameVoter(member, members.get(member.id)));
-  if (touched.length > 1 && !severalAtOnce) {
+  if (touched.length > 1 && !allowsJoint) {
     return `only one voter at a time can be removed or moved, but the change affects replicas ${touched.map(({ id }) => id).join(', ')}. Changing several requires ${LEVEL_NEEDED}`;
   }
   return config.members.length === after.length && after.every((member, at) => isSame(member, config.members[at]))
@@ -182,7 +182,7 @@ function hasAddress(config: ClusterConfig, { replica, peerAddress, clientAddress
   );
 }
 
-function mistakeIn(config: ClusterConfig, joining: readonly MemberAddress[], leaving: readonly number[]): string | null {
+function validationError(config: ClusterConfig, joining: readonly MemberAddress[], leaving: readonly number[]): string | null {
   const named = [...joining.map(({ replica }) => replica), ...leaving];
   for (const [at, id] of named.entries()) {
     if (!Number.isInteger(id) || id < 1 || id > REPLICA_MAX) return `a replica ID must be between 1 and ${REPLICA_MAX}, got ${id}`;

@@ -1,6 +1,6 @@
 import { FEATURE_LEVEL_NEWEST } from '@grove/tree';
 import { ErrorCode } from '@grove/wire';
-import { ask, codeOf, doneBy, list, outcome } from '../testing/member-commands';
+import { requestChange, codeOf, awaitSuccess, list, outcome } from '../testing/member-commands';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 
@@ -56,25 +56,25 @@ test('the level is raised on request once every member supports it, and a downgr
   for (const replica of [first, second]) restart(made, replica, FEATURE_LEVEL_NEWEST);
   made.clock.run(1_000);
   expect(levels(made)).toEqual([0, 0, 0]);
-  const refused = outcome(made, ask(first, raise()));
+  const refused = outcome(made, requestChange(first, raise()));
   expect(refused).toMatchObject({ ok: false, code: ErrorCode.BADARGUMENTS });
   restart(made, third, FEATURE_LEVEL_NEWEST);
   const client = new TestClient(made).open(2);
-  expect(doneBy(made, ask(first, raise()))).toMatchObject({ featureLevel: FEATURE_LEVEL_NEWEST, version: 0 });
+  expect(awaitSuccess(made, requestChange(first, raise()))).toMatchObject({ featureLevel: FEATURE_LEVEL_NEWEST, version: 0 });
   expect(client.do(create('/b')).code).toBe(0);
   made.untilConverged();
   expect(levels(made)).toEqual([FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST, FEATURE_LEVEL_NEWEST]);
   expect(list(made, second).featureLevel).toBe(FEATURE_LEVEL_NEWEST);
   // Raising it again has no effect, and an unsupported level is rejected.
-  expect(codeOf(made, ask(third, raise()))).toBe(0);
-  expect(codeOf(made, ask(third, raise(99)))).toBe(ErrorCode.BADARGUMENTS);
+  expect(codeOf(made, requestChange(third, raise()))).toBe(0);
+  expect(codeOf(made, requestChange(third, raise(99)))).toBe(ErrorCode.BADARGUMENTS);
   made.assertHealthy();
 });
 
 test('after the level is raised, the previous version rejects the data directory without modifying it', () => {
   const { made } = olderCluster();
   for (const replica of made.replicas) restart(made, replica, FEATURE_LEVEL_NEWEST);
-  doneBy(made, ask(made.replica(1), raise()));
+  awaitSuccess(made, requestChange(made.replica(1), raise()));
   made.untilConverged();
   const last = made.replica(3);
   last.kill();
@@ -96,12 +96,12 @@ test('an older replica that was down during the raise stops replicating at that 
   // Its last report is still recent enough to count.
   away.kill();
   const asker = made.replicas.find((replica) => replica !== away) as TestReplica;
-  expect(codeOf(made, ask(asker, raise()))).toBe(0);
+  expect(codeOf(made, requestChange(asker, raise()))).toBe(0);
   away.overrides = { featureLevel: BEFORE };
   away.start();
   made.clock.run(2_000);
   expect(away.engine?.status()).toMatchObject({ featureLevel: 0, ready: false });
-  expect(made.leader?.said.join('\n')).toContain('a replica cannot replicate');
+  expect(made.leader?.logLines.join('\n')).toContain('a replica cannot replicate');
   restart(made, away, FEATURE_LEVEL_NEWEST);
   made.untilConverged();
   made.assertHealthy();
@@ -114,5 +114,5 @@ test('the level is not raised while a member is unreachable', () => {
   away.kill();
   made.clock.run(3_000);
   const asker = made.replicas.find((replica) => replica !== away) as TestReplica;
-  expect(outcome(made, ask(asker, raise()))).toMatchObject({ ok: false, message: expect.stringContaining('is unreachable') as string });
+  expect(outcome(made, requestChange(asker, raise()))).toMatchObject({ ok: false, message: expect.stringContaining('is unreachable') as string });
 });

@@ -6,7 +6,7 @@ export interface LevelObjection {
   readonly mayPass: boolean;
 }
 
-export interface LevelConditions {
+export interface FeatureLevelsDeps {
   readonly replica: ReplicaId;
   /** The highest feature level that this version supports. */
   readonly supported: number;
@@ -22,9 +22,9 @@ export interface LevelConditions {
 }
 
 /** Maximum age of a member's report of its supported level. Members report ten times per second. */
-const HEARD_WITHIN_MS = 2_000;
+const REPORT_MAX_AGE_MS = 2_000;
 /** The feature level of a cluster whose level was never raised. */
-const LEVEL_OF_THE_FIRST_VERSION = 1;
+const INITIAL_LEVEL = 1;
 
 /**
  * Raises the replicated feature level. Entries are applied and snapshots written according to that level, not the running version. Mixed
@@ -32,18 +32,18 @@ const LEVEL_OF_THE_FIRST_VERSION = 1;
  * the new level cannot read the block that raises it, and stops there instead of misapplying entries.
  */
 export class FeatureLevels {
-  private readonly heard = new Map<ReplicaId, { readonly level: number; readonly atMs: number }>();
+  private readonly reported = new Map<ReplicaId, { readonly level: number; readonly atMs: number }>();
   private readonly warned = new Set<ReplicaId>();
 
   constructor(
-    private readonly host: LevelConditions,
+    private readonly host: FeatureLevelsDeps,
     /** The highest level that all initial members support, or 0 unless this process took part in the bootstrap. */
-    private readonly foundersLevel: number,
+    private readonly bootstrapLevel: number,
   ) {}
 
-  hear(from: ReplicaId, level: number): void {
+  recordReport(from: ReplicaId, level: number): void {
     const { host } = this;
-    this.heard.set(from, { level, atMs: host.nowMs() });
+    this.reported.set(from, { level, atMs: host.nowMs() });
     if (level >= host.tree().featureLevel) this.warned.delete(from);
     else if (!this.warned.has(from)) {
       this.warned.add(from);
@@ -57,10 +57,10 @@ export class FeatureLevels {
 
   /** Called on election. A new cluster starts at the highest level that all initial members support. */
   beginNewCluster(): void {
-    const { host, foundersLevel } = this;
+    const { host, bootstrapLevel: foundersLevel } = this;
     const tree = host.tree();
     if (tree.lastTimeMs !== 0 || tree.featureLevel !== 0 || host.hasUnapplied()) return;
-    if (foundersLevel > LEVEL_OF_THE_FIRST_VERSION) host.propose(foundersLevel);
+    if (foundersLevel > INITIAL_LEVEL) host.propose(foundersLevel);
   }
 
   /**
@@ -89,7 +89,7 @@ export class FeatureLevels {
 
   private levelOf(id: ReplicaId): number | null {
     if (id === this.host.replica) return this.host.supported;
-    const heard = this.heard.get(id);
-    return heard === undefined || this.host.nowMs() - heard.atMs > HEARD_WITHIN_MS ? null : heard.level;
+    const reported = this.reported.get(id);
+    return reported === undefined || this.host.nowMs() - reported.atMs > REPORT_MAX_AGE_MS ? null : reported.level;
   }
 }

@@ -3,20 +3,20 @@ import type { ControlMessage, MembershipChange } from '@grove/wire';
 import type { EngineOptions } from '../ports';
 import {
   address,
-  anybody,
-  ask,
+  ordinaryCaller,
+  requestChange,
   change,
   cluster,
   codeOf,
-  doneBy,
-  inForce,
+  awaitSuccess,
+  latestMembers,
   list,
   membersOf,
   outcome,
   seenBy,
   superuser,
 } from '../testing/member-commands';
-import type { Asked } from '../testing/member-commands';
+import type { PendingChange } from '../testing/member-commands';
 import { TestClient, create } from '../testing/test-cluster';
 import type { TestCluster, TestReplica } from '../testing/test-cluster';
 
@@ -24,7 +24,7 @@ test.each(['leader', 'follower'] as const)(
   'a replica added through a %s joins as a learner and is promoted after catching up',
   (by) => {
     const roles = cluster();
-    const { made } = roles;
+    const { testCluster: made } = roles;
     const client = new TestClient(made).open(roles.follower.id);
     for (let n = 0; n < 20; n += 1) expect(client.do(create(`/n${n}`)).code).toBe(0);
     const added = made.add();
@@ -34,7 +34,7 @@ test.each(['leader', 'follower'] as const)(
     expect(added.engine?.status().config.members).toEqual([]);
     expect(list(made, roles.follower)).toMatchObject({ version: 0, members: [{ replica: 1 }, { replica: 2 }, { replica: 3 }] });
 
-    const made1 = doneBy(made, ask(roles[by], { joining: [address(4)], version: 0 }));
+    const made1 = awaitSuccess(made, requestChange(roles[by], { joining: [address(4)], version: 0 }));
     expect(membersOf(made1)).toEqual([1, 2, 3, -4]);
     expect(made1.version).toBeGreaterThan(0);
     made.clock.until(() => made.replicas.every((replica) => seenBy(replica).join() === '1,2,3,4'));
@@ -47,9 +47,9 @@ test.each(['leader', 'follower'] as const)(
 );
 
 test('only an authenticated superuser, or its session, can change the membership', () => {
-  const { made, follower } = cluster();
-  expect(codeOf(made, ask(follower, { leaving: [1] }, anybody))).toBe(ErrorCode.NOAUTH);
-  expect(codeOf(made, ask(follower, { leaving: [1] }, { ...superuser, sessionId: 5, sessionSecret: new Uint8Array(16) }))).toBe(
+  const { testCluster: made, follower } = cluster();
+  expect(codeOf(made, requestChange(follower, { leaving: [1] }, ordinaryCaller))).toBe(ErrorCode.NOAUTH);
+  expect(codeOf(made, requestChange(follower, { leaving: [1] }, { ...superuser, sessionId: 5, sessionSecret: new Uint8Array(16) }))).toBe(
     ErrorCode.SESSIONEXPIRED,
   );
   expect(list(made, follower).version).toBe(0);
@@ -65,17 +65,17 @@ test('only an authenticated superuser, or its session, can change the membership
   made.clock.until(() => client.sessionId !== 0);
   const { sessionId, secret: sessionSecret } = client;
   const call = { sessionId, sessionSecret, linearizable: false, minZxid: 0 };
-  expect(codeOf(made, ask(follower, { joining: [address(7)] }, call))).toBe(0);
+  expect(codeOf(made, requestChange(follower, { joining: [address(7)] }, call))).toBe(0);
 });
 
 test('a change with an expected version applies only to that version, and repeating it has no effect', () => {
-  const { made, follower, other } = cluster();
-  expect(codeOf(made, ask(follower, { joining: [address(4)], version: 7 }))).toBe(ErrorCode.BADVERSION);
-  const { version } = doneBy(made, ask(follower, { joining: [address(4)], version: 0 }));
-  expect(codeOf(made, ask(other, { joining: [address(4)], version: 0 }))).toBe(ErrorCode.BADVERSION);
+  const { testCluster: made, follower, other } = cluster();
+  expect(codeOf(made, requestChange(follower, { joining: [address(4)], version: 7 }))).toBe(ErrorCode.BADVERSION);
+  const { version } = awaitSuccess(made, requestChange(follower, { joining: [address(4)], version: 0 }));
+  expect(codeOf(made, requestChange(other, { joining: [address(4)], version: 0 }))).toBe(ErrorCode.BADVERSION);
   // Without an expected version, a change that is already in effect succeeds.
-  expect(doneBy(made, ask(other, { joining: [address(4)] })).version).toBe(version);
-  expect(doneBy(made, ask(follower, { leaving: [4], version })).version).toBeGreaterThan(version);
+  expect(awaitSuccess(made, requestChange(other, { joining: [address(4)] })).version).toBe(version);
+  expect(awaitSuccess(made, requestChange(follower, { leaving: [4], version })).version).toBeGreaterThan(version);
   expect(membersOf(list(made, follower))).toEqual([1, 2, 3]);
 });
 
@@ -94,14 +94,14 @@ test.each<[string, Partial<MembershipChange>]>([
   ['a full member list is combined with removals', { members: [address(1), address(2), address(3)], leaving: [3] }],
   ['a full member list has a duplicate', { members: [address(1), address(2), address(3), address(3, 'elsewhere')] }],
 ])('rejects a change without any effect if %s', (_what, of) => {
-  const { made, follower } = cluster();
-  expect(codeOf(made, ask(follower, of))).toBe(ErrorCode.BADARGUMENTS);
+  const { testCluster: made, follower } = cluster();
+  expect(codeOf(made, requestChange(follower, of))).toBe(ErrorCode.BADARGUMENTS);
   expect(list(made, follower).version).toBe(0);
 });
 
 test('an added member that never starts does not affect the quorum', () => {
-  const { made, follower } = cluster();
-  doneBy(made, ask(follower, { joining: [address(4), address(5)] }));
+  const { testCluster: made, follower } = cluster();
+  awaitSuccess(made, requestChange(follower, { joining: [address(4), address(5)] }));
   made.clock.run(3_000);
   expect(seenBy(follower)).toEqual([1, 2, 3, -4, -5]);
   // There are still three voters, so two form a quorum.
@@ -111,22 +111,22 @@ test('an added member that never starts does not affect the quorum', () => {
 });
 
 test('a complete member list removes and adds members in one change', () => {
-  const { made, leader, follower, other } = cluster();
+  const { testCluster: made, leader, follower, other } = cluster();
   const stays = [leader, follower].map(({ id }) => address(id));
-  const membership = doneBy(made, ask(follower, { members: [...stays, address(6)] }));
+  const membership = awaitSuccess(made, requestChange(follower, { members: [...stays, address(6)] }));
   expect(membersOf(membership)).toEqual([...[leader.id, follower.id].sort(), -6]);
   made.clock.run(2_000);
   // The removed replica is notified and stops serving.
   expect(other.engine?.status().ready).toBe(false);
-  expect(other.said.some((line) => line.includes('was removed from the cluster'))).toBe(true);
+  expect(other.logLines.some((line) => line.includes('was removed from the cluster'))).toBe(true);
   expect(new TestClient(made).open(follower.id).do(create('/on')).code).toBe(0);
   made.assertHealthy();
 });
 
 test('a leader asked to remove itself transfers leadership first, and writes continue', () => {
-  const { made, leader, follower } = cluster();
+  const { testCluster: made, leader, follower } = cluster();
   const client = new TestClient(made).open(follower.id);
-  const asked = ask(leader, { leaving: [leader.id] });
+  const asked = requestChange(leader, { leaving: [leader.id] });
   made.clock.until(() => made.leader !== undefined && made.leader !== leader);
   const answered = outcome(made, asked);
   expect(answered).toMatchObject({ ok: true });
@@ -148,9 +148,9 @@ function declines({ engine }: TestReplica): void {
 }
 
 test('removing the leader fails after every other voter has declined leadership once', () => {
-  const { made, leader, follower, other } = cluster();
+  const { testCluster: made, leader, follower, other } = cluster();
   for (const replica of [follower, other]) declines(replica);
-  const asked = ask(leader, { leaving: [leader.id] });
+  const asked = requestChange(leader, { leaving: [leader.id] });
   made.clock.run(2_500);
   expect(asked.result).toMatchObject({ ok: false, code: ErrorCode.NEWCONFIGNOQUORUM });
   expect(made.leader).toBe(leader);
@@ -159,30 +159,30 @@ test('removing the leader fails after every other voter has declined leadership 
 });
 
 test.each([0, 1])('removing the leader succeeds if only one of two voters accepts leadership', (which) => {
-  const { made, leader, follower, other } = cluster();
+  const { testCluster: made, leader, follower, other } = cluster();
   const silent = [follower, other][which] ?? other;
   declines(silent);
-  const asked = ask(leader, { leaving: [leader.id] });
+  const asked = requestChange(leader, { leaving: [leader.id] });
   made.clock.run(2_500);
   expect(asked.result).toMatchObject({ ok: true });
   expect(made.leader).not.toBe(silent);
 });
 
 test('S21 shrinks to one voter, which cannot be removed, and grows again with old and empty data directories', () => {
-  const { made, leader, follower, other } = cluster();
-  doneBy(made, ask(leader, { leaving: [follower.id] }));
-  doneBy(made, ask(leader, { leaving: [other.id] }));
-  expect(codeOf(made, ask(leader, { leaving: [leader.id] }))).toBe(ErrorCode.BADARGUMENTS);
+  const { testCluster: made, leader, follower, other } = cluster();
+  awaitSuccess(made, requestChange(leader, { leaving: [follower.id] }));
+  awaitSuccess(made, requestChange(leader, { leaving: [other.id] }));
+  expect(codeOf(made, requestChange(leader, { leaving: [leader.id] }))).toBe(ErrorCode.BADARGUMENTS);
   expect(new TestClient(made).open(leader.id).do(create('/alone')).code).toBe(0);
   // Add a replica with its old data directory.
-  doneBy(made, ask(leader, { joining: [address(follower.id)] }));
+  awaitSuccess(made, requestChange(leader, { joining: [address(follower.id)] }));
   made.clock.until(() => seenBy(leader).length === 2 && seenBy(leader).every((id) => id > 0));
   // Wait for the promotion to be committed.
   made.clock.run(50);
   // Add a replica with an empty data directory.
   other.crash();
   const fresh = wiped(made, other);
-  doneBy(made, ask(leader, { joining: [address(fresh.id)] }));
+  awaitSuccess(made, requestChange(leader, { joining: [address(fresh.id)] }));
   made.clock.until(() => made.replicas.every((replica) => seenBy(replica).join() === '1,2,3'));
   made.untilReady();
   made.untilConverged();
@@ -196,8 +196,8 @@ function wiped(made: TestCluster, replica: TestReplica): TestReplica {
 }
 
 test('a joining replica keeps its registered address regardless of its own settings', () => {
-  const { made, leader, follower, other } = cluster();
-  doneBy(made, ask(leader, { joining: [address(other.id, 'elsewhere'), address(4, 'fourth')] }));
+  const { testCluster: made, leader, follower, other } = cluster();
+  awaitSuccess(made, requestChange(leader, { joining: [address(other.id, 'elsewhere'), address(4, 'fourth')] }));
   other.crash();
   const fresh = made.replaced(other);
   fresh.peerAddress = 'elsewhere:7420';
@@ -217,10 +217,10 @@ test('a joining replica keeps its registered address regardless of its own setti
 
 /** A cluster bootstrapped by replica 1 alone, which lost its data directory after the others joined. */
 function grown(of: Partial<EngineOptions>): { made: TestCluster; fresh: TestReplica; client: TestClient } {
-  const { made, leader } = cluster(1);
+  const { testCluster: made, leader } = cluster(1);
   for (const id of [2, 3]) {
     made.add().start();
-    doneBy(made, ask(leader, { joining: [address(id)] }));
+    awaitSuccess(made, requestChange(leader, { joining: [address(id)] }));
     made.clock.until(() => seenBy(leader).includes(id));
   }
   made.untilReady();
@@ -265,7 +265,7 @@ test('a wiped initial member that bootstrapped its own cluster does not count to
   expect(leader?.engine?.status()).toMatchObject({ commitIndex: before });
   // Its vote does not elect a leader either.
   expect(made.replicas.filter((replica) => replica !== fresh && replica.engine?.status().role === 'leader')).toEqual([]);
-  expect(leader?.said.some((line) => line.includes('ignoring a replica whose data directory'))).toBe(true);
+  expect(leader?.logLines.some((line) => line.includes('ignoring a replica whose data directory'))).toBe(true);
 });
 
 test('a wiped sole initial member is contacted by its cluster before bootstrapping, and rejoins', () => {
@@ -296,9 +296,9 @@ function sentBy(made: TestCluster, sender: TestReplica, types: readonly string[]
 test.each(['was removed', 'has the wrong incarnation'])(
   'a leader ignores membership changes and session reports from a replica that %s',
   (what) => {
-    const { made, leader, follower } = cluster();
+    const { testCluster: made, leader, follower } = cluster();
     const incarnation = what === 'was removed' ? (follower.engine?.incarnation ?? '') : 'another';
-    if (what === 'was removed') doneBy(made, ask(leader, { leaving: [follower.id] }));
+    if (what === 'was removed') awaitSuccess(made, requestChange(leader, { leaving: [follower.id] }));
     made.clock.run(100);
     const before = list(made, leader);
     const { term } = leader.engine?.status() ?? { term: 0 };
@@ -328,12 +328,12 @@ test.each(['was removed', 'has the wrong incarnation'])(
 );
 
 test('S29 rejects a change that would leave no reachable quorum', () => {
-  const { made, leader, follower, other } = cluster();
+  const { testCluster: made, leader, follower, other } = cluster();
   other.crash();
   made.clock.run(1_000);
-  expect(codeOf(made, ask(leader, { leaving: [follower.id] }))).toBe(ErrorCode.NEWCONFIGNOQUORUM);
+  expect(codeOf(made, requestChange(leader, { leaving: [follower.id] }))).toBe(ErrorCode.NEWCONFIGNOQUORUM);
   // Removing the crashed replica is allowed.
-  expect(codeOf(made, ask(leader, { leaving: [other.id] }))).toBe(0);
+  expect(codeOf(made, requestChange(leader, { leaving: [other.id] }))).toBe(0);
 });
 
 test.each([
@@ -341,7 +341,7 @@ test.each([
   ['3 voters, one dead: another moves', 3, 'move'],
   ['5 voters, two dead: another leaves', 5, 'leave'],
 ] as const)('S29 a newly elected leader does not count crashed replicas as reachable: %s', (_, size, how) => {
-  const { made, leader, follower, other } = cluster(size);
+  const { testCluster: made, leader, follower, other } = cluster(size);
   const { id } = other;
   made.clock.run(2_000);
   const dead = [
@@ -350,18 +350,18 @@ test.each([
   ];
   dead.forEach((replica) => replica.crash());
   // The request waits for the next leader, which handles it right after its election.
-  const asked = ask(follower, how === 'leave' ? { leaving: [id] } : { joining: [address(id, 'elsewhere')] });
+  const asked = requestChange(follower, how === 'leave' ? { leaving: [id] } : { joining: [address(id, 'elsewhere')] });
   expect(codeOf(made, asked)).toBe(ErrorCode.NEWCONFIGNOQUORUM);
   made.clock.until(() => made.leader !== undefined);
   expect(new TestClient(made).open(follower.id).do(create('/on')).code).toBe(0);
   dead.forEach((replica) => replica.start());
   made.untilConverged();
-  expect(inForce(follower)).toHaveLength(size);
+  expect(latestMembers(follower)).toHaveLength(size);
   made.assertHealthy();
 });
 
 test('a paused leader that handles a request first on resuming does not crash, and applies the retry', () => {
-  const { made, leader, follower } = cluster();
+  const { testCluster: made, leader, follower } = cluster();
   made.clock.run(1_000);
   const { term } = leader.engine?.status() ?? { term: 0 };
   const bytes = encodeMembershipChange(change({ joining: [address(4)] }), null);
@@ -378,7 +378,7 @@ test('a paused leader that handles a request first on resuming does not crash, a
 });
 
 test('a leader remembers its last 100 replies and evicts only the oldest', () => {
-  const { made, leader, follower } = cluster();
+  const { testCluster: made, leader, follower } = cluster();
   const { term } = leader.engine?.status() ?? { term: 0 };
   const sent = sentBy(made, leader, ['membershipChangeReply']);
   const asks = (token: number): unknown => {
@@ -393,7 +393,7 @@ test('a leader remembers its last 100 replies and evicts only the oldest', () =>
 });
 
 test("a paused leader that has read only one voter's message does not report a missing quorum", () => {
-  const { made, leader, follower } = cluster(5);
+  const { testCluster: made, leader, follower } = cluster(5);
   made.clock.run(1_000);
   const { term } = leader.engine?.status() ?? { term: 0 };
   const sent = sentBy(made, leader, ['membershipChangeReply']);
@@ -415,34 +415,34 @@ test("a paused leader that has read only one voter's message does not report a m
 });
 
 test('rejects a change while another is uncommitted', () => {
-  const { made, leader, follower, other } = cluster();
+  const { testCluster: made, leader, follower, other } = cluster();
   made.hold('append');
-  const first = ask(leader, { joining: [address(4)] });
+  const first = requestChange(leader, { joining: [address(4)] });
   made.clock.run(50);
-  const second = ask(leader, { joining: [address(5)] });
+  const second = requestChange(leader, { joining: [address(5)] });
   made.clock.run(50);
   expect(codeOf(made, second)).toBe(ErrorCode.RECONFIGINPROGRESS);
   expect(first.result).toBeNull();
-  made.letGo();
+  made.release();
   expect(codeOf(made, first)).toBe(0);
   made.clock.until(() => [follower, other].every((replica) => seenBy(replica).join() === '1,2,3,-4'));
 });
 
 test('a change lost in a leader change is applied once by the next leader', () => {
-  const { made, leader, follower, other } = cluster();
+  const { testCluster: made, leader, follower, other } = cluster();
   made.hold('append');
-  const asked = ask(leader, { joining: [address(4)], version: 0 });
-  made.clock.until(() => inForce(leader).includes(-4));
+  const asked = requestChange(leader, { joining: [address(4)], version: 0 });
+  made.clock.until(() => latestMembers(leader).includes(-4));
   // The change is only in the leader's log, so it is not reported.
   expect(seenBy(leader)).toEqual([1, 2, 3]);
   made.partition(leader.id, follower.id);
   made.partition(leader.id, other.id);
-  made.letGo();
+  made.release();
   made.clock.until(() => made.leader !== undefined && made.leader !== leader);
-  expect(inForce(leader)).toContain(-4);
+  expect(latestMembers(leader)).toContain(-4);
   expect(seenBy(made.leader)).toEqual([1, 2, 3]);
   made.heal();
-  const membership = doneBy(made, asked);
+  const membership = awaitSuccess(made, asked);
   expect(membersOf(membership)).toEqual([1, 2, 3, -4]);
   expect(list(made, follower)).toEqual(membership);
   made.assertHealthy();
@@ -450,9 +450,9 @@ test('a change lost in a leader change is applied once by the next leader', () =
 
 test('if the leader crashes before replying, a lost change is retried and a replicated one reports an unknown outcome', () => {
   for (const reached of [false, true]) {
-    const { made, leader, follower, other } = cluster();
+    const { testCluster: made, leader, follower, other } = cluster();
     if (!reached) made.hold('control');
-    const asked = ask(follower, { joining: [address(4)], version: 0 });
+    const asked = requestChange(follower, { joining: [address(4)], version: 0 });
     if (reached) {
       // Drop only the leader's reply.
       const { engine } = follower;
@@ -467,7 +467,7 @@ test('if the leader crashes before replying, a lost change is retried and a repl
       Object.assign(engine, { onPeerMessage });
     }
     leader.crash();
-    if (!reached) made.letGo();
+    if (!reached) made.release();
     const result = outcome(made, asked);
     if (reached) expect(result).toMatchObject({ ok: false, code: ErrorCode.OUTCOMEUNKNOWN });
     else expect(result).toMatchObject({ ok: true });
@@ -479,48 +479,48 @@ test('if the leader crashes before replying, a lost change is retried and a repl
 });
 
 test('a change without an expected version succeeds if the membership already matches it', () => {
-  const { made, leader, follower, other } = cluster();
+  const { testCluster: made, leader, follower, other } = cluster();
   const { engine } = follower;
   const onPeerMessage = engine?.onPeerMessage.bind(engine);
   if (engine === null || onPeerMessage === undefined) throw new Error('no engine');
   engine.onPeerMessage = (from, channel, bytes) => {
     if (channel !== 'control' || decodeControl(bytes)?.type !== 'membershipChangeReply') onPeerMessage(from, channel, bytes);
   };
-  const asked = ask(follower, { joining: [address(4)] });
+  const asked = requestChange(follower, { joining: [address(4)] });
   made.clock.until(() => seenBy(other).length === 4);
   leader.crash();
-  expect(membersOf(doneBy(made, asked))).toEqual([1, 2, 3, -4]);
+  expect(membersOf(awaitSuccess(made, asked))).toEqual([1, 2, 3, -4]);
 });
 
 test('a follower asked to remove itself reports success', () => {
-  const { made, follower, other } = cluster();
-  const asked = ask(follower, { leaving: [follower.id] });
-  expect(membersOf(doneBy(made, asked))).not.toContain(follower.id);
+  const { testCluster: made, follower, other } = cluster();
+  const asked = requestChange(follower, { leaving: [follower.id] });
+  expect(membersOf(awaitSuccess(made, asked))).not.toContain(follower.id);
   expect(membersOf(list(made, other))).not.toContain(follower.id);
   // After that, it immediately sends callers to another replica.
   made.clock.run(2_000);
-  const late = ask(follower, { joining: [address(4)] });
-  const listed: Asked = { result: null };
+  const late = requestChange(follower, { joining: [address(4)] });
+  const listed: PendingChange = { result: null };
   follower.engine?.listMembers(superuser, (result) => (listed.result = result));
   for (const { result } of [late, listed]) expect(result).toMatchObject({ ok: false, code: ErrorCode.CONNECTIONLOSS });
 });
 
 test('a follower reports its own removal even if the commit takes longer than its leader timeout', () => {
-  const { made, leader, follower } = cluster();
+  const { testCluster: made, leader, follower } = cluster();
   made.hold('append');
-  const asked = ask(follower, { leaving: [follower.id] });
+  const asked = requestChange(follower, { leaving: [follower.id] });
   made.clock.run(800);
   expect(follower.engine?.status().leader).toBe(0);
   expect(made.leader).toBe(leader);
-  made.letGo();
+  made.release();
   made.clock.run(1_000);
   expect(asked.result).toMatchObject({ ok: true });
   expect(seenBy(leader)).not.toContain(follower.id);
 });
 
 test('a follower learns of its removal from the next leader if the leader crashes before notifying it', () => {
-  const { made, leader, follower } = cluster(4);
-  const asked = ask(follower, { leaving: [follower.id], version: 0 });
+  const { testCluster: made, leader, follower } = cluster(4);
+  const asked = requestChange(follower, { leaving: [follower.id], version: 0 });
   const { send } = made;
   made.send = (from, to, channel, bytes) => {
     const isFarewell = from === leader.id && channel === 'control' && decodeControl(bytes)?.type === 'probeReply';
@@ -533,20 +533,20 @@ test('a follower learns of its removal from the next leader if the leader crashe
   expect(asked.result).toBeNull();
   leader.crash();
   made.clock.run(3_000);
-  expect(membersOf(doneBy(made, asked))).not.toContain(follower.id);
-  expect(follower.said.some((line) => line.includes('was removed from the cluster'))).toBe(true);
+  expect(membersOf(awaitSuccess(made, asked))).not.toContain(follower.id);
+  expect(follower.logLines.some((line) => line.includes('was removed from the cluster'))).toBe(true);
 });
 
 test('a change lost with its leader is applied two leaders later, even if the membership changed in between', () => {
-  const { made, leader, other } = cluster(5);
+  const { testCluster: made, leader, other } = cluster(5);
   made.hold('append');
-  const asked = ask(leader, { joining: [address(6)] });
-  made.clock.until(() => inForce(leader).includes(-6));
+  const asked = requestChange(leader, { joining: [address(6)] });
+  made.clock.until(() => latestMembers(leader).includes(-6));
   for (const { id } of made.replicas) if (id !== leader.id) made.partition(leader.id, id);
-  made.letGo();
+  made.release();
   made.clock.until(() => made.leader !== undefined && made.leader !== leader);
   const second = made.leader ?? other;
-  doneBy(made, ask(second, { joining: [address(7)] }));
+  awaitSuccess(made, requestChange(second, { joining: [address(7)] }));
   // Keep the retried request from reaching the second leader.
   const onPeerMessage = second.engine?.onPeerMessage.bind(second.engine);
   if (second.engine === null || onPeerMessage === undefined) throw new Error('no engine');
@@ -559,18 +559,18 @@ test('a change lost with its leader is applied two leaders later, even if the me
   made.heal();
   made.clock.until(() => wasAsked);
   second.crash();
-  expect(membersOf(doneBy(made, asked))).toEqual([1, 2, 3, 4, 5, -6, -7]);
+  expect(membersOf(awaitSuccess(made, asked))).toEqual([1, 2, 3, 4, 5, -6, -7]);
   made.assertHealthy();
 });
 
 test('a replica added again with its old data directory gets a removal notice only when it is removed again', () => {
-  const { made, leader, follower } = cluster();
-  const warnings = () => follower.said.filter((line) => line.includes('was removed from the cluster')).length;
+  const { testCluster: made, leader, follower } = cluster();
+  const warnings = () => follower.logLines.filter((line) => line.includes('was removed from the cluster')).length;
   for (const times of [1, 2]) {
-    expect(membersOf(doneBy(made, ask(follower, { leaving: [follower.id] })))).not.toContain(follower.id);
+    expect(membersOf(awaitSuccess(made, requestChange(follower, { leaving: [follower.id] })))).not.toContain(follower.id);
     made.clock.run(2_000);
     expect(warnings()).toBe(times);
-    doneBy(made, ask(leader, { joining: [address(follower.id)] }));
+    awaitSuccess(made, requestChange(leader, { joining: [address(follower.id)] }));
     made.clock.until(() => seenBy(follower).length === 3 && seenBy(follower).every((id) => id > 0));
     made.untilReady();
     expect(warnings()).toBe(times);
@@ -579,13 +579,13 @@ test('a replica added again with its old data directory gets a removal notice on
 });
 
 test('without a leader, a change fails after a short wait and later changes fail immediately', () => {
-  const { made, leader, follower, other } = cluster();
+  const { testCluster: made, leader, follower, other } = cluster();
   leader.crash();
   other.crash();
-  const asks = (): Asked[] => {
-    const listed: Asked = { result: null };
+  const asks = (): PendingChange[] => {
+    const listed: PendingChange = { result: null };
     follower.engine?.listMembers(superuser, (result) => (listed.result = result));
-    return [ask(follower, { joining: [address(4)] }), listed];
+    return [requestChange(follower, { joining: [address(4)] }), listed];
   };
   for (const waitMs of [3_500, 0]) {
     const asked = asks();
@@ -593,14 +593,14 @@ test('without a leader, a change fails after a short wait and later changes fail
     for (const { result } of asked) expect(result).toMatchObject({ ok: false, code: ErrorCode.CONNECTIONLOSS });
   }
   // A non-linearizable list is still served from local state.
-  const local: Asked = { result: null };
+  const local: PendingChange = { result: null };
   follower.engine?.listMembers({ ...superuser, linearizable: false }, (result) => (local.result = result));
   expect(local.result).toMatchObject({ ok: true });
 });
 
 test('a moved voter is reached at its new address and keeps its vote', () => {
-  const { made, follower, other } = cluster();
-  const membership = doneBy(made, ask(other, { joining: [address(follower.id, 'elsewhere')] }));
+  const { testCluster: made, follower, other } = cluster();
+  const membership = awaitSuccess(made, requestChange(other, { joining: [address(follower.id, 'elsewhere')] }));
   expect(membersOf(membership)).toEqual([1, 2, 3]);
   expect(membership.members.find(({ replica }) => replica === follower.id)).toMatchObject({ peerAddress: 'elsewhere:7420' });
   // The old address is no longer used.
@@ -615,29 +615,29 @@ test('a moved voter is reached at its new address and keeps its vote', () => {
 
 test('S29 rejects moving a voter if the other voters are not a quorum', () => {
   const two = cluster(2);
-  expect(codeOf(two.made, ask(two.leader, { joining: [address(two.follower.id, 'elsewhere')] }))).toBe(ErrorCode.NEWCONFIGNOQUORUM);
-  expect(list(two.made, two.leader).version).toBe(0);
+  expect(codeOf(two.testCluster, requestChange(two.leader, { joining: [address(two.follower.id, 'elsewhere')] }))).toBe(ErrorCode.NEWCONFIGNOQUORUM);
+  expect(list(two.testCluster, two.leader).version).toBe(0);
   const sole = cluster(1);
-  expect(doneBy(sole.made, ask(sole.leader, { joining: [address(1, 'elsewhere')] })).members).toMatchObject([
+  expect(awaitSuccess(sole.testCluster, requestChange(sole.leader, { joining: [address(1, 'elsewhere')] })).members).toMatchObject([
     { peerAddress: 'elsewhere:7420' },
   ]);
 });
 
 test('a leader asked to move itself transfers leadership first', () => {
-  const { made, leader, follower } = cluster();
+  const { testCluster: made, leader, follower } = cluster();
   const client = new TestClient(made).open(follower.id);
-  const asked = ask(leader, { joining: [address(leader.id, 'elsewhere')] });
+  const asked = requestChange(leader, { joining: [address(leader.id, 'elsewhere')] });
   made.clock.until(() => made.leader !== undefined && made.leader !== leader);
-  expect(doneBy(made, asked).members.find(({ replica }) => replica === leader.id)).toMatchObject({ peerAddress: 'elsewhere:7420' });
+  expect(awaitSuccess(made, asked).members.find(({ replica }) => replica === leader.id)).toMatchObject({ peerAddress: 'elsewhere:7420' });
   expect(client.do(create('/on')).code).toBe(0);
   made.assertHealthy();
 });
 
 test('a change fires a watch on /zookeeper/config', () => {
-  const { made, follower } = cluster();
+  const { testCluster: made, follower } = cluster();
   const client = new TestClient(made).open(follower.id);
   client.do({ type: 'getData', path: '/zookeeper/config', watch: true });
-  doneBy(made, ask(follower, { joining: [address(4)] }));
+  awaitSuccess(made, requestChange(follower, { joining: [address(4)] }));
   made.clock.until(() => client.events.length > 0);
   expect(client.events).toMatchObject([{ type: 'dataChanged', path: '/zookeeper/config' }]);
 });
@@ -645,16 +645,16 @@ test('a change fires a watch on /zookeeper/config', () => {
 test.each(['its old data directory', 'an empty data directory'])(
   'a replica that was down while the leader and the addresses changed finds the cluster, with %s',
   (what) => {
-    const { made, leader, follower } = cluster(5);
+    const { testCluster: made, leader, follower } = cluster(5);
     const initialMembers = made.options(follower.id).initialMembers;
     follower.crash();
     const added = made.add();
     added.start();
     const others = made.replicas.filter((replica) => replica !== follower && replica !== added);
-    doneBy(made, ask(leader, { joining: [address(6)] }));
+    awaitSuccess(made, requestChange(leader, { joining: [address(6)] }));
     made.clock.until(() => seenBy(added).includes(6));
     for (const moves of others) {
-      doneBy(made, ask(added, { joining: [address(moves.id, `new${moves.id}`)] }));
+      awaitSuccess(made, requestChange(added, { joining: [address(moves.id, `new${moves.id}`)] }));
       moves.peerAddress = `new${moves.id}:7420`;
       made.clock.run(3_000);
     }

@@ -3,22 +3,22 @@ import { decodeConfig } from '@grove/storage';
 import type { TreeApi } from '@grove/tree';
 import { ErrorCode, decodeMembershipChange, encodeControl } from '@grove/wire';
 import type { ControlMessage, Lineage, Membership, MembershipChange } from '@grove/wire';
-import { NEWEST } from '../clients/unary-calls';
-import type { UnaryCalls, WantedState } from '../clients/unary-calls';
+import { LINEARIZABLE } from '../clients/unary-calls';
+import type { UnaryCalls, ReadConsistency } from '../clients/unary-calls';
 import { probeReply } from '../consensus/formation';
-import { FAREWELL_MS } from '../consensus/peer-addresses';
+import { REMOVED_GRACE_MS } from '../consensus/peer-addresses';
 import type { Host, MembershipCall, PeerTransport, SessionResult } from '../ports';
 import type { ReadBarrier } from '../reads/read-barrier';
 import { ChangeProposer } from './change-proposer';
 import { ChangeRequests } from './change-requests';
 import { clusterMembers, versionOf } from './configuration-rules';
 import type { LevelObjection } from './feature-levels';
-import { VolumeReplacement } from './volume-replacement';
+import { IncarnationAdmission } from './volume-replacement';
 import type { Probe } from './volume-replacement';
 
 type Message = Extract<ControlMessage, { type: 'membershipChange' | 'membershipChangeReply' | 'probeReply' }>;
 
-export interface ClusterAccess {
+export interface MembershipServiceDeps {
   readonly replica: ReplicaId;
   readonly incarnation: string;
   readonly barrier: ReadBarrier;
@@ -28,7 +28,7 @@ export interface ClusterAccess {
   /** The highest feature level that this replica supports. */
   readonly levelSupported: number;
   /** The highest level that all initial members support, or 0 unless this process took part in the bootstrap. */
-  readonly foundersLevel: number;
+  readonly bootstrapLevel: number;
   /** The cluster's lineage, which is sent to joining replicas. */
   readonly lineage: Lineage;
   /** Returns the reason why the feature level cannot be raised to `level`, or null. */
@@ -37,7 +37,7 @@ export interface ClusterAccess {
   step(input: Input): void;
   leaderId(): ReplicaId | null;
   /** Returns true if this replica is the leader and has committed its no-op entry. */
-  leadsReadily(): boolean;
+  isReadyLeader(): boolean;
   tree(): TreeApi;
   appliedIndex(): number;
   /** Returns the configuration as of the applied index. */
@@ -45,9 +45,9 @@ export interface ClusterAccess {
   /** Returns how long this replica has been without a leader, or 0 if it has one. */
   leaderlessMs(): number;
   /** Records member addresses from a newer membership version than this replica has. */
-  hearAddresses(version: number, config: ClusterConfig): void;
+  onAddressesAnnounced(version: number, config: ClusterConfig): void;
   /** Keeps a removed member connected until `untilMs`. */
-  speakTo(peer: ReplicaId, untilMs: number): void;
+  keepConnected(peer: ReplicaId, untilMs: number): void;
   /** Returns the address in use for a peer. */
   addressOf(peer: ReplicaId): string | undefined;
   /** Called when this replica learns that it was removed, after the request that removed it is answered. */
@@ -62,35 +62,35 @@ export interface ClusterAccess {
 /** After this long without a leader, callers are sent to another replica. A normal election takes less time. */
 const LEADERLESS_MS = 2_000;
 /** A new leader notifies only members that were removed within this time. */
-const FAREWELL_LATER_MS = 15_000;
+const REMOVAL_NOTICE_MAX_AGE_MS = 15_000;
 
 /** How often the membership is sent to an unresponsive member. */
-const TELL_EVERY_MS = 500;
+const ANNOUNCE_INTERVAL_MS = 500;
 
 type Fail = (code: number, message: string, retryAfterMs?: number) => void;
 
 const NO_MEMBER = 'this replica is no longer a member of the cluster; use another replica';
 const NO_LEADER = 'this replica has no leader; nothing was changed, retry on another replica';
-const SUPERUSER_ALONE = 'only a superuser can change the membership (see --superuser-digest and --superuser-x509)';
+const SUPERUSER_REQUIRED = 'only a superuser can change the membership (see --superuser-digest and --superuser-x509)';
 
 /** The membership API. Authorizes requests and notifies replicas of membership changes. */
 export class MembershipService {
   private readonly proposer: ChangeProposer;
   private readonly requests: ChangeRequests;
-  private readonly replacement: VolumeReplacement;
+  private readonly replacement: IncarnationAdmission;
   /** Challenges received from peers, which this replica echoes to verify its address. */
   private readonly challenges = new Map<ReplicaId, number>();
   /** True once this replica has been notified of its removal. */
-  private isTakenOut = false;
+  private wasRemoved = false;
   /** The current or most recent leader. */
   private lastLeader: ReplicaId | null = null;
   /** Leader only: removed members, and until when they are sent removal notices. */
-  private readonly farewells = new Map<ReplicaId, number>();
+  private readonly removalNotices = new Map<ReplicaId, number>();
   /** Removed members and when each removal was applied. The leader that removed them may have failed before notifying them. */
-  private readonly gone = new Map<ReplicaId, number>();
+  private readonly removedAtMs = new Map<ReplicaId, number>();
   /** The last term in which this replica, as leader, resent removal notices. */
-  private toldTerm = 0;
-  private unheardToldMs = -Infinity;
+  private notifiedTerm = 0;
+  private lastAnnouncedMs = -Infinity;
   /** Requests that wait for this replica to catch up with the leader. */
   private readonly waiting = new Set<{ readonly fail: Fail }>();
 
@@ -99,11 +99,11 @@ export class MembershipService {
    * this start.
    */
   constructor(
-    private readonly host: ClusterAccess,
+    private readonly host: MembershipServiceDeps,
     epoch: number,
-    private readonly versionTold: number,
+    private readonly admittedVersion: number,
   ) {
-    this.replacement = new VolumeReplacement(host);
+    this.replacement = new IncarnationAdmission(host);
     this.proposer = new ChangeProposer(host);
     this.requests = new ChangeRequests({ ...host, proposer: this.proposer }, epoch, host.appliedIndex());
   }
@@ -122,18 +122,18 @@ export class MembershipService {
   change(call: MembershipCall, change: MembershipChange, done: (result: SessionResult<Membership>) => void): void {
     if (this.refusesAll(done)) return;
     const fail = failing(done);
-    this.host.unary.whoCalls(call, fail, (caller) => {
+    this.host.unary.resolveCaller(call, fail, (caller) => {
       if (call.isOwn !== true && !this.host.unary.permitsSuperuser('changeMembers', caller)) {
-        fail(ErrorCode.NOAUTH, SUPERUSER_ALONE);
+        fail(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
         return;
       }
       // Catch up first, so that any change observed later happened after this request arrived.
-      this.whenFresh(NEWEST, fail, () => {
+      this.whenFresh(LINEARIZABLE, fail, () => {
         if (call.isOwn !== true && !this.host.unary.permitsSuperuser('changeMembers', caller, true)) {
-          fail(ErrorCode.NOAUTH, SUPERUSER_ALONE);
+          fail(ErrorCode.NOAUTH, SUPERUSER_REQUIRED);
           return;
         }
-        this.requests.ask(
+        this.requests.submit(
           change.featureLevel === -1 ? { ...change, featureLevel: this.host.levelSupported } : change,
           (membership) => {
             done({ ok: true, value: membership });
@@ -145,17 +145,17 @@ export class MembershipService {
   }
 
   get isRemoved(): boolean {
-    return this.isTakenOut;
+    return this.wasRemoved;
   }
 
   /** Rejects the request if this replica was removed, because it can never catch up. */
   private refusesAll(done: (result: SessionResult<Membership>) => void): boolean {
-    if (this.isTakenOut) failing(done)(ErrorCode.CONNECTIONLOSS, NO_MEMBER);
-    return this.isTakenOut;
+    if (this.wasRemoved) failing(done)(ErrorCode.CONNECTIONLOSS, NO_MEMBER);
+    return this.wasRemoved;
   }
 
   /** Like `UnaryCalls.whenFresh`, but fails early if there is no leader, because another replica may have one. */
-  private whenFresh(wanted: WantedState, fail: Fail, then: () => void): void {
+  private whenFresh(wanted: ReadConsistency, fail: Fail, then: () => void): void {
     const entry = { fail };
     this.waiting.add(entry);
     this.host.unary.whenFresh(
@@ -167,14 +167,14 @@ export class MembershipService {
         if (this.waiting.delete(entry)) then();
       },
     );
-    this.letGo();
+    this.failIfLeaderless();
   }
 
-  private letGo(): void {
-    if (!this.isTakenOut && this.host.leaderlessMs() < LEADERLESS_MS) return;
-    const message = this.isTakenOut ? NO_MEMBER : NO_LEADER;
+  private failIfLeaderless(): void {
+    if (!this.wasRemoved && this.host.leaderlessMs() < LEADERLESS_MS) return;
+    const message = this.wasRemoved ? NO_MEMBER : NO_LEADER;
     for (const entry of [...this.waiting]) if (this.waiting.delete(entry)) entry.fail(ErrorCode.CONNECTIONLOSS, message);
-    this.requests.letGo(message);
+    this.requests.failUnsent(message);
   }
 
   /** `isMember` is true if the sender's ID and incarnation match a member. */
@@ -192,13 +192,13 @@ export class MembershipService {
       case 'probeReply': {
         const config = message.formed ? decodeConfig(message.initialConfig) : null;
         if (message.challenge !== 0) this.challenges.set(from, message.challenge);
-        if (config !== null && message.version > versionOf(this.host.tree())) this.host.hearAddresses(message.version, config);
+        if (config !== null && message.version > versionOf(this.host.tree())) this.host.onAddressesAnnounced(message.version, config);
         // Trust a removal notice from this replica's last leader. A notice from another peer may be stale, so trust it only if there is no
         // leader and it is newer than any known membership.
-        const known = Math.max(this.versionTold, versionOf(this.host.tree()));
-        const isHeard =
+        const known = Math.max(this.admittedVersion, versionOf(this.host.tree()));
+        const isTrusted =
           from === this.lastLeader || (this.host.leaderId() === null && this.host.appliedIndex() > 0 && message.version > known);
-        if (config !== null && isHeard) this.onTold(config, message.version);
+        if (config !== null && isTrusted) this.onMembershipAnnounced(config, message.version);
       }
     }
   }
@@ -209,41 +209,41 @@ export class MembershipService {
   }
 
   /** Called when a replica with this cluster's data connects. If it was removed while it was down, it is notified now. */
-  onFormedVolume(from: ReplicaId): void {
+  onKnownClusterPeer(from: ReplicaId): void {
     const { host } = this;
     const raft = host.raft();
-    if (!host.leadsReadily() || host.appliedIndex() < raft.configIndex || raft.config.members.some(({ id }) => id === from)) return;
-    this.farewells.set(from, host.nowMs() + FAREWELL_MS);
-    host.speakTo(from, host.nowMs() + FAREWELL_MS);
+    if (!host.isReadyLeader() || host.appliedIndex() < raft.configIndex || raft.config.members.some(({ id }) => id === from)) return;
+    this.removalNotices.set(from, host.nowMs() + REMOVED_GRACE_MS);
+    host.keepConnected(from, host.nowMs() + REMOVED_GRACE_MS);
   }
 
   /** Handles a membership announcement that may exclude this replica. */
-  private onTold(config: ClusterConfig, version: number): void {
+  private onMembershipAnnounced(config: ClusterConfig, version: number): void {
     const { replica, log } = this.host;
     // If the ID is listed, even without an incarnation, this replica is being added again.
     if (config.members.some(({ id }) => id === replica)) return;
     // Ignore a delayed removal notice that a later change has undone.
     if (version < versionOf(this.host.tree())) return;
-    if (!this.isTakenOut) {
-      this.isTakenOut = true;
+    if (!this.wasRemoved) {
+      this.wasRemoved = true;
       this.host.defer(() => {
-        if (this.isTakenOut) this.host.onRemoved();
+        if (this.wasRemoved) this.host.onRemoved();
       });
       log('warn', 'this replica was removed from the cluster and can be stopped; it can be added again with its current or an empty data directory');
     }
-    this.requests.onTakenOut(config, version);
-    this.letGo();
+    this.requests.onRemoved(config, version);
+    this.failIfLeaderless();
   }
 
   onLeaderChanged(): void {
     this.proposer.forget();
     this.replacement.forget();
     this.challenges.clear();
-    this.farewells.clear();
+    this.removalNotices.clear();
     const leader = this.host.leaderId();
     if (leader === null) return;
     this.lastLeader = leader;
-    this.isTakenOut = false;
+    this.wasRemoved = false;
   }
 
   /** `before` is the previous configuration. */
@@ -251,55 +251,55 @@ export class MembershipService {
     this.requests.onConfigApplied(config, index, term);
     const { replica } = this.host;
     const isMember = (id: ReplicaId): boolean => config.members.some((member) => member.id === id);
-    if (isMember(replica)) this.isTakenOut = false;
-    for (const { id } of before.members) if (id !== replica && !isMember(id)) this.gone.set(id, this.host.nowMs());
-    for (const map of [this.farewells, this.gone]) for (const id of map.keys()) if (isMember(id)) map.delete(id);
+    if (isMember(replica)) this.wasRemoved = false;
+    for (const { id } of before.members) if (id !== replica && !isMember(id)) this.removedAtMs.set(id, this.host.nowMs());
+    for (const map of [this.removalNotices, this.removedAtMs]) for (const id of map.keys()) if (isMember(id)) map.delete(id);
     // Ignore old configurations that are replayed while catching up.
     if (index !== this.host.raft().configIndex) return;
     // Only a leader applies its own removal; other removed members never receive the entry.
-    if (!isMember(replica) && before.members.some(({ id }) => id === replica)) this.onTold(config, index);
-    if (!this.host.leadsReadily()) return;
+    if (!isMember(replica) && before.members.some(({ id }) => id === replica)) this.onMembershipAnnounced(config, index);
+    if (!this.host.isReadyLeader()) return;
     for (const { id } of before.members) {
-      if (id !== replica && !isMember(id)) this.farewells.set(id, this.host.nowMs() + FAREWELL_MS);
+      if (id !== replica && !isMember(id)) this.removalNotices.set(id, this.host.nowMs() + REMOVED_GRACE_MS);
     }
-    this.sayFarewell();
+    this.sendRemovalNotices();
   }
 
   /** Resends removal notices once per term, because the previous leader may have failed before sending them. */
-  private sayFarewellFor(): void {
+  private resumeRemovalNotices(): void {
     const { host } = this;
     const { term, configIndex } = host.raft();
-    if (this.toldTerm === term || !host.leadsReadily() || host.appliedIndex() < configIndex) return;
-    this.toldTerm = term;
+    if (this.notifiedTerm === term || !host.isReadyLeader() || host.appliedIndex() < configIndex) return;
+    this.notifiedTerm = term;
     const nowMs = host.nowMs();
-    for (const [id, sinceMs] of this.gone) {
-      if (nowMs - sinceMs > FAREWELL_LATER_MS) continue;
-      this.farewells.set(id, nowMs + FAREWELL_MS);
-      host.speakTo(id, nowMs + FAREWELL_MS);
+    for (const [id, sinceMs] of this.removedAtMs) {
+      if (nowMs - sinceMs > REMOVAL_NOTICE_MAX_AGE_MS) continue;
+      this.removalNotices.set(id, nowMs + REMOVED_GRACE_MS);
+      host.keepConnected(id, nowMs + REMOVED_GRACE_MS);
     }
   }
 
   /** Repeats removal notices during the grace period. A removed member has no leader, and its pending requests wait for the notice. */
-  private sayFarewell(): void {
-    for (const [id, untilMs] of this.farewells) {
-      if (untilMs <= this.host.nowMs()) this.farewells.delete(id);
-      else this.host.transport.send(id, 'control', this.asTold(id));
+  private sendRemovalNotices(): void {
+    for (const [id, untilMs] of this.removalNotices) {
+      if (untilMs <= this.host.nowMs()) this.removalNotices.delete(id);
+      else this.host.transport.send(id, 'control', this.encodeAnnouncement(id));
     }
   }
 
   /** Sends the membership to unresponsive members, whose log or settings may have outdated addresses. */
-  private tellUnheard(): void {
+  private announceToUnresponsive(): void {
     const { replica, transport } = this.host;
     const raft = this.host.raft();
     const nowMs = this.host.nowMs();
-    if (!this.host.leadsReadily() || nowMs - this.unheardToldMs < TELL_EVERY_MS) return;
-    this.unheardToldMs = nowMs;
-    for (const { id } of raft.config.members) if (id !== replica && !raft.hasHeard(id)) transport.send(id, 'control', this.asTold(id));
+    if (!this.host.isReadyLeader() || nowMs - this.lastAnnouncedMs < ANNOUNCE_INTERVAL_MS) return;
+    this.lastAnnouncedMs = nowMs;
+    for (const { id } of raft.config.members) if (id !== replica && !raft.isPeerActive(id)) transport.send(id, 'control', this.encodeAnnouncement(id));
   }
 
   /** Encodes the newest committed configuration as a probe reply for replica `to`. */
-  asTold(to: ReplicaId): Uint8Array {
-    const { replica, incarnation, foundersLevel, lineage } = this.host;
+  encodeAnnouncement(to: ReplicaId): Uint8Array {
+    const { replica, incarnation, bootstrapLevel: foundersLevel, lineage } = this.host;
     const challenge = this.replacement.challengeOf(to);
     return probeReply(replica, incarnation, this.host.committedConfig(), versionOf(this.host.tree()), challenge, foundersLevel, lineage);
   }
@@ -313,19 +313,19 @@ export class MembershipService {
   }
 
   onSnapshot(): void {
-    if (this.host.committedConfig().members.some(({ id }) => id === this.host.replica)) this.isTakenOut = false;
+    if (this.host.committedConfig().members.some(({ id }) => id === this.host.replica)) this.wasRemoved = false;
     this.requests.onSnapshot();
   }
 
   /** Must be called periodically. */
-  look(): void {
-    this.proposer.look();
-    this.requests.look();
-    if (this.waiting.size > 0 || this.requests.areOpen) this.letGo();
+  poll(): void {
+    this.proposer.poll();
+    this.requests.poll();
+    if (this.waiting.size > 0 || this.requests.hasPending) this.failIfLeaderless();
     this.claim();
-    this.sayFarewellFor();
-    this.tellUnheard();
-    this.sayFarewell();
+    this.resumeRemovalNotices();
+    this.announceToUnresponsive();
+    this.sendRemovalNotices();
   }
 
   /** If this replica was added again and has kept its data directory, sends its incarnation to the leader. */

@@ -1,8 +1,8 @@
-import { anybody, ask, cluster, doneBy, membersOf } from '../testing/member-commands';
+import { ordinaryCaller, requestChange, cluster, awaitSuccess, membersOf } from '../testing/member-commands';
 import { TestClient, create } from '../testing/test-cluster';
 
 test('a replica that was removed while down is notified whenever it reconnects', () => {
-  const { made, leader, follower, other } = cluster();
+  const { testCluster: made, leader, follower, other } = cluster();
   // At startup, a replica knows for certain only the membership in its snapshot.
   other.crash();
   other.overrides = { snapshotEveryEntries: 10 };
@@ -11,7 +11,7 @@ test('a replica that was removed while down is notified whenever it reconnects',
   const client = new TestClient(made).open(follower.id);
   for (let n = 0; n < 20; n += 1) expect(client.do(create(`/n${n}`)).code).toBe(0);
   other.crash();
-  doneBy(made, ask(follower, { leaving: [other.id] }));
+  awaitSuccess(made, requestChange(follower, { leaving: [other.id] }));
   made.clock.run(20_000);
   other.start();
   made.clock.run(3_000);
@@ -23,8 +23,8 @@ test('a replica that was removed while down is notified whenever it reconnects',
 });
 
 test("a replica's own membership calls need no superuser", () => {
-  const { made, follower, other } = cluster();
+  const { testCluster: made, follower, other } = cluster();
   const leaving = { leaving: [other.id] };
-  expect(() => doneBy(made, ask(follower, leaving, anybody))).toThrow('superuser');
-  expect(membersOf(doneBy(made, ask(follower, leaving, { ...anybody, isOwn: true })))).not.toContain(other.id);
+  expect(() => awaitSuccess(made, requestChange(follower, leaving, ordinaryCaller))).toThrow('superuser');
+  expect(membersOf(awaitSuccess(made, requestChange(follower, leaving, { ...ordinaryCaller, isOwn: true })))).not.toContain(other.id);
 });

@@ -1,6 +1,6 @@
 import { ErrorCode, decodeControl, decodeMembershipChange, encodeControl, encodeMembershipChange } from '@grove/wire';
 import type { MembershipChange } from '@grove/wire';
-import { address, ask, cluster, codeOf, doneBy, list, membersOf, outcome, seenBy } from '../testing/member-commands';
+import { address, requestChange, cluster, codeOf, awaitSuccess, list, membersOf, outcome, seenBy } from '../testing/member-commands';
 import { TestClient, create } from '../testing/test-cluster';
 import type { TestCluster, TestReplica } from '../testing/test-cluster';
 
@@ -18,10 +18,10 @@ function untilSeen(made: TestCluster, replicas: readonly (TestReplica | undefine
 }
 
 test('S21 replaces all three voters at once, and none leaves before the new ones can vote', () => {
-  const { made, leader, follower } = cluster();
+  const { testCluster: made, leader, follower } = cluster();
   const client = new TestClient(made).open(follower.id);
-  const asked = ask(leader, { joining: [4, 5, 6].map((id) => address(id)), replacing: [1, 2, 3] });
-  expect(doneBy(made, asked).members.map(({ replaced }) => replaced === true)).toEqual([true, true, true, false, false, false]);
+  const asked = requestChange(leader, { joining: [4, 5, 6].map((id) => address(id)), replacing: [1, 2, 3] });
+  expect(awaitSuccess(made, asked).members.map(({ replaced }) => replaced === true)).toEqual([true, true, true, false, false, false]);
   const [four, five] = come(made, 2);
   made.clock.run(3_000);
   expect(seenBy(follower).map(Math.abs)).toEqual([1, 2, 3, 4, 5, 6]);
@@ -31,7 +31,7 @@ test('S21 replaces all three voters at once, and none leaves before the new ones
   made.clock.run(2_000);
   for (const replica of made.replicas.slice(0, 3)) {
     expect(replica.engine?.status().ready).toBe(false);
-    expect(replica.said.some((line) => line.includes('was removed from the cluster'))).toBe(true);
+    expect(replica.logLines.some((line) => line.includes('was removed from the cluster'))).toBe(true);
     replica.crash();
   }
   const later = new TestClient(made).open(4);
@@ -40,15 +40,15 @@ test('S21 replaces all three voters at once, and none leaves before the new ones
 });
 
 test('a voter being replaced stays if its replacement is removed', () => {
-  const { made, follower } = cluster();
-  doneBy(made, ask(follower, { joining: [address(4)], replacing: [2] }));
-  const { members } = doneBy(made, ask(follower, { leaving: [4] }));
+  const { testCluster: made, follower } = cluster();
+  awaitSuccess(made, requestChange(follower, { joining: [address(4)], replacing: [2] }));
+  const { members } = awaitSuccess(made, requestChange(follower, { leaving: [4] }));
   expect(members.every(({ voter, replaced }) => voter && replaced !== true)).toBe(true);
 });
 
 test('removes two of five voters at once, including the leader that receives the request', () => {
-  const { made, leader, follower } = cluster(5);
-  const left = doneBy(made, ask(leader, { leaving: [leader.id, follower.id] }));
+  const { testCluster: made, leader, follower } = cluster(5);
+  const left = awaitSuccess(made, requestChange(leader, { leaving: [leader.id, follower.id] }));
   expect(membersOf(left)).toHaveLength(3);
   const stays = made.replicas.filter(({ id }) => left.members.some(({ replica }) => replica === id));
   for (const replica of [leader, follower, stays[0]]) replica?.crash();
@@ -57,8 +57,8 @@ test('removes two of five voters at once, including the leader that receives the
 });
 
 test('S29 an observer serves clients and is promoted only on request, not after a move or a wipe', () => {
-  const { made, follower } = cluster();
-  expect(doneBy(made, ask(follower, { observing: [address(4)] })).members[3]).toMatchObject({ voter: false, observer: true });
+  const { testCluster: made, follower } = cluster();
+  expect(awaitSuccess(made, requestChange(follower, { observing: [address(4)] })).members[3]).toMatchObject({ voter: false, observer: true });
   const [observer] = come(made, 1);
   made.clock.until(() => observer?.engine?.status().ready === true);
   const client = new TestClient(made).open(4);
@@ -69,30 +69,30 @@ test('S29 an observer serves clients and is promoted only on request, not after 
     return member?.observer === true && !member.voter && member.incarnation !== '';
   };
   expect(isObserver()).toBe(true);
-  doneBy(made, ask(follower, { joining: [{ ...address(4), clientAddress: 'r4:7777' }] }));
+  awaitSuccess(made, requestChange(follower, { joining: [{ ...address(4), clientAddress: 'r4:7777' }] }));
   expect(isObserver()).toBe(true);
   made.replica(4).crash();
   made.replaced(made.replica(4)).start();
   expect(isObserver()).toBe(true);
-  doneBy(made, ask(follower, { promoting: [4] }));
+  awaitSuccess(made, requestChange(follower, { promoting: [4] }));
   untilSeen(made, made.replicas, [1, 2, 3, 4]);
   // Demote it to an observer again.
-  expect(membersOf(doneBy(made, ask(follower, { observing: [address(4)] })))).toEqual([1, 2, 3, -4]);
+  expect(membersOf(awaitSuccess(made, requestChange(follower, { observing: [address(4)] })))).toEqual([1, 2, 3, -4]);
   expect(isObserver()).toBe(true);
 });
 
 test("a dry run returns the resulting membership and each member's lag, and changes nothing", () => {
-  const { made, leader, follower, other } = cluster();
-  const tried = doneBy(made, ask(follower, { joining: [address(4)], leaving: [other.id], dryRun: true }));
+  const { testCluster: made, leader, follower, other } = cluster();
+  const tried = awaitSuccess(made, requestChange(follower, { joining: [address(4)], leaving: [other.id], dryRun: true }));
   expect(membersOf(tried)).toEqual([...[leader.id, follower.id].sort(), -4]);
   expect(tried.dryRun).toMatchObject({ code: 0, members: [{ heard: true, behind: 0 }, { heard: true }, { replica: 4, heard: false }] });
   other.crash();
   made.clock.run(2_000);
-  const unsafe = doneBy(made, ask(leader, { leaving: [follower.id], dryRun: true }));
+  const unsafe = awaitSuccess(made, requestChange(leader, { leaving: [follower.id], dryRun: true }));
   expect(unsafe.dryRun?.code).toBe(ErrorCode.NEWCONFIGNOQUORUM);
   expect(unsafe.dryRun?.members.find(({ replica }) => replica === other.id)?.heard).toBe(false);
   // An invalid change also fails in a dry run.
-  expect(codeOf(made, ask(follower, { leaving: [8], dryRun: true }))).toBe(ErrorCode.BADARGUMENTS);
+  expect(codeOf(made, requestChange(follower, { leaving: [8], dryRun: true }))).toBe(ErrorCode.BADARGUMENTS);
   expect(list(made, follower)).toMatchObject({ version: 0, members: [{ replica: 1 }, { replica: 2 }, { replica: 3 }] });
 });
 
@@ -102,8 +102,8 @@ test.each<[string, Partial<MembershipChange>]>([
   ['an observer is added', { observing: [address(4)] }],
   ['a voter is replaced', { joining: [address(4)], replacing: [1] }],
 ])('below the required feature level, a change is rejected with a remedy if %s', (_what, of) => {
-  const { made, follower } = cluster(3, 1);
-  const refused = outcome(made, ask(follower, of));
+  const { testCluster: made, follower } = cluster(3, 1);
+  const refused = outcome(made, requestChange(follower, of));
   expect(refused).toMatchObject({
     ok: false,
     code: ErrorCode.BADARGUMENTS,
@@ -133,9 +133,9 @@ test.each<[string, Partial<MembershipChange>]>([
   ['an observer is promoted', { promoting: [3] }],
   ['a voter is replaced', { joining: [address(4)], replacing: [1] }],
 ])('during a rolling upgrade, an older leader never applies half of a change in which %s', (_what, of) => {
-  const { made, leader, follower } = cluster(3, 1);
+  const { testCluster: made, leader, follower } = cluster(3, 1);
   readsAsReleased(leader);
-  expect(codeOf(made, ask(follower, of))).toBe(ErrorCode.BADARGUMENTS);
+  expect(codeOf(made, requestChange(follower, of))).toBe(ErrorCode.BADARGUMENTS);
   expect(list(made, follower).version).toBe(0);
-  expect(codeOf(made, ask(follower, { joining: [address(4)] }))).toBe(0);
+  expect(codeOf(made, requestChange(follower, { joining: [address(4)] }))).toBe(0);
 });

@@ -1,6 +1,6 @@
 import { encodeConfig } from '@grove/storage';
 import { encodeControl } from '@grove/wire';
-import { address, ask, cluster, doneBy, seenBy } from '../testing/member-commands';
+import { address, requestChange, cluster, awaitSuccess, seenBy } from '../testing/member-commands';
 import { TestClient, create } from '../testing/test-cluster';
 import type { TestCluster, TestReplica } from '../testing/test-cluster';
 
@@ -23,9 +23,9 @@ describe("a second process with a voter's ID", () => {
     ['while the voter is down', 'r', 'unreachable at the registered address'],
     ['with its own address while the voter is down', 'double', 'grove member move'],
   ])('%s does not take its vote', (where, host, words) => {
-    const { made, leader, follower, other } = cluster();
+    const { testCluster: made, leader, follower, other } = cluster();
     const volume = volumeOf(made, follower);
-    const double = made.double(follower, 'double:7420');
+    const double = made.duplicate(follower, 'double:7420');
     if (host === 'double') double.overrides = settingsWith(made, follower, host);
     if (where.includes('down')) {
       follower.crash();
@@ -35,7 +35,7 @@ describe("a second process with a voter's ID", () => {
     made.clock.run(5_000);
     expect([seenBy(leader).join(), volumeOf(made, follower)]).toEqual([ALL, volume]);
     expect(double.engine?.status().ready).toBe(false);
-    expect(leader.said.filter((line) => line.includes(words))).toHaveLength(1);
+    expect(leader.logLines.filter((line) => line.includes(words))).toHaveLength(1);
     // The real member can still vote.
     if (follower.engine === null) follower.start();
     made.untilReady();
@@ -46,8 +46,8 @@ describe("a second process with a voter's ID", () => {
   });
 
   test('does not interfere with a wiped member that rejoins at its registered address', () => {
-    const { made, leader, follower } = cluster();
-    made.double(follower, 'double:7420').start();
+    const { testCluster: made, leader, follower } = cluster();
+    made.duplicate(follower, 'double:7420').start();
     follower.crash();
     const fresh = made.replaced(follower);
     fresh.overrides = { joinsOnly: true };
@@ -62,11 +62,11 @@ describe("a second process with a voter's ID", () => {
   });
 
   test('is not admitted for a newly added member unless it is at the registered address', () => {
-    const { made, leader } = cluster();
+    const { testCluster: made, leader } = cluster();
     const added = made.add();
-    const double = made.double(added, 'double:7420');
+    const double = made.duplicate(added, 'double:7420');
     double.start();
-    doneBy(made, ask(leader, { joining: [address(4)] }));
+    awaitSuccess(made, requestChange(leader, { joining: [address(4)] }));
     made.clock.run(3_000);
     expect([seenBy(leader).join(), volumeOf(made, added)]).toEqual(['1,2,3,-4', '']);
     added.start();
@@ -76,7 +76,7 @@ describe("a second process with a voter's ID", () => {
 });
 
 test('a member on a new machine is admitted after it is moved, and the leader logs that remedy until then', () => {
-  const { made, leader, follower } = cluster();
+  const { testCluster: made, leader, follower } = cluster();
   follower.crash();
   const fresh = made.replaced(follower);
   fresh.peerAddress = 'new:7420';
@@ -84,8 +84,8 @@ test('a member on a new machine is admitted after it is moved, and the leader lo
   fresh.start();
   made.clock.run(6_000);
   expect(seenBy(leader).join()).toBe(ALL);
-  for (const { said } of [leader, fresh]) expect(said.some((line) => line.includes('grove member move'))).toBe(true);
-  doneBy(made, ask(leader, { joining: [address(follower.id, 'new')] }));
+  for (const { logLines: said } of [leader, fresh]) expect(said.some((line) => line.includes('grove member move'))).toBe(true);
+  awaitSuccess(made, requestChange(leader, { joining: [address(follower.id, 'new')] }));
   made.clock.until(() => seenBy(leader).join() === ALL && volumeOf(made, fresh) === fresh.engine?.incarnation);
   made.untilReady();
   made.untilConverged();
@@ -93,11 +93,11 @@ test('a member on a new machine is admitted after it is moved, and the leader lo
 });
 
 test('a newly admitted replica without a leader ignores removal notices that predate its admission', () => {
-  const { made, leader, other } = cluster();
+  const { testCluster: made, leader, other } = cluster();
   const before = leader.engine?.status().config ?? { members: [] };
   const added = made.add();
   added.start();
-  doneBy(made, ask(leader, { joining: [address(4)] }));
+  awaitSuccess(made, requestChange(leader, { joining: [address(4)] }));
   made.clock.until(() => seenBy(added).length > 0);
   for (const { id } of made.replicas) made.partition(4, id);
   made.clock.run(1_000);
@@ -112,5 +112,5 @@ test('a newly admitted replica without a leader ignores removal notices that pre
     lineage: { clusterId: '', earlierClusterIds: [] },
   } as const;
   added.engine?.onPeerMessage(other.id, 'control', encodeControl({ ...reply, initialConfig: encodeConfig(before) }));
-  expect(added.said.filter((line) => line.includes('was removed from the cluster'))).toEqual([]);
+  expect(added.logLines.filter((line) => line.includes('was removed from the cluster'))).toEqual([]);
 });

@@ -5,12 +5,12 @@ import { replacement } from './configuration-rules';
 
 export type Probe = Extract<ControlMessage, { type: 'probe' }>;
 
-export interface MemberLookup {
+export interface IncarnationAdmissionDeps {
   readonly log: Host['log'];
   raft(): Raft;
   step(input: Input): void;
   /** Returns true if this replica is the leader and has committed its no-op entry. */
-  leadsReadily(): boolean;
+  isReadyLeader(): boolean;
   /** Returns the address in use for a peer. */
   addressOf(peer: ReplicaId): string | undefined;
   /** Returns a random number in [0, 1). */
@@ -19,13 +19,13 @@ export interface MemberLookup {
 }
 
 /** Admission normally takes a few round trips. A replica that waits longer than this is logged once. */
-const SAY_AFTER_MS = 2_000;
+const WARN_AFTER_MS = 2_000;
 const CHALLENGES = 2 ** 52;
 
-interface Asking {
+interface PendingProbe {
   readonly incarnation: string;
   readonly sinceMs: number;
-  isSaid: boolean;
+  isLogged: boolean;
 }
 
 /**
@@ -34,21 +34,21 @@ interface Asking {
  * Admission revokes the previous incarnation's vote, and a process may have been started with the wrong ID. The process must therefore echo
  * a challenge sent to the member's registered address, and the previous incarnation must be unreachable.
  */
-export class VolumeReplacement {
+export class IncarnationAdmission {
   private readonly challenges = new Map<ReplicaId, { readonly address: string; readonly challenge: number }>();
-  private readonly asking = new Map<ReplicaId, Asking>();
+  private readonly pendingProbes = new Map<ReplicaId, PendingProbe>();
 
-  constructor(private readonly host: MemberLookup) {}
+  constructor(private readonly host: IncarnationAdmissionDeps) {}
 
   forget(): void {
     this.challenges.clear();
-    this.asking.clear();
+    this.pendingProbes.clear();
   }
 
   /** Returns the challenge for a member, or 0 if messages to it are not going to its registered address. */
   challengeOf(id: ReplicaId): number {
     const { host } = this;
-    const member = host.leadsReadily() ? host.raft().config.members.find((each) => each.id === id) : undefined;
+    const member = host.isReadyLeader() ? host.raft().config.members.find((each) => each.id === id) : undefined;
     if (member === undefined || host.addressOf(id) !== member.peerAddress) return 0;
     const known = this.challenges.get(id);
     if (known?.address === member.peerAddress) return known.challenge;
@@ -60,28 +60,28 @@ export class VolumeReplacement {
   take(probe: Probe): void {
     const { host } = this;
     const raft = host.raft();
-    const config = host.leadsReadily() ? replacement(raft.config, probe) : null;
+    const config = host.isReadyLeader() ? replacement(raft.config, probe) : null;
     const member = raft.config.members.find(({ id }) => id === probe.replica);
     if (config === null || member === undefined) return;
-    const isThere = member.incarnation !== '' && raft.hasHeard(member.id);
-    if (isThere || probe.proof === 0 || probe.proof !== this.challengeOf(member.id)) {
-      this.sayIfLong(probe, member, isThere);
+    const isReachable = member.incarnation !== '' && raft.isPeerActive(member.id);
+    if (isReachable || probe.proof === 0 || probe.proof !== this.challengeOf(member.id)) {
+      this.warnIfWaiting(probe, member, isReachable);
       return;
     }
-    this.asking.delete(member.id);
+    this.pendingProbes.delete(member.id);
     host.step({ type: 'proposeConfig', config });
   }
 
-  private sayIfLong({ replica, incarnation, peerAddress }: Probe, member: Member, isThere: boolean): void {
+  private warnIfWaiting({ replica, incarnation, peerAddress }: Probe, member: Member, isReachable: boolean): void {
     const nowMs = this.host.nowMs();
-    const known = this.asking.get(replica);
+    const known = this.pendingProbes.get(replica);
     if (known?.incarnation !== incarnation) {
-      this.asking.set(replica, { incarnation, sinceMs: nowMs, isSaid: false });
+      this.pendingProbes.set(replica, { incarnation, sinceMs: nowMs, isLogged: false });
       return;
     }
-    if (known.isSaid || nowMs - known.sinceMs < SAY_AFTER_MS) return;
-    known.isSaid = true;
-    const why = isThere
+    if (known.isLogged || nowMs - known.sinceMs < WARN_AFTER_MS) return;
+    known.isLogged = true;
+    const why = isReachable
       ? 'a process with an empty data directory is using the ID of a running member and was not admitted; stop that process'
       : peerAddress === member.peerAddress
         ? 'a process with an empty data directory was not admitted: it is unreachable at the registered address of its member ID, or its version is too old'

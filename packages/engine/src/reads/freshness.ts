@@ -18,8 +18,8 @@ export class Freshness {
   private touchedMs = -Infinity;
   private silences = 0;
   /** The value of `silences` for which freshness was last verified. */
-  private provenSilences = -1;
-  private isAsking = false;
+  private verifiedSilences = -1;
+  private isVerifying = false;
 
   constructor(
     private readonly barrier: ReadBarrier,
@@ -33,28 +33,28 @@ export class Freshness {
     this.touchedMs = nowMs;
     if (!wasSilent) return;
     this.silences += 1;
-    this.prove();
+    this.verify();
   }
 
   /** True if the state has been fresh at least once since startup. */
   get wasFresh(): boolean {
-    return this.provenSilences >= 0;
+    return this.verifiedSilences >= 0;
   }
 
   isFresh(nowMs: number): boolean {
-    return this.provenSilences === this.silences && nowMs - this.touchedMs <= this.silenceMsMax;
+    return this.verifiedSilences === this.silences && nowMs - this.touchedMs <= this.silenceMsMax;
   }
 
-  private prove(): void {
-    if (this.isAsking) return;
-    this.isAsking = true;
-    const asked = this.silences;
+  private verify(): void {
+    if (this.isVerifying) return;
+    this.isVerifying = true;
+    const silencesAtRequest = this.silences;
     this.barrier.linearizable({
       onBarrier: () => {
-        this.isAsking = false;
-        this.provenSilences = asked;
+        this.isVerifying = false;
+        this.verifiedSilences = silencesAtRequest;
         // The read index does not cover a gap that began after it was requested.
-        if (asked !== this.silences) this.prove();
+        if (silencesAtRequest !== this.silences) this.verify();
       },
     });
   }

@@ -34,7 +34,7 @@ test('drops abandoned waiters and notifies the others in order', () => {
   made.atLeast(12, { onBarrier: (zxid) => called.push(zxid) });
   made.atLeast(11, { onBarrier: (zxid) => called.push(zxid) });
   gone = true;
-  made.forgetGone();
+  made.dropAbandoned();
   made.onApplied(Number.MAX_SAFE_INTEGER);
   expect(called).toEqual([11, 12]);
   expect(made.hasWaiting).toBe(false);

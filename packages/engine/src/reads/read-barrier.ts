@@ -16,21 +16,21 @@ interface Waiting {
  * continue after this replica has applied it.
  */
 export class ReadBarrier {
-  private asking: BarrierWaiter[] = [];
+  private queued: BarrierWaiter[] = [];
   private readonly inFlight = new Map<number, BarrierWaiter[]>();
   private nextToken = 1;
   /** Sorted by zxid. */
   private waiting: Waiting[] = [];
 
   constructor(
-    private readonly askLeader: (token: number) => void,
+    private readonly requestReadIndex: (token: number) => void,
     private readonly appliedZxid: () => number,
     private readonly wantFlush: () => void,
   ) {}
 
   /** Notifies the waiter once every write acknowledged anywhere before this call is applied here. */
   linearizable(waiter: BarrierWaiter): void {
-    this.asking.push(waiter);
+    this.queued.push(waiter);
     this.wantFlush();
   }
 
@@ -47,12 +47,12 @@ export class ReadBarrier {
 
   /** Requests one read index for the readers of this tick. */
   flush(): void {
-    if (this.asking.length === 0) return;
+    if (this.queued.length === 0) return;
     const token = this.nextToken;
     this.nextToken += 1;
-    this.inFlight.set(token, this.asking);
-    this.asking = [];
-    this.askLeader(token);
+    this.inFlight.set(token, this.queued);
+    this.queued = [];
+    this.requestReadIndex(token);
   }
 
   /** Handles Raft's result. A null index means that the request failed; `retry` repeats it. */
@@ -62,7 +62,7 @@ export class ReadBarrier {
     this.inFlight.delete(token);
     if (index === null) {
       // An immediate retry would fail again without a leader. `retry` runs on the next leader change or timer round.
-      for (const waiter of waiters) this.asking.push(waiter);
+      for (const waiter of waiters) this.queued.push(waiter);
       return;
     }
     for (const waiter of waiters) this.atLeast(index, waiter);
@@ -70,7 +70,7 @@ export class ReadBarrier {
 
   /** Schedules a new read index request for the readers whose request failed. */
   retry(): void {
-    if (this.asking.length > 0) this.wantFlush();
+    if (this.queued.length > 0) this.wantFlush();
   }
 
   /** Called after each apply. */
@@ -82,12 +82,12 @@ export class ReadBarrier {
   }
 
   /** Called periodically to drop abandoned waiters, whose zxid may never be reached. */
-  forgetGone(): void {
+  dropAbandoned(): void {
     if (this.waiting.some(({ waiter }) => waiter.isGone?.() === true)) {
       this.waiting = this.waiting.filter(({ waiter }) => waiter.isGone?.() !== true);
     }
-    if (this.asking.some((waiter) => waiter.isGone?.() === true)) {
-      this.asking = this.asking.filter((waiter) => waiter.isGone?.() !== true);
+    if (this.queued.some((waiter) => waiter.isGone?.() === true)) {
+      this.queued = this.queued.filter((waiter) => waiter.isGone?.() !== true);
     }
   }
 

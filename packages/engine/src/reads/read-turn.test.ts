@@ -2,7 +2,7 @@ import { ErrorCode, encodeOperation } from '@grove/wire';
 import type { MultiPart, Operation } from '@grove/wire';
 import { Tree } from '@grove/tree';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
-import { READ_WORK_PER_TURN, ReadTurn, readWork } from './read-turn';
+import { READ_WORK_PER_TURN, ReadBudget, readWork } from './read-turn';
 
 const TIMEOUT_MS = 40_000;
 const CHILDREN = 8_000;
@@ -157,12 +157,12 @@ test('P2 P6 setWatches replays a long history over several ticks from one state,
   expect(new Set(paths.filter((path) => path !== '/many/new')).size).toBe(CHILDREN + 2);
   const zxids = client.events.map((event) => event.zxid);
   expect(zxids).toEqual([...zxids].sort((a, b) => a - b));
-  const answered = client.told.filter((told) => told.startsWith('answer'));
+  const answered = client.received.filter((told) => told.startsWith('answer'));
   expect(answered).toEqual([set, setMore, read, write].map((id) => `answer ${id}`));
   // The other client's write was applied after the replay, and its event precedes the response that shows it.
-  expect(client.told.indexOf('created /many/other')).toBeLessThan(client.told.indexOf(`answer ${write}`));
+  expect(client.received.indexOf('created /many/other')).toBeLessThan(client.received.indexOf(`answer ${write}`));
   // A watch set by one setWatches must not fire before the next finishes, or that one would replay the same event.
-  expect(client.told.indexOf('created /many/other')).toBeGreaterThan(client.told.indexOf(`answer ${setMore}`));
+  expect(client.received.indexOf('created /many/other')).toBeGreaterThan(client.received.indexOf(`answer ${setMore}`));
   expect(mostTold).toBeLessThanOrEqual(READ_WORK_PER_TURN);
   made.untilConverged();
   made.assertHealthy();
@@ -189,7 +189,7 @@ test('spreads slow unary reads over several ticks', () => {
 test('serves waiting readers round-robin and gives new readers their own budget', () => {
   const done: string[] = [];
   let wanted = 0;
-  const turn = new ReadTurn(() => (wanted += 1));
+  const turn = new ReadBudget(() => (wanted += 1));
   const reader = (name: string, reads: number): { drain(): void } => {
     let left = reads;
     const self = {

@@ -13,12 +13,12 @@ export function readWork(rows: number, answerBytes: number): number {
  * Per-session limit for reads that block the apply loop because they precede a write of their session. It equals 1,000,000 rows per second;
  * further reads are rejected.
  */
-const HOLDING_WORK_PER_SECOND = 62_500;
+const BLOCKING_WORK_PER_SECOND = 62_500;
 /** Per-tick limit for reads that block the apply loop. */
-export const HOLDING_WORK_PER_TURN = READ_WORK_PER_TURN / 2;
+export const BLOCKING_WORK_PER_TURN = READ_WORK_PER_TURN / 2;
 
 /** Limits how long one session's reads may block the apply loop. */
-export class HoldAllowance {
+export class BlockingReadAllowance {
   private sinceMs = 0;
   private work = 0;
 
@@ -31,7 +31,7 @@ export class HoldAllowance {
       this.sinceMs = nowMs;
       this.work = 0;
     }
-    return this.work >= HOLDING_WORK_PER_SECOND;
+    return this.work >= BLOCKING_WORK_PER_SECOND;
   }
 }
 
@@ -45,7 +45,7 @@ export interface WaitingReader {
  * reads. When the budget is spent, readers wait and are served round-robin. Waiting readers and new readers each get a full budget per
  * tick, so neither starves the other.
  */
-export class ReadTurn {
+export class ReadBudget {
   private work = 0;
   private readonly waiting = new Set<WaitingReader>();
 

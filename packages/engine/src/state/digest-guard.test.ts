@@ -22,7 +22,7 @@ const own = [
   { zxid: 2048, digest: 'bb' },
 ];
 const hears = (guard: DigestGuard, peer: number, zxid: number, digest: string): void => {
-  guard.onNews(peer, { newest: { zxid, digest }, agreed: null });
+  guard.onReport(peer, { newest: { zxid, digest }, agreed: null });
 };
 
 test('P11: reports a different digest at the same zxid once per peer and zxid', () => {
@@ -40,21 +40,21 @@ test('P11: reports nothing for equal digests or for zxids without a local checkp
 
 test('heartbeats carry the newest checkpoint and the newest one that a majority shares', () => {
   const { guard } = guarded(own);
-  expect(guard.news()).toEqual({ newest: own[1], agreed: null });
+  expect(guard.report()).toEqual({ newest: own[1], agreed: null });
   hears(guard, 2, 1024, 'aa');
-  expect(guard.news()).toEqual({ newest: own[1], agreed: own[0] });
+  expect(guard.report()).toEqual({ newest: own[1], agreed: own[0] });
   hears(guard, 3, 2048, 'bb');
-  expect(guard.news()).toEqual({ newest: own[1], agreed: own[1] });
+  expect(guard.report()).toEqual({ newest: own[1], agreed: own[1] });
   guard.forget();
-  expect(guard.news().agreed).toBeNull();
-  expect(guarded([]).guard.news()).toEqual({ newest: null, agreed: null });
+  expect(guard.report().agreed).toBeNull();
+  expect(guarded([]).guard.report()).toEqual({ newest: null, agreed: null });
 });
 
 test("P11: a replica that differs from the leader's agreed digest is outvoted, and knows its last matching zxid", () => {
   const { guard, outvoted } = guarded(own);
-  guard.onNews(2, { newest: null, agreed: { zxid: 1024, digest: 'aa' } });
+  guard.onReport(2, { newest: null, agreed: { zxid: 1024, digest: 'aa' } });
   expect(outvoted).toEqual([]);
-  guard.onNews(2, { newest: null, agreed: { zxid: 2048, digest: 'xx' } });
+  guard.onReport(2, { newest: null, agreed: { zxid: 2048, digest: 'xx' } });
   expect(outvoted).toEqual(['at 2048: bb, xx; sound 1024']);
 });
 
@@ -71,10 +71,10 @@ test('P11: compares early peer checkpoints once this replica reaches their zxid'
   const checkpoints = [...own];
   const { guard, outvoted } = guarded(checkpoints);
   for (const peer of [2, 3]) hears(guard, peer, 3072, 'xx');
-  expect(guard.news().agreed).toEqual({ zxid: 3072, digest: 'xx' });
+  expect(guard.report().agreed).toEqual({ zxid: 3072, digest: 'xx' });
   expect(outvoted).toEqual([]);
   checkpoints.push({ zxid: 3072, digest: 'cc' });
-  guard.news();
+  guard.report();
   expect(outvoted).toEqual(['at 3072: cc, xx; sound 0']);
 });
 
@@ -110,5 +110,5 @@ test.each([
   for (const [peer, digest] of others) hears(guard, peer, 1024, digest);
   expect(alarms.length).toBeGreaterThan(0);
   expect(outvoted).toEqual([]);
-  expect(guard.news().agreed).toBeNull();
+  expect(guard.report().agreed).toBeNull();
 });

@@ -1,11 +1,11 @@
 import type { ReplicaId } from '@grove/raft';
 import type { TreeApi } from '@grove/tree';
-import type { DigestCheckpoint, DigestNews } from '../consensus/peer-codec';
+import type { DigestCheckpoint, DigestReport } from '../consensus/peer-codec';
 
 /** Checkpoints kept per peer. The tree keeps the same number of its own. */
-const HEARD_MAX = 64;
+const CHECKPOINTS_MAX = 64;
 
-export interface DigestComparison {
+export interface DigestGuardDeps {
   tree(): TreeApi;
   /** Returns the voters of the latest configuration, which may not include this replica. */
   voters(): readonly ReplicaId[];
@@ -27,18 +27,18 @@ export interface DigestComparison {
  */
 export class DigestGuard {
   /** Checkpoints by peer, oldest first. */
-  private readonly heard = new Map<ReplicaId, DigestCheckpoint[]>();
-  private readonly told = new Map<ReplicaId, number>();
+  private readonly peerCheckpoints = new Map<ReplicaId, DigestCheckpoint[]>();
+  private readonly reportedZxids = new Map<ReplicaId, number>();
   private agreed: DigestCheckpoint | null = null;
   private soundZxid = 0;
   /** The zxid of the newest checkpoint that differed from a peer's. */
   private differedZxid = 0;
   /** This replica's newest checkpoint at the time of the last comparison. */
-  private judgedZxid = 0;
+  private comparedZxid = 0;
 
   constructor(
     private readonly replica: ReplicaId,
-    private readonly host: DigestComparison,
+    private readonly host: DigestGuardDeps,
   ) {}
 
   /** True if a peer's digest differs and no majority has confirmed this replica's state since. */
@@ -47,35 +47,35 @@ export class DigestGuard {
   }
 
   /** Returns the digests for the next heartbeat. Also compares peer checkpoints that arrived before this replica reached their zxid. */
-  news(): DigestNews {
+  report(): DigestReport {
     const checkpoints = this.host.tree().checkpoints();
     const newest = checkpoints[checkpoints.length - 1] ?? null;
-    if (newest !== null && newest.zxid > this.judgedZxid) {
-      this.judgedZxid = newest.zxid;
-      if (this.agreed !== null) this.judge(this.agreed);
-      for (const heard of this.heard.values()) for (const checkpoint of heard) this.count(checkpoint);
+    if (newest !== null && newest.zxid > this.comparedZxid) {
+      this.comparedZxid = newest.zxid;
+      if (this.agreed !== null) this.compare(this.agreed);
+      for (const peerCheckpoints of this.peerCheckpoints.values()) for (const checkpoint of peerCheckpoints) this.count(checkpoint);
     }
     return { newest, agreed: this.agreed };
   }
 
   /** Discards the collected checkpoints after a leader change. */
   forget(): void {
-    this.heard.clear();
+    this.peerCheckpoints.clear();
     this.agreed = null;
-    this.judgedZxid = 0;
+    this.comparedZxid = 0;
   }
 
-  onNews(peer: ReplicaId, { newest, agreed }: DigestNews): void {
-    if (agreed !== null) this.judge(agreed);
+  onReport(peer: ReplicaId, { newest, agreed }: DigestReport): void {
+    if (agreed !== null) this.compare(agreed);
     if (newest === null) return;
-    const known = this.heard.get(peer) ?? [];
+    const known = this.peerCheckpoints.get(peer) ?? [];
     if (known.some(({ zxid, digest }) => zxid === newest.zxid && digest === newest.digest)) return;
     known.push(newest);
-    if (known.length > HEARD_MAX) known.shift();
-    this.heard.set(peer, known);
+    if (known.length > CHECKPOINTS_MAX) known.shift();
+    this.peerCheckpoints.set(peer, known);
     const mine = this.digestAt(newest.zxid);
-    if (mine !== undefined && mine !== newest.digest && (this.told.get(peer) ?? 0) < newest.zxid) {
-      this.told.set(peer, newest.zxid);
+    if (mine !== undefined && mine !== newest.digest && (this.reportedZxids.get(peer) ?? 0) < newest.zxid) {
+      this.reportedZxids.set(peer, newest.zxid);
       this.differedZxid = Math.max(this.differedZxid, newest.zxid);
       this.host.differs(peer, newest.zxid, mine, newest.digest);
     }
@@ -89,13 +89,13 @@ export class DigestGuard {
     const has = (voter: ReplicaId): boolean =>
       voter === this.replica
         ? this.digestAt(zxid) === digest
-        : (this.heard.get(voter) ?? []).some((known) => known.zxid === zxid && known.digest === digest);
+        : (this.peerCheckpoints.get(voter) ?? []).some((known) => known.zxid === zxid && known.digest === digest);
     if (2 * voters.filter(has).length <= voters.length) return;
     this.agreed = { zxid, digest };
-    this.judge(this.agreed);
+    this.compare(this.agreed);
   }
 
-  private judge({ zxid, digest }: DigestCheckpoint): void {
+  private compare({ zxid, digest }: DigestCheckpoint): void {
     const mine = this.digestAt(zxid);
     if (mine === digest) this.soundZxid = Math.max(this.soundZxid, zxid);
     else if (mine !== undefined) this.host.outvoted(zxid, mine, digest, this.soundZxid);

@@ -166,7 +166,7 @@ test('P11: a mismatch between two replicas is reported, but both keep running', 
   write(writer, '/n-');
   made.clock.run(1_000);
   made.assertHealthy();
-  const said = made.replicas.flatMap((replica) => replica.said).join('\n');
+  const said = made.replicas.flatMap((replica) => replica.logLines).join('\n');
   expect(said).toContain('state digest mismatch');
   expect(made.replicas.some(({ digestsDiffered }) => digestsDiffered > 0)).toBe(true);
   expect(made.replicas.every(({ engine }) => engine?.status().ready)).toBe(true);

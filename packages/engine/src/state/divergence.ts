@@ -4,9 +4,9 @@ import type { Snapshots } from './snapshots';
 
 /** Maximum time that a diverged leader waits for a leadership transfer. */
 const HANDOVER_MS_MAX = 1_000;
-const LOOK_EVERY_MS = 20;
+const POLL_INTERVAL_MS = 20;
 
-export interface RebuildSteps {
+export interface DivergenceDeps {
   readonly replica: ReplicaId;
   leader(): ReplicaId | null;
   /** Returns true if another replica could become leader. */
@@ -26,7 +26,7 @@ export class Divergence {
   private startedAtMs: number | null = null;
 
   constructor(
-    private readonly host: RebuildSteps,
+    private readonly host: DivergenceDeps,
     private readonly snapshots: Pick<Snapshots, 'discardAfter' | 'stop'>,
     private readonly clock: Clock,
     private readonly process: Host,
@@ -63,7 +63,7 @@ export class Divergence {
       then();
       return;
     }
-    this.clock.setTimer(LOOK_EVERY_MS, () => {
+    this.clock.setTimer(POLL_INTERVAL_MS, () => {
       this.whenHandedOver(deadlineMs, then);
     });
   }

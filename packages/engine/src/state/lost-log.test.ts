@@ -1,5 +1,5 @@
-import { decodeWitness } from '@grove/storage';
-import { address, ask, cluster, outcome } from '../testing/member-commands';
+import { decodeTailMarker } from '@grove/storage';
+import { address, requestChange, cluster, outcome } from '../testing/member-commands';
 import { TestClient, create, type TestCluster, type TestReplica } from '../testing/test-cluster';
 
 /** Simulates the state after the log store has been set aside. */
@@ -7,8 +7,8 @@ function loseLog(replica: TestReplica): void {
   replica.log.dropRange(new Uint8Array(0), Uint8Array.of(0xff));
 }
 
-function tailMarker(replica: TestReplica): ReturnType<typeof decodeWitness> {
-  return decodeWitness(replica.witness.content() ?? new Uint8Array(0));
+function tailMarker(replica: TestReplica): ReturnType<typeof decodeTailMarker> {
+  return decodeTailMarker(replica.witness.content() ?? new Uint8Array(0));
 }
 
 function write(made: TestCluster, path: string): void {
@@ -16,7 +16,7 @@ function write(made: TestCluster, path: string): void {
 }
 
 test('a replica without its log keeps its identity, term and vote, and does not vote until it has caught up', () => {
-  const { made, leader, follower, other } = cluster();
+  const { testCluster: made, leader, follower, other } = cluster();
   other.crash();
   write(made, '/acknowledged');
   made.clock.run(100);
@@ -64,7 +64,7 @@ function expectStop(made: TestCluster, replica: TestReplica, remedy: string): vo
 }
 
 test('a sole voter without its log stops with instructions and writes nothing', () => {
-  const { made, leader } = cluster(1);
+  const { testCluster: made, leader } = cluster(1);
   write(made, '/a');
   made.clock.run(200);
   leader.crash();
@@ -76,7 +76,7 @@ test('a sole voter without its log stops with instructions and writes nothing', 
 });
 
 test('a sole voter with a hole in its log stops with instructions', () => {
-  const { made, leader } = cluster(1);
+  const { testCluster: made, leader } = cluster(1);
   write(made, '/a');
   made.clock.run(200);
   leader.kill();
@@ -85,9 +85,9 @@ test('a sole voter with a hole in its log stops with instructions', () => {
 });
 
 test('the last voter of a cluster that has shrunk stops, although its settings name three members', () => {
-  const { made, leader, follower, other } = cluster();
+  const { testCluster: made, leader, follower, other } = cluster();
   for (const removed of [follower, other]) {
-    outcome(made, ask(leader, { leaving: [removed.id] }));
+    outcome(made, requestChange(leader, { leaving: [removed.id] }));
     removed.crash();
   }
   made.clock.run(200);
@@ -97,12 +97,12 @@ test('the last voter of a cluster that has shrunk stops, although its settings n
 });
 
 test('the first member of a cluster that has grown is repaired, although its settings list only itself', () => {
-  const { made, leader: first } = cluster(1);
+  const { testCluster: made, leader: first } = cluster(1);
   first.overrides = { initialMembers: made.options(first.id).initialMembers };
   for (let added = 0; added < 2; added++) {
     const replica = made.add();
     replica.start();
-    outcome(made, ask(first, { joining: [address(replica.id)] }));
+    outcome(made, requestChange(first, { joining: [address(replica.id)] }));
     made.clock.run(3_000);
   }
   write(made, '/a');

@@ -1,14 +1,14 @@
 import { ErrorCode } from '@grove/wire';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
-import { beginRecoveredCluster, firstZxid, readVolume } from './new-cluster';
-import type { RescuedVolume } from './new-cluster';
+import { beginRecoveredCluster, firstZxid, readDataDir } from './new-cluster';
+import type { RescuedDataDir } from './new-cluster';
 
-function read(made: TestCluster, replica: TestReplica): RescuedVolume {
-  let read: RescuedVolume | null = null;
-  readVolume(
+function read(made: TestCluster, replica: TestReplica): RescuedDataDir {
+  let read: RescuedDataDir | null = null;
+  readDataDir(
     made.options(replica.id),
-    replica.newLife(),
+    replica.newProcess(),
     () => undefined,
     (error, rescued) => {
       if (error !== null) throw error;
@@ -25,7 +25,7 @@ function recovered(made: TestCluster, from: TestReplica): number {
   const rescued = read(made, from);
   const fresh = made.replaced(from);
   let begun = 0;
-  beginRecoveredCluster(made.options(from.id), fresh.newLife(), rescued, (error, zxid) => {
+  beginRecoveredCluster(made.options(from.id), fresh.newProcess(), rescued, (error, zxid) => {
     if (error !== null) throw error;
     begun = zxid;
   });
@@ -134,9 +134,9 @@ test('a later recovery starts above every zxid that an earlier recovery can have
 test('reading an empty data directory fails without writing to it', () => {
   const made = new TestCluster(1);
   let said = '';
-  readVolume(
+  readDataDir(
     made.options(1),
-    made.replica(1).newLife(),
+    made.replica(1).newProcess(),
     () => undefined,
     (error) => {
       said = String(error);

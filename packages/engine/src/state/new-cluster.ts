@@ -8,7 +8,7 @@ import { ApplyLoop, configText } from '../log/apply-loop';
 import type { ApplyEvents } from '../log/apply-loop';
 import type { EngineOptions, EnginePorts } from '../ports';
 import { Snapshots } from './snapshots';
-import { newIncarnation, recoverAlone, treeOptions } from './startup';
+import { newIncarnation, recoverOffline, treeOptions } from './startup';
 
 /** The state that a recovered cluster starts from, read from a data directory or a backup. */
 export interface RescuedState {
@@ -19,7 +19,7 @@ export interface RescuedState {
 }
 
 /** The full contents of a data directory. */
-export interface RescuedVolume extends RescuedState {
+export interface RescuedDataDir extends RescuedState {
   /** The ID of the replica that owns the directory, or 0 if unknown. */
   readonly replica: number;
   /** The last known membership. */
@@ -36,24 +36,24 @@ export interface RescuedVolume extends RescuedState {
  *
  * If the data is ahead of the clock, one of the clocks was wrong. The first zxid is then far above the data and still depends on the time.
  */
-const ZXIDS_A_MS = 2 ** 10;
-const ZXIDS_LEFT_OUT = 2 ** 40;
+const ZXIDS_PER_MS = 2 ** 10;
+const ZXID_GAP = 2 ** 40;
 /** 2020-01-01T00:00:00Z. */
 const CLOCK_START_MS = 1_577_836_800_000;
 
 export function firstZxid(newestKnown: number, newestMs: number, wallMs: number): number {
-  const byClock = Math.floor(wallMs - CLOCK_START_MS) * ZXIDS_A_MS;
+  const byClock = Math.floor(wallMs - CLOCK_START_MS) * ZXIDS_PER_MS;
   if (byClock > newestKnown) return byClock;
-  return newestKnown + ZXIDS_LEFT_OUT + Math.max(0, Math.floor(wallMs - newestMs)) * ZXIDS_A_MS;
+  return newestKnown + ZXID_GAP + Math.max(0, Math.floor(wallMs - newestMs)) * ZXIDS_PER_MS;
 }
 
-const unheard: ApplyEvents = {
+const noopEvents: ApplyEvents = {
   beforeEntry: () => true,
   onEntry: () => undefined,
-  onOwnChange: () => undefined,
+  onConfigBlock: () => undefined,
   onConfigApplied: () => undefined,
   onLevelApplied: () => undefined,
-  onStamp: () => undefined,
+  onTimestamp: () => undefined,
   onProgress: () => undefined,
 };
 
@@ -66,14 +66,14 @@ export function savedStateLoader(options: EngineOptions): SnapshotLoader {
  * Reads a data directory and applies its entire log, including the uncommitted tail. `progress` receives the applied and total entry
  * counts.
  */
-export function readVolume(
+export function readDataDir(
   options: EngineOptions,
   ports: EnginePorts,
   progress: (applied: number, all: number) => void,
-  done: (error: Error | null, rescued: RescuedVolume | null) => void,
+  done: (error: Error | null, rescued: RescuedDataDir | null) => void,
 ): void {
   const snapshots = new Snapshots(ports.snapshots, options.snapshotsKept, ports.clock, ports.host);
-  recoverAlone(options, ports, snapshots, (error, recovered) => {
+  recoverOffline(options, ports, snapshots, (error, recovered) => {
     const first = recovered?.config ?? null;
     if (error !== null || recovered === null || first === null) {
       done(error ?? new Error('the data directory has no cluster configuration'), null);
@@ -93,7 +93,7 @@ export function readVolume(
       });
     };
     const apply = new ApplyLoop(tree, position, blocks, ports.clock, {
-      ...unheard,
+      ...noopEvents,
       onEntry: () => {
         tree.takeSessionChanges();
       },

@@ -9,16 +9,16 @@ test('logs once when a soft limit is exceeded and once when it no longer is', ()
     overruns: () => overruns,
     warn: (message, { path, of }) => told.push(`${message}: ${of} ${path}`),
   });
-  warnings.look(0);
+  warnings.poll(0);
   overruns = [{ path: '/a', isHard: false, of: 'count', used: 3, limit: 2 }];
-  warnings.look(5_000);
+  warnings.poll(5_000);
   expect(told).toEqual([]);
-  warnings.look(10_000);
-  warnings.look(20_000);
+  warnings.poll(10_000);
+  warnings.poll(20_000);
   expect(told).toEqual(['a soft quota is exceeded: count /a']);
   overruns = [];
-  warnings.look(30_000);
-  warnings.look(40_000);
+  warnings.poll(30_000);
+  warnings.poll(40_000);
   expect(told).toEqual(['a soft quota is exceeded: count /a', 'a soft quota is no longer exceeded: count /a']);
 });
 

@@ -19,7 +19,7 @@ export class QuotaWarnings {
   constructor(private readonly host: QuotaReport) {}
 
   /** Must be called periodically with the monotonic time. */
-  look(nowMs: number): void {
+  poll(nowMs: number): void {
     if (nowMs < this.dueMs) return;
     this.dueMs = nowMs + INTERVAL_MS;
     const now = new Map<string, QuotaOverrun>();

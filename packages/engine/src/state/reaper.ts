@@ -5,7 +5,7 @@ import type { EntryOwner, Forwarder } from '../log/forwarder';
 /** Maximum deletions per entry, to bound the work in one tick. */
 const ZNODES_PER_ENTRY = 1000;
 
-export interface ReapableTree {
+export interface ReaperDeps {
   readonly forwarder: Pick<Forwarder, 'addWithdrawable'>;
   readonly intervalMs: number;
   tree(): Pick<TreeApi, 'lastTimeMs' | 'reapable' | 'reapPassPending'>;
@@ -24,7 +24,7 @@ export class Reaper implements EntryOwner {
   private phase: 'off' | 'resting' | 'proposed' | 'looking' = 'off';
   private dueMs = 0;
 
-  constructor(private readonly host: ReapableTree) {}
+  constructor(private readonly host: ReaperDeps) {}
 
   beginLeading(): void {
     this.phase = 'resting';
@@ -36,7 +36,7 @@ export class Reaper implements EntryOwner {
   }
 
   /** Called periodically. Performs one step of a scan. */
-  look(): void {
+  poll(): void {
     if (this.phase === 'resting' && this.host.nowMs() >= this.dueMs) {
       this.dueMs = this.host.nowMs() + this.host.intervalMs;
       this.propose(EntryKind.clock, EMPTY);

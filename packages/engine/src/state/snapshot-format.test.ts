@@ -92,7 +92,7 @@ test("a leader's snapshot in another format is rejected at its first chunk, logg
   };
   replica.start();
   made.clock.run(10_000);
-  expect(replica.said.filter((line) => /rejected the leader's snapshot .*has format 9/.test(line))).toHaveLength(1);
+  expect(replica.logLines.filter((line) => /rejected the leader's snapshot .*has format 9/.test(line))).toHaveLength(1);
   expect(replica.engine?.status().appliedIndex).toBeLessThan((leader.engine?.status().appliedIndex ?? 0) - 50);
   expect(replica.snapshots.dump()).toHaveLength(before);
   // The snapshot is resent only a few times per second, and the replica can still start after a crash.

@@ -18,14 +18,14 @@ const COST_SHARE = 0.1;
 const INTERVAL_MS_MIN = 5_000;
 
 /** How often disk pressure is checked. */
-const SHORTAGE_LOOK_MS = 2_000;
+const PRESSURE_CHECK_MS = 2_000;
 /**
  * Under disk pressure, a snapshot is taken early if the log since the last one exceeds this multiple of its size. The same multiple must be
  * free.
  */
-const SHORTAGE_GAIN = 2;
+const PRESSURE_GAIN = 2;
 /** Under disk pressure, a snapshot is also taken after this interval, because the previous one still contains deleted data. */
-const SHORTAGE_INTERVAL_MS = 30_000;
+const PRESSURE_INTERVAL_MS = 30_000;
 
 /** While the state is disputed, the log may grow to this multiple of the usual distance between snapshots. */
 const DISPUTED_DISTANCE_FACTOR = 16;
@@ -50,7 +50,7 @@ export interface SnapshotEvents {
 }
 
 /** A request for a snapshot at or after `index`. */
-interface Wanted {
+interface SnapshotRequest {
   readonly index: number;
   readonly onStored: (stored: SnapshotInfo) => void;
 }
@@ -62,11 +62,11 @@ export class SnapshotSchedule {
   /** When the last snapshot started, and the time spent applying entries since then. */
   private lastMs: number;
   private applyMs = 0;
-  private isShort = false;
+  private isDiskLow = false;
   private timer: TimerHandle;
   private installing = false;
   private readonly log: LogStore;
-  private readonly wanted = new Set<Wanted>();
+  private readonly wanted = new Set<SnapshotRequest>();
 
   constructor(
     private readonly options: EngineOptions,
@@ -79,7 +79,7 @@ export class SnapshotSchedule {
     this.log = recovered.log;
     this.lastIndex = recovered.position.index;
     this.lastMs = clock.nowMs();
-    this.timer = this.lookLater();
+    this.timer = this.scheduleSpaceCheck();
     this.noteLevelOf(recovered.tree);
   }
 
@@ -150,10 +150,10 @@ export class SnapshotSchedule {
     return this.snapshots.newest?.bytes ?? 0;
   }
 
-  private lookLater(): TimerHandle {
-    return this.clock.setTimer(SHORTAGE_LOOK_MS, () => {
-      this.lookAtSpace();
-      this.timer = this.lookLater();
+  private scheduleSpaceCheck(): TimerHandle {
+    return this.clock.setTimer(PRESSURE_CHECK_MS, () => {
+      this.checkSpace();
+      this.timer = this.scheduleSpaceCheck();
     });
   }
 
@@ -161,18 +161,18 @@ export class SnapshotSchedule {
    * Under disk pressure, keeps only the newest snapshot and takes the next one sooner. Deletions free no space until then, because the log
    * and older snapshots still contain the data.
    */
-  private lookAtSpace(): void {
+  private checkSpace(): void {
     const shortage = this.events.shortage();
-    if ((shortage !== null) !== this.isShort) {
-      this.isShort = shortage !== null;
-      this.snapshots.keep(this.isShort ? 1 : this.options.snapshotsKept);
+    if ((shortage !== null) !== this.isDiskLow) {
+      this.isDiskLow = shortage !== null;
+      this.snapshots.keep(this.isDiskLow ? 1 : this.options.snapshotsKept);
     }
     if (shortage === null || this.snapshots.isTaking || this.installing || !this.events.isAtBlockEnd()) return;
-    if (shortage.freeBytes < this.newestBytes * SHORTAGE_GAIN) return;
+    if (shortage.freeBytes < this.newestBytes * PRESSURE_GAIN) return;
     const logBytes = this.events.appliedBytes() - this.lastBytes;
-    const isLong = logBytes > Math.max(MIB, this.newestBytes * SHORTAGE_GAIN);
+    const isLong = logBytes > Math.max(MIB, this.newestBytes * PRESSURE_GAIN);
     const isChanged = this.events.position().index > this.lastIndex;
-    if (isLong || (isChanged && this.isAffordable(SHORTAGE_INTERVAL_MS))) this.take();
+    if (isLong || (isChanged && this.isAffordable(PRESSURE_INTERVAL_MS))) this.take();
   }
 
   private take(): void {

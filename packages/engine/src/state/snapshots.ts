@@ -1,7 +1,7 @@
 import type { ClusterConfig, LogPosition, SnapshotMeta } from '@grove/raft';
 import { SnapshotStore, openChunk } from '@grove/storage';
 import type { KeyValueStore, SnapshotInfo } from '@grove/storage';
-import { OtherSnapshotFormat, SnapshotLoader, otherFormatOf } from '@grove/tree';
+import { UnsupportedSnapshotFormatError, SnapshotLoader, checkSnapshotFormat } from '@grove/tree';
 import type { TreeApi, TreeOptions } from '@grove/tree';
 import type { Clock, Host } from '../ports';
 
@@ -12,12 +12,12 @@ export interface LoadedSnapshot {
 }
 
 /** The reason why a snapshot cannot be loaded. An `otherFormat` snapshot is intact, and another version of Grove can read it. */
-export interface SnapshotFlaw {
+export interface SnapshotDefect {
   readonly kind: 'notWhole' | 'otherFormat';
   readonly reason: string;
 }
 
-function notWhole(reason: string): SnapshotFlaw {
+function corrupted(reason: string): SnapshotDefect {
   return { kind: 'notWhole', reason };
 }
 
@@ -176,7 +176,7 @@ export class Snapshots {
       end(null, null);
       return;
     }
-    const giveUp = (): void => {
+    const abort = (): void => {
       writer.abort(() => {
         end(null, null);
       });
@@ -184,13 +184,13 @@ export class Snapshots {
     const write = (): void => {
       writer.write((error) => {
         if (error !== null) end(error, null);
-        else if (this.stopped) giveUp();
+        else if (this.stopped) abort();
         else this.clock.defer(next);
       });
     };
     const next = (): void => {
       if (this.stopped) {
-        giveUp();
+        abort();
         return;
       }
       let isAtEnd = false;
@@ -251,22 +251,22 @@ export class Snapshots {
   load(
     stored: SnapshotInfo,
     options: TreeOptions,
-    done: (error: Error | null, loaded: LoadedSnapshot | null, flaw: SnapshotFlaw | null) => void,
+    done: (error: Error | null, loaded: LoadedSnapshot | null, flaw: SnapshotDefect | null) => void,
   ): void {
     const store = this.opened();
     const loader = new SnapshotLoader(options);
     const arrived = new Map<number, Uint8Array | null>();
-    let asked = 0;
+    let requested = 0;
     let added = 0;
     let inTurn = false;
     let ended = false;
-    const end = (error: Error | null, loaded: LoadedSnapshot | null, flaw: SnapshotFlaw | null): void => {
+    const end = (error: Error | null, loaded: LoadedSnapshot | null, flaw: SnapshotDefect | null): void => {
       ended = true;
       done(error, loaded, flaw);
     };
     const read = (): void => {
-      while (asked < stored.chunks && asked <= added + CHUNKS_AHEAD) {
-        const chunk = asked++;
+      while (requested < stored.chunks && requested <= added + CHUNKS_AHEAD) {
+        const chunk = requested++;
         store.readChunk(stored.meta.index, chunk, (error, raw) => {
           if (ended) return;
           arrived.set(chunk, raw);
@@ -282,7 +282,7 @@ export class Snapshots {
       const opened = raw === null ? null : openChunk(raw, stored.meta.index, added);
       if (opened === null || !opened.ok || opened.digest !== stored.digest) {
         const reason = opened === null ? `chunk ${added} is missing` : opened.ok ? `chunk ${added} belongs to a different snapshot` : opened.reason;
-        end(null, null, notWhole(reason));
+        end(null, null, corrupted(reason));
         return;
       }
       addParts(opened.payload, 0);
@@ -294,11 +294,11 @@ export class Snapshots {
         do next = loader.addPart(payload, next, LOADED_BYTES);
         while (next < payload.length && this.clock.nowMs() - beganMs < LOADING_MS);
       } catch (flaw) {
-        end(null, null, flaw instanceof OtherSnapshotFormat ? { kind: 'otherFormat', reason: flaw.message } : notWhole(String(flaw)));
+        end(null, null, flaw instanceof UnsupportedSnapshotFormatError ? { kind: 'otherFormat', reason: flaw.message } : corrupted(String(flaw)));
         return;
       }
-      const isWhole = next >= payload.length;
-      if (isWhole) added += 1;
+      const isChunkDone = next >= payload.length;
+      if (isChunkDone) added += 1;
       if (added === stored.chunks) {
         finish();
         return;
@@ -308,7 +308,7 @@ export class Snapshots {
       this.clock.defer(() => {
         inTurn = false;
         if (ended) return;
-        if (isWhole) add();
+        if (isChunkDone) add();
         else addParts(payload, next);
       });
     };
@@ -321,7 +321,7 @@ export class Snapshots {
       try {
         tree = loader.finish(stored.meta.index, stored.digest);
       } catch (flaw) {
-        end(null, null, notWhole(String(flaw)));
+        end(null, null, corrupted(String(flaw)));
         return;
       }
       end(null, { meta: stored.meta, chunks: stored.chunks, tree }, null);
@@ -340,7 +340,7 @@ export class Snapshots {
    */
   storeChunk(meta: SnapshotMeta, chunk: number, chunks: number, data: Uint8Array, done: (error: Error | null, ok: boolean) => void): void {
     const opened = chunk === 0 ? openChunk(data, meta.index, 0) : null;
-    const other = opened?.ok === true ? otherFormatOf(opened.payload) : null;
+    const other = opened?.ok === true ? checkSnapshotFormat(opened.payload) : null;
     if (other === null) {
       this.opened().storeChunk(meta, chunk, chunks, data, done);
       return;

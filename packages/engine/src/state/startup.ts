@@ -24,7 +24,7 @@ export interface Recovered {
   /** The configuration before the first block, or null if the replica has not joined a cluster. */
   readonly config: ClusterConfig | null;
   /** True if the replica may bootstrap a cluster. Relevant only if `config` is null. */
-  readonly mayForm: boolean;
+  readonly mayBootstrap: boolean;
   readonly snapshot: { readonly meta: SnapshotMeta; readonly chunks: number } | null;
   readonly tree: TreeApi;
   /** The log position that `tree` reflects. */
@@ -48,7 +48,7 @@ export function epochOf(incarnation: string, boots: number): number {
 }
 
 /** Range of the per-incarnation offset that gives two data directories different epochs when they see the same state. */
-const STEPS_OF_A_VOLUME = 2 ** 20;
+const EPOCH_OFFSET_RANGE = 2 ** 20;
 
 /**
  * Returns the epoch for this process's forwarded entries. `last` is the newest epoch that the state has recorded for this replica ID.
@@ -60,7 +60,7 @@ const STEPS_OF_A_VOLUME = 2 ** 20;
 export function epochAbove({ incarnation, epoch, boots }: Pick<Recovered, 'incarnation' | 'epoch' | 'boots'>, last: number): number {
   if (epoch > last) return epoch;
   const random = Number.parseInt(incarnation.split('-')[1]?.slice(0, 8) ?? '', 16);
-  const step = Number.isSafeInteger(random) ? random % STEPS_OF_A_VOLUME : 0;
+  const step = Number.isSafeInteger(random) ? random % EPOCH_OFFSET_RANGE : 0;
   return last + step + boots;
 }
 
@@ -72,7 +72,7 @@ const MAX_DATA_BYTES = 64 * 1024 * 1024;
 const MAX_MULTI_PARTS = 1_000_000;
 
 /** Maximum lag of the tail marker behind the log. After a kill, the marker does not cover the blocks written within this time. */
-const WITNESS_LAG_MS = 20;
+const TAIL_MARKER_LAG_MS = 20;
 
 /**
  * How long journaled blocks are batched before they are written to the store. A store write costs about as much as the journal write, so it
@@ -94,7 +94,7 @@ export function recover(options: EngineOptions, ports: EnginePorts, snapshots: S
  * Opens a data directory for offline recovery. Damage that would need repair from peers is an error, and the directory is never
  * reformatted.
  */
-export function recoverAlone(options: EngineOptions, ports: EnginePorts, snapshots: Snapshots, done: Done): void {
+export function recoverOffline(options: EngineOptions, ports: EnginePorts, snapshots: Snapshots, done: Done): void {
   new DataDirOpener(options, ports, snapshots, 'offline', done).open();
 }
 
@@ -135,7 +135,7 @@ class DataDirOpener {
   private openLog(store: KeyValueStore, lost: string | null): void {
     const { options, ports, onFailure } = this;
     const later = (run: () => void): void => {
-      ports.clock.setTimer(WITNESS_LAG_MS, run);
+      ports.clock.setTimer(TAIL_MARKER_LAG_MS, run);
     };
     const settings = { clusterName: options.clusterName, onFailure, later, lost, levelMax: options.featureLevel };
     LogStore.open(store, ports.witness, settings, this.onLogOpened);
@@ -269,7 +269,7 @@ class DataDirOpener {
     });
   }
 
-  private format(log: LogStore, mayForm: boolean): void {
+  private format(log: LogStore, mayBootstrap: boolean): void {
     const incarnation = newIncarnation(this.ports);
     log.format(incarnation, this.options.clusterName, (error) => {
       if (error !== null) {
@@ -279,12 +279,12 @@ class DataDirOpener {
       // Existing snapshots belong to the previous incarnation.
       this.snapshots.discardAll((discardError) => {
         if (discardError !== null) this.fail(discardError);
-        else this.done(null, this.emptyState(log, incarnation, 1, mayForm));
+        else this.done(null, this.emptyState(log, incarnation, 1, mayBootstrap));
       });
     });
   }
 
-  private emptyState(log: LogStore, incarnation: string, boots: number, mayForm: boolean): Recovered {
+  private emptyState(log: LogStore, incarnation: string, boots: number, mayBootstrap: boolean): Recovered {
     return {
       log,
       incarnation,
@@ -295,7 +295,7 @@ class DataDirOpener {
       damaged: false,
       committed: 0,
       config: null,
-      mayForm,
+      mayBootstrap,
       ...this.noSnapshot(),
     };
   }
@@ -324,5 +324,5 @@ class DataDirOpener {
 /** Returns the fields of `Recovered` that come from a member's log store. */
 function logState(opened: FormattedLog): Omit<Recovered, 'logStart' | 'config' | 'snapshot' | 'tree' | 'position'> {
   const { store, incarnation, boots, hardState, blocks, damaged, committed } = opened;
-  return { log: store, incarnation, epoch: epochOf(incarnation, boots), boots, hardState, blocks, damaged, committed, mayForm: false };
+  return { log: store, incarnation, epoch: epochOf(incarnation, boots), boots, hardState, blocks, damaged, committed, mayBootstrap: false };
 }

@@ -1,5 +1,5 @@
 import { decodeControl, encodeControl, encodeOperation, decodeUnaryAnswer } from '@grove/wire';
-import { ROOT, ask, doneBy } from '../testing/member-commands';
+import { ROOT, requestChange, awaitSuccess } from '../testing/member-commands';
 import { TestClient, TestCluster, create } from '../testing/test-cluster';
 import type { TestReplica } from '../testing/test-cluster';
 
@@ -168,7 +168,7 @@ test('cluster time that ran ahead at level 3 is reported, and recovers after the
   it.restartAll(0);
   expect(it.timestampErrorMinutes()).toBe(120);
   expect(it.leader.engine?.status().clusterTimeOffsetMs).toBeCloseTo(2 * HOUR_MS, -4);
-  doneBy(it.cluster, ask(it.leader, { featureLevel: 4 }));
+  awaitSuccess(it.cluster, requestChange(it.leader, { featureLevel: 4 }));
   it.expectTtlsWork();
   expect([it.exists('/hour'), it.timestampErrorMinutes(), it.leader.engine?.status().clusterTimeOffsetMs]).toEqual([true, 0, 0]);
 });

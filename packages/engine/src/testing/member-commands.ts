@@ -14,7 +14,7 @@ export const superuser: MembershipCall = {
   minZxid: 0,
   caller: { identities: [`x509:${ROOT}`] },
 };
-export const anybody: MembershipCall = { ...superuser, caller: { identities: ['ip:10.0.0.1', SUPER_IDENTITY] } };
+export const ordinaryCaller: MembershipCall = { ...superuser, caller: { identities: ['ip:10.0.0.1', SUPER_IDENTITY] } };
 
 export const address = (replica: number, host = `r${replica}`) => ({ replica, peerAddress: `${host}:7420`, clientAddress: `${host}:7410` });
 export const change = (of: Partial<MembershipChange>): MembershipChange => ({
@@ -25,54 +25,54 @@ export const change = (of: Partial<MembershipChange>): MembershipChange => ({
   ...of,
 });
 
-export interface Asked {
+export interface PendingChange {
   result: SessionResult<Membership> | null;
 }
 
-export function ask(replica: TestReplica, of: Partial<MembershipChange>, call = superuser): Asked {
-  const asked: Asked = { result: null };
+export function requestChange(replica: TestReplica, of: Partial<MembershipChange>, call = superuser): PendingChange {
+  const pending: PendingChange = { result: null };
   replica.engine?.changeMembers(call, change(of), (result) => {
-    asked.result = result;
+    pending.result = result;
   });
-  return asked;
+  return pending;
 }
 
 /** Starts a cluster. `featureLevel` is the highest level that its replicas support. */
 export function cluster(
   size = 3,
   featureLevel?: number,
-): { made: TestCluster; leader: TestReplica; follower: TestReplica; other: TestReplica } {
-  const made = new TestCluster(size, { superuserX509: ROOT });
-  if (featureLevel !== undefined) for (const replica of made.replicas) replica.overrides = { featureLevel };
-  made.start();
-  made.untilReady();
-  const { leader } = made;
-  const [follower, other] = made.replicas.filter((replica) => replica !== leader);
+): { testCluster: TestCluster; leader: TestReplica; follower: TestReplica; other: TestReplica } {
+  const testCluster = new TestCluster(size, { superuserX509: ROOT });
+  if (featureLevel !== undefined) for (const replica of testCluster.replicas) replica.overrides = { featureLevel };
+  testCluster.start();
+  testCluster.untilReady();
+  const { leader } = testCluster;
+  const [follower, other] = testCluster.replicas.filter((replica) => replica !== leader);
   if (leader === undefined) throw new Error('no leader');
-  return { made, leader, follower: follower ?? leader, other: other ?? leader };
+  return { testCluster, leader, follower: follower ?? leader, other: other ?? leader };
 }
 
-export function outcome(made: TestCluster, asked: Asked): SessionResult<Membership> {
-  made.clock.until(() => asked.result !== null, 20_000);
-  if (asked.result === null) throw new Error('no response');
-  return asked.result;
+export function outcome(testCluster: TestCluster, pending: PendingChange): SessionResult<Membership> {
+  testCluster.clock.until(() => pending.result !== null, 20_000);
+  if (pending.result === null) throw new Error('no response');
+  return pending.result;
 }
 
-export function doneBy(made: TestCluster, asked: Asked): Membership {
-  const result = outcome(made, asked);
+export function awaitSuccess(testCluster: TestCluster, pending: PendingChange): Membership {
+  const result = outcome(testCluster, pending);
   if (!result.ok) throw new Error(`${result.code} ${result.message}`);
   return result.value;
 }
 
-export function codeOf(made: TestCluster, asked: Asked): number {
-  const result = outcome(made, asked);
+export function codeOf(testCluster: TestCluster, pending: PendingChange): number {
+  const result = outcome(testCluster, pending);
   return result.ok ? 0 : result.code;
 }
 
 export const membersOf = ({ members }: Membership) => members.map(({ replica, voter }) => (voter ? replica : -replica));
 
 /** Returns the IDs in a replica's latest configuration, committed or not. Learners are negative. */
-export function inForce({ engine }: TestReplica): number[] {
+export function latestMembers({ engine }: TestReplica): number[] {
   const { live } = engine as unknown as { live: { consensus: { raft: Raft } } };
   return live.consensus.raft.config.members.map(({ id, voter }) => (voter ? id : -id));
 }
@@ -82,10 +82,10 @@ export function seenBy(replica: TestReplica | undefined): number[] {
   return replica?.engine?.status().config.members.map(({ id, voter }) => (voter ? id : -id)) ?? [];
 }
 
-export function list(made: TestCluster, replica: TestReplica): Membership {
-  const asked: Asked = { result: null };
-  replica.engine?.listMembers(anybody, (result) => {
-    asked.result = result;
+export function list(testCluster: TestCluster, replica: TestReplica): Membership {
+  const pending: PendingChange = { result: null };
+  replica.engine?.listMembers(ordinaryCaller, (result) => {
+    pending.result = result;
   });
-  return doneBy(made, asked);
+  return awaitSuccess(testCluster, pending);
 }

@@ -1,4 +1,4 @@
-import { MemoryJournalFile, MemoryKeyValueStore, MemoryWitnessFile } from '@grove/storage';
+import { MemoryJournalFile, MemoryKeyValueStore, MemoryTailMarkerFile } from '@grove/storage';
 import {
   ErrorCode,
   OperationField,
@@ -78,7 +78,7 @@ const silent: EngineObserver = {
 export class TestReplica {
   engine: Engine | null = null;
   /** Incremented on every start and crash, so that callbacks of an earlier process do not run. */
-  life = 0;
+  generation = 0;
   /** Skew added to this replica's wall clock. */
   wallOffsetMs = 0;
   /** Free disk space, or null if unknown. */
@@ -89,7 +89,7 @@ export class TestReplica {
   peers: ReadonlyMap<number, string> = new Map();
   private paused: { timers: (() => void)[]; messages: (() => void)[] } | null = null;
   readonly fatal: string[] = [];
-  readonly said: string[] = [];
+  readonly logLines: string[] = [];
   /** Option overrides for this replica, effective from its next start. */
   overrides: Partial<EngineOptions> = {};
   /** Number of digest mismatches reported to the observer. */
@@ -105,7 +105,7 @@ export class TestReplica {
   access: Pick<EnginePorts, 'verifier' | 'audit'> = {};
   readonly log: MemoryKeyValueStore;
   readonly snapshots: MemoryKeyValueStore;
-  readonly witness: MemoryWitnessFile;
+  readonly witness: MemoryTailMarkerFile;
   readonly journal: MemoryJournalFile;
 
   constructor(
@@ -115,22 +115,22 @@ export class TestReplica {
     this.peerAddress = `r${id}:7420`;
     const disk = {
       schedule: (_operation: unknown, run: () => void): void => {
-        const { life } = this;
+        const { generation: life } = this;
         cluster.clock.after(0.3, () => {
-          if (life === this.life) this.whenAwake('messages', run);
+          if (life === this.generation) this.whenAwake('messages', run);
         });
       },
       random: () => cluster.random(),
     };
     this.log = new MemoryKeyValueStore(disk);
     this.snapshots = new MemoryKeyValueStore(disk);
-    this.witness = new MemoryWitnessFile(disk);
+    this.witness = new MemoryTailMarkerFile(disk);
     this.journal = new MemoryJournalFile(disk);
   }
 
   start(): void {
     const { cluster } = this;
-    const engine = new Engine(cluster.options(this.id, this.overrides), this.newLife());
+    const engine = new Engine(cluster.options(this.id, this.overrides), this.newProcess());
     this.engine = engine;
     engine.start((error) => {
       if (error !== null) this.fatal.push(String(error));
@@ -138,12 +138,12 @@ export class TestReplica {
   }
 
   /** Creates the ports for a new process of this replica. */
-  newLife(): EnginePorts {
+  newProcess(): EnginePorts {
     const { cluster } = this;
-    this.life += 1;
-    const { life } = this;
+    this.generation += 1;
+    const { generation: life } = this;
     const alive = (fire: () => void) => (): void => {
-      if (life === this.life) this.whenAwake('timers', fire);
+      if (life === this.generation) this.whenAwake('timers', fire);
     };
     return {
       clock: {
@@ -160,7 +160,7 @@ export class TestReplica {
       random: { next: () => cluster.random(), bytes: (length) => Uint8Array.from({ length }, () => Math.floor(cluster.random() * 256)) },
       transport: {
         setPeers: (peers) => {
-          if (life === this.life) this.peers = new Map(peers.map((peer) => [peer.id, peer.address]));
+          if (life === this.generation) this.peers = new Map(peers.map((peer) => [peer.id, peer.address]));
         },
         send: (to, channel, bytes) => {
           cluster.send(this.id, to, channel, bytes, this);
@@ -189,7 +189,7 @@ export class TestReplica {
           this.fatal.push(`${reason}: ${error?.stack ?? ''}`);
         },
         log: (_level, message, fields) => {
-          this.said.push(`${cluster.clock.nowMs.toFixed(1)} ${this.id} ${message} ${JSON.stringify(fields ?? {})}`);
+          this.logLines.push(`${cluster.clock.nowMs.toFixed(1)} ${this.id} ${message} ${JSON.stringify(fields ?? {})}`);
         },
         observe: {
           ...silent,
@@ -250,7 +250,7 @@ export class TestReplica {
   }
 
   private end(): void {
-    this.life += 1;
+    this.generation += 1;
     this.engine = null;
     this.journal.crash();
     this.cluster.reset(this.id);
@@ -269,7 +269,7 @@ export class TestCluster {
   readonly replicas: TestReplica[];
   readonly work: ClientWork = { frames: 0, events: 0 };
   /** Additional processes that use an existing replica's ID. */
-  private readonly doubles: TestReplica[] = [];
+  private readonly duplicates: TestReplica[] = [];
   private seed: number;
   private readonly cut = new Set<string>();
   /** Messages held back until they are released. */
@@ -321,13 +321,13 @@ export class TestCluster {
   send(from: number, to: number, channel: PeerChannel, bytes: Uint8Array, sender = this.replica(from)): void {
     // A member may be configured before its process exists.
     const address = sender.peers.get(to);
-    const receiver = [...this.replicas, ...this.doubles].find(({ id, peerAddress }) => id === to && peerAddress === address);
+    const receiver = [...this.replicas, ...this.duplicates].find(({ id, peerAddress }) => id === to && peerAddress === address);
     if (receiver === undefined) return;
-    const { life } = receiver;
-    const { life: senderLife } = sender;
+    const { generation: life } = receiver;
+    const { generation: senderLife } = sender;
     const incarnation = sender.engine?.incarnation ?? '';
     const arrive = (): void => {
-      if (this.cut.has(`${from}-${to}`) || receiver.life !== life || sender.life !== senderLife) return;
+      if (this.cut.has(`${from}-${to}`) || receiver.generation !== life || sender.generation !== senderLife) return;
       receiver.whenAwake('messages', () => receiver.engine?.onPeerMessage(from, channel, bytes, incarnation));
     };
     if (this.slow?.channel === channel && (this.slow.from === 0 || this.slow.from === from)) this.slow.held.push(arrive);
@@ -339,7 +339,7 @@ export class TestCluster {
     this.slow = { channel, from, held: [] };
   }
 
-  letGo(): void {
+  release(): void {
     const held = this.slow?.held ?? [];
     this.slow = null;
     for (const arrive of held) this.clock.after(0.2, arrive);
@@ -374,22 +374,22 @@ export class TestCluster {
   /** Replaces a stopped replica with one that has the same ID and an empty disk. Does not start it. */
   replaced(replica: TestReplica): TestReplica {
     const fresh = new TestReplica(this, replica.id);
-    fresh.life = replica.life + 1;
+    fresh.generation = replica.generation + 1;
     this.replicas[replica.id - 1] = fresh;
     return fresh;
   }
 
   /** Creates a second process with this replica's ID, an empty disk and another address. Does not start it. */
-  double(replica: TestReplica, peerAddress: string): TestReplica {
-    const double = new TestReplica(this, replica.id);
-    double.peerAddress = peerAddress;
-    this.doubles.push(double);
-    return double;
+  duplicate(replica: TestReplica, peerAddress: string): TestReplica {
+    const duplicate = new TestReplica(this, replica.id);
+    duplicate.peerAddress = peerAddress;
+    this.duplicates.push(duplicate);
+    return duplicate;
   }
 
   /** Puts a replaced replica back, with its old disk. Does not start it. */
   putBack(replica: TestReplica): void {
-    replica.life = this.replica(replica.id).life + 1;
+    replica.generation = this.replica(replica.id).generation + 1;
     this.replicas[replica.id - 1] = replica;
   }
 
@@ -433,7 +433,7 @@ export interface TestAnswer {
 
 /** A session stream client that records everything it receives, in order. */
 export class TestClient {
-  readonly told: string[] = [];
+  readonly received: string[] = [];
   readonly answers: TestAnswer[] = [];
   readonly events: { type: string; path: string; zxid: number }[] = [];
   /** The cursor and values of each event. */
@@ -517,7 +517,7 @@ export class TestClient {
         this.lastSequence = started.lastSequence;
         this.readOnly = started.readOnly;
         this.lastZxid = Math.max(this.lastZxid, started.zxid);
-        this.told.push('started');
+        this.received.push('started');
       },
       onAnswer: (bytes: Uint8Array, answer: AnswerView) => {
         this.lastZxid = Math.max(this.lastZxid, answer.zxid);
@@ -529,12 +529,12 @@ export class TestClient {
           retryAfterMs: answer.retryAfterMs,
           result: resultOf(bytes, answer),
         });
-        this.told.push(`answer ${answer.id}`);
+        this.received.push(`answer ${answer.id}`);
       },
       onEvent: (type, path, zxid, details) => {
         this.events.push({ type, path, zxid });
         this.details.push(details ?? {});
-        this.told.push(`${type} ${path}`);
+        this.received.push(`${type} ${path}`);
       },
       onPong: (_id, zxid, confirmedMsAgo) => {
         this.pongZxid = zxid;

@@ -1,4 +1,4 @@
-import { EventType, Wanted } from '@grove/tree';
+import { EventType, RequestedValues } from '@grove/tree';
 import type { ChangeRecord, EventTypeNumber, TreeApi, ZnodeValue } from '@grove/tree';
 import type { EncodedEventDetails } from '@grove/wire';
 
@@ -20,7 +20,7 @@ export function eventDetails(
   if (wanted === 0 || type === EventType.childrenChanged) return undefined;
   const details: { -readonly [K in keyof EncodedEventDetails]: EncodedEventDetails[K] } = {};
   const values = tree.valuesAt(position);
-  if ((wanted & Wanted.data) !== 0 && type !== EventType.deleted) {
+  if ((wanted & RequestedValues.data) !== 0 && type !== EventType.deleted) {
     const now = values ?? valueNow(tree, position, change);
     if (now === null || now.data === null || now.stat === null) details.dataAbsent = true;
     else {
@@ -29,7 +29,7 @@ export function eventDetails(
       details.stat = now.stat;
     }
   }
-  if ((wanted & Wanted.previousData) !== 0 && type !== EventType.created) {
+  if ((wanted & RequestedValues.previousData) !== 0 && type !== EventType.created) {
     const previous = values?.previousData ?? null;
     if (previous === null) details.previousDataAbsent = true;
     else {
@@ -42,7 +42,7 @@ export function eventDetails(
 
 /** Returns the znode's current value if it is still the one that the change wrote. */
 function valueNow(tree: TreeApi, position: number, change: ChangeRecord): ZnodeValue | null {
-  const now = tree.valueNow(change.path);
+  const now = tree.currentValue(change.path);
   if (now === null || now.mzxid !== change.zxid) return null;
   // The same multi may have written the znode again.
   const { history } = tree;

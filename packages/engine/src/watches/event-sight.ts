@@ -1,4 +1,4 @@
-import { EventType, Sight } from '@grove/tree';
+import { EventType, Visibility } from '@grove/tree';
 import type { ChangeRecord, EventTypeNumber, ReadCaller, TreeApi } from '@grove/tree';
 import { ByteReader, ByteWriter, type EncodedEventDetails } from '@grove/wire';
 import { eventDetails } from './event-details';
@@ -6,18 +6,18 @@ import { eventDetails } from './event-details';
 /** Event visibility. A change is filtered by the ACL at the time of the change and by the current access policy. */
 
 /** Field numbers of pzxid, cversion and the child count in Stat. */
-const OF_CHILDREN = [3, 7, 13];
+const CHILD_STAT_FIELDS = [3, 7, 13];
 
 /**
  * Returns true if the access policy lets the reader see a change to `path`. A hidden change produces no child event for the parent either.
  */
-export function sees(tree: TreeApi, reader: ReadCaller, path: string, isOfData: boolean): boolean {
-  return tree.callers.sightOf(path, reader) > (isOfData ? Sight.name : Sight.none);
+export function isVisible(tree: TreeApi, reader: ReadCaller, path: string, isDataChange: boolean): boolean {
+  return tree.callers.visibilityOf(path, reader) > (isDataChange ? Visibility.name : Visibility.none);
 }
 
-export function mayHear(tree: TreeApi, reader: ReadCaller, change: ChangeRecord, type: EventTypeNumber): boolean {
+export function mayReceive(tree: TreeApi, reader: ReadCaller, change: ChangeRecord, type: EventTypeNumber): boolean {
   const acl = type === EventType.childrenChanged ? change.parentAcl : change.acl;
-  return sees(tree, reader, change.path, type === EventType.dataChanged) && tree.mayRead(acl, reader);
+  return isVisible(tree, reader, change.path, type === EventType.dataChanged) && tree.mayRead(acl, reader);
 }
 
 /** Like `eventDetails`, but omits what the access policy hides. */
@@ -31,9 +31,9 @@ export function visibleDetails(
 ): EncodedEventDetails | undefined {
   const details = eventDetails(tree, position, change, type, wanted);
   if (details === undefined) return undefined;
-  const sight = tree.callers.sightOf(change.path, reader);
-  if (sight <= Sight.name) return withoutValues(details);
-  return sight === Sight.whole || details.stat === undefined ? details : { ...details, stat: withoutChildren(details.stat) };
+  const visibility = tree.callers.visibilityOf(change.path, reader);
+  if (visibility <= Visibility.name) return withoutValues(details);
+  return visibility === Visibility.whole || details.stat === undefined ? details : { ...details, stat: withoutChildren(details.stat) };
 }
 
 /** Marks every value as absent. */
@@ -50,7 +50,7 @@ function withoutChildren(stat: Uint8Array): Uint8Array {
   for (let start = 0; reader.next(); start = reader.position) {
     const field = reader.key >>> 3;
     reader.skip();
-    if (!OF_CHILDREN.includes(field)) writer.append(stat.subarray(start, reader.position));
+    if (!CHILD_STAT_FIELDS.includes(field)) writer.append(stat.subarray(start, reader.position));
   }
   return writer.take();
 }

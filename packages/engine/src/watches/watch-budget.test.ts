@@ -55,7 +55,7 @@ function watchMany(client: TestClient, count: number, operation: (n: number) => 
     client.flush();
     client.answerTo(id);
     refused += client.answers.splice(0).filter(({ code }) => code === ErrorCode.THROTTLEDOP).length;
-    client.told.length = 0;
+    client.received.length = 0;
   }
   return refused;
 }

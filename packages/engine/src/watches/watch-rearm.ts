@@ -1,12 +1,12 @@
-import { EventType, Sight, WatchTable } from '@grove/tree';
+import { EventType, Visibility, WatchTable } from '@grove/tree';
 import type { ChangeRecord, EventTypeNumber, ReadCaller, TreeApi, WatchTableApi } from '@grove/tree';
 import { ErrorCode, POLICY_PATH } from '@grove/wire';
 import type { EncodedEventDetails } from '@grove/wire';
 import { readWork } from '../reads/read-turn';
-import type { ReadTurn } from '../reads/read-turn';
+import type { ReadBudget } from '../reads/read-turn';
 import { WHOLE_ZXID, decodeCursor } from './cursor';
 import { detailsBytes } from './event-details';
-import { mayHear, sees, visibleDetails, withoutValues } from './event-sight';
+import { mayReceive, isVisible, visibleDetails, withoutValues } from './event-sight';
 import type { SetWatches } from './watch-requests';
 
 export type Emit = (type: EventTypeNumber, path: string, zxid: number, details?: EncodedEventDetails) => void;
@@ -35,15 +35,15 @@ const WATCH_WORK = 0.5;
 const EVENT_WORK = 1;
 
 /** Missed changes to the paths of a client's one-shot watches. */
-interface Missed {
+interface MissedChanges {
   /** The first change to each path. */
   readonly first: Map<string, ChangeRecord>;
   /** The last change to each path, and the last change to its children. */
   readonly last: Map<string, ChangeRecord>;
   readonly lastBelow: Map<string, ChangeRecord>;
   /** Paths whose own change, or child change, was already replayed for a persistent watch. */
-  readonly toldOwn: Set<string>;
-  readonly toldBelow: Set<string>;
+  readonly replayedOwn: Set<string>;
+  readonly replayedBelow: Set<string>;
   /** The access policy or the ACL of a watched znode changed. */
   accessChanged: boolean;
 }
@@ -72,21 +72,21 @@ export function* rearm<W>(
   watcher: W,
   emit: Emit,
   reader: ReadCaller,
-  turn: Pick<ReadTurn, 'isSpent' | 'spend'>,
+  turn: Pick<ReadBudget, 'isSpent' | 'spend'>,
   onAccessChanged?: () => void,
 ): Generator<undefined, number, undefined> {
   const since = request.relativeZxid;
   const { history } = tree;
   const cursor = request.cursor === undefined ? { zxid: since, ordinal: WHOLE_ZXID } : decodeCursor(request.cursor);
   if (cursor === null || (request.cursor !== undefined && cursor.zxid > tree.appliedZxid)) return ErrorCode.BADARGUMENTS;
-  const staying = request.paths.filter(({ kind }) => kind === 'persistent' || kind === 'persistentRecursive');
+  const persistent = request.paths.filter(({ kind }) => kind === 'persistent' || kind === 'persistentRecursive');
   const complete = history.firstZxid <= (cursor.ordinal === WHOLE_ZXID ? cursor.zxid + 1 : cursor.zxid);
-  if (staying.length > 0 && !complete && !request.asZooKeeper) return ErrorCode.COMPACTED;
+  if (persistent.length > 0 && !complete && !request.asZooKeeper) return ErrorCode.COMPACTED;
 
   const missed = complete
     ? yield* replayMissed(request, history.positionAfter(cursor.zxid, cursor.ordinal), tree, emit, reader, turn)
-    : nothing();
-  for (const { kind, path, options } of staying) {
+    : emptyMissed();
+  for (const { kind, path, options } of persistent) {
     table.add(kind, path, watcher, options);
     turn.spend(WATCH_WORK);
     if (turn.isSpent) yield;
@@ -105,27 +105,27 @@ export function* rearm<W>(
     if (kind === 'persistent' || kind === 'persistentRecursive') continue;
     turn.spend(WATCH_WORK);
     if (turn.isSpent) yield;
-    const sight = tree.callers.sightOf(path, reader);
-    if (sight === Sight.none) {
+    const visibility = tree.callers.visibilityOf(path, reader);
+    if (visibility === Visibility.none) {
       table.add(kind, path, watcher);
       continue;
     }
     let stat = tree.lookup(path);
-    if (stat !== null && sight !== Sight.whole) {
+    if (stat !== null && visibility !== Visibility.whole) {
       // The Stat's zxids include hidden changes. Use the visible ones from the history; if it is incomplete, fire so that the client reads
       // again.
       const pzxid = complete ? (missed.lastBelow.get(path)?.zxid ?? stat.czxid) : tree.appliedZxid;
-      stat = { ...stat, pzxid, mzxid: sight === Sight.name ? stat.czxid : stat.mzxid };
+      stat = { ...stat, pzxid, mzxid: visibility === Visibility.name ? stat.czxid : stat.mzxid };
     }
     const last = missed.last.get(path);
     if (kind === 'child') {
-      if (missed.toldBelow.has(path)) continue;
+      if (missed.replayedBelow.has(path)) continue;
       if (stat === null) fire(EventType.deleted, path, last?.zxid ?? tree.appliedZxid, last?.acl);
       else if (stat.pzxid > since) fire(EventType.childrenChanged, path, stat.pzxid, missed.lastBelow.get(path)?.parentAcl ?? stat.acl);
       else table.add(kind, path, watcher);
       continue;
     }
-    if (missed.toldOwn.has(path)) continue;
+    if (missed.replayedOwn.has(path)) continue;
     const first = missed.first.get(path);
     if (kind === 'exists' && request.asZooKeeper) {
       if (stat === null) table.add(kind, path, watcher);
@@ -147,8 +147,8 @@ export function* rearm<W>(
   return 0;
 }
 
-function nothing(): Missed {
-  return { first: new Map(), last: new Map(), lastBelow: new Map(), toldOwn: new Set(), toldBelow: new Set(), accessChanged: false };
+function emptyMissed(): MissedChanges {
+  return { first: new Map(), last: new Map(), lastBelow: new Map(), replayedOwn: new Set(), replayedBelow: new Set(), accessChanged: false };
 }
 
 /**
@@ -161,30 +161,30 @@ function* replayMissed(
   tree: TreeApi,
   emit: Emit,
   reader: ReadCaller,
-  turn: Pick<ReadTurn, 'isSpent' | 'spend'>,
-): Generator<undefined, Missed, undefined> {
-  const missed = nothing();
+  turn: Pick<ReadBudget, 'isSpent' | 'spend'>,
+): Generator<undefined, MissedChanges, undefined> {
+  const missed = emptyMissed();
   const { history } = tree;
   const own = new Set<string>();
   const below = new Set<string>();
-  const staying = new WatchTable<null>();
+  const persistent = new WatchTable<null>();
   for (const { kind, path, options } of request.paths) {
-    if (kind === 'persistent' || kind === 'persistentRecursive') staying.add(kind, path, null, options);
+    if (kind === 'persistent' || kind === 'persistentRecursive') persistent.add(kind, path, null, options);
     else if (kind === 'child') below.add(path);
     if (kind === 'data' || kind === 'exists' || kind === 'child') own.add(path);
     turn.spend(WATCH_WORK);
     if (turn.isSpent) yield;
   }
-  if (own.size + staying.size === 0) return missed;
+  if (own.size + persistent.size === 0) return missed;
   for (let at = from; at < history.nextPosition; at += 1) {
     turn.spend(RECORD_WORK);
     if (turn.isSpent) yield;
     const change = history.at(at);
     if (change.path === POLICY_PATH) missed.accessChanged = true;
-    if (!sees(tree, reader, change.path, change.kind === 'dataChanged')) continue;
+    if (!isVisible(tree, reader, change.path, change.kind === 'dataChanged')) continue;
     const { path, zxid } = change;
     if (change.kind === 'aclChanged') {
-      missed.accessChanged ||= own.has(path) || [...staying.watchersOf(path)].length > 0;
+      missed.accessChanged ||= own.has(path) || [...persistent.watchersOf(path)].length > 0;
       continue;
     }
     if (own.has(path)) {
@@ -192,13 +192,13 @@ function* replayMissed(
       missed.last.set(path, change);
     }
     if (below.size > 0 && change.kind !== 'dataChanged' && below.has(parentOf(path))) missed.lastBelow.set(parentOf(path), change);
-    staying.onChange(change, (_watcher, type, told, wanted) => {
-      if (!mayHear(tree, reader, change, type)) return;
+    persistent.onChange(change, (_watcher, type, told, wanted) => {
+      if (!mayReceive(tree, reader, change, type)) return;
       const details = visibleDetails(tree, reader, at, change, type, wanted);
       emit(type, told, zxid, details);
       turn.spend(EVENT_WORK + readWork(0, detailsBytes(details)));
-      if (type !== EventType.childrenChanged && own.has(told)) missed.toldOwn.add(told);
-      if ((type === EventType.childrenChanged || type === EventType.deleted) && below.has(told)) missed.toldBelow.add(told);
+      if (type !== EventType.childrenChanged && own.has(told)) missed.replayedOwn.add(told);
+      if ((type === EventType.childrenChanged || type === EventType.deleted) && below.has(told)) missed.replayedBelow.add(told);
     });
   }
   return missed;

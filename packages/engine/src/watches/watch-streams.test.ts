@@ -3,7 +3,7 @@ import type { Outcome } from '@grove/tree';
 import { decodeWatchResponse, encodeOperation, ErrorCode } from '@grove/wire';
 import type { Operation } from '@grove/wire';
 import { CallerIdentities } from '../admission/caller';
-import { Logins } from '../admission/logins';
+import { Authenticator } from '../admission/logins';
 import { defaultEngineOptions } from '../defaults';
 import type { Clock } from '../ports';
 import { ReadBarrier } from '../reads/read-barrier';
@@ -36,7 +36,7 @@ class Watched {
     ),
     isFresh: () => this.isFresh,
     tree: () => this.tree,
-    logins: new Logins(
+    logins: new Authenticator(
       new CallerIdentities(defaultEngineOptions),
       { clock: {} as Clock },
       { tree: () => this.tree, isFresh: () => true, catchUp: (then) => then() },
@@ -46,7 +46,7 @@ class Watched {
     wantFlush: () => undefined,
     countEvents: () => undefined,
     valuesWanted: () => undefined,
-    watchCame: () => undefined,
+    onWatchAdded: () => undefined,
   });
 
   constructor(historyMaxBytes = HISTORY_BYTES) {

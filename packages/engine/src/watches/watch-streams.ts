@@ -1,13 +1,13 @@
-import { Wanted, textBytes } from '@grove/tree';
+import { RequestedValues, textBytes } from '@grove/tree';
 import type { ChangeRecord, ReadCaller, TreeApi } from '@grove/tree';
 import { ByteWriter, ErrorCode, writeWatchEvent } from '@grove/wire';
 import type { CallerResult } from '../admission/caller';
-import type { Logins } from '../admission/logins';
+import type { Authenticator } from '../admission/logins';
 import type { WatchCall, WatchSink } from '../ports';
 import { FRESH_WAIT_MS, NOT_FRESH, RETRY_AFTER_MS } from '../reads/freshness';
 import type { ReadBarrier } from '../reads/read-barrier';
 import { WHOLE_ZXID, decodeCursor, encodeCursor } from './cursor';
-import { mayHear, sees, visibleDetails } from './event-sight';
+import { mayReceive, isVisible, visibleDetails } from './event-sight';
 import { StreamBacklog } from './stream-backlog';
 import type { WatchBudget } from './watch-budget';
 import { replay } from './watch-rearm';
@@ -20,7 +20,7 @@ export interface WatchServices {
   /** Returns true if this replica is caught up and in contact with its leader. */
   isFresh(): boolean;
   tree(): TreeApi;
-  readonly logins: Logins;
+  readonly logins: Authenticator;
   hashSecret(secret: Uint8Array): Uint8Array;
   nowMs(): number;
   /** Requests a flush at the end of this tick. */
@@ -29,7 +29,7 @@ export interface WatchServices {
   /** Called when a stream that requests values is opened. */
   valuesWanted(): void;
   /** Called when any stream is opened. */
-  watchCame(): void;
+  onWatchAdded(): void;
 }
 
 /** Maximum events and bytes per response. */
@@ -58,7 +58,7 @@ interface Stream {
   readonly bytes: number;
   readonly call: WatchCall;
   readonly sink: WatchSink;
-  readonly proven: CallerResult;
+  readonly authResult: CallerResult;
   readonly reader: ReadCaller;
   /** Bit set of `Wanted`. */
   readonly wanted: number;
@@ -78,11 +78,11 @@ interface Stream {
  */
 export class WatchStreams {
   private readonly streams = new Set<Stream>();
-  /** No stream has work before this time, unless the state advances past `restingZxid`. */
-  private restsUntilMs = 0;
-  private restingZxid = -1;
+  /** No stream has work before this time, unless the state advances past `idleZxid`. */
+  private idleUntilMs = 0;
+  private idleZxid = -1;
   /** When this replica stopped being caught up, or null while it is caught up. */
-  private strayedMs: number | null = null;
+  private staleSinceMs: number | null = null;
 
   /** Memory of the open streams, without their unread responses. */
   bytes = 0;
@@ -104,8 +104,8 @@ export class WatchStreams {
     const call = detached(request);
     let stream: Stream | null = null;
     let isCancelled = false;
-    this.host.logins.ofCall(call.caller, request.credentials, (proven) => {
-      if (!isCancelled) stream = this.add(call, sink, proven);
+    this.host.logins.ofCall(call.caller, request.credentials, (authResult) => {
+      if (!isCancelled) stream = this.add(call, sink, authResult);
     });
     return {
       cancel: () => {
@@ -116,15 +116,15 @@ export class WatchStreams {
     };
   }
 
-  private add(call: WatchCall, sink: WatchSink, proven: CallerResult): Stream {
+  private add(call: WatchCall, sink: WatchSink, authResult: CallerResult): Stream {
     const nowMs = this.host.nowMs();
-    const wanted = (call.withData === true ? Wanted.data : 0) | (call.withPreviousData === true ? Wanted.previousData : 0);
+    const wanted = (call.withData === true ? RequestedValues.data : 0) | (call.withPreviousData === true ? RequestedValues.previousData : 0);
     const stream: Stream = {
       bytes: STREAM_BYTES + textBytes(call.path) + call.startCursor.length + (call.sessionSecret?.length ?? 0),
       call,
       sink,
-      proven,
-      reader: { sessionId: call.sessionId ?? 0, identities: proven.ok ? proven.identities : [] },
+      authResult,
+      reader: { sessionId: call.sessionId ?? 0, identities: authResult.ok ? authResult.identities : [] },
       wanted,
       position: -1,
       zxid: 0,
@@ -139,9 +139,9 @@ export class WatchStreams {
     }
     this.streams.add(stream);
     this.bytes += stream.bytes;
-    this.restsUntilMs = 0;
+    this.idleUntilMs = 0;
     if (wanted !== 0) this.host.valuesWanted();
-    this.host.watchCame();
+    this.host.onWatchAdded();
     // A session just created on another replica may not be known here yet.
     const { sessionId = 0, allowReadOnly = false } = call;
     const knowsSession = sessionId === 0 || this.host.tree().session(sessionId) !== undefined;
@@ -171,13 +171,13 @@ export class WatchStreams {
    * Authorizes the stream. If the caller may not see the path, ends the stream and returns false; staying silent would look as if nothing
    * had changed (P7).
    */
-  private judge(stream: Stream): boolean {
+  private authorize(stream: Stream): boolean {
     const { logins } = this.host;
-    const { call, proven, reader } = stream;
+    const { call, authResult: proven, reader } = stream;
     const refusal = proven.ok ? logins.refusalOf(reader) : null;
     if (!proven.ok) this.fail(stream, proven.code, proven.message);
     else if (refusal !== null) this.fail(stream, ErrorCode.AUTHFAILED, refusal);
-    else if (sees(this.host.tree(), reader, call.path, false)) return true;
+    else if (isVisible(this.host.tree(), reader, call.path, false)) return true;
     else {
       logins.record('watch', reader, ErrorCode.NOAUTH, call.path);
       this.fail(stream, ErrorCode.NOAUTH, '');
@@ -196,7 +196,7 @@ export class WatchStreams {
       this.fail(stream, ErrorCode.SESSIONEXPIRED, 'session not found, or wrong session secret');
       return;
     }
-    if (!this.judge(stream)) return;
+    if (!this.authorize(stream)) return;
     const cursor = stream.call.startCursor.length === 0 ? null : decodeCursor(stream.call.startCursor);
     if (cursor === null) {
       stream.zxid = tree.appliedZxid;
@@ -221,14 +221,14 @@ export class WatchStreams {
   flush(nowMs: number): void {
     if (this.backlog.bytes > 0) this.backlog.recount(nowMs);
     if (this.streams.size === 0) {
-      this.strayedMs = null;
+      this.staleSinceMs = null;
       return;
     }
     const tree = this.host.tree();
     const isFresh = this.host.isFresh();
-    this.strayedMs = isFresh ? null : (this.strayedMs ?? nowMs);
-    if (isFresh && nowMs < this.restsUntilMs && tree.appliedZxid === this.restingZxid) return;
-    const isLost = this.strayedMs !== null && nowMs - this.strayedMs >= FRESH_WAIT_MS;
+    this.staleSinceMs = isFresh ? null : (this.staleSinceMs ?? nowMs);
+    if (isFresh && nowMs < this.idleUntilMs && tree.appliedZxid === this.idleZxid) return;
+    const isLost = this.staleSinceMs !== null && nowMs - this.staleSinceMs >= FRESH_WAIT_MS;
     const history = tree.history;
     const cache = new Map<number, ChangeRecord>();
     const recordAt = (position: number): ChangeRecord => {
@@ -243,12 +243,12 @@ export class WatchStreams {
     let budget = RECORDS_PER_TURN;
     let bookmarks = BOOKMARKS_PER_TURN;
     // Wake up regularly, because tokens can expire while the state is unchanged.
-    let restsUntilMs = nowMs + PROGRESS_EVERY_MS;
+    let idleUntilMs = nowMs + PROGRESS_EVERY_MS;
     const served: Stream[] = [];
     for (const stream of this.streams) {
       if (stream.position < 0) {
-        if (nowMs - stream.lastSentMs >= FRESH_WAIT_MS) this.waitNoLonger(stream, nowMs);
-        restsUntilMs = 0;
+        if (nowMs - stream.lastSentMs >= FRESH_WAIT_MS) this.onStartTimeout(stream, nowMs);
+        idleUntilMs = 0;
         continue;
       }
       if (isLost && stream.call.allowReadOnly !== true) {
@@ -256,17 +256,17 @@ export class WatchStreams {
         this.fail(stream, ErrorCode.CONNECTIONLOSS, NOT_FRESH);
         continue;
       }
-      if (!this.judge(stream)) continue;
+      if (!this.authorize(stream)) continue;
       if (this.backlog.isStalled(stream.sink, nowMs)) {
         this.fail(stream, ErrorCode.THROTTLEDOP, 'the client is not reading its events: resume from the last cursor');
         continue;
       }
       if (this.isBlocked(stream)) {
-        restsUntilMs = 0;
+        idleUntilMs = 0;
         continue;
       }
       if (stream.position < history.nextPosition) {
-        restsUntilMs = 0;
+        idleUntilMs = 0;
         if (budget <= 0) {
           this.host.wantFlush();
           break;
@@ -275,7 +275,7 @@ export class WatchStreams {
         this.advance(stream, tree, recordAt, nowMs, Math.max(RECORDS_PER_STREAM_MIN, budget));
         budget -= stream.position - from;
         served.push(stream);
-      } else moveOn(stream, tree);
+      } else advanceToApplied(stream, tree);
       let dueMs = bookmarkDueMs(stream);
       // Only a caught-up replica may report that nothing has changed.
       if (dueMs <= nowMs && bookmarks > 0 && (isFresh || stream.zxid > stream.sentZxid) && this.streams.has(stream)) {
@@ -283,11 +283,11 @@ export class WatchStreams {
         this.respond(stream, EMPTY_EVENTS, 0, stream.zxid, stream.ordinal, nowMs);
         dueMs = bookmarkDueMs(stream);
       }
-      restsUntilMs = Math.min(restsUntilMs, dueMs);
+      idleUntilMs = Math.min(idleUntilMs, dueMs);
     }
     if (bookmarks === 0) this.host.wantFlush();
-    this.restsUntilMs = restsUntilMs;
-    this.restingZxid = tree.appliedZxid;
+    this.idleUntilMs = idleUntilMs;
+    this.idleZxid = tree.appliedZxid;
     if (budget > 0) return;
     // Move the served streams to the back, for round-robin fairness.
     for (const stream of served) {
@@ -296,7 +296,7 @@ export class WatchStreams {
   }
 
   /** Handles a stream whose required state was not reached in time. */
-  private waitNoLonger(stream: Stream, nowMs: number): void {
+  private onStartTimeout(stream: Stream, nowMs: number): void {
     if (stream.call.allowReadOnly === true && zxidWanted(stream.call) <= this.host.tree().appliedZxid) this.start(stream, nowMs);
     else this.fail(stream, ErrorCode.CONNECTIONLOSS, NOT_FRESH, RETRY_AFTER_MS);
   }
@@ -318,7 +318,7 @@ export class WatchStreams {
       stream.ordinal = change.ordinal;
       replay(call.recursive ? 'persistentRecursive' : 'persistent', call.path, change, (type, path, zxid) => {
         if (call.types.length > 0 && !call.types.includes(type)) return;
-        if (!mayHear(tree, stream.reader, change, type)) return;
+        if (!mayReceive(tree, stream.reader, change, type)) return;
         const details = visibleDetails(tree, stream.reader, stream.position, change, type, stream.wanted);
         events ??= new ByteWriter(256);
         const outer = events.beginMessage(1);
@@ -337,7 +337,7 @@ export class WatchStreams {
         }
       }
     }
-    moveOn(stream, tree);
+    advanceToApplied(stream, tree);
     const rest = takeRest(events);
     if (rest !== null) this.respond(stream, rest, count, stream.zxid, stream.ordinal, nowMs);
     if (stream.position < history.nextPosition) this.host.wantFlush();
@@ -395,7 +395,7 @@ function zxidWanted({ minZxid, startCursor }: WatchCall): number {
 }
 
 /** Advances the stream's cursor to the applied zxid if it has examined every change. */
-function moveOn(stream: Stream, tree: TreeApi): void {
+function advanceToApplied(stream: Stream, tree: TreeApi): void {
   if (stream.position !== tree.history.nextPosition || tree.appliedZxid < stream.zxid) return;
   stream.zxid = tree.appliedZxid;
   stream.ordinal = WHOLE_ZXID;

@@ -105,7 +105,7 @@ describe('an entry with very many changes', () => {
     made.clock.until(() => watcher.pongZxid > 0);
     expect(watcher.pongZxid).toBe(zxid - 1);
     watcher.answerTo(read);
-    expect(watcher.told.slice(0, watcher.told.indexOf(`answer ${read}`)).filter((told) => told.startsWith('deleted'))).toHaveLength(
+    expect(watcher.received.slice(0, watcher.received.indexOf(`answer ${read}`)).filter((told) => told.startsWith('deleted'))).toHaveLength(
       EPHEMERALS,
     );
     expect(watcher.events).toHaveLength(EPHEMERALS);
@@ -362,7 +362,7 @@ test('S41 restores 100,000 watches on another replica in frames within the size 
   // One znode is created while the client is disconnected, so setWatches replays its event.
   owner.do(create('/watched-5'));
   client.attach(2);
-  made.clock.until(() => client.told[client.told.length - 1] === 'started');
+  made.clock.until(() => client.received[client.received.length - 1] === 'started');
   setAll(seenZxid);
   expect(client.events).toMatchObject([{ type: 'created', path: '/watched-5' }]);
   expect(made.replica(2).engine?.status().watches).toBe(WATCHES - 1);
@@ -380,7 +380,7 @@ test('P6 P7: four changes of one entry reach 1,200 sessions over several ticks, 
   const owner = new TestClient(made).open(1, 40_000);
   owner.do(create('/w'));
   const watchers = Array.from({ length: WATCHERS }, () => new TestClient(made).open(2, 40_000));
-  made.clock.until(() => watchers.every(({ told }) => told.length > 0));
+  made.clock.until(() => watchers.every(({ received: told }) => told.length > 0));
   for (const watcher of watchers) {
     watcher.add({ type: 'sync', path: '/' });
     watcher.add({ type: 'addWatch', path: '/w', mode: 'persistentRecursive' });
@@ -405,7 +405,7 @@ test('P6 P7: four changes of one entry reach 1,200 sessions over several ticks, 
   if (cursor === undefined) return;
   first.do(again(zxid - 1, { persistentRecursivePaths: ['/w'], cursor }));
   last.answerTo(read);
-  expect(last.told.slice(-5)).toEqual([...CHILDREN.map((path) => `created ${path}`), `answer ${read}`]);
+  expect(last.received.slice(-5)).toEqual([...CHILDREN.map((path) => `created ${path}`), `answer ${read}`]);
   expect(last.bookmarks).toEqual([zxid]);
   made.clock.until(() => watchers.every(({ events }) => events.length >= CHILDREN.length));
   for (const { events } of watchers) expect(events.map(({ path }) => path)).toEqual(CHILDREN);

@@ -114,7 +114,7 @@ export class Chaos implements TestHost {
     );
     this.every(
       () => this.between(50, 300),
-      () => this.mendMembership(),
+      () => this.repairMembership(),
     );
     this.runUntil(durationMs);
     this.faults = false;
@@ -201,11 +201,11 @@ export class Chaos implements TestHost {
   }
 
   /** Delivers an input, after the end of the pause if the replica is paused. */
-  private give(replica: TestReplica, input: Input): void {
+  private deliver(replica: TestReplica, input: Input): void {
     if (!this.alive(replica)) return;
     const paused = this.pausedUntil.get(replica.id) ?? 0;
     if (paused > this.nowMs) {
-      this.at(paused, () => this.give(replica, input));
+      this.at(paused, () => this.deliver(replica, input));
       return;
     }
     const wasLeader = replica.raft.role === 'leader';
@@ -219,7 +219,7 @@ export class Chaos implements TestHost {
     for (let answer = replica.answers.shift(); answer !== undefined; answer = replica.answers.shift()) {
       const input = answer;
       // Confirm a persist superseded by a snapshot immediately, so that tokens stay in order.
-      this.at(this.nowMs + (input.type === 'persisted' ? 0 : this.between(0.1, 3)), () => this.give(replica, input));
+      this.at(this.nowMs + (input.type === 'persisted' ? 0 : this.between(0.1, 3)), () => this.deliver(replica, input));
     }
     this.wakeDisk(replica);
     this.scheduleTick(replica);
@@ -264,7 +264,7 @@ export class Chaos implements TestHost {
         return;
       }
       this.tickAt.delete(replica);
-      if (replica.raft.nextDeadlineMs <= this.nowMs) this.give(replica, { type: 'tick' });
+      if (replica.raft.nextDeadlineMs <= this.nowMs) this.deliver(replica, { type: 'tick' });
       else this.scheduleTick(replica);
     });
   }
@@ -278,7 +278,7 @@ export class Chaos implements TestHost {
     if (this.settings.skipSync === true) loseTail(replica.disk, 3);
     if (this.chance(0.7)) {
       for (const other of this.replicas.values()) {
-        this.at(this.nowMs + this.between(0.1, 3), () => this.give(other, { type: 'peerReset', peer: replica.id }));
+        this.at(this.nowMs + this.between(0.1, 3), () => this.deliver(other, { type: 'peerReset', peer: replica.id }));
       }
     }
     const { id } = replica;
@@ -305,11 +305,11 @@ export class Chaos implements TestHost {
     } else if (kind < 0.5) this.pausedUntil.set(victim.id, this.nowMs + this.between(50, 1500));
     else if (kind < 0.6) this.hungUntil.set(victim.id, this.nowMs + this.between(50, 1200));
     else if (kind < 0.7) {
-      for (const peer of this.disks.keys()) if (peer !== victim.id && this.chance(0.6)) this.give(victim, { type: 'peerReset', peer });
+      for (const peer of this.disks.keys()) if (peer !== victim.id && this.chance(0.6)) this.deliver(victim, { type: 'peerReset', peer });
     } else if (kind < 0.8) {
       const to = this.pick([...this.disks.keys()]) ?? null;
       for (const replica of up)
-        if (replica.raft.role === 'leader') this.give(replica, { type: 'transferLeadership', to: this.chance(0.5) ? null : to });
+        if (replica.raft.role === 'leader') this.deliver(replica, { type: 'transferLeadership', to: this.chance(0.5) ? null : to });
     } else if (kind < 0.9) this.changeMembers();
     else if (kind < 0.95) this.damage(victim);
     else this.wipe(victim);
@@ -319,7 +319,7 @@ export class Chaos implements TestHost {
    * Returns true if all other replicas are healthy. Only then may a disk be damaged or wiped, because Raft tolerates only the loss of a
    * minority.
    */
-  private soundExcept(victim: TestReplica): boolean {
+  private allHealthyExcept(victim: TestReplica): boolean {
     if (this.damaged.size > 0) return false;
     const leader = [...this.replicas.values()].find((replica) => replica.raft.ready);
     if (leader === undefined || leader === victim) return false;
@@ -333,7 +333,7 @@ export class Chaos implements TestHost {
   }
 
   private damage(victim: TestReplica): void {
-    if (!this.soundExcept(victim)) return;
+    if (!this.allHealthyExcept(victim)) return;
     this.counts.damages += 1;
     this.crash(victim);
     this.damaged.add(victim.id);
@@ -341,7 +341,7 @@ export class Chaos implements TestHost {
   }
 
   private wipe(victim: TestReplica): void {
-    if (!this.soundExcept(victim)) return;
+    if (!this.allHealthyExcept(victim)) return;
     this.crash(victim);
     this.incarnations += 1;
     this.disks.set(victim.id, emptyDisk({ members: [] }, `volume-${victim.id}-${this.incarnations}`));
@@ -367,7 +367,7 @@ export class Chaos implements TestHost {
   }
 
   /** Acts as an operator: adds missing replicas as learners and promotes them. */
-  private mendMembership(): void {
+  private repairMembership(): void {
     const leader = [...this.replicas.values()].find((replica) => replica.raft.ready);
     if (leader === undefined) return;
     const { config } = leader.raft;
@@ -387,7 +387,7 @@ export class Chaos implements TestHost {
 
   private proposeConfig(leader: TestReplica, config: ClusterConfig): void {
     const next = stepTowards(leader.raft.config, config);
-    this.give(leader, { type: 'proposeConfig', config: next });
+    this.deliver(leader, { type: 'proposeConfig', config: next });
     if (next.joint !== undefined && leader.raft.config === next) this.counts.jointChanges += 1;
   }
 
@@ -407,7 +407,7 @@ export class Chaos implements TestHost {
     for (const replica of [...this.replicas.values()]) {
       if (replica.raft.canPropose && replica.writes.length < 3) {
         this.body += 1;
-        this.give(replica, { type: 'propose', count: 1 + Math.floor(this.random() * 3), body: textBytes(`body ${this.body}`) });
+        this.deliver(replica, { type: 'propose', count: 1 + Math.floor(this.random() * 3), body: textBytes(`body ${this.body}`) });
       }
     }
   }
@@ -418,7 +418,7 @@ export class Chaos implements TestHost {
     this.token += 1;
     const floor = this.committed[this.committed.length - 1]?.lastIndex ?? 0;
     this.openReads.set(this.token, { replica, floor });
-    this.give(replica, { type: 'readIndex', token: this.token });
+    this.deliver(replica, { type: 'readIndex', token: this.token });
   }
 
   // --- TestHost ---
@@ -437,7 +437,7 @@ export class Chaos implements TestHost {
     this.channels.set(lane, atMs);
     const addressee = this.replicas.get(to);
     if (addressee === undefined) return;
-    this.at(atMs, () => this.give(addressee, { type: 'message', from, message }));
+    this.at(atMs, () => this.deliver(addressee, { type: 'message', from, message }));
   }
 
   applied(replica: TestReplica, block: Block): void {

@@ -68,7 +68,7 @@ export class TestCluster implements TestHost {
   crash(id: ReplicaId, reset = true): void {
     this.replicas.delete(id);
     this.loseMessages((message) => message.from === id || message.to === id);
-    if (reset) for (const other of [...this.replicas.values()]) this.give(other.id, { type: 'peerReset', peer: id });
+    if (reset) for (const other of [...this.replicas.values()]) this.input(other.id, { type: 'peerReset', peer: id });
   }
 
   loseMessages(which: (message: TestMessage) => boolean): void {
@@ -97,7 +97,7 @@ export class TestCluster implements TestHost {
 
   // --- inputs ---
 
-  give(id: ReplicaId, input: Input): readonly Effect[] {
+  input(id: ReplicaId, input: Input): readonly Effect[] {
     const replica = this.at(id);
     const effects = replica.step(this.nowMs, input);
     this.work(replica);
@@ -105,11 +105,11 @@ export class TestCluster implements TestHost {
   }
 
   receive(to: ReplicaId, from: ReplicaId, message: Message): readonly Effect[] {
-    return this.give(to, { type: 'message', from, message });
+    return this.input(to, { type: 'message', from, message });
   }
 
   propose(text: string, id: ReplicaId = this.leader.id, count = 1): readonly Effect[] {
-    return this.give(id, { type: 'propose', count, body: textBytes(text) });
+    return this.input(id, { type: 'propose', count, body: textBytes(text) });
   }
 
   sync(id: ReplicaId, count = Infinity): void {
@@ -144,7 +144,7 @@ export class TestCluster implements TestHost {
       if (due > end) break;
       this.nowMs = Math.max(this.nowMs, due);
       for (const replica of [...this.replicas.values()]) {
-        if (this.replicas.has(replica.id) && replica.raft.nextDeadlineMs <= this.nowMs) this.give(replica.id, { type: 'tick' });
+        if (this.replicas.has(replica.id) && replica.raft.nextDeadlineMs <= this.nowMs) this.input(replica.id, { type: 'tick' });
       }
       this.settle();
     }
@@ -156,7 +156,7 @@ export class TestCluster implements TestHost {
     const replica = this.at(id);
     for (let attempt = 0; attempt < 20 && replica.raft.role !== 'leader'; attempt++) {
       this.nowMs = Math.max(this.nowMs + 1, replica.raft.nextDeadlineMs);
-      this.give(id, { type: 'tick' });
+      this.input(id, { type: 'tick' });
       this.settle();
     }
     if (replica.raft.role !== 'leader') throw new Error(`replica ${id} was not elected`);

@@ -5,9 +5,9 @@ import type { MemoryDiskOptions } from './memory-key-value-store';
 export class MemoryJournalFile implements JournalFile {
   readonly byteLength: number;
   private bytes: Uint8Array;
-  private underWay: { readonly pages: Uint8Array; readonly offset: number } | null = null;
+  private inFlight: { readonly pages: Uint8Array; readonly offset: number } | null = null;
   /** Incremented on each crash, which cancels the callbacks scheduled before it. */
-  life = 0;
+  epoch = 0;
   private failure: { countdown: number; readonly error: Error } | null = null;
   writes = 0;
 
@@ -26,11 +26,11 @@ export class MemoryJournalFile implements JournalFile {
   write(pages: Uint8Array, offset: number, done: (error: Error | null) => void): void {
     if (offset % JOURNAL_PAGE_BYTES !== 0 || pages.length % JOURNAL_PAGE_BYTES !== 0) throw new Error('journal writes must be page-aligned');
     if (offset + pages.length > this.byteLength) throw new Error('write extends past the end of the journal');
-    if (this.underWay !== null) throw new Error('a journal write is already in flight');
-    this.underWay = { pages, offset };
+    if (this.inFlight !== null) throw new Error('a journal write is already in flight');
+    this.inFlight = { pages, offset };
     this.schedule('journalWrite', true, pages.length, () => {
-      const { underWay, failure } = this;
-      this.underWay = null;
+      const { inFlight: underWay, failure } = this;
+      this.inFlight = null;
       if (failure !== null && --failure.countdown <= 0) {
         this.failure = null;
         return done(failure.error);
@@ -52,9 +52,9 @@ export class MemoryJournalFile implements JournalFile {
    * default is random.
    */
   crash(keep?: number | 'all' | 'none'): void {
-    this.life += 1;
-    const { underWay } = this;
-    this.underWay = null;
+    this.epoch += 1;
+    const { inFlight: underWay } = this;
+    this.inFlight = null;
     this.failure = null;
     if (underWay === null) return;
     const most = underWay.pages.length / JOURNAL_PAGE_BYTES;
@@ -78,9 +78,9 @@ export class MemoryJournalFile implements JournalFile {
   }
 
   private schedule(kind: 'journalRead' | 'journalWrite' | 'close', sync: boolean, bytes: number, run: () => void): void {
-    const { life } = this;
+    const { epoch: life } = this;
     this.options.schedule({ kind, sync, bytes }, () => {
-      if (life === this.life) run();
+      if (life === this.epoch) run();
     });
   }
 }

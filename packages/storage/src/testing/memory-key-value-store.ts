@@ -35,7 +35,7 @@ export class MemoryKeyValueStore implements KeyValueStore {
   private queue: QueuedWrite[] = [];
   /** True if the write at the head of the queue has been scheduled. */
   private writing = false;
-  private life = 0;
+  private epoch = 0;
   private closed = false;
   private hanging = false;
   private held: (() => void)[] = [];
@@ -180,7 +180,7 @@ export class MemoryKeyValueStore implements KeyValueStore {
   }
 
   private restart(): void {
-    this.life += 1;
+    this.epoch += 1;
     this.queue = [];
     this.held = [];
     this.writing = false;
@@ -190,9 +190,9 @@ export class MemoryKeyValueStore implements KeyValueStore {
   }
 
   private schedule(operation: DiskOperation, run: () => void): void {
-    const life = this.life;
+    const epoch = this.epoch;
     const alive = (): void => {
-      if (life !== this.life) return;
+      if (epoch !== this.epoch) return;
       if (this.hanging) this.held.push(alive);
       else run();
     };
@@ -211,13 +211,13 @@ export class MemoryKeyValueStore implements KeyValueStore {
     this.schedule(head.operation, () => {
       this.queue.shift();
       this.writing = false;
-      const error = this.carryOut(head);
+      const error = this.execute(head);
       head.done(error);
       if (!this.writing) this.startNext();
     });
   }
 
-  private carryOut(write: QueuedWrite): Error | null {
+  private execute(write: QueuedWrite): Error | null {
     if (this.closed) return new Error('the store is closed');
     for (const failure of this.failures) failure.countdown -= 1;
     const failure = this.failures.find((candidate) => candidate.countdown <= 0);

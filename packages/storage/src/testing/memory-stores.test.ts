@@ -1,6 +1,6 @@
 import type { KeyValueOp } from '../ports';
 import { MemoryKeyValueStore } from './memory-key-value-store';
-import { MemoryWitnessFile } from './memory-witness-file';
+import { MemoryTailMarkerFile } from './memory-witness-file';
 import { CallbackQueue } from './scheduling';
 
 const key = (n: number): Uint8Array => Uint8Array.of(n);
@@ -11,7 +11,7 @@ const none = (): void => undefined;
 function make(random = (): number => 0.5) {
   const queue = new CallbackQueue();
   const options = { schedule: queue.schedule, random };
-  return { queue, store: new MemoryKeyValueStore(options), witness: new MemoryWitnessFile(options) };
+  return { queue, store: new MemoryKeyValueStore(options), witness: new MemoryTailMarkerFile(options) };
 }
 
 const held = (store: MemoryKeyValueStore): number[] => store.dump().map((row) => row.key[0] ?? -1);

@@ -1,4 +1,4 @@
-import type { WitnessFile } from '../ports';
+import type { TailMarkerFile } from '../ports';
 import type { MemoryDiskOptions } from './memory-key-value-store';
 
 interface QueuedWrite {
@@ -8,7 +8,7 @@ interface QueuedWrite {
 }
 
 /** An in-memory tail marker file. A crash keeps the last synced content or any later one. */
-export class MemoryWitnessFile implements WitnessFile {
+export class MemoryTailMarkerFile implements TailMarkerFile {
   /** The content that `read` returns. */
   private current: Uint8Array | null = null;
   private durable: Uint8Array | null = null;
@@ -16,7 +16,7 @@ export class MemoryWitnessFile implements WitnessFile {
   private unsynced: Uint8Array[] = [];
   private queue: QueuedWrite[] = [];
   private writing = false;
-  private life = 0;
+  private epoch = 0;
   private hanging = false;
   private held: (() => void)[] = [];
   private failure: { countdown: number; readonly error: Error } | null = null;
@@ -112,7 +112,7 @@ export class MemoryWitnessFile implements WitnessFile {
   }
 
   private restart(): void {
-    this.life += 1;
+    this.epoch += 1;
     this.queue = [];
     this.held = [];
     this.writing = false;
@@ -121,9 +121,9 @@ export class MemoryWitnessFile implements WitnessFile {
   }
 
   private schedule(kind: 'witnessRead' | 'witnessWrite' | 'close', sync: boolean, bytes: number, run: () => void): void {
-    const life = this.life;
+    const epoch = this.epoch;
     const alive = (): void => {
-      if (life !== this.life) return;
+      if (epoch !== this.epoch) return;
       if (this.hanging) this.held.push(alive);
       else run();
     };
@@ -137,12 +137,12 @@ export class MemoryWitnessFile implements WitnessFile {
     this.schedule('witnessWrite', head.sync, head.content.length, () => {
       this.queue.shift();
       this.writing = false;
-      head.done(this.carryOut(head));
+      head.done(this.execute(head));
       if (!this.writing) this.startNext();
     });
   }
 
-  private carryOut(write: QueuedWrite): Error | null {
+  private execute(write: QueuedWrite): Error | null {
     if (this.failure !== null && --this.failure.countdown <= 0) {
       const { error } = this.failure;
       this.failure = null;

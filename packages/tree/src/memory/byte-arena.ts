@@ -1,4 +1,4 @@
-import { notThere } from './not-there';
+import { invalidReference } from './not-there';
 
 /**
  * A slab allocator for paths and data. With 1 MiB slabs, a million znodes are a few hundred buffers for the garbage collector instead of
@@ -25,10 +25,10 @@ const SLABS_MAX = 65_535;
  */
 const POOLED_SLABS_MAX = 128;
 /** A slab is evacuated if at most this fraction is in use and its size class has enough such slabs. */
-const EMPTIED_USE_MAX = 3 / 4;
-const EMPTIED_SLABS_MIN = 4;
+const EVACUATE_USAGE_MAX = 3 / 4;
+const EVACUATE_SLABS_MIN = 4;
 /** Limit per compaction pass. Moved data takes twice the space until its old slab is empty. */
-const EMPTIED_SLABS_MAX = 64;
+const EVACUATE_SLABS_MAX = 64;
 /** Below this size, a loop is faster than `subarray` and `set`. */
 const LOOP_COPY_BYTES_MAX = 160;
 
@@ -45,7 +45,7 @@ class Slab {
   previous: Slab | null = null;
   listed = false;
   /** True while compaction moves blocks out of this slab. It accepts no new blocks. */
-  isEmptied = false;
+  isEvacuating = false;
   readonly words: Int32Array;
 
   constructor(
@@ -94,7 +94,7 @@ export class ByteArena {
   private readonly freeNumbers: number[] = [];
   private readonly pool: Slab[] = [];
   /** For each size class, a list of the slabs that have free blocks. */
-  private readonly roomy: (Slab | null)[] = new Array<Slab | null>(CLASS_COUNT).fill(null);
+  private readonly slabsWithSpace: (Slab | null)[] = new Array<Slab | null>(CLASS_COUNT).fill(null);
   /** The most recent copy source. Its view is cached because a log block or snapshot chunk contains many values. */
   private source: Uint8Array | null = null;
   private sourceView: DataView = new DataView(new ArrayBuffer(0));
@@ -120,28 +120,28 @@ export class ByteArena {
   /**
    * Selects the slabs to evacuate, and returns false if there are none. Until `endCompaction`, `relocate` moves blocks out of these slabs.
    */
-  beginMoving(): boolean {
+  beginCompaction(): boolean {
     const sparse = new Map<number, Slab[]>();
     for (const slab of this.slabs) {
       // Skip slabs that are still being filled for the first time.
       if (slab === undefined || !slab.listed || slab.fresh + slab.blockBytes <= SLAB_BYTES) continue;
-      if (slab.used * slab.blockBytes > SLAB_BYTES * EMPTIED_USE_MAX) continue;
+      if (slab.used * slab.blockBytes > SLAB_BYTES * EVACUATE_USAGE_MAX) continue;
       const ofClass = sparse.get(slab.sizeClass);
       if (ofClass === undefined) sparse.set(slab.sizeClass, [slab]);
       else ofClass.push(slab);
     }
-    const chosen = [...sparse.values()].filter((slabs) => slabs.length >= EMPTIED_SLABS_MIN).flat();
+    const chosen = [...sparse.values()].filter((slabs) => slabs.length >= EVACUATE_SLABS_MIN).flat();
     chosen.sort((a, b) => a.used * a.blockBytes - b.used * b.blockBytes);
-    for (const slab of chosen.slice(0, EMPTIED_SLABS_MAX)) {
+    for (const slab of chosen.slice(0, EVACUATE_SLABS_MAX)) {
       this.unlist(slab);
-      slab.isEmptied = true;
+      slab.isEvacuating = true;
     }
     return chosen.length > 0;
   }
 
   /** Moves a block if its slab is being evacuated. Returns the block's current reference. */
-  moved(reference: number, length: number): number {
-    if (reference === 0 || length > CLASSED_BYTES_MAX || !this.slabOf(reference).isEmptied) return reference;
+  relocate(reference: number, length: number): number {
+    if (reference === 0 || length > CLASSED_BYTES_MAX || !this.slabOf(reference).isEvacuating) return reference;
     const from = this.offsetOf(reference);
     const to = this.allocate(length);
     copyBytes(this.bytesOf(reference), from, from + length, this.bytesOf(to), this.offsetOf(to));
@@ -150,10 +150,10 @@ export class ByteArena {
   }
 
   /** Ends a compaction pass. Blocks that were not relocated stay in place. */
-  endMoving(): void {
+  endCompaction(): void {
     for (const slab of this.slabs) {
-      if (slab?.isEmptied !== true) continue;
-      slab.isEmptied = false;
+      if (slab?.isEvacuating !== true) continue;
+      slab.isEvacuating = false;
       if (slab.freeHead >= 0) this.list(slab);
     }
   }
@@ -258,9 +258,9 @@ export class ByteArena {
     slab.words[offset >>> 2] = slab.freeHead;
     slab.freeHead = offset;
     slab.used -= 1;
-    if (slab.isEmptied) {
+    if (slab.isEvacuating) {
       if (slab.used === 0) {
-        slab.isEmptied = false;
+        slab.isEvacuating = false;
         this.retire(slab);
       }
     } else if (!slab.listed) {
@@ -277,7 +277,7 @@ export class ByteArena {
       return slab.number * SLAB_UNITS;
     }
     const sizeClass = sizeClassOf(length);
-    const slab = this.roomy[sizeClass] ?? this.openSlab(sizeClass);
+    const slab = this.slabsWithSpace[sizeClass] ?? this.openSlab(sizeClass);
     let offset = slab.freeHead;
     if (offset >= 0) {
       slab.freeHead = slab.words[offset >>> 2] ?? -1;
@@ -295,7 +295,7 @@ export class ByteArena {
   private slabOf(reference: number): Slab {
     const slab = this.slabs[reference >>> 16];
     if (slab === undefined) {
-      throw notThere('arena reference', reference);
+      throw invalidReference('arena reference', reference);
     }
     return slab;
   }
@@ -334,19 +334,19 @@ export class ByteArena {
   }
 
   private list(slab: Slab): void {
-    const head = this.roomy[slab.sizeClass] ?? null;
+    const head = this.slabsWithSpace[slab.sizeClass] ?? null;
     slab.next = head;
     slab.previous = null;
     if (head !== null) {
       head.previous = slab;
     }
-    this.roomy[slab.sizeClass] = slab;
+    this.slabsWithSpace[slab.sizeClass] = slab;
     slab.listed = true;
   }
 
   private unlist(slab: Slab): void {
     if (slab.previous === null) {
-      this.roomy[slab.sizeClass] = slab.next;
+      this.slabsWithSpace[slab.sizeClass] = slab.next;
     } else {
       slab.previous.next = slab.next;
     }

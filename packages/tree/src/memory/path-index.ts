@@ -1,5 +1,5 @@
 import type { ByteArena } from './byte-arena';
-import { notThere } from './not-there';
+import { invalidReference } from './not-there';
 import { Field, type ZnodeColumns } from './znode-columns';
 
 /**
@@ -125,7 +125,7 @@ export class PathIndex {
   private headsOf(bucket: number): Int32Array {
     const chunk = this.heads[bucket >>> CHUNK_BITS];
     if (chunk === undefined) {
-      throw notThere('bucket', bucket);
+      throw invalidReference('bucket', bucket);
     }
     return chunk;
   }

@@ -95,7 +95,7 @@ export class RecordReader {
   byte(): number {
     const value = this.bytes[this.position];
     if (value === undefined) {
-      throw endsInside(this.bytes, 'record', this.position, 1);
+      throw truncatedError(this.bytes, 'record', this.position, 1);
     }
     this.position += 1;
     return value;
@@ -156,7 +156,7 @@ export class RecordReader {
   int32(): number {
     const { position } = this;
     if (position + 4 > this.end) {
-      throw endsInside(this.bytes, 'number', position, 4);
+      throw truncatedError(this.bytes, 'number', position, 4);
     }
     this.position = position + 4;
     return this.view.getInt32(position, true);
@@ -166,7 +166,7 @@ export class RecordReader {
   take(length: number): Uint8Array {
     const start = this.position;
     if (start + length > this.end) {
-      throw endsInside(this.bytes, 'field', start, length);
+      throw truncatedError(this.bytes, 'field', start, length);
     }
     this.position = start + length;
     return this.bytes.subarray(start, this.position);
@@ -175,7 +175,7 @@ export class RecordReader {
   blob(): void {
     const length = this.varint();
     if (this.position + length > this.end) {
-      throw endsInside(this.bytes, 'field', this.position, length);
+      throw truncatedError(this.bytes, 'field', this.position, length);
     }
     this.blobStart = this.position;
     this.blobEnd = this.position + length;
@@ -184,6 +184,6 @@ export class RecordReader {
 }
 
 /** A separate function keeps message formatting off the hot path (see `not-there.ts`). */
-function endsInside(chunk: Uint8Array, what: string, position: number, length: number): Error {
+function truncatedError(chunk: Uint8Array, what: string, position: number, length: number): Error {
   return new Error(`snapshot chunk of ${chunk.length} bytes ends inside a ${what} of ${length} bytes at ${position}`);
 }

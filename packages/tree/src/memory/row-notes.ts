@@ -4,7 +4,7 @@ const SLOTS = 1 << 16;
  * A direct-mapped cache of one number per recently used row, for values derived from the row's path. It is not replicated and only saves
  * lookups.
  */
-export class RowNotes {
+export class RowCache {
   /** Pairs of row and value, indexed by the low bits of the row. */
   private readonly slots = new Int32Array(2 * SLOTS);
 
@@ -14,10 +14,10 @@ export class RowNotes {
     return this.slots[at] === row ? (this.slots[at + 1] ?? -1) : -1;
   }
 
-  set(row: number, note: number): void {
+  set(row: number, value: number): void {
     const at = 2 * (row & (SLOTS - 1));
     this.slots[at] = row;
-    this.slots[at + 1] = note;
+    this.slots[at + 1] = value;
   }
 
   /** Invalidates the entry, because the row may be reused for another path. */

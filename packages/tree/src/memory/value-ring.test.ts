@@ -33,10 +33,10 @@ describe('value ring', () => {
   it('discards rolled-back records and records before a gap', () => {
     const ring = new ValueRing(16 * 1024);
     for (let n = 0; n < 300; n += 1) append(ring, `value ${n}`);
-    ring.settle(120);
+    ring.alignTo(120);
     append(ring, 'another');
     expect([119, 120, 121].map((n) => text(ring.at(n)?.data))).toEqual(['value 119', 'another', null]);
-    ring.settle(1_000);
+    ring.alignTo(1_000);
     append(ring, 'later');
     expect([120, 999, 1_000].map((n) => text(ring.at(n)?.data))).toEqual([null, null, 'later']);
   });

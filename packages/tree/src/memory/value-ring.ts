@@ -66,7 +66,7 @@ export class ValueRing {
    * Aligns the ring with the history. Discards records from `position` on (left by a failed multi), or restarts the ring if earlier records
    * are missing.
    */
-  settle(position: number): void {
+  alignTo(position: number): void {
     if (this.nextPosition === position) return;
     if (this.nextPosition < position) this.segments = [];
     while (this.segments.length > 0) {

@@ -1,4 +1,4 @@
-import { notThere } from './not-there';
+import { invalidReference } from './not-there';
 
 /**
  * The fixed-size part of every znode, stored as a row of 40 words. Rows are grouped in chunks of 4,096, each with an Int32Array and a
@@ -86,7 +86,7 @@ export class ZnodeColumns {
   words(row: number): Int32Array {
     const chunk = this.wordChunks[row >>> CHUNK_BITS];
     if (chunk === undefined) {
-      throw notThere('row', row);
+      throw invalidReference('row', row);
     }
     return chunk;
   }
@@ -94,7 +94,7 @@ export class ZnodeColumns {
   numbers(row: number): Float64Array {
     const chunk = this.numberChunks[row >>> CHUNK_BITS];
     if (chunk === undefined) {
-      throw notThere('row', row);
+      throw invalidReference('row', row);
     }
     return chunk;
   }

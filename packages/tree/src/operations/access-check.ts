@@ -1,21 +1,21 @@
 import { Field, type ZnodeColumns } from '../memory/znode-columns';
 import { PolicyZnode } from '../policy/policy-znode';
-import type { RuledPrincipal } from '../policy/principals';
+import type { ResolvedPrincipal } from '../policy/principals';
 import { RuleCheck } from '../policy/rule-check';
 import type { AclTable } from '../state/acl-table';
 import { CONFIG_ROW } from '../state/tree-state';
 import type { ZnodeStore } from '../state/znode-store';
 
 /** Permission bits of `Acl.rights`, with ZooKeeper's values. */
-export const Right = { read: 1, write: 2, create: 4, delete: 8, admin: 16, all: 31 } as const;
+export const Permission = { read: 1, write: 2, create: 4, delete: 8, admin: 16, all: 31 } as const;
 
 /**
  * Maximum ACL bytes that one log entry or read may evaluate. Each distinct ACL counts once per permission. Without this limit, a subtree of
  * 10,000 znodes with 256 addresses per ACL would block every replica's event loop for seconds.
  */
-export const ACL_BYTES_ASKED_MAX = 2 * 1024 * 1024;
+export const ACL_EVALUATED_BYTES_MAX = 2 * 1024 * 1024;
 
-const NOBODY: readonly string[] = [];
+const NO_IDENTITIES: readonly string[] = [];
 const RIGHT_BITS = 5;
 
 /**
@@ -25,15 +25,15 @@ const RIGHT_BITS = 5;
  */
 export class AccessCheck {
   /** The `scheme:id` identities of the caller's session (`session`), and of its connection and call (`caller`). */
-  session: readonly string[] = NOBODY;
-  caller: readonly string[] = NOBODY;
+  session: readonly string[] = NO_IDENTITIES;
+  caller: readonly string[] = NO_IDENTITIES;
   /** The most recent `grants` query and its result. Znodes in a subtree usually share an ACL. */
-  private askedAcl = 0;
-  private askedRight = 0;
+  private lastAcl = 0;
+  private lastPermission = 0;
   private granted = false;
   /** Earlier results, keyed by ACL and permission. Filled only from the second distinct query on. */
-  private readonly known = new Map<number, boolean>();
-  private bytesAsked = 0;
+  private readonly results = new Map<number, boolean>();
+  private bytesEvaluated = 0;
 
   readonly policyZnode: PolicyZnode;
   readonly rules: RuleCheck;
@@ -47,7 +47,7 @@ export class AccessCheck {
     this.rules = new RuleCheck(store);
   }
 
-  get principal(): RuledPrincipal {
+  get principal(): ResolvedPrincipal {
     return this.policyZnode.principals.of(this.session, this.caller);
   }
 
@@ -55,23 +55,23 @@ export class AccessCheck {
     this.session = session;
     this.caller = caller;
     this.rules.begin(this.policyZnode.policy === null ? null : this.principal.grants);
-    this.askedAcl = 0;
-    this.bytesAsked = 0;
-    if (this.known.size > 0) {
-      this.known.clear();
+    this.lastAcl = 0;
+    this.bytesEvaluated = 0;
+    if (this.results.size > 0) {
+      this.results.clear();
     }
   }
 
   /** True once the ACL evaluation limit is exceeded, after which further checks fail. Deterministic across replicas. */
   get isExhausted(): boolean {
-    return this.bytesAsked > ACL_BYTES_ASKED_MAX;
+    return this.bytesEvaluated > ACL_EVALUATED_BYTES_MAX;
   }
 
   /** Returns true if the znode's ACL grants any of the permissions in `right`. */
   allows(row: number, right: number): boolean {
     const acl = this.columns.get(row, Field.acl);
     // Only a configuration entry may write /zookeeper/config. Even a superuser may not.
-    return acl === 0 || ((row !== CONFIG_ROW || (right & Right.read) !== 0) && this.grants(acl, right));
+    return acl === 0 || ((row !== CONFIG_ROW || (right & Permission.read) !== 0) && this.grants(acl, right));
   }
 
   /** Like `allows`, for an ACL ID instead of a row. */
@@ -79,23 +79,23 @@ export class AccessCheck {
     if (acl === 0) {
       return true;
     }
-    if (acl !== this.askedAcl || right !== this.askedRight) {
-      if (this.askedAcl !== 0) {
-        this.known.set((this.askedAcl << RIGHT_BITS) | this.askedRight, this.granted);
+    if (acl !== this.lastAcl || right !== this.lastPermission) {
+      if (this.lastAcl !== 0) {
+        this.results.set((this.lastAcl << RIGHT_BITS) | this.lastPermission, this.granted);
       }
-      this.granted = this.known.get((acl << RIGHT_BITS) | right) ?? this.look(acl, right);
-      this.askedAcl = acl;
-      this.askedRight = right;
+      this.granted = this.results.get((acl << RIGHT_BITS) | right) ?? this.evaluate(acl, right);
+      this.lastAcl = acl;
+      this.lastPermission = right;
     }
     return this.granted;
   }
 
-  private look(acl: number, right: number): boolean {
+  private evaluate(acl: number, right: number): boolean {
     const { isSuperuser, identitySet } = this.principal;
     if (isSuperuser) {
       return true;
     }
-    this.bytesAsked += this.acls.length(acl);
+    this.bytesEvaluated += this.acls.length(acl);
     if (this.isExhausted) {
       return false;
     }

@@ -6,7 +6,7 @@ import { Field } from '../memory/znode-columns';
 import { ChangeNumber } from '../state/change-history';
 import { ANYONE } from '../state/identity';
 import type { ZnodeStore } from '../state/znode-store';
-import { Right, type AccessCheck } from './access-check';
+import { Permission, type AccessCheck } from './access-check';
 import { AclRequest } from './acl-request';
 import type { AnswerEncoder } from './answer-encoder';
 import { nextVersion, type CommandExecutor } from './command-executor';
@@ -51,14 +51,14 @@ export class AccessOperations {
       commands.reason = this.request.reason;
       return ErrorCode.INVALIDACL;
     }
-    if (!this.access.rules.allows(buffer, operation.pathStart, operation.pathEnd, Right.admin)) {
+    if (!this.access.rules.allows(buffer, operation.pathStart, operation.pathEnd, Permission.admin)) {
       return ErrorCode.NOAUTH;
     }
     const row = store.index.find(buffer, operation.pathStart, operation.pathEnd, commands.scan.hash);
     if (row === 0) {
       return ErrorCode.NONODE;
     }
-    if (!this.access.allows(row, Right.admin)) {
+    if (!this.access.allows(row, Permission.admin)) {
       return ErrorCode.NOAUTH;
     }
     if (row === this.access.policyZnode.row || this.request.marksPolicy(buffer, operation)) {
@@ -84,21 +84,21 @@ export class AccessOperations {
     if (!commands.isValidPath(buffer, operation.pathStart, operation.pathEnd, false)) {
       return ErrorCode.BADARGUMENTS;
     }
-    if (!this.access.rules.allows(buffer, operation.pathStart, operation.pathEnd, Right.read | Right.admin)) {
+    if (!this.access.rules.allows(buffer, operation.pathStart, operation.pathEnd, Permission.read | Permission.admin)) {
       return ErrorCode.NOAUTH;
     }
     const row = this.store.index.find(buffer, operation.pathStart, operation.pathEnd, commands.scan.hash);
     if (row === 0) {
       return ErrorCode.NONODE;
     }
-    if (!this.access.allows(row, Right.read | Right.admin)) {
+    if (!this.access.allows(row, Permission.read | Permission.admin)) {
       return ErrorCode.NOAUTH;
     }
-    const masked = !this.access.allows(row, Right.admin) || !this.access.rules.allowsRow(row, Right.admin);
+    const masked = !this.access.allows(row, Permission.admin) || !this.access.rules.allowsRow(row, Permission.admin);
     const acl = this.store.columns.get(row, Field.acl);
     this.out.length = 0;
     if (acl === 0) {
-      this.putEntry(Right.all, ANYONE);
+      this.putEntry(Permission.all, ANYONE);
     } else {
       for (const { rights, identity } of this.store.acls.entries(acl)) {
         this.putEntry(rights, masked ? withoutSecret(identity, `:${MASK}`) : identity);

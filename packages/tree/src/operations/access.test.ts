@@ -7,7 +7,7 @@ import { TreeState } from '../state/tree-state';
 import { loadSnapshot, TEST_LIMITS, TreeDriver } from '../testing/tree-driver';
 import { Tree } from '../tree';
 import type { ReadCaller } from '../types';
-import { ACL_BYTES_ASKED_MAX } from './access-check';
+import { ACL_EVALUATED_BYTES_MAX } from './access-check';
 
 /** The output of ZooKeeper's DigestAuthenticationProvider for `bob:secret` and `eve:secret`. */
 const BOB = 'digest:bob:fyVmFCwVbTJYrznoSu1koqYEYF0=';
@@ -305,7 +305,7 @@ describe('the limit on ACL evaluation per operation', () => {
     grant(31, CERTIFICATE),
   ];
   /** More ACLs than one operation may evaluate. */
-  const LISTS = Math.ceil(ACL_BYTES_ASKED_MAX / (31 * 1000)) + 2;
+  const LISTS = Math.ceil(ACL_EVALUATED_BYTES_MAX / (31 * 1000)) + 2;
   const driver = new TreeDriver(new Tree({ ...TEST_LIMITS, maxMultiParts: 10_000 }));
   driver.create('/deep');
   driver.create('/flat');

@@ -4,7 +4,7 @@ import { writeUtf8 } from '../memory/utf8';
 import { ADMIN } from '../policy/policy';
 import { isPolicyPath } from '../policy/policy-znode';
 import { ACL_BYTES_MAX, ACL_ENTRIES_MAX, type AclTable } from '../state/acl-table';
-import { ANYONE, IDENTITY_BYTES_MAX, parseAnyIdentity, parseIdentity, provedNames } from '../state/identity';
+import { ANYONE, IDENTITY_BYTES_MAX, parseAnyIdentity, parseIdentity, authenticatedNames } from '../state/identity';
 import type { AccessCheck } from './access-check';
 import type { Operation } from './operation';
 import { OperationDecoder } from './operation-decoder';
@@ -133,7 +133,7 @@ export class AclRequest {
   private expand(rights: number): boolean {
     let found = false;
     for (const identities of [this.access.session, this.access.caller]) {
-      for (const identity of provedNames(identities)) {
+      for (const identity of authenticatedNames(identities)) {
         found = true;
         if (!this.add(rights, identity)) {
           return false;

@@ -264,7 +264,7 @@ export class AnswerEncoder {
     const { revision } = this.columns;
     if (mask === null && row === this.statRow && revision === this.statRevision) return;
     this.statRow = mask === null ? row : 0;
-    if (mask?.isRead === false) {
+    if (mask?.isReadable === false) {
       this.statLength = int32Field(this.stat, int32Field(this.stat, 0, 0x48, RowKind.persistent), 0x68, mask.childCount);
       return;
     }

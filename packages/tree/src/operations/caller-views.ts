@@ -1,15 +1,15 @@
 import { ErrorCode, OperationField } from '@grove/wire';
 import { writeUtf8 } from '../memory/utf8';
-import { Mark } from '../policy/grants';
-import type { RuledPrincipal } from '../policy/principals';
+import { SubtreeFlag } from '../policy/grants';
+import type { ResolvedPrincipal } from '../policy/principals';
 import type { SessionTable } from '../state/session-table';
-import { Sight, type CallersApi, type EntryView, type PolicyView, type ReadCaller } from '../types';
-import { Right, type AccessCheck } from './access-check';
+import { Visibility, type CallersApi, type EntryView, type PolicyView, type ReadCaller } from '../types';
+import { Permission, type AccessCheck } from './access-check';
 import { rightToRead } from './command-executor';
 import { isRead } from './operation';
 import type { OperationDecoder } from './operation-decoder';
 
-const NOBODY: readonly string[] = [];
+const NO_IDENTITIES: readonly string[] = [];
 
 /** Evaluates the access policy outside of operations: for watch events, logins and replayed responses. */
 export class CallerViews implements CallersApi {
@@ -28,22 +28,22 @@ export class CallerViews implements CallersApi {
     return this.access.policyZnode.policy;
   }
 
-  principalOf({ sessionId, identities }: ReadCaller): RuledPrincipal {
-    return this.access.policyZnode.principals.of(this.sessions.get(sessionId)?.identities ?? NOBODY, identities);
+  principalOf({ sessionId, identities }: ReadCaller): ResolvedPrincipal {
+    return this.access.policyZnode.principals.of(this.sessions.get(sessionId)?.identities ?? NO_IDENTITIES, identities);
   }
 
-  sightOf(path: string, caller: ReadCaller): number {
+  visibilityOf(path: string, caller: ReadCaller): number {
     const grants = this.policy === null ? null : this.principalOf(caller).grants;
-    if (grants === null) return Sight.whole;
+    if (grants === null) return Visibility.whole;
     if (path !== this.path) {
       if (this.pathBytes.length < path.length * 3) this.pathBytes = new Uint8Array(path.length * 3);
       this.pathLength = writeUtf8(path, this.pathBytes, 0);
       this.path = path;
     }
     const bits = grants.at(this.pathBytes, 0, this.pathLength);
-    if ((bits & Right.read) === 0) return (bits & Mark.readableBelow) === 0 ? Sight.none : Sight.name;
-    const hidesChildren = (bits & Mark.hiddenBelow) !== 0 && grants.exceptionsBelow(this.pathBytes, 0, this.pathLength, false).length > 0;
-    return hidesChildren ? Sight.someChildren : Sight.whole;
+    if ((bits & Permission.read) === 0) return (bits & SubtreeFlag.readableBelow) === 0 ? Visibility.none : Visibility.name;
+    const hidesChildren = (bits & SubtreeFlag.hiddenBelow) !== 0 && grants.exceptionsBelow(this.pathBytes, 0, this.pathLength, false).length > 0;
+    return hidesChildren ? Visibility.someChildren : Visibility.whole;
   }
 
   /** Returns true if the entry is a multi containing a read that the policy now denies to its caller. */

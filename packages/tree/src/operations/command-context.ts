@@ -20,15 +20,15 @@ export interface CreationContext extends CommandContext {
   readonly featureLevel: number;
   row: number;
   reason: string;
-  dataFault(operation: Operation): number;
+  validateData(operation: Operation): number;
   wantsNoData(operation: Operation): boolean;
-  policyIn(buffer: Uint8Array, operation: Operation): Policy | string;
+  parsePolicyData(buffer: Uint8Array, operation: Operation): Policy | string;
   attach(row: number, parent: number): void;
 }
 
 export interface DeletionContext extends CommandContext {
   readonly undo: UndoLog | null;
-  isVersion(wanted: number, version: number): boolean;
+  versionMatches(wanted: number, version: number): boolean;
   remove(row: number): void;
   endRemovals(): void;
 }

@@ -5,7 +5,7 @@ import { Field, NumberField } from '../memory/znode-columns';
 import { VISIBLE } from '../policy/grants';
 import { Policy } from '../policy/policy';
 import { POLICY_IN_MULTI } from '../policy/policy-znode';
-import { HIDING_STEPS_MAX } from '../policy/rule-check';
+import { FILTER_STEPS_MAX } from '../policy/rule-check';
 import { ChangeNumber, type ChangeHistory } from '../state/change-history';
 import type { QuotaTable } from '../state/quota-table';
 import type { Session } from '../state/session-table';
@@ -13,14 +13,14 @@ import { ROOT_ROW, type TreeState } from '../state/tree-state';
 import type { UndoLog } from '../state/undo-log';
 import type { ZnodeStore } from '../state/znode-store';
 import type { TreeOptions } from '../types';
-import { Right, type AccessCheck } from './access-check';
+import { Permission, type AccessCheck } from './access-check';
 import type { CreationContext, DeletionContext } from './command-context';
 import { CHECK_FIELD, CHECK_NOT_EXISTS_FIELD, type Operation } from './operation';
 import type { ValueRecorder } from './value-recorder';
 import { ZnodeCreation } from './znode-creation';
 import { ZnodeDeletion } from './znode-deletion';
 
-const HIDES_TOO_MUCH = 'too many parts on paths with many rules below them';
+const TOO_MANY_RULE_STEPS = 'too many parts on paths with many rules below them';
 const VERSION_ANY = -1;
 /** ZooKeeper limits a path only by the request size, 1 MiB - 1. */
 const PATH_BYTES_MAX = 1024 * 1024 - 1;
@@ -81,7 +81,7 @@ export class CommandExecutor implements CreationContext, DeletionContext {
   }
 
   /** Validates the data of a create or setData and returns an error code. */
-  dataFault(operation: Operation): number {
+  validateData(operation: Operation): number {
     const length = operation.dataEnd - operation.dataStart;
     if (length > 0 && this.wantsNoData(operation)) {
       return this.badArguments('data is given and no data is asked for');
@@ -94,18 +94,18 @@ export class CommandExecutor implements CreationContext, DeletionContext {
     this.timeMs = timeMs;
     this.ordinal = 0;
     this.reason = '';
-    this.values?.ring.settle(this.history.nextPosition);
+    this.values?.ring.alignTo(this.history.nextPosition);
     this.deletion.begin();
   }
 
   /** Executes any part of a multi, or a write other than multi and close. `session` is null if the caller has none. */
   execute(buffer: Uint8Array, operation: Operation, session: Session | null): number {
-    if (this.access.rules.steps > HIDING_STEPS_MAX) return this.badArguments(HIDES_TOO_MUCH);
-    return this.orExhausted(this.executeOne(buffer, operation, session));
+    if (this.access.rules.steps > FILTER_STEPS_MAX) return this.badArguments(TOO_MANY_RULE_STEPS);
+    return this.checkAclLimit(this.executeOne(buffer, operation, session));
   }
 
   /** Turns NOAUTH into BADARGUMENTS if it was caused by the ACL evaluation limit. */
-  private orExhausted(code: number): number {
+  private checkAclLimit(code: number): number {
     return code === ErrorCode.NOAUTH && this.access.isExhausted
       ? this.badArguments('too many different access control lists for one operation')
       : code;
@@ -182,25 +182,25 @@ export class CommandExecutor implements CreationContext, DeletionContext {
     if (!this.isValidPath(buffer, pathStart, pathEnd, false)) {
       return this.badArguments('invalid path');
     }
-    const dataFault = this.dataFault(operation);
-    if (dataFault !== ErrorCode.OK) {
-      return dataFault;
+    const validateData = this.validateData(operation);
+    if (validateData !== ErrorCode.OK) {
+      return validateData;
     }
     const row = this.store.index.find(buffer, pathStart, pathEnd, this.scan.hash);
     if (row === 0) {
-      return this.access.rules.allows(buffer, pathStart, pathEnd, Right.write) ? ErrorCode.NONODE : ErrorCode.NOAUTH;
+      return this.access.rules.allows(buffer, pathStart, pathEnd, Permission.write) ? ErrorCode.NONODE : ErrorCode.NOAUTH;
     }
-    if (!this.access.rules.allowsRow(row, Right.write) || !this.access.allows(row, Right.write)) {
+    if (!this.access.rules.allowsRow(row, Permission.write) || !this.access.allows(row, Permission.write)) {
       return ErrorCode.NOAUTH;
     }
     if (!this.quotas.admitsData(row, dataEnd - dataStart)) {
       return ErrorCode.QUOTAEXCEEDED;
     }
-    if (!this.isVersion(operation.version, this.store.columns.get(row, Field.version))) {
+    if (!this.versionMatches(operation.version, this.store.columns.get(row, Field.version))) {
       return ErrorCode.BADVERSION;
     }
     if (row === this.access.policyZnode.row) {
-      const policy = this.policyIn(buffer, operation);
+      const policy = this.parsePolicyData(buffer, operation);
       if (typeof policy === 'string') {
         return this.badArguments(policy);
       }
@@ -211,7 +211,7 @@ export class CommandExecutor implements CreationContext, DeletionContext {
   }
 
   /** Parses the data of a create or setData as an access policy. Returns the policy or an error message. */
-  policyIn(buffer: Uint8Array, { dataStart, dataEnd }: Operation): Policy | string {
+  parsePolicyData(buffer: Uint8Array, { dataStart, dataEnd }: Operation): Policy | string {
     return this.undo === null ? Policy.of(buffer.subarray(dataStart, dataEnd), this.zxid) : POLICY_IN_MULTI;
   }
 
@@ -247,17 +247,17 @@ export class CommandExecutor implements CreationContext, DeletionContext {
     if (!this.isValidPath(buffer, pathStart, pathEnd, false)) {
       return this.badArguments('invalid path');
     }
-    if (!this.access.rules.allows(buffer, pathStart, pathEnd, Right.read)) {
+    if (!this.access.rules.allows(buffer, pathStart, pathEnd, Permission.read)) {
       return ErrorCode.NOAUTH;
     }
     const row = this.store.index.find(buffer, pathStart, pathEnd, this.scan.hash);
     if (row === 0) {
       return ErrorCode.NONODE;
     }
-    if (!this.access.allows(row, Right.read)) {
+    if (!this.access.allows(row, Permission.read)) {
       return ErrorCode.NOAUTH;
     }
-    if (!this.isVersion(operation.version, this.store.columns.get(row, Field.version))) {
+    if (!this.versionMatches(operation.version, this.store.columns.get(row, Field.version))) {
       return ErrorCode.BADVERSION;
     }
     this.row = row;
@@ -274,7 +274,7 @@ export class CommandExecutor implements CreationContext, DeletionContext {
     }
     const parent = pathEnd - pathStart === 1 ? ROOT_ROW : this.parentRow(buffer, pathStart);
     // Learning whether a name exists requires READ on the parent.
-    if (parent !== 0 && !this.access.allows(parent, Right.read)) {
+    if (parent !== 0 && !this.access.allows(parent, Permission.read)) {
       return ErrorCode.NOAUTH;
     }
     return this.store.index.find(buffer, pathStart, pathEnd, this.scan.hash) === 0 ? ErrorCode.OK : ErrorCode.NODEEXISTS;
@@ -282,8 +282,8 @@ export class CommandExecutor implements CreationContext, DeletionContext {
 
   /** Validates and authorizes a getData, getChildren or exists within a multi or multiRead. */
   readPart(buffer: Uint8Array, operation: Operation): number {
-    if (this.access.rules.steps > HIDING_STEPS_MAX) return this.badArguments(HIDES_TOO_MUCH);
-    return this.orExhausted(this.checkRead(buffer, operation));
+    if (this.access.rules.steps > FILTER_STEPS_MAX) return this.badArguments(TOO_MANY_RULE_STEPS);
+    return this.checkAclLimit(this.checkRead(buffer, operation));
   }
 
   private checkRead(buffer: Uint8Array, operation: Operation): number {
@@ -304,14 +304,14 @@ export class CommandExecutor implements CreationContext, DeletionContext {
     if (row === 0) {
       return ErrorCode.NONODE;
     }
-    if (!this.access.allows(row, Right.read)) {
+    if (!this.access.allows(row, Permission.read)) {
       return ErrorCode.NOAUTH;
     }
     this.row = row;
     return ErrorCode.OK;
   }
 
-  isVersion(wanted: number, version: number): boolean {
+  versionMatches(wanted: number, version: number): boolean {
     return wanted === VERSION_ANY || wanted === version;
   }
 
@@ -354,7 +354,7 @@ export class CommandExecutor implements CreationContext, DeletionContext {
 
 /** Returns the policy permission that a read requires. Ancestors of a readable path may be listed and checked for existence. */
 export function rightToRead(field: number): number {
-  return field === OperationField.exists || field === OperationField.getChildren ? VISIBLE : Right.read;
+  return field === OperationField.exists || field === OperationField.getChildren ? VISIBLE : Permission.read;
 }
 
 /** Increments a version with int32 wraparound, skipping -1, which means "any version" (see ZOOKEEPER-4743). */

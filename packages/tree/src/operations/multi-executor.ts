@@ -44,7 +44,7 @@ export class MultiExecutor {
       }
       undo.part = i;
       if (isRead(part.field)) {
-        state.quotas.settle(undo);
+        state.quotas.flushStats(undo);
       }
       code = commands.execute(buffer, part, session);
       if (code === ErrorCode.OK && isRead(part.field)) {
@@ -54,7 +54,7 @@ export class MultiExecutor {
           code = ErrorCode.DATATOOLARGE;
         }
       } else if (code === ErrorCode.OK) {
-        if (part.sequential) this.audit.made(part, commands.row);
+        if (part.sequential) this.audit.recordCreatedPath(part, commands.row);
         results.succeeded(part, commands.row, commands.deletion.deleted, encoder);
       }
       if (code !== ErrorCode.OK) {
@@ -67,7 +67,7 @@ export class MultiExecutor {
     } else {
       undo.rollBack();
     }
-    if (this.audit.isOn)
+    if (this.audit.isEnabled)
       this.audit.multi(buffer, parts.slice(0, code === ErrorCode.OK ? partCount : undo.part + 1), code, session?.id ?? 0);
     encoder.begin(zxid, code, commands.reason);
     encoder.rawResult(OperationField.multi, results.bytes, results.length);

@@ -6,9 +6,9 @@ import type { SessionExecutor } from './session-executor';
  * Sequence numbers to skip under each parent. The lost tail of the old cluster's history may have issued them, and some clients use them as
  * fencing tokens.
  */
-const CREATIONS_LEFT_OUT = 1_000_000;
+const SKIPPED_SEQUENCE_NUMBERS = 1_000_000;
 /** Sequence numbers must fit in an int32. */
-const CREATIONS_MAX = 0x7fffffff - 10 * CREATIONS_LEFT_OUT;
+const CREATIONS_MAX = 0x7fffffff - 10 * SKIPPED_SEQUENCE_NUMBERS;
 
 /**
  * Turns the state into the initial state of a new cluster. Closes all sessions, clears the history so that old cursors get COMPACTED, and
@@ -18,7 +18,7 @@ export function beginNewCluster(state: TreeState, sessionEntries: SessionExecuto
   for (const session of [...state.sessions.values()]) sessionEntries.end(session, true);
   sessionEntries.takeChanges();
   const { history, store } = state;
-  history.forgetAll(state.appliedZxid + 1);
+  history.clear(state.appliedZxid + 1);
   state.checkpoints.length = 0;
   const { columns } = store;
   for (let row = 1; row < columns.rowLimit; row += 1) {
@@ -26,7 +26,7 @@ export function beginNewCluster(state: TreeState, sessionEntries: SessionExecuto
     const creations = columns.get(row, Field.creations);
     if (creations <= 0 || creations > CREATIONS_MAX) continue;
     store.beginChange(row);
-    columns.set(row, Field.creations, creations + CREATIONS_LEFT_OUT);
+    columns.set(row, Field.creations, creations + SKIPPED_SEQUENCE_NUMBERS);
     store.endChange(row);
   }
 }

@@ -137,8 +137,8 @@ describe('null data', () => {
       [null, 'none'],
     ]);
     driver.write(create('/now', true));
-    expect(driver.tree.valueNow('/now')).toMatchObject({ data: EMPTY, noData: true });
-    expect(driver.tree.valueNow('/')).toMatchObject({ data: EMPTY, noData: false });
+    expect(driver.tree.currentValue('/now')).toMatchObject({ data: EMPTY, noData: true });
+    expect(driver.tree.currentValue('/')).toMatchObject({ data: EMPTY, noData: false });
   });
 });
 

@@ -16,9 +16,9 @@ for (const [name, field] of Object.entries({ ...OperationField, check: CHECK_FIE
 export class OperationAudit {
   auditor: Auditor | null = null;
   /** True if the current entry is audited. */
-  isOn = false;
+  isEnabled = false;
   /** The paths produced by the current entry's sequential creates. */
-  private readonly madePaths = new Map<Operation, Uint8Array>();
+  private readonly createdPaths = new Map<Operation, Uint8Array>();
   private readonly report: AuditedOperation;
 
   constructor(
@@ -40,8 +40,8 @@ export class OperationAudit {
   }
 
   /** Records the path produced by a sequential create. */
-  made(operation: Operation, row: number): void {
-    if (this.isOn) this.madePaths.set(operation, this.state.store.pathOf(row).slice());
+  recordCreatedPath(operation: Operation, row: number): void {
+    if (this.isEnabled) this.createdPaths.set(operation, this.state.store.pathOf(row).slice());
   }
 
   /** Reports the writes of a successful multi, or the part that made it fail. */
@@ -63,17 +63,17 @@ export class OperationAudit {
 
   private record(buffer: Uint8Array, operation: Operation, code: number, sessionId: number, timeMs: number): void {
     const { report } = this;
-    const made = operation.sequential && code === ErrorCode.OK ? this.madePaths.get(operation) : undefined;
-    if (made !== undefined) this.madePaths.delete(operation);
+    const recordCreatedPath = operation.sequential && code === ErrorCode.OK ? this.createdPaths.get(operation) : undefined;
+    if (recordCreatedPath !== undefined) this.createdPaths.delete(operation);
     report.principal = this.access.principal;
     report.sessionId = sessionId;
     report.zxid = this.state.appliedZxid;
     report.timeMs = timeMs;
     report.operation = operation.subtree ? 'deleteSubtree' : (NAMES[operation.field] ?? 'unknown');
     report.code = code;
-    report.buffer = made ?? buffer;
-    report.pathStart = made === undefined ? operation.pathStart : 0;
-    report.pathEnd = made === undefined ? operation.pathEnd : made.length;
+    report.buffer = recordCreatedPath ?? buffer;
+    report.pathStart = recordCreatedPath === undefined ? operation.pathStart : 0;
+    report.pathEnd = recordCreatedPath === undefined ? operation.pathEnd : recordCreatedPath.length;
     this.auditor?.record(report);
   }
 }

@@ -12,7 +12,7 @@ const TOO_LARGE = new Uint8Array(TEST_LIMITS.maxDataBytes + 1);
  * Returns a tree that can trigger every error: /p at version 1 with the child /p/c, the empty /leaf, and the ephemeral /e owned by
  * `session`.
  */
-function furnished(): { driver: TreeDriver; session: number } {
+function populatedTree(): { driver: TreeDriver; session: number } {
   const driver = new TreeDriver();
   driver.create('/p');
   driver.create('/p/c');
@@ -71,7 +71,7 @@ describe("checks run in ZooKeeper's order (each case violates the named rule and
     ['close: there must be a session', { type: 'close' }, ErrorCode.BADARGUMENTS],
     ['a read sent as a write', { type: 'exists', path: '/p', watch: false }, ErrorCode.UNIMPLEMENTED],
   ])('%s', (_, operation, code) => {
-    const { driver } = furnished();
+    const { driver } = populatedTree();
     const before = { digest: driver.tree.digest(), changes: driver.changes(), znodes: driver.tree.znodeCount };
     const applied = driver.write(operation);
     expect(applied.code).toBe(code);
@@ -87,7 +87,7 @@ describe("checks run in ZooKeeper's order (each case violates the named rule and
     ['setData with the right version', set('/p', 1)],
     ['setData with version −1', set('/p', -1)],
   ])('accepts %s', (_, operation) => {
-    expect(furnished().driver.write(operation).code).toBe(0);
+    expect(populatedTree().driver.write(operation).code).toBe(0);
   });
 });
 
@@ -196,7 +196,7 @@ describe('malformed operations', () => {
 
 describe('multi', () => {
   it('rolls back if a part fails, and returns a code for every part', () => {
-    const { driver, session } = furnished();
+    const { driver, session } = populatedTree();
     const digest = driver.tree.digest();
     const changes = driver.changes();
     const applied = driver.write(
@@ -221,7 +221,7 @@ describe('multi', () => {
     expect(driver.tree.recomputeDigest()).toBe(driver.tree.digest());
     expect(driver.changes()).toEqual(changes);
     // The timestamp is part of the state, so compare with a tree that applied a clock entry instead.
-    const other = furnished();
+    const other = populatedTree();
     other.driver.entry(EntryKind.clock, NO_DATA);
     expect(driver.tree.digest()).toBe(other.driver.tree.digest());
     expect(digest).not.toBe(driver.tree.digest());
@@ -340,7 +340,7 @@ describe('sequential znodes', () => {
 
 describe('reads', () => {
   it('exists sets its watch even on a missing znode, and other reads only on an existing one', () => {
-    const { driver } = furnished();
+    const { driver } = populatedTree();
     const watchOf = (type: 'exists' | 'getData' | 'getChildren', path: string) => driver.read({ type, path, watch: true }).watch;
     expect(watchOf('exists', '/none')).toEqual({ kind: 'exists', path: '/none' });
     expect(watchOf('exists', '/p')).toEqual({ kind: 'exists', path: '/p' });
@@ -358,7 +358,7 @@ describe('reads', () => {
     ['UNIMPLEMENTED for a write', { type: 'close' }, ErrorCode.UNIMPLEMENTED],
     ['a response to sync', { type: 'sync', path: '/p' }, 0],
   ])('returns %s with the current zxid', (_, operation, code) => {
-    const { driver } = furnished();
+    const { driver } = populatedTree();
     expect(driver.read(operation)).toMatchObject({ code, zxid: driver.zxid });
   });
 

@@ -3,7 +3,7 @@ import { varintBytes } from '../memory/varint';
 import { Field, NumberField, RowKind } from '../memory/znode-columns';
 import type { ZnodeStore } from '../state/znode-store';
 import { LIST_BYTES_MAX, PAGE_BYTES_MAX, PAGE_CHILDREN_MAX } from '../tree-limits';
-import { Right, type AccessCheck } from './access-check';
+import { Permission, type AccessCheck } from './access-check';
 import type { AnswerEncoder } from './answer-encoder';
 import type { Operation } from './operation';
 
@@ -25,7 +25,7 @@ const TAG_ENTRY_STAT = 0x12;
 const TAG_ENTRY_DATA = 0x1a;
 const TAG_ENTRY_NO_DATA = 0x20;
 
-export type PageFault = 'malformedToken' | 'tooLong' | null;
+export type PageError = 'malformedToken' | 'tooLong' | null;
 
 interface Token {
   readonly czxid: number;
@@ -47,7 +47,7 @@ export class PagedChildren {
   ) {}
 
   /** Encodes the response into `bytes`[0, `length`). Returns an error, or null on success. */
-  encode(buffer: Uint8Array, operation: Operation, parent: number, encoder: AnswerEncoder): PageFault {
+  encode(buffer: Uint8Array, operation: Operation, parent: number, encoder: AnswerEncoder): PageError {
     const { out, store } = this;
     const { columns } = store;
     const resumed = operation.pageTokenEnd > operation.pageTokenStart;
@@ -118,8 +118,8 @@ export class PagedChildren {
       out.blob(path, nameStart, nameEnd);
       return;
     }
-    const readable = this.access.allows(child, Right.read);
-    const withData = readable && operation.withData && this.access.rules.allowsRow(child, Right.read);
+    const readable = this.access.allows(child, Permission.read);
+    const withData = readable && operation.withData && this.access.rules.allowsRow(child, Permission.read);
     const dataLength = withData ? columns.get(child, Field.dataLength) : 0;
     const stat = encoder.encodedStat(child);
     const statLength = readable && operation.withStat ? encoder.encodedStatLength : 0;

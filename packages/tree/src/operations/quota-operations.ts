@@ -2,7 +2,7 @@ import { ErrorCode, OperationField } from '@grove/wire';
 import { RecordWriter } from '../memory/record-codec';
 import { readUtf8, utf8Bytes } from '../memory/utf8';
 import { Field } from '../memory/znode-columns';
-import { Mark } from '../policy/grants';
+import { SubtreeFlag } from '../policy/grants';
 import type { QuotaEntry, QuotaTable } from '../state/quota-table';
 import {
   isWithin,
@@ -17,7 +17,7 @@ import {
 import { LAST_RESERVED_ROW, QUOTA_ROW } from '../state/tree-state';
 import type { ZnodeStore } from '../state/znode-store';
 import { LIST_BYTES_MAX } from '../tree-limits';
-import { Right, type AccessCheck } from './access-check';
+import { Permission, type AccessCheck } from './access-check';
 import type { AnswerEncoder } from './answer-encoder';
 import type { CommandExecutor } from './command-executor';
 import type { Operation } from './operation';
@@ -64,16 +64,16 @@ export class QuotaOperations {
     if (utf8Bytes(limitsZnodePath(path)).length > QUOTA_ZNODE_PATH_BYTES_MAX) {
       return commands.badArguments('the path is too long for a quota');
     }
-    if (!this.access.rules.allowsRow(QUOTA_ROW, Right.create)) {
+    if (!this.access.rules.allowsRow(QUOTA_ROW, Permission.create)) {
       return ErrorCode.NOAUTH;
     }
     if (this.store.index.find(buffer, operation.pathStart, operation.pathEnd, commands.scan.hash) === 0) {
       return ErrorCode.NONODE;
     }
-    if (!this.access.allows(QUOTA_ROW, Right.create)) {
+    if (!this.access.allows(QUOTA_ROW, Permission.create)) {
       return ErrorCode.NOAUTH;
     }
-    const fault = this.quotas.faultOf(path);
+    const fault = this.quotas.validateNewQuota(path);
     if (fault !== '') {
       return commands.badArguments(fault);
     }
@@ -91,13 +91,13 @@ export class QuotaOperations {
       return this.commands.badArguments('invalid path');
     }
     const path = readUtf8(buffer, operation.pathStart, operation.pathEnd);
-    if (!this.access.rules.allowsRow(QUOTA_ROW, Right.delete)) {
+    if (!this.access.rules.allowsRow(QUOTA_ROW, Permission.delete)) {
       return ErrorCode.NOAUTH;
     }
     if (this.quotas.get(path) === undefined) {
       return ErrorCode.NONODE;
     }
-    if (!this.access.allows(QUOTA_ROW, Right.delete)) {
+    if (!this.access.allows(QUOTA_ROW, Permission.delete)) {
       return ErrorCode.NOAUTH;
     }
     const { columns } = this.store;
@@ -122,11 +122,11 @@ export class QuotaOperations {
   }
 
   /** A quota's usage reveals its entire subtree, so the policy must let the caller read all of it. */
-  private isShown(path: string): boolean {
+  private isVisible(path: string): boolean {
     const { rules } = this.access;
-    if (rules.allowsRow(QUOTA_ROW, Right.read)) return true;
+    if (rules.allowsRow(QUOTA_ROW, Permission.read)) return true;
     const bytes = utf8Bytes(path);
-    return (rules.at(bytes, 0, bytes.length) & (Right.read | Mark.hiddenBelow)) === Right.read;
+    return (rules.at(bytes, 0, bytes.length) & (Permission.read | SubtreeFlag.hiddenBelow)) === Permission.read;
   }
 
   /** Lists the quotas on, above and below the path, sorted by path. Writes the result, or returns a nonzero error code. */
@@ -135,14 +135,14 @@ export class QuotaOperations {
     if (pathEnd > pathStart && !this.commands.isValidPath(buffer, pathStart, pathEnd, false)) {
       return ErrorCode.BADARGUMENTS;
     }
-    if (!this.access.allows(QUOTA_ROW, Right.read)) {
+    if (!this.access.allows(QUOTA_ROW, Permission.read)) {
       return ErrorCode.NOAUTH;
     }
     const path = pathEnd > pathStart ? readUtf8(buffer, pathStart, pathEnd) : '/';
     const { out } = this;
     out.length = 0;
     for (const entry of this.quotas.sorted()) {
-      if ((isWithin(entry.path, path) || isWithin(path, entry.path)) && this.isShown(entry.path)) {
+      if ((isWithin(entry.path, path) || isWithin(path, entry.path)) && this.isVisible(entry.path)) {
         this.putUse(entry);
         if (out.length > LIST_BYTES_MAX) {
           return ErrorCode.LISTTOOLONG;
@@ -160,7 +160,7 @@ export class QuotaOperations {
       this.commands.replaceData(row, data, 0, data.length);
       return ErrorCode.OK;
     }
-    return this.commands.creation.make(utf8Bytes(path), data, this.store.columns.get(QUOTA_ROW, Field.acl));
+    return this.commands.creation.createInternal(utf8Bytes(path), data, this.store.columns.get(QUOTA_ROW, Field.acl));
   }
 
   /** Returns the row of `path`, or 0. */

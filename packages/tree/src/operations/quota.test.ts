@@ -24,14 +24,14 @@ function audit(driver: TreeDriver): void {
 }
 
 /** Returns the path, znode count and bytes of each listed quota. */
-function uses(driver: TreeDriver, path = '/'): [string, number, number][] {
+function usage(driver: TreeDriver, path = '/'): [string, number, number][] {
   const { result } = driver.read({ type: 'listQuotas', path });
   if (result?.type !== 'listQuotas') throw new Error('no quotas');
   return result.quotas.map((use) => [use.path, use.count, use.bytes]);
 }
 
 /** Returns a tree with /qq, /r, and /q with two children and 30 bytes. */
-function planted(): TreeDriver {
+function populatedTree(): TreeDriver {
   const driver = new TreeDriver();
   for (const operation of [create('/q', 5), create('/q/a', 10), create('/q/a/b', 15), create('/qq', 100), create('/r', 100)]) {
     expect(driver.write(operation).code).toBe(0);
@@ -41,7 +41,7 @@ function planted(): TreeDriver {
 
 describe('quotas', () => {
   it('keep the largest possible limits across a snapshot', () => {
-    const driver = planted();
+    const driver = populatedTree();
     const most = Number.MAX_SAFE_INTEGER;
     expect(driver.write(limit('/q', { countHard: most, countSoft: 0, bytesHard: most, bytesSoft: most })).code).toBe(0);
     const loaded = new TreeDriver(loadSnapshot(driver.tree.beginSnapshot()));
@@ -49,43 +49,43 @@ describe('quotas', () => {
   });
 
   it('count existing znodes and all later changes', () => {
-    const driver = planted();
+    const driver = populatedTree();
     expect(driver.write(limit('/q', { countSoft: 100 })).answer?.result).toEqual({ type: 'setQuota' });
-    expect(uses(driver)).toEqual([['/q', 3, 30]]);
+    expect(usage(driver)).toEqual([['/q', 3, 30]]);
     driver.create('/q/c', { data: bytes(7) });
     driver.create('/qq/c', { data: bytes(7) });
     driver.write(data('/q/a', 1));
     driver.write(data('/q', 6));
-    expect(uses(driver)).toEqual([['/q', 4, 29]]);
+    expect(usage(driver)).toEqual([['/q', 4, 29]]);
     driver.write(remove('/q/a/b'));
-    expect(uses(driver)).toEqual([['/q', 3, 14]]);
+    expect(usage(driver)).toEqual([['/q', 3, 14]]);
     const sessionId = driver.open();
     driver.create('/q/e', { kind: 'ephemeral', data: bytes(50) }, { sessionId });
     driver.create('/q/f', { kind: 'ephemeral', data: bytes(50) }, { sessionId });
-    expect(uses(driver)).toEqual([['/q', 5, 114]]);
+    expect(usage(driver)).toEqual([['/q', 5, 114]]);
     audit(driver);
     driver.expire(sessionId);
-    expect(uses(driver)).toEqual([['/q', 3, 14]]);
+    expect(usage(driver)).toEqual([['/q', 3, 14]]);
     driver.create('/q/x/y/z', { parents: true, data: bytes(3) });
-    expect(uses(driver)).toEqual([['/q', 6, 17]]);
+    expect(usage(driver)).toEqual([['/q', 6, 17]]);
     driver.write({ type: 'delete', path: '/q/x', version: null, subtree: true });
-    expect(uses(driver)).toEqual([['/q', 3, 14]]);
+    expect(usage(driver)).toEqual([['/q', 3, 14]]);
     audit(driver);
   });
 
   it('cost the same to set on a small and a large subtree', () => {
-    const driver = planted();
+    const driver = populatedTree();
     for (let n = 0; n < 5_000; n += 1) driver.create(`/q/n${n}`, { data: bytes(2) });
     const rows = jest.spyOn(ZnodeColumns.prototype, 'get');
     driver.write(limit('/q', { bytesHard: 20_000 }));
     expect(rows.mock.calls.length).toBeLessThan(100);
     rows.mockRestore();
-    expect(uses(driver)).toEqual([['/q', 5_003, 10_030]]);
+    expect(usage(driver)).toEqual([['/q', 5_003, 10_030]]);
     audit(driver);
   });
 
   it('are examined by a write only if it changes their usage', () => {
-    const driver = planted();
+    const driver = populatedTree();
     for (let n = 0; n < 500; n += 1) {
       driver.create(`/n${n}`);
       driver.write(limit(`/n${n}`, { bytesSoft: 10 }));
@@ -100,7 +100,7 @@ describe('quotas', () => {
   });
 
   it('reject any create that exceeds a hard count limit, and nothing else', () => {
-    const driver = planted();
+    const driver = populatedTree();
     driver.write(limit('/q', { countHard: 5 }));
     expect(driver.create('/q/x/y/z', { parents: true }).code).toBe(ErrorCode.QUOTAEXCEEDED);
     expect(driver.create('/q/x/y', { parents: true }).code).toBe(0);
@@ -114,7 +114,7 @@ describe('quotas', () => {
   });
 
   it('reject growth beyond a hard byte limit, but allow shrinking', () => {
-    const driver = planted();
+    const driver = populatedTree();
     driver.write(limit('/q', { bytesHard: 40 }));
     expect(driver.create('/q/x', { data: bytes(11) }).code).toBe(ErrorCode.QUOTAEXCEEDED);
     expect(driver.write(data('/q/a', 21)).code).toBe(ErrorCode.QUOTAEXCEEDED);
@@ -128,7 +128,7 @@ describe('quotas', () => {
   });
 
   it('are checked after permissions and the ephemeral parent check, and before the version', () => {
-    const driver = planted();
+    const driver = populatedTree();
     driver.write(limit('/q', { bytesHard: 30, countHard: 3 }));
     expect(driver.write(data('/q', 6, 9)).code).toBe(ErrorCode.QUOTAEXCEEDED);
     expect(driver.write(data('/q', 5, 9)).code).toBe(ErrorCode.BADVERSION);
@@ -144,7 +144,7 @@ describe('quotas', () => {
   });
 
   it('report an exceeded soft limit without rejecting writes', () => {
-    const driver = planted();
+    const driver = populatedTree();
     driver.write(limit('/q', { countSoft: 3, bytesSoft: 30 }));
     expect(driver.tree.quotaOverruns()).toEqual([]);
     driver.create('/q/x', { data: bytes(1) });
@@ -157,7 +157,7 @@ describe('quotas', () => {
   });
 
   it('allow a warn-only write beyond a hard limit, and reject the next ordinary write', () => {
-    const driver = planted();
+    const driver = populatedTree();
     driver.raiseFeatureLevel(Feature.quotaWarnsOnly);
     driver.write(limit('/q', { countHard: 3, bytesHard: 30 }));
     const warned = { quotaWarnsOnly: true };
@@ -177,20 +177,20 @@ describe('quotas', () => {
   });
 
   it('ignore the warn-only flag below its feature level, like the previous version', () => {
-    const driver = planted();
+    const driver = populatedTree();
     driver.raiseFeatureLevel(Feature.quotaWarnsOnly - 1);
     driver.write(limit('/q', { countHard: 3 }));
     expect(driver.create('/q/x', {}, { quotaWarnsOnly: true }).code).toBe(ErrorCode.QUOTAEXCEEDED);
   });
 
   it('count the earlier parts of a multi, and restore the counts if it fails', () => {
-    const driver = planted();
+    const driver = populatedTree();
     driver.write(limit('/q', { countHard: 4, bytesHard: 50 }));
     const multi = (...parts: unknown[]): number =>
       driver.write({ type: 'multi', parts: parts as Extract<Operation, { type: 'multi' }>['parts'] }).code;
     const digest = (): string => {
       audit(driver);
-      return JSON.stringify(uses(driver));
+      return JSON.stringify(usage(driver));
     };
     const before = digest();
     expect(multi(create('/q/x'), create('/q/y'))).toBe(ErrorCode.QUOTAEXCEEDED);
@@ -200,12 +200,12 @@ describe('quotas', () => {
     );
     expect(digest()).toBe(before);
     expect(multi(remove('/q/a/b'), create('/q/x', 20), create('/q/y', 10))).toBe(0);
-    expect(uses(driver)).toEqual([['/q', 4, 45]]);
+    expect(usage(driver)).toEqual([['/q', 4, 45]]);
     audit(driver);
   });
 
   it('can be set, changed, listed and removed, but not nested', () => {
-    const driver = planted();
+    const driver = populatedTree();
     expect(driver.write(limit('/none', { countHard: 1 })).code).toBe(ErrorCode.NONODE);
     expect(driver.write(limit('bad', { countHard: 1 })).code).toBe(ErrorCode.BADARGUMENTS);
     expect(driver.write(limit('/q', NONE)).code).toBe(ErrorCode.BADARGUMENTS);
@@ -222,9 +222,9 @@ describe('quotas', () => {
         { path: '/qq', quota: { ...NONE, countSoft: 7, bytesHard: 6000 }, count: 1, bytes: 100 },
       ],
     });
-    expect(uses(driver, '/q').map(([path]) => path)).toEqual(['/q/a']);
-    expect(uses(driver, '/q/a/b').map(([path]) => path)).toEqual(['/q/a']);
-    expect(uses(driver, '/r')).toEqual([]);
+    expect(usage(driver, '/q').map(([path]) => path)).toEqual(['/q/a']);
+    expect(usage(driver, '/q/a/b').map(([path]) => path)).toEqual(['/q/a']);
+    expect(usage(driver, '/r')).toEqual([]);
     driver.write(limit('/q/a', { countHard: 2 }));
     expect(driver.create('/q/a/x').code).toBe(ErrorCode.QUOTAEXCEEDED);
     expect(driver.write(lift('/q')).code).toBe(ErrorCode.NONODE);
@@ -236,33 +236,33 @@ describe('quotas', () => {
   });
 
   it('on the root count everything except /zookeeper, which cannot have a quota', () => {
-    const driver = planted();
+    const driver = populatedTree();
     driver.write(limit('/', { countHard: 7 }));
-    expect(uses(driver)).toEqual([['/', 6, 230]]);
+    expect(usage(driver)).toEqual([['/', 6, 230]]);
     expect(driver.create('/x').code).toBe(0);
     expect(driver.create('/x/y').code).toBe(ErrorCode.QUOTAEXCEEDED);
     expect(driver.create('/zookeeper/x', { data: bytes(9) }).code).toBe(0);
-    expect(uses(driver)).toEqual([['/', 7, 230]]);
+    expect(usage(driver)).toEqual([['/', 7, 230]]);
     for (const path of ['/zookeeper', '/zookeeper/x'])
       expect(driver.write(limit(path, { countHard: 9 })).code).toBe(ErrorCode.BADARGUMENTS);
     audit(driver);
   });
 
   it('stay with the path and apply to a recreated znode', () => {
-    const driver = planted();
+    const driver = populatedTree();
     driver.write(limit('/qq', { countHard: 2, bytesHard: 10 }));
     driver.write(remove('/qq'));
-    expect(uses(driver)).toEqual([['/qq', 0, 0]]);
+    expect(usage(driver)).toEqual([['/qq', 0, 0]]);
     expect(driver.create('/qq/a/b', { parents: true }).code).toBe(ErrorCode.QUOTAEXCEEDED);
     expect(driver.create('/qq/a', { parents: true, data: bytes(11) }).code).toBe(ErrorCode.QUOTAEXCEEDED);
     expect(driver.create('/qq/a', { parents: true, data: bytes(10) }).code).toBe(0);
-    expect(uses(driver)).toEqual([['/qq', 2, 10]]);
+    expect(usage(driver)).toEqual([['/qq', 2, 10]]);
     expect(driver.create('/qq/b').code).toBe(ErrorCode.QUOTAEXCEEDED);
     audit(driver);
   });
 
   it('are authorized by the ACL of /zookeeper/quota', () => {
-    const driver = planted();
+    const driver = populatedTree();
     const grantTo = (rights: number): Operation => ({
       type: 'setAcl',
       path: '/zookeeper/quota',
@@ -285,7 +285,7 @@ describe('quotas', () => {
   });
 
   it('S50 are part of the digest and of snapshots, including their usage', () => {
-    const driver = planted();
+    const driver = populatedTree();
     const digests = new Set([driver.tree.digest()]);
     driver.write(limit('/q', { countHard: 4, countSoft: 3, bytesHard: 2 ** 40, bytesSoft: 0 }));
     digests.add(driver.tree.digest());
@@ -294,17 +294,17 @@ describe('quotas', () => {
     expect(digests.size).toBe(3);
     driver.write(limit('/r', { countSoft: 0, bytesHard: 0 }));
     const cursor = driver.tree.beginSnapshot();
-    const listed = uses(driver);
+    const listed = usage(driver);
     const first = [cursor.next(40)].filter((chunk) => chunk !== null);
     driver.write(lift('/q'));
     driver.write(remove('/q/a/b'));
     const loaded = new TreeDriver(loadSnapshot(cursor, first));
-    expect(uses(loaded)).toEqual(listed);
+    expect(usage(loaded)).toEqual(listed);
     audit(loaded);
     expect(loaded.create('/q/x').code).toBe(0);
     expect(loaded.create('/q/y').code).toBe(ErrorCode.QUOTAEXCEEDED);
     expect(loaded.write(data('/q', 6)).code).toBe(0);
-    expect(uses(loaded, '/q')).toEqual([['/q', 4, 31]]);
+    expect(usage(loaded, '/q')).toEqual([['/q', 4, 31]]);
     audit(loaded);
   });
 

@@ -4,7 +4,7 @@ import { Field } from '../memory/znode-columns';
 import type { TreeState } from '../state/tree-state';
 import { LIST_BYTES_MAX } from '../tree-limits';
 import type { ReadCaller, ReadOutcome } from '../types';
-import { Right, type AccessCheck } from './access-check';
+import { Permission, type AccessCheck } from './access-check';
 import type { AccessOperations } from './access-operations';
 import type { AnswerEncoder } from './answer-encoder';
 import { rightToRead, type CommandExecutor } from './command-executor';
@@ -15,12 +15,12 @@ import type { OperationDecoder } from './operation-decoder';
 import { PagedChildren } from './paged-children';
 import type { QuotaOperations } from './quota-operations';
 
-const NOBODY: readonly string[] = [];
+const NO_IDENTITIES: readonly string[] = [];
 
 /** Cost of sorting and encoding one quota, in rows. */
-const ROWS_OF_A_QUOTA = 8;
+const COST_PER_QUOTA = 8;
 /** Fixed cost of one multiRead part, in rows. */
-const ROWS_OF_A_PART = 8;
+const COST_PER_PART = 8;
 
 /** Serves reads from the current state. */
 export class Reader {
@@ -48,7 +48,7 @@ export class Reader {
   read(buffer: Uint8Array, start: number, end: number, out: ReadOutcome, caller: ReadCaller): void {
     const { encoder } = this;
     const zxid = this.state.appliedZxid;
-    this.access.begin(this.state.sessions.get(caller.sessionId)?.identities ?? NOBODY, caller.identities);
+    this.access.begin(this.state.sessions.get(caller.sessionId)?.identities ?? NO_IDENTITIES, caller.identities);
     this.reason = '';
     this.rows = 0;
     this.listBytesMax = caller.listBytesMax ?? LIST_BYTES_MAX;
@@ -85,7 +85,7 @@ export class Reader {
       case OperationField.getAcl:
         return this.accessOperations.getAcl(buffer, operation);
       case OperationField.listQuotas:
-        this.rows = ROWS_OF_A_QUOTA * this.state.quotas.size;
+        this.rows = COST_PER_QUOTA * this.state.quotas.size;
         return this.quotaOperations.list(buffer, operation);
       case OperationField.whoAmI:
         this.accessOperations.whoAmI();
@@ -109,7 +109,7 @@ export class Reader {
     if (row === 0) {
       return this.access.rules.allows(buffer, pathStart, pathEnd, rightToRead(field)) ? ErrorCode.NONODE : ErrorCode.NOAUTH;
     }
-    if (!this.access.rules.allowsRow(row, rightToRead(field)) || !this.access.allows(row, Right.read)) {
+    if (!this.access.rules.allowsRow(row, rightToRead(field)) || !this.access.allows(row, Permission.read)) {
       return ErrorCode.NOAUTH;
     }
     switch (field) {
@@ -166,7 +166,7 @@ export class Reader {
       const matches =
         columns.get(row, Field.pathLength) >= prefixLength &&
         (prefixLength === 0 || arena.equals(columns.get(row, Field.pathRef) >>> 0, prefixLength, buffer, operation.pathStart));
-      if (matches && this.access.rules.allowsRow(row, Right.read)) {
+      if (matches && this.access.rules.allowsRow(row, Permission.read)) {
         rows.push(row);
       }
     }
@@ -183,7 +183,7 @@ export class Reader {
     }
     results.reset();
     // Each part costs a path lookup and a result.
-    this.rows = ROWS_OF_A_PART * partCount;
+    this.rows = COST_PER_PART * partCount;
     // Every child takes at least one byte, which bounds the total number of children. Otherwise each part could scan an oversized list.
     let childrenLeft = bytesMax;
     for (let i = 0; i < partCount; i += 1) {

@@ -1,7 +1,7 @@
 import { decodeUtf8, ErrorCode } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { IDENTITIES_MAX, IDENTITY_BYTES_MAX, isSuper, SUPER_SCHEME } from '../state/identity';
-import { LOGIN_LENGTH_MAX, isLogin, withoutReplaced } from '../state/login';
+import { LOGIN_LENGTH_MAX, isLogin, withoutReplacedToken } from '../state/login';
 import { SECRET_HASH_BYTES, type Session, type SessionSaver } from '../state/session-table';
 import type { TreeState } from '../state/tree-state';
 import type { EntryView, SessionChange } from '../types';
@@ -11,7 +11,7 @@ import type { OperationDecoder } from './operation-decoder';
 const INT32_MAX = 0x7fffffff;
 const NO_CHANGES: readonly SessionChange[] = [];
 
-const NOBODY: readonly string[] = [];
+const NO_IDENTITIES: readonly string[] = [];
 
 /** Applies the entries that open, attach, authenticate and expire sessions. Each handler returns an ErrorCode. */
 export class SessionExecutor {
@@ -56,7 +56,7 @@ export class SessionExecutor {
       return ErrorCode.MARSHALLINGERROR;
     }
     const session = this.state.sessions.open(zxid, timeoutMs, secretHash);
-    session.setIdentities(this.takenIdentities(0), NOBODY, this.state.hasher);
+    session.setIdentities(this.takenIdentities(0), NO_IDENTITIES, this.state.hasher);
     this.saver?.sessionOpened(session);
     this.changes.push({ type: 'opened', sessionId: zxid, timeoutMs });
     return ErrorCode.OK;
@@ -105,7 +105,7 @@ export class SessionExecutor {
     }
     this.saver?.beforeSessionChange(session);
     session.generation += 1;
-    const kept = withoutReplaced(session.addedIdentities, this.identities);
+    const kept = withoutReplacedToken(session.addedIdentities, this.identities);
     const added = superuser === null ? kept : withSuperuser(kept, superuser);
     session.setIdentities(this.takenIdentities(added.length), added, this.state.hasher);
     sessions.changed(session);
@@ -138,12 +138,12 @@ export class SessionExecutor {
     if (entry.generation !== 0 && entry.generation < session.generation) {
       return ErrorCode.SESSIONMOVED;
     }
-    const added = [...new Set([...withoutReplaced(session.addedIdentities, this.identities), ...this.identities])];
+    const added = [...new Set([...withoutReplacedToken(session.addedIdentities, this.identities), ...this.identities])];
     if (added.length + session.connectionIdentities.length > IDENTITIES_MAX || added.some(isTooLong)) {
       return ErrorCode.BADARGUMENTS;
     }
     this.saver?.beforeSessionChange(session);
-    session.setIdentities(withoutReplaced(session.connectionIdentities, this.identities), added, this.state.hasher);
+    session.setIdentities(withoutReplacedToken(session.connectionIdentities, this.identities), added, this.state.hasher);
     this.state.sessions.changed(session);
     return ErrorCode.OK;
   }
@@ -159,7 +159,7 @@ export class SessionExecutor {
   /** Returns the distinct identities just decoded. Drops any that are too long or, together with `others`, exceed the limit. */
   private takenIdentities(others: number): readonly string[] {
     const taken = [...new Set(this.identities)].filter((identity) => !isTooLong(identity)).slice(0, IDENTITIES_MAX - others);
-    return taken.length === 0 ? NOBODY : taken;
+    return taken.length === 0 ? NO_IDENTITIES : taken;
   }
 
   /**

@@ -96,7 +96,7 @@ describe('create with parents', () => {
 });
 
 /** Returns a tree in which /t has two branches that include an ephemeral znode of `session`, a container and a TTL znode. */
-function planted(): { driver: TreeDriver; session: number } {
+function populatedTree(): { driver: TreeDriver; session: number } {
   const driver = new TreeDriver();
   const session = driver.open();
   driver.create('/t');
@@ -111,7 +111,7 @@ function planted(): { driver: TreeDriver; session: number } {
 
 describe('subtree deletion', () => {
   it("deletes leaves first and newest siblings first under one zxid, including other sessions' ephemerals, and returns the count", () => {
-    const { driver, session } = planted();
+    const { driver, session } = populatedTree();
     const applied = driver.write(removeAll('/t', 0));
     expect(applied.answer?.result).toEqual({ type: 'delete', deleted: 6 });
     expect(recentPaths(driver, applied.zxid)).toEqual(
@@ -125,7 +125,7 @@ describe('subtree deletion', () => {
   });
 
   it('uses the same order on a replica loaded from a snapshot', () => {
-    const { driver } = planted();
+    const { driver } = populatedTree();
     for (const path of ['/t/a/1', '/t/b/e']) driver.write({ type: 'delete', path, version: null });
     ['/t/a/7', '/t/x', '/t/a/8'].forEach((path) => driver.create(path));
     const replica = new TreeDriver(loadSnapshot(driver.tree.beginSnapshot()));
@@ -146,7 +146,7 @@ describe('subtree deletion', () => {
     ['DELETE on every parent below', removeAll('/open'), ErrorCode.NOAUTH],
     ['without the flag: NOTEMPTY', { type: 'delete', path: '/t', version: 0 }, ErrorCode.NOTEMPTY],
   ])('%s', (_, operation, code) => {
-    const { driver } = planted();
+    const { driver } = populatedTree();
     driver.create('/locked', { acl: acl(READ | CREATE) }, { caller: [OWNER] });
     driver.create('/locked/x');
     driver.create('/open');
@@ -190,8 +190,8 @@ describe('subtree deletion', () => {
 
 describe('subtree operations in a multi', () => {
   it('a rollback undoes parents, subtrees, containers and TTL znodes, and restores the sibling order', () => {
-    const { driver, session } = planted();
-    const twin = planted();
+    const { driver, session } = populatedTree();
+    const twin = populatedTree();
     const changes = driver.changes();
     const parts: MultiPart[] = [
       create('/t/new/deep/er', { parents: true, kind: 'ttl', ttlMs: 5 }),
@@ -221,7 +221,7 @@ describe('subtree operations in a multi', () => {
   });
 
   it('the changes of all parts are recorded in order under one zxid', () => {
-    const { driver } = planted();
+    const { driver } = populatedTree();
     const applied = driver.write({ type: 'multi', parts: [removeAll('/t/a'), create('/t/a/z', { parents: true }), removeAll('/t/b')] });
     expect(applied.answer?.result).toMatchObject({
       results: [{ result: { type: 'delete', deleted: 3 } }, { result: { path: '/t/a/z' } }, { result: { type: 'delete', deleted: 2 } }],

@@ -9,7 +9,7 @@ import type { Session } from '../state/session-table';
 import { ROOT_ROW } from '../state/tree-state';
 import type { ZnodeStore } from '../state/znode-store';
 import { CREATED_PARENTS_MAX, TTL_MS_MAX } from '../tree-limits';
-import { Right, type AccessCheck } from './access-check';
+import { Permission, type AccessCheck } from './access-check';
 import { AclRequest } from './acl-request';
 import type { CreationContext } from './command-context';
 import type { Operation } from './operation';
@@ -44,7 +44,7 @@ export class ZnodeCreation {
     const { commands } = this;
     const { columns, index } = this.store;
     const { scan } = commands;
-    const fault = kindFault(operation);
+    const fault = validateKind(operation);
     if (fault !== '') {
       return commands.badArguments(fault);
     }
@@ -56,7 +56,7 @@ export class ZnodeCreation {
     if (!commands.isValidPath(buffer, pathStart, pathEnd, operation.sequential)) {
       return commands.badArguments('invalid path');
     }
-    const dataFault = commands.dataFault(operation);
+    const dataFault = commands.validateData(operation);
     if (dataFault !== ErrorCode.OK) {
       return dataFault;
     }
@@ -65,7 +65,7 @@ export class ZnodeCreation {
       return ErrorCode.INVALIDACL;
     }
     // A sequential name is not known yet, so check the parent path first.
-    if (!this.access.rules.allows(buffer, pathStart, operation.sequential ? scan.parentEnd : pathEnd, Right.create)) {
+    if (!this.access.rules.allows(buffer, pathStart, operation.sequential ? scan.parentEnd : pathEnd, Permission.create)) {
       // Return NODEEXISTS for a visible znode, because clients create ancestors top-down and continue on that error.
       const isVisible = !operation.sequential && this.access.rules.allows(buffer, pathStart, pathEnd, VISIBLE);
       return isVisible && index.find(buffer, pathStart, pathEnd, scan.hash) !== 0 ? ErrorCode.NODEEXISTS : ErrorCode.NOAUTH;
@@ -81,7 +81,7 @@ export class ZnodeCreation {
         return ErrorCode.NONODE;
       }
       parent = this.lowestAncestor(buffer, pathStart, parentEnd);
-      if (!this.access.rules.allows(buffer, pathStart, this.missingEnd, Right.create)) {
+      if (!this.access.rules.allows(buffer, pathStart, this.missingEnd, Permission.create)) {
         return ErrorCode.NOAUTH;
       }
       if (this.aclRequest.marksPolicy(buffer, { pathStart, pathEnd: this.missingEnd })) {
@@ -91,7 +91,7 @@ export class ZnodeCreation {
         return commands.badArguments(`more than ${CREATED_PARENTS_MAX} parents are missing`);
       }
     }
-    if (!this.access.allows(parent, Right.create)) {
+    if (!this.access.allows(parent, Permission.create)) {
       return ErrorCode.NOAUTH;
     }
     let path = buffer;
@@ -99,7 +99,7 @@ export class ZnodeCreation {
       pathEnd = this.appendSequence(buffer, pathStart, pathEnd, this.missing > 0 ? 0 : columns.get(parent, Field.creations));
       pathStart = 0;
       path = this.scratch;
-      if (!this.access.rules.allows(path, pathStart, pathEnd, Right.create)) {
+      if (!this.access.rules.allows(path, pathStart, pathEnd, Permission.create)) {
         return ErrorCode.NOAUTH;
       }
     }
@@ -112,9 +112,9 @@ export class ZnodeCreation {
     if (!this.quotas.admitsCreation(path, pathStart, pathEnd, this.missing + 1, operation.dataEnd - operation.dataStart)) {
       return ErrorCode.QUOTAEXCEEDED;
     }
-    const quotaFault = this.quotaFault(path, pathStart, pathEnd, pathStart - operation.pathStart);
-    if (quotaFault !== '') {
-      return commands.badArguments(quotaFault);
+    const quotaError = this.quotaError(path, pathStart, pathEnd, pathStart - operation.pathStart);
+    if (quotaError !== '') {
+      return commands.badArguments(quotaError);
     }
     const policy = this.aclRequest.marksPolicy(buffer, operation) ? this.firstPolicy(buffer, operation) : null;
     if (typeof policy === 'number') {
@@ -123,7 +123,7 @@ export class ZnodeCreation {
 
     const acl = this.aclRequest.take();
     if (this.missing > 0) {
-      parent = this.makeParents(parent, buffer, operation.pathStart, parentEnd, acl);
+      parent = this.createParents(parent, buffer, operation.pathStart, parentEnd, acl);
     }
     const kind = operation.kind === 0 ? RowKind.persistent : operation.kind;
     const owner = ephemeral && session !== null ? session.id : operation.ttlMs;
@@ -159,7 +159,7 @@ export class ZnodeCreation {
       return ErrorCode.NOAUTH;
     }
     const isPlain = operation.kind <= RowKind.persistent && !operation.sequential;
-    const policy = isPlain ? this.commands.policyIn(buffer, operation) : 'the access policy is a persistent znode';
+    const policy = isPlain ? this.commands.parsePolicyData(buffer, operation) : 'the access policy is a persistent znode';
     return typeof policy === 'string' ? this.commands.badArguments(policy) : policy;
   }
 
@@ -167,7 +167,7 @@ export class ZnodeCreation {
    * Creates an internal persistent znode and its missing parents with the given ACL, without checking permissions or quotas. Returns
    * BADARGUMENTS if the znode cannot be created.
    */
-  make(path: Uint8Array, data: Uint8Array, acl: number): number {
+  createInternal(path: Uint8Array, data: Uint8Array, acl: number): number {
     const { commands, store } = this;
     if (!commands.isValidPath(path, 0, path.length, false)) {
       return commands.badArguments('the path is too long');
@@ -185,12 +185,12 @@ export class ZnodeCreation {
     if (store.columns.get(parent, Field.kind) === RowKind.ephemeral) {
       return commands.badArguments('an ephemeral znode is in the way');
     }
-    const quotaFault = this.quotaFault(path, 0, path.length, 0);
-    if (quotaFault !== '') {
-      return commands.badArguments(quotaFault);
+    const quotaError = this.quotaError(path, 0, path.length, 0);
+    if (quotaError !== '') {
+      return commands.badArguments(quotaError);
     }
     if (this.missing > 0) {
-      parent = this.makeParents(parent, path, 0, parentEnd, acl);
+      parent = this.createParents(parent, path, 0, parentEnd, acl);
     }
     const { zxid, timeMs, ordinal } = commands;
     const row = store.prepare(RowKind.persistent, path, 0, path.length, scan, data, 0, data.length, zxid, timeMs, ordinal, 0);
@@ -202,10 +202,10 @@ export class ZnodeCreation {
   }
 
   /** `shift` is the offset of `path` relative to the buffer that was scanned for the parent. */
-  private quotaFault(path: Uint8Array, start: number, end: number, moved: number): string {
+  private quotaError(path: Uint8Array, start: number, end: number, shift: number): string {
     const { scan } = this.commands;
-    const parentEnd = scan.parentEnd + moved;
-    return this.quotas.creationFault(path, start, end, parentEnd, this.missing > 0 ? this.missingEnd + moved - 1 : parentEnd);
+    const parentEnd = scan.parentEnd + shift;
+    return this.quotas.validateCreation(path, start, end, parentEnd, this.missing > 0 ? this.missingEnd + shift - 1 : parentEnd);
   }
 
   /**
@@ -236,7 +236,7 @@ export class ZnodeCreation {
   }
 
   /** Creates the missing parents top-down as empty persistent znodes with the given ACL. Returns the deepest one. */
-  private makeParents(ancestor: number, buffer: Uint8Array, start: number, parentEnd: number, acl: number): number {
+  private createParents(ancestor: number, buffer: Uint8Array, start: number, parentEnd: number, acl: number): number {
     const { commands, store, parentScan } = this;
     let parent = ancestor;
     for (let end = this.missingEnd; ; end = this.extendTo(buffer, end, parentEnd)) {
@@ -298,7 +298,7 @@ export class ZnodeCreation {
  * Returns an error message, or '' if kind, sequential flag and TTL are a valid combination (ZooKeeper's CreateMode and
  * EphemeralType.validateTTL).
  */
-function kindFault(operation: Operation): string {
+function validateKind(operation: Operation): string {
   const { kind, ttlMs } = operation;
   if (kind < 0 || kind > RowKind.ttl) {
     return 'unknown kind of znode';

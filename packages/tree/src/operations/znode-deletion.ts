@@ -1,11 +1,11 @@
 import { ErrorCode } from '@grove/wire';
 import { Field } from '../memory/znode-columns';
-import { Mark } from '../policy/grants';
+import { SubtreeFlag } from '../policy/grants';
 import { POLICY_IN_MULTI } from '../policy/policy-znode';
 import { LAST_RESERVED_ROW, ROOT_ROW } from '../state/tree-state';
 import type { ZnodeStore } from '../state/znode-store';
 import { SUBTREE_DELETIONS_MAX } from '../tree-limits';
-import { Right, type AccessCheck } from './access-check';
+import { Permission, type AccessCheck } from './access-check';
 import type { DeletionContext } from './command-context';
 import type { Operation } from './operation';
 
@@ -35,8 +35,8 @@ export class ZnodeDeletion {
       return commands.badArguments('invalid path');
     }
     // If the policy hides or protects a descendant, NOTEMPTY or a deletion count would reveal it.
-    const needed = operation.subtree ? Right.delete | Right.read : Right.delete;
-    if ((this.access.rules.at(buffer, pathStart, pathEnd) & (needed | Mark.protectedBelow)) !== needed) {
+    const needed = operation.subtree ? Permission.delete | Permission.read : Permission.delete;
+    if ((this.access.rules.at(buffer, pathStart, pathEnd) & (needed | SubtreeFlag.protectedBelow)) !== needed) {
       return ErrorCode.NOAUTH;
     }
     const parent = pathEnd - pathStart === 1 ? ROOT_ROW : commands.parentRow(buffer, pathStart);
@@ -47,13 +47,13 @@ export class ZnodeDeletion {
     if (parent === 0) {
       return ErrorCode.NONODE;
     }
-    if (!this.access.allows(parent, Right.delete)) {
+    if (!this.access.allows(parent, Permission.delete)) {
       return ErrorCode.NOAUTH;
     }
     if (row === 0) {
       return ErrorCode.NONODE;
     }
-    if (!commands.isVersion(operation.version, columns.get(row, Field.version))) {
+    if (!commands.versionMatches(operation.version, columns.get(row, Field.version))) {
       return ErrorCode.BADVERSION;
     }
     if (row === this.access.policyZnode.row) {
@@ -110,7 +110,7 @@ export class ZnodeDeletion {
     for (;;) {
       const child = columns.get(row, Field.firstChild);
       if (child !== 0) {
-        if (!this.access.allows(row, Right.delete)) {
+        if (!this.access.allows(row, Permission.delete)) {
           return false;
         }
         row = child;

@@ -6,7 +6,7 @@ import type { EntryView, ReapableZnode } from '../types';
 import type { CommandExecutor } from './command-executor';
 import type { OperationDecoder } from './operation-decoder';
 
-interface Named {
+interface ReapCandidate {
   readonly pathStart: number;
   readonly pathEnd: number;
   readonly czxid: number;
@@ -41,13 +41,13 @@ export class ZnodeReaper {
    * Znodes that were recreated, modified or given children are skipped.
    */
   apply(entry: EntryView): number {
-    const named = this.decode(entry);
-    if (named === null) {
+    const candidates = this.decode(entry);
+    if (candidates === null) {
       return ErrorCode.MARSHALLINGERROR;
     }
     const { commands } = this;
     const { columns, index, reapable } = this.state.store;
-    for (const { pathStart, pathEnd, czxid, mzxid } of named) {
+    for (const { pathStart, pathEnd, czxid, mzxid } of candidates) {
       const row = commands.isValidPath(entry.buffer, pathStart, pathEnd, false)
         ? index.find(entry.buffer, pathStart, pathEnd, commands.scan.hash)
         : 0;
@@ -65,7 +65,7 @@ export class ZnodeReaper {
   }
 
   /** Returns null if the entry is malformed, in which case none of it is applied. */
-  private decode(entry: EntryView): Named[] | null {
+  private decode(entry: EntryView): ReapCandidate[] | null {
     const { decoder } = this;
     const messages: Uint8Array[] = [];
     decoder.open(entry.buffer, entry.operationStart, entry.operationEnd);
@@ -79,7 +79,7 @@ export class ZnodeReaper {
     if (decoder.malformed) {
       return null;
     }
-    const named: Named[] = [];
+    const candidates: ReapCandidate[] = [];
     for (const message of messages) {
       let path = message.subarray(0, 0);
       let czxid = 0;
@@ -101,8 +101,8 @@ export class ZnodeReaper {
         return null;
       }
       const pathStart = path.byteOffset - entry.buffer.byteOffset;
-      named.push({ pathStart, pathEnd: pathStart + path.length, czxid, mzxid });
+      candidates.push({ pathStart, pathEnd: pathStart + path.length, czxid, mzxid });
     }
-    return named;
+    return candidates;
   }
 }

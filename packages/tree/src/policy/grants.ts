@@ -2,7 +2,7 @@ import { Right } from '@grove/wire';
 import type { RulePaths } from './rule-paths';
 
 /** Flags that describe a path's descendants. They share a bit mask with `Permission`. */
-export const Mark = {
+export const SubtreeFlag = {
   /** A descendant is readable, so this path's name is visible even if the path itself is not readable. */
   readableBelow: 32,
   /** A descendant is not readable. */
@@ -12,11 +12,11 @@ export const Mark = {
 } as const;
 
 /** Bits that allow the caller to know that a znode exists. */
-export const VISIBLE = Right.read | Mark.readableBelow;
+export const VISIBLE = Right.read | SubtreeFlag.readableBelow;
 
 /** A rule with its path as an index into RulePaths and its permissions as bits. */
-export interface PlacedRule {
-  readonly place: number;
+export interface CompiledRule {
+  readonly pathIndex: number;
   readonly allow: number;
   readonly deny: number;
 }
@@ -29,25 +29,25 @@ export class Grants {
 
   constructor(
     private readonly paths: RulePaths,
-    rules: readonly PlacedRule[],
+    rules: readonly CompiledRule[],
   ) {
-    const { places } = paths;
+    const { entries: places } = paths;
     const bits = new Uint8Array(places.length);
     const denied = new Uint8Array(places.length);
-    for (const { place, allow, deny } of rules) {
+    for (const { pathIndex: place, allow, deny } of rules) {
       bits[place] = (bits[place] ?? 0) | allow;
       denied[place] = (denied[place] ?? 0) | deny;
     }
-    places.forEach(({ parent }, place) => {
-      const deny = (denied[place] ?? 0) | (denied[parent] ?? 0);
-      denied[place] = deny;
-      bits[place] = ((bits[place] ?? 0) | (bits[parent] ?? 0)) & ~deny;
+    places.forEach(({ parent }, pathIndex) => {
+      const deny = (denied[pathIndex] ?? 0) | (denied[parent] ?? 0);
+      denied[pathIndex] = deny;
+      bits[pathIndex] = ((bits[pathIndex] ?? 0) | (bits[parent] ?? 0)) & ~deny;
     });
-    for (let place = places.length - 1; place > 0; place -= 1) {
-      const own = bits[place] ?? 0;
-      const parent = places[place]?.parent ?? 0;
+    for (let pathIndex = places.length - 1; pathIndex > 0; pathIndex -= 1) {
+      const own = bits[pathIndex] ?? 0;
+      const parent = places[pathIndex]?.parent ?? 0;
       const marks =
-        (own & Right.read ? Mark.readableBelow : Mark.hiddenBelow) | ((denied[place] ?? 0) & (Right.read | Right.delete) ? Mark.protectedBelow : 0);
+        (own & Right.read ? SubtreeFlag.readableBelow : SubtreeFlag.hiddenBelow) | ((denied[pathIndex] ?? 0) & (Right.read | Right.delete) ? SubtreeFlag.protectedBelow : 0);
       bits[parent] = (bits[parent] ?? 0) | marks | (own & ~Right.all);
     }
     this.bits = bits;
@@ -55,20 +55,20 @@ export class Grants {
 
   /** Returns the `Permission` and `SubtreeFlag` bits for the path bytes[start, end). */
   at(bytes: Uint8Array, start: number, end: number): number {
-    return this.atSpot(this.spotOf(bytes, start, end));
+    return this.atMatchKey(this.matchKeyOf(bytes, start, end));
   }
 
   /**
    * Returns a path's match key, which is the same for all callers: twice the index of the deepest matching rule path, plus 1 for an exact
    * match.
    */
-  spotOf(bytes: Uint8Array, start: number, end: number): number {
+  matchKeyOf(bytes: Uint8Array, start: number, end: number): number {
     return 2 * this.paths.find(bytes, start, end) + (this.paths.isExact ? 1 : 0);
   }
 
-  atSpot(spot: number): number {
-    const bits = this.bits[spot >> 1] ?? 0;
-    return (spot & 1) === 1 ? bits : bits & Right.all;
+  atMatchKey(matchKey: number): number {
+    const bits = this.bits[matchKey >> 1] ?? 0;
+    return (matchKey & 1) === 1 ? bits : bits & Right.all;
   }
 
   /**
@@ -82,11 +82,11 @@ export class Grants {
     const open = this.paths.isExact ? [top] : [];
     this.visited = 0;
     for (const parent of open) {
-      for (const child of this.paths.places[parent]?.children ?? []) {
+      for (const child of this.paths.entries[parent]?.children ?? []) {
         this.visited += 1;
         const bits = this.bits[child] ?? 0;
-        if (isRead !== ((bits & VISIBLE) !== 0)) found.push(this.paths.places[child]?.path ?? '');
-        else if (deep && (bits & Mark.hiddenBelow) !== 0) open.push(child);
+        if (isRead !== ((bits & VISIBLE) !== 0)) found.push(this.paths.entries[child]?.path ?? '');
+        else if (deep && (bits & SubtreeFlag.hiddenBelow) !== 0) open.push(child);
       }
     }
     return found;

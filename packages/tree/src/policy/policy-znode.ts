@@ -1,5 +1,5 @@
 import { POLICY_PATH, Right } from '@grove/wire';
-import { RowNotes } from '../memory/row-notes';
+import { RowCache } from '../memory/row-notes';
 import { utf8Bytes } from '../memory/utf8';
 import { Field, NumberField } from '../memory/znode-columns';
 import type { ZnodeStore } from '../state/znode-store';
@@ -37,7 +37,7 @@ export class PolicyZnode {
 
   set(row: number, policy: Policy | null): void {
     this.row = row;
-    this.store.rulePlaces = policy === null ? null : new RowNotes();
+    this.store.ruleMatchCache = policy === null ? null : new RowCache();
     this.policy = policy;
     this.principals = new Principals(policy);
   }

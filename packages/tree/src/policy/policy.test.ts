@@ -19,7 +19,7 @@ function atLevel(level: number): TreeDriver {
   return driver;
 }
 
-function ruled(rules: readonly AccessRule[]): TreeDriver {
+function treeWithRules(rules: readonly AccessRule[]): TreeDriver {
   const driver = atLevel(3);
   expect(driver.create(POLICY_PATH, { ...FIRST, data: encodePolicy({ ...BASE, rules }) }, ROOT).code).toBe(0);
   return driver;
@@ -52,7 +52,7 @@ describe('the policy znode', () => {
     { type: 'delete', path: POLICY_PATH, version: null },
     { type: 'setAcl', path: POLICY_PATH, acl: [{ rights: 31, identity: { scheme: 'world', id: 'anyone' } }], aversion: null },
   ])('cannot be changed indirectly: $type', (operation) => {
-    expect(ruled([]).write(operation, ROOT).code).toBe(ErrorCode.BADARGUMENTS);
+    expect(treeWithRules([]).write(operation, ROOT).code).toBe(ErrorCode.BADARGUMENTS);
   });
 
   test.each([
@@ -66,12 +66,12 @@ describe('the policy znode', () => {
     [{ users: [{ name: 'a', id: '0'.repeat(16), password: 'plain' }] }, 'a hash is wanted'],
     [{ rules: Array(10_001).fill({ path: '/a', who, allow: [] }) }, 'at most 10000'],
   ])('rejects invalid policy %# with a specific message', (change, words) => {
-    expect(ruled([]).write(setPolicy(change), ROOT).answer?.message).toContain(words);
+    expect(treeWithRules([]).write(setPolicy(change), ROOT).answer?.message).toContain(words);
   });
 });
 
 test('a grant on a path covers neither its ancestors nor siblings with the same prefix', () => {
-  const driver = ruled([{ path: '/teams/a', who, allow: rightNames }]);
+  const driver = treeWithRules([{ path: '/teams/a', who, allow: rightNames }]);
   expect(driver.create('/teams/a/x', { parents: true }, ANN).code).toBe(ErrorCode.NOAUTH);
   driver.create('/teams', {}, ROOT);
   const made = [
@@ -83,7 +83,7 @@ test('a grant on a path covers neither its ancestors nor siblings with the same 
 });
 
 test('a stored response is not replayed after read permission is revoked, or to the holder of another token', () => {
-  const driver = ruled([{ path: '/', who: 'auth:', allow: ['read'] }]);
+  const driver = treeWithRules([{ path: '/', who: 'auth:', allow: ['read'] }]);
   const read: Operation = { type: 'multi', parts: [{ type: 'getData', path: '/' }] };
   const as = (name: string, expiresAtMs: number) => ({
     requestId: new Uint8Array(16).fill(1),
@@ -100,7 +100,7 @@ test('a stored response is not replayed after read permission is revoked, or to 
 });
 
 test('cached results are invalidated when a row is reused or the policy changes', () => {
-  const driver = ruled([{ path: '/a', who, allow: ['read'] }]);
+  const driver = treeWithRules([{ path: '/a', who, allow: ['read'] }]);
   const read = (path: string): string => errorName(driver.read({ type: 'getData', path, watch: false }, READER).code);
   driver.create('/a', {}, ROOT);
   expect(read('/a')).toBe('OK');
@@ -112,7 +112,7 @@ test('cached results are invalidated when a row is reused or the policy changes'
 });
 
 test("a deny rule does not admit a digest identity, and another caller's rule removes no permission", () => {
-  const driver = ruled([
+  const driver = treeWithRules([
     { path: '/c', who: 'auth:', allow: ['delete'] },
     { path: '/c/z', who: 'digest:bob:HASH', deny: ['read'] },
   ]);
@@ -122,12 +122,12 @@ test("a deny rule does not admit a digest identity, and another caller's rule re
 });
 
 test('filtering is bounded: hidden children are not scanned, and a multi fails if its rules cost too much', () => {
-  const many = ruled([3, 250, 251].map((n) => ({ path: `/t/${n}`, who, allow: ['read'] })));
+  const many = treeWithRules([3, 250, 251].map((n) => ({ path: `/t/${n}`, who, allow: ['read'] })));
   for (let n = 0; n < 500; n += 1) many.create(`/t/${n}`, { parents: true }, ROOT);
   const { result, rows } = many.read({ type: 'getChildren', path: '/t', watch: false, pageSize: 9 }, READER);
   expect(result).toMatchObject({ children: ['251', '250', '3'] });
   expect(rows).toBeLessThan(150);
-  const driver = ruled(Array.from({ length: 2_000 }, (_, n) => ({ path: `/${n}`, who, allow: ['read'] })));
+  const driver = treeWithRules(Array.from({ length: 2_000 }, (_, n) => ({ path: `/${n}`, who, allow: ['read'] })));
   const parts = Array.from({ length: 20 }, () => ({ type: 'exists', path: '/' }) as const);
   expect(driver.write({ type: 'multi', parts }, ANN).answer?.message).toContain('many rules');
 });
@@ -150,7 +150,7 @@ test.each(Array.from({ length: 25 }, (_, seed) => seed))(
     const isVisible = (path: string): boolean => PATHS.some((below) => covers(path, below) && mayRead(below));
     // Both trees have the same zxids and times, but the second has no hidden znodes.
     const [full, bare] = [true, false].map((hasHidden) => {
-      const built = ruled(rules);
+      const built = treeWithRules(rules);
       for (const path of PATHS) {
         built.create(hasHidden || isVisible(path) ? path : '/', { data: encodeUtf8(hasHidden || mayRead(path) ? path : '') }, ROOT);
         const quota = { countHard: 99, countSoft: -1, bytesHard: -1, bytesSoft: -1 };

@@ -3,20 +3,20 @@ import { PathScan } from '../memory/path-scan';
 import { utf8Bytes } from '../memory/utf8';
 import { ANYONE, IdentitySet, parseAnyIdentity, type AclIdentity } from '../state/identity';
 import { QUOTA_ROOT } from '../state/quota-znodes';
-import { Grants, type PlacedRule } from './grants';
+import { Grants, type CompiledRule } from './grants';
 import { RulePaths } from './rule-paths';
 
 /** In a rule or role, matches every authenticated caller. */
 export const AUTHENTICATED = 'auth:';
 export const ADMIN = `role:${ADMIN_ROLE}`;
-const GRANTS_KEPT = 1_024;
+const GRANTS_CACHE_SIZE = 1_024;
 
 /** The access policy, indexed for lookup by caller. Immutable: each write creates a new instance. */
 export class Policy {
   readonly admitsAnonymous: boolean;
   readonly users: ReadonlyMap<string, AccessUser>;
   private readonly paths = new RulePaths();
-  private readonly rulesOf = new Map<string, PlacedRule[]>();
+  private readonly rulesOf = new Map<string, CompiledRule[]>();
   private readonly rolesOf = new Map<string, string[]>();
   private readonly blocks: AclIdentity[];
   private readonly grants = new Map<string, Grants>();
@@ -37,7 +37,7 @@ export class Policy {
     this.users = new Map(document.users.map((user) => [user.name, user]));
     for (const { name, members } of document.roles) for (const member of members) append(this.rolesOf, member, `role:${name}`);
     for (const { path, who, allow, deny } of document.rules) {
-      append(this.rulesOf, who, { place: this.paths.add(path), allow: bitsOf(allow), deny: bitsOf(deny) });
+      append(this.rulesOf, who, { pathIndex: this.paths.add(path), allow: bitsOf(allow), deny: bitsOf(deny) });
     }
     const named = new Set([...this.rolesOf.keys(), ...this.rulesOf.keys()]);
     this.blocks = [...named].flatMap((who) => (who.startsWith('ip:') ? (parseAnyIdentity(who) ?? []) : []));
@@ -47,7 +47,7 @@ export class Policy {
   /** Parses and validates a policy. Returns the policy or the first error message. */
   static of(data: Uint8Array, zxid: number): Policy | string {
     const document = decodePolicy(data);
-    return typeof document === 'string' ? document : (mistakeOf(document) ?? new Policy(document, zxid));
+    return typeof document === 'string' ? document : (validatePolicy(document) ?? new Policy(document, zxid));
   }
 
   /** Returns true if the identity has a role or an allow rule. A deny rule alone does not admit it. */
@@ -70,9 +70,9 @@ export class Policy {
     let grants = this.grants.get(key);
     if (grants === undefined) {
       const rules = ruled.flatMap((subject) => this.rulesOf.get(subject) ?? []);
-      const readsAll = rules.some(({ place, allow }) => place === 0 && allow & Right.read) && !rules.some(({ deny }) => deny & Right.read);
+      const readsAll = rules.some(({ pathIndex: place, allow }) => place === 0 && allow & Right.read) && !rules.some(({ deny }) => deny & Right.read);
       grants = new Grants(this.paths, [...rules, this.showsConfig, this.hidesPolicy, ...(readsAll ? [] : [this.hidesQuotas])]);
-      if (this.grants.size >= GRANTS_KEPT) this.grants.clear();
+      if (this.grants.size >= GRANTS_CACHE_SIZE) this.grants.clear();
       this.grants.set(key, grants);
     }
     return grants;
@@ -83,22 +83,22 @@ export class Policy {
  * Returns the first validation error, or null. Referenced users and roles must exist, because a deny rule with a misspelled name would
  * silently deny nothing.
  */
-function mistakeOf({ users, roles, rules }: AccessPolicy): string | null {
+function validatePolicy({ users, roles, rules }: AccessPolicy): string | null {
   const known = new Set([...users.flatMap(({ name }) => [`user:${name}`, `sasl:${name}`]), ...roles.map(({ name }) => `role:${name}`)]);
-  const faultOf = (who: string): string | null => {
+  const validateSubject = (who: string): string | null => {
     if (who !== AUTHENTICATED && parseAnyIdentity(who) === null) return 'unknown scheme, or an id that is not of its form';
     return /^(user|sasl|role):/.test(who) && !known.has(who) ? `there is no such ${who.startsWith('role:') ? 'role' : 'user'}` : null;
   };
   for (const [at, { members }] of roles.entries()) {
     for (const [index, member] of members.entries()) {
-      const fault = member.startsWith('role:') ? 'a role cannot be a member' : faultOf(member);
+      const fault = member.startsWith('role:') ? 'a role cannot be a member' : validateSubject(member);
       if (fault !== null) return `roles[${at}].members[${index}]: ${fault}`;
     }
   }
   const scan = new PathScan();
   for (const [at, { path, who }] of rules.entries()) {
     const bytes = utf8Bytes(path);
-    const fault = scan.scan(bytes, 0, bytes.length, false) ? faultOf(who) : 'invalid path';
+    const fault = scan.scan(bytes, 0, bytes.length, false) ? validateSubject(who) : 'invalid path';
     if (fault !== null) return `rules[${at}]: ${fault}`;
   }
   const admins = roles.find(({ name }) => name === ADMIN_ROLE)?.members ?? [];

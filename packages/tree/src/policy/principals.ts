@@ -1,36 +1,36 @@
-import { IdentitySet, SUPER_SCHEME, isSuper, provedNames } from '../state/identity';
-import { decodeLogin, isLogin, withoutReplaced } from '../state/login';
+import { IdentitySet, SUPER_SCHEME, isSuper, authenticatedNames } from '../state/identity';
+import { decodeLogin, isLogin, withoutReplacedToken } from '../state/login';
 import { parseOpenerMarker } from '../state/session-opener';
 import type { Principal } from '../types';
 import type { Grants } from './grants';
 import { ADMIN, type Policy } from './policy';
 
-export interface RuledPrincipal extends Principal {
+export interface ResolvedPrincipal extends Principal {
   /** Null if no rules restrict this principal. */
   readonly grants: Grants | null;
   readonly identitySet: IdentitySet;
 }
 
-const NOBODY: readonly string[] = [];
+const NO_IDENTITIES: readonly string[] = [];
 /** Maximum total length of the keys in the principal cache. */
-const KEY_LENGTH_KEPT = 1024 * 1024;
+const CACHE_KEY_LENGTH_MAX = 1024 * 1024;
 
 /** Resolves identities to principals under one policy, or none. The caches are discarded with that policy. */
 export class Principals {
   /** Cache keyed by array identity. Sessions and streams reuse their identity arrays, so a lookup need not read them. */
-  private readonly byList = new WeakMap<readonly string[], { readonly session: readonly string[]; readonly principal: RuledPrincipal }>();
-  private readonly byText = new Map<string, RuledPrincipal>();
+  private readonly byList = new WeakMap<readonly string[], { readonly session: readonly string[]; readonly principal: ResolvedPrincipal }>();
+  private readonly byText = new Map<string, ResolvedPrincipal>();
   private keyLength = 0;
-  private lastSession = NOBODY;
-  private lastCaller = NOBODY;
-  private last: RuledPrincipal;
+  private lastSession = NO_IDENTITIES;
+  private lastCaller = NO_IDENTITIES;
+  private last: ResolvedPrincipal;
 
   constructor(readonly policy: Policy | null) {
-    this.last = principalOf(NOBODY, policy);
+    this.last = principalOf(NO_IDENTITIES, policy);
   }
 
   /** Returns the principal for a session's identities plus those of the call. Neither array may be modified afterwards. */
-  of(session: readonly string[], caller: readonly string[]): RuledPrincipal {
+  of(session: readonly string[], caller: readonly string[]): ResolvedPrincipal {
     if (session !== this.lastSession || caller !== this.lastCaller) {
       this.last = this.lookUp(session, caller);
       this.lastSession = session;
@@ -39,17 +39,17 @@ export class Principals {
     return this.last;
   }
 
-  private lookUp(session: readonly string[], caller: readonly string[]): RuledPrincipal {
+  private lookUp(session: readonly string[], caller: readonly string[]): ResolvedPrincipal {
     const list = caller.length === 0 ? session : caller;
     const known = this.byList.get(list);
     if (known?.session === session) return known.principal;
-    const proofs = [...withoutReplaced(session, caller), ...caller];
-    const key = JSON.stringify(proofs);
+    const credentials = [...withoutReplacedToken(session, caller), ...caller];
+    const key = JSON.stringify(credentials);
     let principal = this.byText.get(key);
     if (principal === undefined) {
-      principal = principalOf(proofs, this.policy);
+      principal = principalOf(credentials, this.policy);
       this.keyLength += key.length;
-      if (this.keyLength > KEY_LENGTH_KEPT) {
+      if (this.keyLength > CACHE_KEY_LENGTH_MAX) {
         this.byText.clear();
         this.keyLength = key.length;
       }
@@ -60,25 +60,25 @@ export class Principals {
   }
 }
 
-function principalOf(proofs: readonly string[], policy: Policy | null): RuledPrincipal {
+function principalOf(credentials: readonly string[], policy: Policy | null): ResolvedPrincipal {
   const identities = new Set<string>();
   let expiresAtMs = Infinity;
   let isRevoked = false;
   let isOpenerRemoved = false;
   let isAnonymous = true;
-  for (const proof of proofs) {
-    const opener = parseOpenerMarker(proof);
+  for (const credential of credentials) {
+    const opener = parseOpenerMarker(credential);
     if (opener !== null) {
       isOpenerRemoved ||= policy?.users.get(opener.name)?.id !== opener.userId;
       continue;
     }
-    if (!isLogin(proof)) {
-      identities.add(proof);
+    if (!isLogin(credential)) {
+      identities.add(credential);
       // Any password produces a digest, so a digest authenticates the caller only if the policy gives it a role or a grant.
-      if (/^(x509|spiffe|super):/.test(proof) || (proof.startsWith('digest:') && policy?.admits(proof) === true)) isAnonymous = false;
+      if (/^(x509|spiffe|super):/.test(credential) || (credential.startsWith('digest:') && policy?.admits(credential) === true)) isAnonymous = false;
       continue;
     }
-    const login = decodeLogin(proof);
+    const login = decodeLogin(credential);
     const [name = ''] = login.identities;
     if (login.userId !== '' && policy?.users.get(name.slice(name.indexOf(':') + 1))?.id !== login.userId) {
       isRevoked = true;
@@ -95,11 +95,11 @@ function principalOf(proofs: readonly string[], policy: Policy | null): RuledPri
   const isSuperuser = [...identities].some(isSuper);
   const grants = policy === null || isSuperuser ? null : isAdmitted ? policy.grantsOf(subjects) : policy.noGrants;
   const address =
-    proofs
-      .filter((proof) => proof.startsWith('ip:'))
+    credentials
+      .filter((credential) => credential.startsWith('ip:'))
       .pop()
       ?.slice('ip:'.length) ?? '';
-  const names = [...new Set([...provedNames(proofs), ...proofs.filter((proof) => proof.startsWith('spiffe:'))])];
+  const names = [...new Set([...authenticatedNames(credentials), ...credentials.filter((credential) => credential.startsWith('spiffe:'))])];
   return {
     identities: [...identities],
     identitySet: new IdentitySet([...identities]),

@@ -2,19 +2,19 @@ import { Right } from '@grove/wire';
 import { utf8Bytes } from '../memory/utf8';
 import { Field, NumberField } from '../memory/znode-columns';
 import type { ZnodeStore } from '../state/znode-store';
-import { Mark, VISIBLE, type Grants } from './grants';
+import { SubtreeFlag, VISIBLE, type Grants } from './grants';
 
 /**
  * Limit on the work spent filtering hidden znodes, after which a multi's remaining parts are rejected. This work produces no bytes, so no
  * other limit covers it.
  */
-export const HIDING_STEPS_MAX = 500_000;
-const STEPS_OF_A_LOOKUP = 16;
+export const FILTER_STEPS_MAX = 500_000;
+const STEPS_PER_LOOKUP = 16;
 
 /** Replacement Stat fields, computed from the visible children only. */
 export interface StatMask {
   /** If false, none of the znode's own fields are revealed. */
-  readonly isRead: boolean;
+  readonly isReadable: boolean;
   readonly childCount: number;
   readonly pzxid: number;
 }
@@ -30,7 +30,7 @@ export class RuleCheck {
   steps = 0;
   private grants: Grants | null = null;
   /** The visible children that the current iteration has not reached yet, oldest first. */
-  private ways: number[] | null = null;
+  private remainingVisible: number[] | null = null;
 
   constructor(private readonly store: ZnodeStore) {}
 
@@ -42,11 +42,11 @@ export class RuleCheck {
 
   /** Returns the `Permission` and `SubtreeFlag` bits for the path bytes[start, end). */
   at(bytes: Uint8Array, start: number, end: number): number {
-    return this.grants === null ? Right.all : this.noted(this.grants.at(bytes, start, end));
+    return this.grants === null ? Right.all : this.trackHidden(this.grants.at(bytes, start, end));
   }
 
-  private noted(bits: number): number {
-    if ((bits & (Right.read | Mark.hiddenBelow)) !== Right.read) this.mayHide = true;
+  private trackHidden(bits: number): number {
+    if ((bits & (Right.read | SubtreeFlag.hiddenBelow)) !== Right.read) this.mayHide = true;
     return bits;
   }
 
@@ -58,22 +58,22 @@ export class RuleCheck {
   allowsRow(row: number, right: number): boolean {
     const { grants } = this;
     if (grants === null) return true;
-    const spot = this.store.rulePlaces?.get(row) ?? -1;
-    return (this.noted(grants.atSpot(spot < 0 ? this.spotOf(row, grants) : spot)) & right) !== 0;
+    const matchKey = this.store.ruleMatchCache?.get(row) ?? -1;
+    return (this.trackHidden(grants.atMatchKey(matchKey < 0 ? this.matchKeyOf(row, grants) : matchKey)) & right) !== 0;
   }
 
-  private spotOf(row: number, grants: Grants): number {
+  private matchKeyOf(row: number, grants: Grants): number {
     const { columns, arena } = this.store;
     const pathRef = columns.get(row, Field.pathRef) >>> 0;
     const start = arena.offsetOf(pathRef);
-    const spot = grants.spotOf(arena.bytesOf(pathRef), start, start + columns.get(row, Field.pathLength));
-    this.store.rulePlaces?.set(row, spot);
-    return spot;
+    const matchKey = grants.matchKeyOf(arena.bytesOf(pathRef), start, start + columns.get(row, Field.pathLength));
+    this.store.ruleMatchCache?.set(row, matchKey);
+    return matchKey;
   }
 
   /** Starts iterating over siblings. Returns `child` or the next visible sibling, or 0. The parent must have been checked first. */
   firstVisible(child: number): number {
-    this.ways = null;
+    this.remainingVisible = null;
     return this.visibleFrom(child);
   }
 
@@ -87,21 +87,21 @@ export class RuleCheck {
     for (; this.mayHide && row !== 0 && !this.allowsRow(row, VISIBLE); row = columns.get(row, Field.nextSibling)) {
       // Under a readable parent, each hidden child has its own rule. Under an unreadable parent, millions of children may be hidden.
       const parent = columns.get(row, Field.parent);
-      if (!this.allowsRow(parent, Right.read)) return this.wayAfter(parent, row);
+      if (!this.allowsRow(parent, Right.read)) return this.nextVisibleByRules(parent, row);
       this.steps += 1;
     }
     return row;
   }
 
   /** Finds the next visible sibling after a hidden one from the rules, without scanning the siblings. */
-  private wayAfter(parent: number, hidden: number): number {
+  private nextVisibleByRules(parent: number, hidden: number): number {
     const { columns } = this.store;
     const byAge = (one: number, other: number): number =>
       columns.getNumber(one, NumberField.czxid) - columns.getNumber(other, NumberField.czxid) ||
       columns.get(one, Field.createOrdinal) - columns.get(other, Field.createOrdinal);
-    this.ways ??= this.rowsOf(this.exceptionsBelow(parent, false)).sort(byAge);
-    let next = this.ways.at(-1);
-    for (; next !== undefined && byAge(next, hidden) > 0; next = this.ways.at(-1)) this.ways.pop();
+    this.remainingVisible ??= this.rowsOf(this.exceptionsBelow(parent, false)).sort(byAge);
+    let next = this.remainingVisible.at(-1);
+    for (; next !== undefined && byAge(next, hidden) > 0; next = this.remainingVisible.at(-1)) this.remainingVisible.pop();
     return next ?? 0;
   }
 
@@ -115,14 +115,14 @@ export class RuleCheck {
   /** Returns null if the Stat needs no masking. That depends only on the rules, not on which hidden children exist. */
   statMask(row: number): StatMask | null {
     const { columns } = this.store;
-    const isRead = this.allowsRow(row, Right.read);
+    const isReadable = this.allowsRow(row, Right.read);
     const exceptions = this.exceptionsBelow(row, false);
-    if (isRead && exceptions.length === 0) return null;
+    if (isReadable && exceptions.length === 0) return null;
     const rows = this.rowsOf(exceptions);
-    if (!isRead) return { isRead, childCount: rows.length, pzxid: 0 };
+    if (!isReadable) return { isReadable, childCount: rows.length, pzxid: 0 };
     const newest = this.visibleFrom(columns.get(row, Field.firstChild));
     return {
-      isRead,
+      isReadable,
       childCount: columns.get(row, Field.childCount) - rows.length,
       pzxid: columns.getNumber(newest || row, NumberField.czxid),
     };
@@ -131,7 +131,7 @@ export class RuleCheck {
   private exceptionsBelow(row: number, deep: boolean): string[] {
     const path = this.store.pathOf(row);
     const paths = this.grants?.exceptionsBelow(path, 0, path.length, deep) ?? [];
-    this.steps += (this.grants?.visited ?? 0) + STEPS_OF_A_LOOKUP * paths.length;
+    this.steps += (this.grants?.visited ?? 0) + STEPS_PER_LOOKUP * paths.length;
     return paths;
   }
 

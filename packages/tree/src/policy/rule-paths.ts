@@ -5,7 +5,7 @@ const SLASH = 0x2f;
 const Node = { byte: 0, firstChild: 1, nextSibling: 2, pathIndex: 3, words: 4 } as const;
 
 /** A path named by a rule, or an ancestor of such a path. */
-export interface Place {
+export interface RulePath {
   readonly path: string;
   /** Index of the parent, always lower than this path's index. The root, 0, is its own parent. */
   readonly parent: number;
@@ -14,7 +14,7 @@ export interface Place {
 
 /** A byte trie of all rule paths. A lookup needs no string or hash, regardless of the number of rules. */
 export class RulePaths {
-  readonly places: Place[] = [{ path: '/', parent: 0, children: [] }];
+  readonly entries: RulePath[] = [{ path: '/', parent: 0, children: [] }];
   /** True if the last `find` matched a rule path exactly rather than as an ancestor. */
   isExact = false;
   private readonly numbers = new Map([['/', 0]]);
@@ -26,8 +26,8 @@ export class RulePaths {
     const known = this.numbers.get(path);
     if (known !== undefined) return known;
     const parent = this.add(path.slice(0, Math.max(1, path.lastIndexOf('/'))));
-    const number = this.places.push({ path, parent, children: [] }) - 1;
-    this.places[parent]?.children.push(number);
+    const number = this.entries.push({ path, parent, children: [] }) - 1;
+    this.entries[parent]?.children.push(number);
     this.numbers.set(path, number);
     let node = 0;
     for (const byte of utf8Bytes(path.slice(1))) node = this.childOf(node, byte) || this.addChild(node, byte);
@@ -38,18 +38,18 @@ export class RulePaths {
   /** Returns the index of the deepest rule path that is bytes[start, end) or one of its ancestors. */
   find(bytes: Uint8Array, start: number, end: number): number {
     const { nodes } = this;
-    let place = 0;
+    let pathIndex = 0;
     let node = 0;
     this.isExact = false;
     for (let at = start + 1; at < end; at += 1) {
       const byte = bytes[at] ?? 0;
-      if (byte === SLASH) place = nodes[node + Node.pathIndex] || place;
+      if (byte === SLASH) pathIndex = nodes[node + Node.pathIndex] || pathIndex;
       node = this.childOf(node, byte);
-      if (node === 0) return place;
+      if (node === 0) return pathIndex;
     }
     const own = nodes[node + Node.pathIndex] ?? 0;
     this.isExact = own !== 0 || node === 0;
-    return own || place;
+    return own || pathIndex;
   }
 
   private childOf(node: number, byte: number): number {

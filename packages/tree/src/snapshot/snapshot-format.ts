@@ -32,7 +32,7 @@ export function isKnownFormat(format: number): boolean {
 /**
  * The snapshot has an unsupported format. Every format starts with the header type and the format number, so any version can detect this.
  */
-export class OtherSnapshotFormat extends Error {
+export class UnsupportedSnapshotFormatError extends Error {
   constructor(readonly format: number) {
     super(`the snapshot has format ${format}, but this version of Grove reads only formats ${SnapshotFormat.first} to ${SnapshotFormat.clockOffset}`);
   }
@@ -45,12 +45,12 @@ export const RecordType = { header: 1, history: 2, session: 3, znode: 4, end: 5,
  * Returns an error if a snapshot's first chunk declares an unsupported format. Returns null if the format is supported or cannot be
  * determined.
  */
-export function otherFormatOf(firstChunk: Uint8Array): OtherSnapshotFormat | null {
+export function checkSnapshotFormat(firstChunk: Uint8Array): UnsupportedSnapshotFormatError | null {
   const reader = new RecordReader(firstChunk);
   try {
     if (reader.byte() !== RecordType.header) return null;
     const format = reader.varint();
-    return isKnownFormat(format) ? null : new OtherSnapshotFormat(format);
+    return isKnownFormat(format) ? null : new UnsupportedSnapshotFormatError(format);
   } catch {
     return null;
   }
@@ -69,7 +69,7 @@ export interface SnapshotSummary {
 /** Reads the summary that follows the header's type byte. Throws UnsupportedSnapshotFormatError. */
 export function readSummary(reader: RecordReader): SnapshotSummary {
   const format = reader.varint();
-  if (!isKnownFormat(format)) throw new OtherSnapshotFormat(format);
+  if (!isKnownFormat(format)) throw new UnsupportedSnapshotFormatError(format);
   return {
     format,
     zxid: reader.varint(),

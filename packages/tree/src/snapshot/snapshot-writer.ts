@@ -75,7 +75,7 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
     this.sessions = state.sessions.values();
     this.rowLimit = state.store.columns.rowLimit;
     this.aclLimit = state.store.acls.limit;
-    state.store.acls.keep();
+    state.store.acls.pin();
     this.header = this.encodeHeader();
   }
 
@@ -284,7 +284,7 @@ export class SnapshotWriter implements SnapshotCursor, RowSaver, SessionSaver {
     this.sealedAside.length = 0;
     this.sealedAsideBytes = 0;
     this.aside.length = 0;
-    this.state.store.acls.letGo();
+    this.state.store.acls.unpin();
     this.ended();
   }
 

@@ -101,8 +101,8 @@ function auditZnodes(state: TreeState, sum: DigestSum, hasher: ItemHasher): numb
     sum.add(hasher.low, hasher.high);
   }
   for (let acl = 1; acl < acls.limit; acl += 1) {
-    if (acls.users(acl) !== (users.get(acl) ?? 0)) {
-      throw new Error(`found ${users.get(acl) ?? 0} references to ACL ${acl}, but the stored count is ${acls.users(acl)}`);
+    if (acls.refCount(acl) !== (users.get(acl) ?? 0)) {
+      throw new Error(`found ${users.get(acl) ?? 0} references to ACL ${acl}, but the stored count is ${acls.refCount(acl)}`);
     }
   }
   state.quotas.audit(rows);

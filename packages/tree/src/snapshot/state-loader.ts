@@ -67,7 +67,7 @@ export class StateLoader {
   constructor(protected readonly options: TreeOptions) {
     this.state = new TreeState(options, true);
     // Retain unreferenced ACLs. With a small history limit, history records may be evicted before the znodes that share their ACLs arrive.
-    this.state.store.acls.keep();
+    this.state.store.acls.pin();
     for (const path of RESERVED_PATHS) {
       const bytes = utf8Bytes(path);
       this.scan.scan(bytes, 0, bytes.length, false);
@@ -154,7 +154,7 @@ export class StateLoader {
     if (header === null || !this.ended) {
       throw new Error('the snapshot is incomplete');
     }
-    this.tellParent();
+    this.flushParentCounts();
     expectEqual('zxid', zxid, header.zxid);
     expectEqual('znodes', header.znodes, state.store.znodeCount);
     expectEqual('sessions', header.sessions, state.sessions.size);
@@ -278,7 +278,7 @@ export class StateLoader {
         throw new Error(`znode ${readUtf8(reader.bytes, pathStart, pathEnd)} is in the snapshot twice`);
       }
       // This row may be `lastParent` or its ancestor. Flush the pending counts before linking it, so that its parent gets the full totals.
-      this.tellParent();
+      this.flushParentCounts();
     }
     this.placeholders -= 1;
     reader.blob();
@@ -351,7 +351,7 @@ export class StateLoader {
       parent = this.addPlaceholder(arena.store(bytes, pathStart, parentEnd), parentEnd - pathStart, this.parentScan);
     }
     if (parent !== this.lastParent) {
-      this.tellParent();
+      this.flushParentCounts();
       this.lastParent = parent;
     }
   }
@@ -378,7 +378,7 @@ export class StateLoader {
   }
 
   /** Adds the pending counts to `lastParent` and its ancestors. Must be called before any of those rows is linked itself. */
-  private tellParent(): void {
+  private flushParentCounts(): void {
     if (this.newChildren === 0) {
       return;
     }

@@ -1,6 +1,6 @@
 import type { ByteArena } from '../memory/byte-arena';
 import { finalMix } from '../memory/final-mix';
-import { notThere } from '../memory/not-there';
+import { invalidReference } from '../memory/not-there';
 import { readUtf8 } from '../memory/utf8';
 import { parseAnyIdentity, type AclIdentity } from './identity';
 
@@ -80,15 +80,15 @@ export class AclTable {
     if (ref === 0) {
       return;
     }
-    const users = this.get(ref, Word.users) - 1;
-    this.set(ref, Word.users, users);
-    if (users === 0) {
+    const refCount = this.get(ref, Word.users) - 1;
+    this.set(ref, Word.users, refCount);
+    if (refCount === 0) {
       if (this.kept === null) {
         this.drop(ref);
       } else {
         this.kept.push(ref);
       }
-    } else if (users < 0) {
+    } else if (refCount < 0) {
       throw new RangeError(`ACL ${ref} was released more often than it was retained`);
     }
   }
@@ -110,7 +110,7 @@ export class AclTable {
     return hashOf(this.arena.bytesOf(bytesRef), start, start + this.get(ref, Word.length));
   }
 
-  users(ref: number): number {
+  refCount(ref: number): number {
     return ref > 0 && ref < this.limit ? this.get(ref, Word.users) : 0;
   }
 
@@ -152,11 +152,11 @@ export class AclTable {
   }
 
   /** Retains unreferenced ACLs until `unpin`, so that a snapshot can read them. */
-  keep(): void {
+  pin(): void {
     this.kept ??= [];
   }
 
-  letGo(): void {
+  unpin(): void {
     const kept = this.kept ?? [];
     this.kept = null;
     for (const ref of kept) {
@@ -284,7 +284,7 @@ export class AclTable {
   private setHead(bucket: number, ref: number): void {
     const chunk = this.heads[bucket >>> CHUNK_BITS];
     if (chunk === undefined) {
-      throw notThere('bucket', bucket);
+      throw invalidReference('bucket', bucket);
     }
     chunk[bucket & CHUNK_MASK] = ref;
   }
@@ -292,7 +292,7 @@ export class AclTable {
   private get(ref: number, word: number): number {
     const value = this.chunks[ref >>> CHUNK_BITS]?.[(ref & CHUNK_MASK) * STRIDE + word];
     if (value === undefined) {
-      throw notThere('ACL', ref);
+      throw invalidReference('ACL', ref);
     }
     return value;
   }
@@ -300,7 +300,7 @@ export class AclTable {
   private set(ref: number, word: number, value: number): void {
     const chunk = this.chunks[ref >>> CHUNK_BITS];
     if (chunk === undefined) {
-      throw notThere('ACL', ref);
+      throw invalidReference('ACL', ref);
     }
     chunk[(ref & CHUNK_MASK) * STRIDE + word] = value;
   }

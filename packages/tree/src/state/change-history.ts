@@ -1,5 +1,5 @@
 import { copyBytes } from '../memory/byte-arena';
-import { notThere } from '../memory/not-there';
+import { invalidReference } from '../memory/not-there';
 import { readUtf8 } from '../memory/utf8';
 import type { ChangeKind, ChangeRecord, HistoryApi } from '../types';
 import type { AclTable } from './acl-table';
@@ -202,14 +202,14 @@ export class ChangeHistory implements HistoryApi {
     }
     let bytes = 0;
     for (const [acl, use] of uses) {
-      if (use.count === this.acls.users(acl)) bytes += this.acls.length(acl);
+      if (use.count === this.acls.refCount(acl)) bytes += this.acls.length(acl);
       if (bytes > maxAclBytes) return use.lastPosition + 1;
     }
     return this.oldestPosition;
   }
 
   /** Drops all records. The history restarts at `firstZxid`. */
-  forgetAll(firstZxid: number): void {
+  clear(firstZxid: number): void {
     while (this.oldestPosition < this.nextPosition) this.dropOldest();
     this.firstZxid = firstZxid;
   }
@@ -235,7 +235,7 @@ export class ChangeHistory implements HistoryApi {
 
   private dropOldest(): void {
     const segment = this.segments[0];
-    if (segment === undefined) throw notThere('history position', this.oldestPosition);
+    if (segment === undefined) throw invalidReference('history position', this.oldestPosition);
     const index = this.oldestPosition - segment.firstPosition;
     this.heldBytes -= RECORD_BYTES + segment.pathEnd(index) - segment.pathStart(index);
     this.firstZxid = (segment.zxids[index] ?? 0) + 1;
@@ -261,7 +261,7 @@ export class ChangeHistory implements HistoryApi {
     }
     const found = this.segments[low];
     if (found === undefined || position < this.oldestPosition || position >= this.nextPosition) {
-      throw notThere('history position', position);
+      throw invalidReference('history position', position);
     }
     return found;
   }

@@ -32,7 +32,7 @@ test('compaction frees fragmented space for any length, during writes and a snap
   const after = tree.memory();
   expect(after.heldBytes).toBeLessThan(after.liveBytes + 16 * MIB);
   expect(tree.recomputeDigest()).toBe(tree.digest());
-  expect(tree.valueNow('/n6')?.data).toEqual(dataOf(6));
+  expect(tree.currentValue('/n6')?.data).toEqual(dataOf(6));
   expect(loadSnapshot(cursor, chunks, LIMITS, 64 * 1024).digest()).toBe(atSnapshot);
 }, 60_000);
 

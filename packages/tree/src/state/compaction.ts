@@ -25,7 +25,7 @@ export class Compaction {
     if (this.row === 0) {
       const { usedBytes } = arena;
       const freeBytes = arena.reservedBytes - arena.pooledBytes - usedBytes;
-      if (freeBytes < FREE_BYTES_MIN || freeBytes < usedBytes * FREE_SHARE_MIN || !arena.beginMoving()) return;
+      if (freeBytes < FREE_BYTES_MIN || freeBytes < usedBytes * FREE_SHARE_MIN || !arena.beginCompaction()) return;
       this.row = 1;
     }
     const end = Math.min(columns.rowLimit, this.row + ROWS_PER_STEP);
@@ -35,7 +35,7 @@ export class Compaction {
     }
     if (this.row < columns.rowLimit) return;
     this.row = 0;
-    arena.endMoving();
+    arena.endCompaction();
   }
 
   private move(refField: number, lengthField: number): number {
@@ -44,7 +44,7 @@ export class Compaction {
     const base = columns.base(this.row);
     const reference = (words[base + refField] ?? 0) >>> 0;
     const length = words[base + lengthField] ?? 0;
-    const moved = arena.moved(reference, length);
+    const moved = arena.relocate(reference, length);
     if (moved === reference) return 0;
     words[base + refField] = moved;
     return length;

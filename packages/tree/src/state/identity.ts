@@ -76,7 +76,7 @@ export function isSuper(identity: string): boolean {
  * Returns the caller's authenticated names, to which `auth` in an ACL expands. Addresses and groups are excluded. A certificate is named by
  * its subject, as in ZooKeeper, or by its SPIFFE ID if it has no subject.
  */
-export function provedNames(identities: readonly string[]): string[] {
+export function authenticatedNames(identities: readonly string[]): string[] {
   const names: string[] = [];
   for (const identity of identities) {
     if (identity.startsWith('digest:') || identity.startsWith('x509:')) names.push(identity);

@@ -33,6 +33,6 @@ function isToken(identity: string): boolean {
 }
 
 /** Removes the token login from `identities` if `newer` contains one. A session has at most one token. */
-export function withoutReplaced(identities: readonly string[], newer: readonly string[]): readonly string[] {
+export function withoutReplacedToken(identities: readonly string[], newer: readonly string[]): readonly string[] {
   return newer.some(isToken) ? identities.filter((identity) => !isToken(identity)) : identities;
 }

@@ -12,9 +12,9 @@ const REQUEST_ID_BYTES = 150;
 const ACL_BYTES = 100;
 
 /** Estimates the tree's memory usage. `valueBytes` is the size of the value ring. */
-export function memoryOf({ store, sessions, requestIds, history }: TreeState, valueBytes: number): TreeMemory {
+export function estimateMemory({ store, sessions, requestIds, history }: TreeState, valueBytes: number): TreeMemory {
   const { columns, arena, index, acls } = store;
-  const besides =
+  const overheadBytes =
     index.reservedBytes +
     sessions.size * SESSION_BYTES +
     sessions.storedAnswers.bytes * ANSWERS_FACTOR +
@@ -24,8 +24,8 @@ export function memoryOf({ store, sessions, requestIds, history }: TreeState, va
     history.heldBytes +
     valueBytes;
   return {
-    liveBytes: store.znodeCount * ROW_BYTES + arena.usedBytes + besides,
-    heldBytes: columns.reservedBytes + arena.reservedBytes - arena.pooledBytes + besides,
+    liveBytes: store.znodeCount * ROW_BYTES + arena.usedBytes + overheadBytes,
+    heldBytes: columns.reservedBytes + arena.reservedBytes - arena.pooledBytes + overheadBytes,
     largeValuesLeft: arena.slabsLeft,
     historyBytes: history.heldBytes,
     valueBytes,

@@ -13,7 +13,7 @@ import {
   type QuotaZnode,
 } from './quota-znodes';
 import type { UndoLog } from './undo-log';
-import type { RowFollower, ZnodeStore } from './znode-store';
+import type { RowObserver, ZnodeStore } from './znode-store';
 
 /** Maximum number of quotas. */
 export const QUOTAS_MAX = 10_000;
@@ -24,8 +24,8 @@ const HASH_BASIS = 0x811c9dc5 | 0;
 const HASH_FACTOR = 0x01000193;
 /** Duplicated from tree-state.ts, which imports this file. */
 const ROOT_ROW = 1;
-const SERVERS_OWN_ROW = 2;
-const SERVERS_OWN = utf8Bytes('/zookeeper');
+const SYSTEM_ROW = 2;
+const SYSTEM_PATH = utf8Bytes('/zookeeper');
 
 /** A path with its PathIndex hash. */
 interface IndexedPath {
@@ -48,7 +48,7 @@ export interface QuotaEntry {
  * Usage comes from the descendant counts in each row, so setting a quota does not scan its subtree. Usage is written to the stats znodes
  * after each log entry.
  */
-export class QuotaTable implements RowFollower {
+export class QuotaTable implements RowObserver {
   private readonly byPath = new Map<string, QuotaEntry>();
   /** Quotas by path hash. The quota on `/` is in `root` instead. */
   private readonly byHash = new Map<number, QuotaEntry[]>();
@@ -56,7 +56,7 @@ export class QuotaTable implements RowFollower {
   private readonly paths = new QuotaPaths();
   private readonly scan = new PathScan();
   /** Quotas whose stats znodes may be stale. */
-  private readonly unsettled = new Set<QuotaEntry>();
+  private readonly staleStats = new Set<QuotaEntry>();
   /** If true, hard limits do not reject the current entry. */
   warnsOnly = false;
 
@@ -76,7 +76,7 @@ export class QuotaTable implements RowFollower {
   }
 
   /** Returns the reason why a quota cannot be added on this path, or '' if it can be added or already exists. */
-  faultOf(path: string): string {
+  validateNewQuota(path: string): string {
     if (this.byPath.has(path)) {
       return '';
     }
@@ -90,17 +90,17 @@ export class QuotaTable implements RowFollower {
    * Returns the reason why the path [start, end) cannot be created along with its missing parents between `existingEnd` and `parentEnd`, or
    * '' if it can. A limits znode cannot be created implicitly as a parent, because that could nest quotas.
    */
-  creationFault(path: Uint8Array, start: number, end: number, parentEnd: number, existingEnd: number): string {
+  validateCreation(path: Uint8Array, start: number, end: number, parentEnd: number, existingEnd: number): string {
     for (let at = existingEnd + 1; at <= parentEnd; at += 1) {
       if ((at === parentEnd || path[at] === SLASH) && quotaZnodeOf(path, start, at)?.what === 'limits') {
         return 'limits of a quota are no parents to be made on the way';
       }
     }
     const znode = quotaZnodeOf(path, start, end);
-    return znode?.what === 'limits' ? this.faultOf(znode.path) : '';
+    return znode?.what === 'limits' ? this.validateNewQuota(znode.path) : '';
   }
 
-  rowChanged(row: number, isThere: boolean): void {
+  rowChanged(row: number, exists: boolean): void {
     const { columns, arena } = this.store;
     const length = columns.get(row, Field.pathLength);
     if (this.byPath.size === 0 && length < QUOTA_ZNODE_PATH_BYTES_MIN) {
@@ -111,11 +111,11 @@ export class QuotaTable implements RowFollower {
     const bytes = arena.bytesOf(pathRef);
     const znode = quotaZnodeOf(bytes, start, start + length);
     if (znode !== null) {
-      this.quotaZnodeChanged(znode, row, isThere);
+      this.quotaZnodeChanged(znode, row, exists);
     } else if (this.byPath.size !== 0) {
       const entry = this.covering(bytes, start, start + length);
       if (entry !== null) {
-        this.unsettled.add(entry);
+        this.staleStats.add(entry);
       }
     }
   }
@@ -132,14 +132,14 @@ export class QuotaTable implements RowFollower {
     const row = this.rowOf(entry.root);
     const { columns } = this.store;
     const count = row === 0 ? 0 : 1 + columns.get(row, Field.descendants);
-    return row === ROOT_ROW ? count - 1 - columns.get(SERVERS_OWN_ROW, Field.descendants) : count;
+    return row === ROOT_ROW ? count - 1 - columns.get(SYSTEM_ROW, Field.descendants) : count;
   }
 
   /** Returns the total data size of the quota's subtree. */
   bytesOf(entry: QuotaEntry): number {
     const row = this.rowOf(entry.root);
     const bytes = row === 0 ? 0 : this.bytesFrom(row);
-    return row === ROOT_ROW ? bytes - this.bytesFrom(SERVERS_OWN_ROW) : bytes;
+    return row === ROOT_ROW ? bytes - this.bytesFrom(SYSTEM_ROW) : bytes;
   }
 
   /**
@@ -180,7 +180,7 @@ export class QuotaTable implements RowFollower {
     const znode = this.quotaZnodeIn(row);
     if (znode?.what === 'limits') {
       this.add(znode.path, this.limitsIn(row));
-      this.unsettled.clear();
+      this.staleStats.clear();
     }
   }
 
@@ -207,11 +207,11 @@ export class QuotaTable implements RowFollower {
    * Writes the current usage to the existing stats znodes. As in ZooKeeper, this changes no version or timestamp and triggers no watch.
    * Pass `undo` during a multi.
    */
-  settle(undo: UndoLog | null = null): void {
-    if (this.unsettled.size === 0) {
+  flushStats(undo: UndoLog | null = null): void {
+    if (this.staleStats.size === 0) {
       return;
     }
-    for (const entry of this.unsettled) {
+    for (const entry of this.staleStats) {
       const row = this.rowOf(entry.stats);
       const text = row === 0 ? NO_BYTES : utf8Bytes(this.statsTextOf(entry));
       if (row !== 0 && !this.store.holdsData(row, text)) {
@@ -219,7 +219,7 @@ export class QuotaTable implements RowFollower {
         this.store.rewriteData(row, text, undo !== null);
       }
     }
-    this.unsettled.clear();
+    this.staleStats.clear();
   }
 
   statsTextOf(entry: QuotaEntry): string {
@@ -246,13 +246,13 @@ export class QuotaTable implements RowFollower {
     }
   }
 
-  private quotaZnodeChanged({ what, path }: QuotaZnode, row: number, isThere: boolean): void {
+  private quotaZnodeChanged({ what, path }: QuotaZnode, row: number, exists: boolean): void {
     const known = this.byPath.get(path);
     if (what === 'stats') {
-      if (known !== undefined && isThere) {
-        this.unsettled.add(known);
+      if (known !== undefined && exists) {
+        this.staleStats.add(known);
       }
-    } else if (!isThere) {
+    } else if (!exists) {
       this.remove(path);
     } else if (known !== undefined) {
       known.limits = this.limitsIn(row);
@@ -264,7 +264,7 @@ export class QuotaTable implements RowFollower {
   private add(path: string, limits: QuotaLimits): void {
     const root = this.indexed(path);
     const entry: QuotaEntry = { path, root, stats: this.indexed(statsZnodePath(path)), limits };
-    this.unsettled.add(entry);
+    this.staleStats.add(entry);
     this.byPath.set(path, entry);
     this.paths.add(path);
     if (path === '/') {
@@ -287,7 +287,7 @@ export class QuotaTable implements RowFollower {
     }
     this.byPath.delete(path);
     this.paths.remove(path);
-    this.unsettled.delete(entry);
+    this.staleStats.delete(entry);
     if (entry === this.root) {
       this.root = null;
       return;
@@ -326,14 +326,14 @@ export class QuotaTable implements RowFollower {
   /** Returns the quota on the path or on one of its ancestors. */
   private covering(path: Uint8Array, start: number, end: number): QuotaEntry | null {
     if (this.root !== null) {
-      return isServersOwn(path, start, end) ? null : this.root;
+      return isSystemPath(path, start, end) ? null : this.root;
     }
     let hash = HASH_BASIS;
     for (let i = start; i <= end; i += 1) {
       const byte = i === end ? SLASH : (path[i] ?? 0);
       if (byte === SLASH && i > start) {
         for (const entry of this.byHash.get(hash) ?? []) {
-          if (entry.root.bytes.length === i - start && standsAt(entry.root.bytes, path, start)) {
+          if (entry.root.bytes.length === i - start && matchesAt(entry.root.bytes, path, start)) {
             return entry;
           }
         }
@@ -363,12 +363,12 @@ export class QuotaTable implements RowFollower {
 const NO_BYTES = new Uint8Array(0);
 
 /** Returns true for /zookeeper and its descendants. */
-function isServersOwn(path: Uint8Array, start: number, end: number): boolean {
-  const length = SERVERS_OWN.length;
-  return end - start >= length && standsAt(SERVERS_OWN, path, start) && (end - start === length || path[start + length] === SLASH);
+function isSystemPath(path: Uint8Array, start: number, end: number): boolean {
+  const length = SYSTEM_PATH.length;
+  return end - start >= length && matchesAt(SYSTEM_PATH, path, start) && (end - start === length || path[start + length] === SLASH);
 }
 
-function standsAt(part: Uint8Array, path: Uint8Array, start: number): boolean {
+function matchesAt(part: Uint8Array, path: Uint8Array, start: number): boolean {
   for (let at = 0; at < part.length; at += 1) {
     if (part[at] !== path[start + at]) return false;
   }

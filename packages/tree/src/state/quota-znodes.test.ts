@@ -27,7 +27,7 @@ const removeQuota = (path: string): Operation => ({ type: 'removeQuota', path })
 const hard = (count: number): string => `count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=${count}`;
 
 /** Returns a tree with /a, one child and 5 bytes of data. */
-function planted(): TreeDriver {
+function populatedTree(): TreeDriver {
   const driver = new TreeDriver();
   for (const operation of [create('/a'), create('/a/b', '12345')]) expect(driver.write(operation).code).toBe(0);
   return driver;
@@ -87,7 +87,7 @@ test.each([
 
 describe('quota znodes', () => {
   it('set, change and remove the quota in the same entry that creates, changes or deletes them', () => {
-    const driver = planted();
+    const driver = populatedTree();
     driver.write(withParents(LIMITS, hard(2)));
     expect(quotas(driver)).toEqual([['/a', 2, 2]]);
     expect(driver.write(create('/a/c')).code).toBe(ErrorCode.QUOTAEXCEEDED);
@@ -101,7 +101,7 @@ describe('quota znodes', () => {
   });
 
   it("restore client-written stats data if the multi that created the limits fails after a read", () => {
-    const driver = planted();
+    const driver = populatedTree();
     driver.write(withParents(STATS, 'my own'));
     const failed = multi(create(LIMITS, hard(9)), { type: 'getData', path: STATS }, remove('/none'));
     expect(driver.write(failed).code).toBe(ErrorCode.NONODE);
@@ -113,7 +113,7 @@ describe('quota znodes', () => {
   });
 
   it('are ordinary znodes if their path exceeds 4,096 bytes, which is cheap to check', () => {
-    const driver = planted();
+    const driver = populatedTree();
     const long = `/zookeeper/quota/${'x'.repeat(300_000)}${'/zookeeper_stats'.repeat(99)}/y`;
     const startMs = performance.now();
     expect(driver.write(withParents(long)).code).toBe(0);
@@ -128,7 +128,7 @@ describe('quota znodes', () => {
   });
 
   it('do not change the quota if the write fails', () => {
-    const driver = planted();
+    const driver = populatedTree();
     driver.write(withParents(LIMITS, hard(2)));
     expect(driver.write(setData(LIMITS, hard(9), 7)).code).toBe(ErrorCode.BADVERSION);
     expect(driver.write(create(LIMITS, hard(9))).code).toBe(ErrorCode.NODEEXISTS);
@@ -137,7 +137,7 @@ describe('quota znodes', () => {
   });
 
   it('take effect for later parts of a multi and are rolled back with it', () => {
-    const driver = planted();
+    const driver = populatedTree();
     expect(driver.write(multi(withParents(LIMITS, hard(3)), create('/a/c'), create('/a/d'))).code).toBe(ErrorCode.QUOTAEXCEEDED);
     expect(quotas(driver)).toEqual([]);
     expect(driver.write(multi(withParents(LIMITS, hard(3)), create('/a/c'))).code).toBe(0);
@@ -159,7 +159,7 @@ describe('quota znodes', () => {
   });
 
   it('remove the quota when deleted with a subtree, with a session or by TTL', () => {
-    const driver = planted();
+    const driver = populatedTree();
     const sessionId = driver.open();
     driver.write(withParents(LIMITS, hard(2)));
     driver.write(remove('/zookeeper/quota/a', true));
@@ -178,7 +178,7 @@ describe('quota znodes', () => {
   });
 
   it('keep the stats data current without changing a version or timestamp or triggering a watch', () => {
-    const driver = planted();
+    const driver = populatedTree();
     driver.write(withParents(LIMITS, hard(9)));
     driver.write(create(STATS, 'count=0,bytes=0'));
     expect(textOf(driver, STATS)).toBe('count=2,bytes=5');
@@ -209,7 +209,7 @@ describe('quota znodes', () => {
   });
 
   it('cannot be created above or below another quota, or as an implicit parent', () => {
-    const driver = planted();
+    const driver = populatedTree();
     driver.write(withParents('/zookeeper/quota/a/b/zookeeper_limits', hard(9)));
     const limitsOn = (path: string): string => `/zookeeper/quota${path}/zookeeper_limits`;
     for (const path of [limitsOn('/a'), limitsOn('/a/b/c'), limitsOn(''), `${limitsOn('/x')}/y`, `${limitsOn('/x')}/y/zookeeper_limits`]) {
@@ -222,7 +222,7 @@ describe('quota znodes', () => {
   });
 
   it('may exist before their subtree, and have no effect for paths under /zookeeper', () => {
-    const driver = planted();
+    const driver = populatedTree();
     expect(driver.write(withParents('/zookeeper/quota/later/zookeeper_limits', hard(1))).code).toBe(0);
     expect(driver.write(withParents('/zookeeper/quota/zookeeper/quota/zookeeper_limits', hard(1))).code).toBe(0);
     expect(quotas(driver)).toEqual([['/later', 1, 0]]);
@@ -233,7 +233,7 @@ describe('quota znodes', () => {
 
 describe('setQuota and removeQuota', () => {
   it('create, change and delete the same quota znodes as direct writes', () => {
-    const driver = planted();
+    const driver = populatedTree();
     const before = driver.tree.znodeCount;
     expect(driver.write(setQuota('/a/b', { countHard: 3, bytesSoft: 7 })).code).toBe(0);
     const [limits, stats] = ['/zookeeper/quota/a/b/zookeeper_limits', '/zookeeper/quota/a/b/zookeeper_stats'];
@@ -261,7 +261,7 @@ describe('setQuota and removeQuota', () => {
   });
 
   it('leave znodes created by clients in place', () => {
-    const driver = planted();
+    const driver = populatedTree();
     driver.write(setQuota('/a', { countHard: 3 }));
     driver.write(create('/zookeeper/quota/a/mine'));
     driver.write(create(`${LIMITS}/mine`));
@@ -273,7 +273,7 @@ describe('setQuota and removeQuota', () => {
   });
 
   it('are rejected if the quota znodes cannot be created', () => {
-    const driver = planted();
+    const driver = populatedTree();
     const sessionId = driver.open();
     driver.write(create('/zookeeper/quota/a', '', { kind: 'ephemeral' }), { sessionId });
     expect(driver.write(setQuota('/a', { countHard: 3 })).code).toBe(ErrorCode.BADARGUMENTS);
@@ -288,7 +288,7 @@ describe('setQuota and removeQuota', () => {
   });
 
   it('create znodes with the ACL of /zookeeper/quota, and need no permission on its descendants', () => {
-    const driver = planted();
+    const driver = populatedTree();
     const acl = [{ rights: 16 + 4, identity: { scheme: 'world', id: 'anyone' } }];
     driver.write({ type: 'setAcl', path: '/zookeeper/quota', acl, aversion: null });
     expect(driver.write(setQuota('/a', { countHard: 3 })).code).toBe(0);

@@ -8,7 +8,7 @@ import { readUtf8, utf8Bytes } from '../memory/utf8';
 
 export const QUOTA_ROOT = '/zookeeper/quota';
 /** The system subtree. It cannot have a quota and counts towards none. */
-const SERVERS_OWN = '/zookeeper';
+const SYSTEM_PATH = '/zookeeper';
 const LIMITS_NAME = 'zookeeper_limits';
 const STATS_NAME = 'zookeeper_stats';
 const PREFIX = utf8Bytes(`${QUOTA_ROOT}/`);
@@ -61,7 +61,7 @@ export function quotaZnodeOf(bytes: Uint8Array, start: number, end: number): Quo
 }
 
 export function mayHaveQuota(path: string): boolean {
-  return !isWithin(path, SERVERS_OWN);
+  return !isWithin(path, SYSTEM_PATH);
 }
 
 export function limitsZnodePath(path: string): string {

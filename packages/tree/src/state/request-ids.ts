@@ -1,6 +1,6 @@
-import { notThere } from '../memory/not-there';
+import { invalidReference } from '../memory/not-there';
 import { ItemSeed, type DigestSum, type ItemHasher } from './digest';
-import { provedNames } from './identity';
+import { authenticatedNames } from './identity';
 
 /**
  * Stores the responses to unary writes that carry a request ID, which makes retries idempotent. The table is replicated and is part of the
@@ -83,7 +83,7 @@ export class RequestIds {
     const { hasher } = this;
     hasher.begin(ItemSeed.requestId);
     hasher.number(sessionId);
-    for (const identity of provedNames(caller)) {
+    for (const identity of authenticatedNames(caller)) {
       hasher.word(identity.length);
       for (let i = 0; i < identity.length; i += 1) {
         hasher.word(identity.charCodeAt(i));
@@ -222,7 +222,7 @@ export class RequestIds {
     }
     const found = this.segments[low];
     if (found === undefined) {
-      throw notThere('request ID at position', position);
+      throw invalidReference('request ID at position', position);
     }
     return found;
   }

@@ -3,7 +3,7 @@ import type { DigestSum, ItemHasher } from './digest';
 import { ItemSeed } from './digest';
 import { AnswerMemory, StoredAnswers } from './stored-answers';
 
-const NOBODY: readonly string[] = [];
+const NO_IDENTITIES: readonly string[] = [];
 
 /** Size of the SHA-256 hash of a session secret. */
 export const SECRET_HASH_BYTES = 32;
@@ -18,9 +18,9 @@ export class Session implements SessionView {
   ephemeralCount = 0;
   readonly answers: StoredAnswers;
   /** The distinct `scheme:id` identities used for authorization: those of the connection, then those added later. */
-  identities: readonly string[] = NOBODY;
-  connectionIdentities: readonly string[] = NOBODY;
-  addedIdentities: readonly string[] = NOBODY;
+  identities: readonly string[] = NO_IDENTITIES;
+  connectionIdentities: readonly string[] = NO_IDENTITIES;
+  addedIdentities: readonly string[] = NO_IDENTITIES;
   private identitiesLow = 0;
   private identitiesHigh = 0;
 
@@ -52,7 +52,7 @@ export class Session implements SessionView {
     hasher.finish();
     this.secretLow = hasher.low;
     this.secretHigh = hasher.high;
-    this.setIdentities(NOBODY, NOBODY, hasher);
+    this.setIdentities(NO_IDENTITIES, NO_IDENTITIES, hasher);
   }
 
   /** Returns a copy. */
@@ -78,7 +78,7 @@ export class Session implements SessionView {
   /** Replaces the connection's identities and the added identities, which last for the lifetime of the session. */
   setIdentities(connection: readonly string[], added: readonly string[], hasher: ItemHasher): void {
     this.connectionIdentities = connection;
-    this.addedIdentities = added.length === 0 ? NOBODY : added;
+    this.addedIdentities = added.length === 0 ? NO_IDENTITIES : added;
     this.identities = added.length === 0 ? connection : [...new Set([...connection, ...added])];
     hasher.begin(ItemSeed.identities);
     for (const list of [connection, added]) {
@@ -189,7 +189,7 @@ export class SessionTable {
   }
 
   /** Rehashes the changed sessions into the digest. */
-  settleDigest(): void {
+  updateDigest(): void {
     for (const session of this.dirty) {
       if (!session.ended) {
         this.sum.subtract(session.itemLow, session.itemHigh);

@@ -46,7 +46,7 @@ export class AnswerMemory {
     return words;
   }
 
-  giveBack(words: Int32Array): void {
+  release(words: Int32Array): void {
     if (words.length <= SPARE_WORDS_MAX) this.spares.set(words.length, words);
   }
 }
@@ -106,7 +106,7 @@ export class StoredAnswers {
       this.tail = 0;
       this.foundSequence = 0;
       if (this.words.length > KEPT_WORDS_MAX) {
-        this.all.giveBack(this.words);
+        this.all.release(this.words);
         this.words = EMPTY;
       }
     }
@@ -155,7 +155,7 @@ export class StoredAnswers {
       }
       const larger = this.all.take(capacity);
       larger.set(this.words.subarray(this.head, this.tail));
-      this.all.giveBack(this.words);
+      this.all.release(this.words);
       this.words = larger;
     }
     this.head = 0;

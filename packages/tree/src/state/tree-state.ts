@@ -53,7 +53,7 @@ export class TreeState {
     blank = false,
   ) {
     this.history = new ChangeHistory(options.historyMaxBytes, this.store.acls);
-    this.store.follower = this.quotas;
+    this.store.observer = this.quotas;
     if (!blank) {
       this.makeReserved();
     }
@@ -70,7 +70,7 @@ export class TreeState {
   }
 
   digest(): string {
-    this.sessions.settleDigest();
+    this.sessions.updateDigest();
     const hasher = this.hasher;
     hasher.begin(ItemSeed.rest);
     hasher.number(this.featureLevel);

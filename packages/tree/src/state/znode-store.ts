@@ -1,7 +1,7 @@
 import { ByteArena } from '../memory/byte-arena';
 import { PathIndex } from '../memory/path-index';
 import { PathScan } from '../memory/path-scan';
-import type { RowNotes } from '../memory/row-notes';
+import type { RowCache } from '../memory/row-notes';
 import { Field, HASHED_START, NO_DATA_LOW, NumberField, RowKind, STRIDE, ZnodeColumns } from '../memory/znode-columns';
 import { AclTable } from './acl-table';
 import type { DigestSum, ItemHasher } from './digest';
@@ -16,9 +16,9 @@ export interface RowSaver {
 }
 
 /** Observes creations, data changes and deletions of rows, including those caused by a rollback. */
-export interface RowFollower {
+export interface RowObserver {
   /** The row's path and data are readable during the call, even if the row was just deleted. */
-  rowChanged(row: number, isThere: boolean): void;
+  rowChanged(row: number, exists: boolean): void;
   /** The row's data was replaced by data of the same length. */
   dataOverwritten(row: number): void;
 }
@@ -37,10 +37,10 @@ export class ZnodeStore {
   readonly reapable = new ReapableZnodes(this.columns);
   private readonly scan = new PathScan();
   /** Caches each row's match against the access policy's rule paths. Null if there is no policy. */
-  rulePlaces: RowNotes | null = null;
+  ruleMatchCache: RowCache | null = null;
   znodeCount = 0;
   saver: RowSaver | null = null;
-  follower: RowFollower | null = null;
+  observer: RowObserver | null = null;
 
   constructor(
     private readonly sessions: SessionTable,
@@ -166,7 +166,7 @@ export class ZnodeStore {
     this.index.insert(row);
     this.linkChild(row, parent);
     this.countBelow(parent, 1, columns.get(row, Field.dataLength));
-    this.follower?.rowChanged(row, true);
+    this.observer?.rowChanged(row, true);
     const kind = columns.get(row, Field.kind);
     if (kind === RowKind.ephemeral) {
       const session = this.ownerOf(row);
@@ -199,7 +199,7 @@ export class ZnodeStore {
     }
     columns.set(parent, Field.childCount, columns.get(parent, Field.childCount) - 1);
     this.countBelow(parent, -1, -(words[base + Field.dataLength] ?? 0));
-    this.follower?.rowChanged(row, false);
+    this.observer?.rowChanged(row, false);
     const kind = words[base + Field.kind] ?? 0;
     if (kind === RowKind.ephemeral) {
       this.unlinkEphemeral(row);
@@ -228,7 +228,7 @@ export class ZnodeStore {
     }
     columns.set(parent, Field.childCount, columns.get(parent, Field.childCount) + 1);
     this.countBelow(parent, 1, columns.get(row, Field.dataLength));
-    this.follower?.rowChanged(row, true);
+    this.observer?.rowChanged(row, true);
     const kind = columns.get(row, Field.kind);
     if (kind === RowKind.ephemeral) {
       this.relinkEphemeral(row);
@@ -251,18 +251,18 @@ export class ZnodeStore {
     this.arena.free(columns.get(row, Field.pathRef) >>> 0, columns.get(row, Field.pathLength));
     this.arena.free(columns.get(row, Field.dataRef) >>> 0, columns.get(row, Field.dataLength));
     this.acls.release(columns.get(row, Field.acl));
-    this.rulePlaces?.forget(row);
+    this.ruleMatchCache?.forget(row);
     columns.release(row);
   }
 
   /** Must be called after every change to a linked row's data. `bytes` is the change in length. */
   dataChanged(row: number, bytes: number): void {
     if (bytes === 0) {
-      this.follower?.dataOverwritten(row);
+      this.observer?.dataOverwritten(row);
       return;
     }
     this.countBelow(this.columns.get(row, Field.parent), 0, bytes);
-    this.follower?.rowChanged(row, true);
+    this.observer?.rowChanged(row, true);
   }
 
   holdsData(row: number, data: Uint8Array): boolean {

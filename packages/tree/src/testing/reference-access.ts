@@ -17,7 +17,7 @@ export interface ReferenceCaller {
   readonly call: readonly string[];
 }
 
-export const NOBODY: ReferenceCaller = { session: [], call: [] };
+export const ANONYMOUS: ReferenceCaller = { session: [], call: [] };
 
 /** Returns null for an invalid ACL (INVALIDACL). */
 export function expandAcl(acl: readonly Acl[], caller: ReferenceCaller, featureLevel: number): ReferenceAcl | null {
@@ -28,9 +28,9 @@ export function expandAcl(acl: readonly Acl[], caller: ReferenceCaller, featureL
   for (const { rights, identity } of acl) {
     if (rights < (featureLevel >= Feature.emptyRights ? 0 : 1) || rights > RIGHT.all || identity.scheme.includes(':')) return null;
     if (identity.scheme === 'auth') {
-      const proved = [...caller.session, ...caller.call].filter((each) => each.startsWith('digest:') || each.startsWith('x509:'));
-      if (proved.length === 0) return null;
-      for (const each of proved) add(rights, each);
+      const authenticated = [...caller.session, ...caller.call].filter((each) => each.startsWith('digest:') || each.startsWith('x509:'));
+      if (authenticated.length === 0) return null;
+      for (const each of authenticated) add(rights, each);
       continue;
     }
     if (!isWellFormed(identity.scheme, identity.id)) return null;
@@ -44,7 +44,7 @@ export function grants(acl: ReferenceAcl, right: number, caller: ReferenceCaller
   if (own.some((identity) => identity === 'super' || identity.startsWith('super:'))) return true;
   return acl.some(
     (entry) =>
-      (entry.rights & right) !== 0 && (entry.identity === 'world:anyone' || own.some((identity) => stands(entry.identity, identity))),
+      (entry.rights & right) !== 0 && (entry.identity === 'world:anyone' || own.some((identity) => identityMatches(entry.identity, identity))),
   );
 }
 
@@ -65,7 +65,7 @@ function isWellFormed(scheme: string, id: string): boolean {
   return scheme === 'ip' && bitsOf(id) !== null;
 }
 
-function stands(granted: string, identity: string): boolean {
+function identityMatches(granted: string, identity: string): boolean {
   if (!granted.startsWith('ip:') || !identity.startsWith('ip:')) return granted === identity;
   const [block, address] = [bitsOf(granted.slice(3)), bitsOf(identity.slice(3))];
   return block !== null && address !== null && address.startsWith(block);

@@ -3,7 +3,7 @@ import type { CreateOperation, MultiPart, MultiPartResult, NodeKind, Operation, 
 import type { ReadPartSuccess } from '@grove/wire';
 import { Feature } from '../feature-level';
 import { utf8Bytes } from '../memory/utf8';
-import { NOBODY, OPEN_ACL, READ_ONLY_ACL, RIGHT, expandAcl, grants, identityOf, withoutHash } from './reference-access';
+import { ANONYMOUS, OPEN_ACL, READ_ONLY_ACL, RIGHT, expandAcl, grants, identityOf, withoutHash } from './reference-access';
 import type { ReferenceAcl, ReferenceCaller } from './reference-access';
 
 /**
@@ -31,7 +31,7 @@ interface Znode {
   acl: ReferenceAcl;
   readonly owner: number;
   /** Position in the creation order of all znodes. */
-  readonly born: number;
+  readonly creationOrder: number;
   /** Child names. */
   children: Set<string>;
 }
@@ -76,7 +76,7 @@ export interface ReferenceListing {
   /** Newest first. `born` is the position in the creation order of all znodes. */
   readonly children: readonly {
     readonly name: string;
-    readonly born: number;
+    readonly creationOrder: number;
     /** Null if the caller lacks READ on the child. */
     readonly stat: Stat | null;
     /** Encoded like the data of a change record. */
@@ -134,7 +134,7 @@ export class ReferenceTree {
   clockOffsetMs = 0;
   private timeMs = 0;
   private ordinal = 0;
-  private caller: ReferenceCaller = NOBODY;
+  private caller: ReferenceCaller = ANONYMOUS;
   /** During a multi, the original state of each changed path, or null if it did not exist. */
   private before: Map<string, Znode | null> | null = null;
 
@@ -157,7 +157,7 @@ export class ReferenceTree {
         aversion: 0,
         acl: path === CONFIG ? READ_ONLY_ACL : OPEN_ACL,
         owner: 0,
-        born: (this.births += 1),
+        creationOrder: (this.births += 1),
         children: new Set(),
       });
       if (path !== '/') this.znodes.get(parentOf(path))?.children.add(nameOf(path));
@@ -192,7 +192,7 @@ export class ReferenceTree {
   expire(zxid: number, timeMs: number, ids: readonly number[], generations: readonly number[]): void {
     this.begin(zxid, timeMs);
     for (const [n, id] of ids.entries()) if (this.sessions.get(id)?.generation === generations[n]) this.end(id);
-    this.tellUse();
+    this.updateStats();
   }
 
   /** Returns null for a duplicate whose response was already discarded. */
@@ -286,7 +286,7 @@ export class ReferenceTree {
       const readable = this.allows(child, RIGHT.read);
       return {
         name,
-        born: znode?.born ?? 0,
+        born: znode?.creationOrder ?? 0,
         stat: readable ? this.stat(child) : null,
         data: readable && znode !== undefined ? textOf(znode) : '',
       };
@@ -323,8 +323,8 @@ export class ReferenceTree {
 
   /** Returns the child names, newest first. */
   children(path: string): string[] {
-    const born = (name: string): number => this.znodes.get(prefixOf(path) + name)?.born ?? 0;
-    return [...(this.znodes.get(path)?.children ?? [])].sort((a, b) => born(b) - born(a));
+    const creationOrder = (name: string): number => this.znodes.get(prefixOf(path) + name)?.creationOrder ?? 0;
+    return [...(this.znodes.get(path)?.children ?? [])].sort((a, b) => creationOrder(b) - creationOrder(a));
   }
 
   descendants(path: string): string[] {
@@ -333,8 +333,8 @@ export class ReferenceTree {
 
   /** Returns the session's ephemeral paths in creation order. */
   ephemerals(sessionId: number): string[] {
-    const born = (path: string): number => this.znodes.get(path)?.born ?? 0;
-    return [...(this.sessions.get(sessionId)?.owned ?? [])].sort((a, b) => born(a) - born(b));
+    const creationOrder = (path: string): number => this.znodes.get(path)?.creationOrder ?? 0;
+    return [...(this.sessions.get(sessionId)?.owned ?? [])].sort((a, b) => creationOrder(a) - creationOrder(b));
   }
 
   /** Returns the paths of the expired container and TTL znodes. */
@@ -351,7 +351,7 @@ export class ReferenceTree {
       this.remove(path);
       this.counts.reaped += 1;
     }
-    this.tellUse();
+    this.updateStats();
   }
 
   private isDue(path: string, timeMs: number): boolean {
@@ -364,7 +364,7 @@ export class ReferenceTree {
   private begin(zxid: number, timeMs: number): void {
     this.zxid = zxid;
     this.ordinal = 0;
-    this.caller = NOBODY;
+    this.caller = ANONYMOUS;
     // Timestamps never decrease, regardless of a new leader's clock.
     if (timeMs <= this.timeMs) return;
     this.timeMs = timeMs;
@@ -437,7 +437,7 @@ export class ReferenceTree {
           else this.znodes.set(path, znode);
           if (znode !== null && znode.owner !== 0) this.sessions.get(znode.owner)?.owned.add(path);
         }
-        for (const path of this.before.keys()) this.follow(path);
+        for (const path of this.before.keys()) this.updateQuotas(path);
         this.before = null;
         this.changes.length = changesBefore;
         const failed = results.length;
@@ -451,7 +451,7 @@ export class ReferenceTree {
   }
 
   /** Saves a znode for rollback before it is created, changed or deleted. */
-  private keep(path: string): void {
+  private saveForRollback(path: string): void {
     if (this.before === null || this.before.has(path)) return;
     const znode = this.znodes.get(path);
     this.before.set(path, znode === undefined ? null : { ...znode, children: new Set(znode.children) });
@@ -553,7 +553,7 @@ export class ReferenceTree {
   }
 
   /** Updates the quotas after a znode is created, changed or deleted. */
-  private follow(path: string): void {
+  private updateQuotas(path: string): void {
     const quotaPath = quotaPathOf(path);
     if (quotaPath === null) {
       for (let above = path; ; above = parentOf(above)) {
@@ -569,12 +569,12 @@ export class ReferenceTree {
   }
 
   /** Writes the current usage to the stats znodes. */
-  private tellUse(): void {
+  private updateStats(): void {
     for (const path of this.used) {
       const statsPath = `${prefixOf(QUOTAS + (path === '/' ? '' : path))}${STATS}`;
       const stats = this.znodes.get(statsPath);
       if (stats === undefined || !this.quotas.has(path)) continue;
-      this.keep(statsPath);
+      this.saveForRollback(statsPath);
       stats.data = this.useText(path);
       stats.noData = false;
     }
@@ -582,7 +582,7 @@ export class ReferenceTree {
   }
 
   private told<T>(answer: T): T {
-    this.tellUse();
+    this.updateStats();
     return answer;
   }
 
@@ -626,7 +626,7 @@ export class ReferenceTree {
     const { path } = part;
     if (!isValid(path)) return failed(ErrorCode.BADARGUMENTS);
     if (isRead(part)) {
-      this.tellUse();
+      this.updateStats();
       return this.readPart(part);
     }
     const znode = this.znodes.get(path);
@@ -666,7 +666,7 @@ export class ReferenceTree {
   }
 
   private setData(path: string, znode: Znode, data: string, noData = false): void {
-    this.keep(path);
+    this.saveForRollback(path);
     const before = textOf(znode);
     znode.data = data;
     znode.noData = noData;
@@ -675,7 +675,7 @@ export class ReferenceTree {
     znode.mtimeMs = this.timeMs + this.clockOffsetMs;
     znode.modifiedMs = this.timeMs;
     this.note('dataChanged', path, znode, before);
-    this.follow(path);
+    this.updateQuotas(path);
   }
 
   /** Returns the missing parents, top-down, and the deepest existing ancestor. */
@@ -737,8 +737,8 @@ export class ReferenceTree {
   private make(path: string, kind: NodeKind, ttlMs: number, data: string, owner: number, acl: ReferenceAcl, noData = false): void {
     const { zxid, timeMs } = this;
     const above = parentOf(path);
-    this.keep(path);
-    this.keep(above);
+    this.saveForRollback(path);
+    this.saveForRollback(above);
     const ctimeMs = timeMs + this.clockOffsetMs;
     const times = { czxid: zxid, mzxid: zxid, pzxid: zxid, ctimeMs, mtimeMs: ctimeMs, createdMs: timeMs, modifiedMs: timeMs };
     const counters = { version: 0, creations: 0, aversion: 0, born: (this.births += 1) };
@@ -752,7 +752,7 @@ export class ReferenceTree {
       parent.children.add(nameOf(path));
     }
     this.note('created', path, znode);
-    this.follow(path);
+    this.updateQuotas(path);
   }
 
   private readZnode(part: ReadPart): ReadPartSuccess {
@@ -779,12 +779,12 @@ export class ReferenceTree {
   private remove(path: string): void {
     const znode = this.znodes.get(path);
     if (znode === undefined) throw new Error(`no znode ${path}`);
-    this.keep(path);
-    this.keep(parentOf(path));
+    this.saveForRollback(path);
+    this.saveForRollback(parentOf(path));
     this.note('deleted', path, znode, textOf(znode));
     this.znodes.delete(path);
     this.sessions.get(znode.owner)?.owned.delete(path);
-    this.follow(path);
+    this.updateQuotas(path);
     const parent = this.znodes.get(parentOf(path));
     if (parent === undefined) return;
     parent.pzxid = this.zxid;

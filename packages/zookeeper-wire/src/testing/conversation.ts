@@ -15,7 +15,7 @@ export interface Reply extends ReplyHeader {
 }
 
 /** An event observed by the client. */
-export type Told =
+export type ClientEvent =
   | { readonly what: 'connected'; readonly response: ConnectResponse }
   | { readonly what: 'reply'; readonly reply: Reply }
   | { readonly what: 'event'; readonly type: number; readonly path: string; readonly zxid: number }
@@ -32,12 +32,12 @@ const CONNECT: ConnectRequest = {
 };
 
 /** A transport-independent ZooKeeper protocol client for tests. It sends requests and records everything it receives, in order. */
-export class Conversation {
-  readonly told: Told[] = [];
+export class TestConnection {
+  readonly received: ClientEvent[] = [];
   private readonly packets = new PacketStream(PACKET_BYTES_MAX);
   private readonly types = new Map<number, number>();
   private readonly waiting = new Map<number, ((reply: Reply | null) => void)[]>();
-  private readonly looking: { readonly is: (told: Told) => boolean; readonly found: (told: Told) => void }[] = [];
+  private readonly waiters: { readonly is: (received: ClientEvent) => boolean; readonly found: (received: ClientEvent) => void }[] = [];
   private nextXid = 1;
   private isConnected = false;
 
@@ -47,9 +47,9 @@ export class Conversation {
     const writer = new JuteWriter();
     writeConnectRequest(writer, { ...CONNECT, ...request });
     this.send(writer.take());
-    return this.until((told) => told.what === 'connected').then((told) => {
-      if (told.what !== 'connected') throw new Error('the connection closed before the handshake completed');
-      return told.response;
+    return this.until((received) => received.what === 'connected').then((received) => {
+      if (received.what !== 'connected') throw new Error('the connection closed before the handshake completed');
+      return received.response;
     });
   }
 
@@ -74,10 +74,10 @@ export class Conversation {
   }
 
   /** Resolves to the first past or future event that matches, or to `closed` if the connection closes first. */
-  until(is: (told: Told) => boolean): Promise<Told> {
-    const known = this.told.find((told) => is(told) || told.what === 'closed');
+  until(is: (received: ClientEvent) => boolean): Promise<ClientEvent> {
+    const known = this.received.find((received) => is(received) || received.what === 'closed');
     if (known !== undefined) return Promise.resolve(known);
-    return new Promise((found) => this.looking.push({ is, found }));
+    return new Promise((found) => this.waiters.push({ is, found }));
   }
 
   private xidOf(request: ZooKeeperRequest): number {
@@ -97,7 +97,7 @@ export class Conversation {
   }
 
   closed(): void {
-    this.tell({ what: 'closed' });
+    this.record({ what: 'closed' });
     for (const resolves of this.waiting.values()) for (const resolve of resolves) resolve(null);
     this.waiting.clear();
   }
@@ -107,27 +107,27 @@ export class Conversation {
       const response = readConnectResponse(reader);
       if (response === null) throw new Error('the first packet is not a connect response');
       this.isConnected = true;
-      this.tell({ what: 'connected', response });
+      this.record({ what: 'connected', response });
       return;
     }
     const header = readReplyHeader(reader);
     if (header.xid === Xid.notification) {
-      this.tell({ what: 'event', ...readEvent(reader), zxid: header.zxid });
+      this.record({ what: 'event', ...readEvent(reader), zxid: header.zxid });
       return;
     }
     const result = header.error === 0 ? readResult(reader, this.types.get(header.xid) ?? 0) : null;
     if (header.error === 0 && result === null) throw new Error(`the reply to request ${header.xid} is malformed`);
     const reply = { ...header, result };
-    this.tell({ what: 'reply', reply });
+    this.record({ what: 'reply', reply });
     this.waiting.get(header.xid)?.shift()?.(reply);
   }
 
-  private tell(told: Told): void {
-    this.told.push(told);
-    for (const [at, { is, found }] of [...this.looking.entries()].reverse()) {
-      if (!is(told) && told.what !== 'closed') continue;
-      this.looking.splice(at, 1);
-      found(told);
+  private record(received: ClientEvent): void {
+    this.received.push(received);
+    for (const [at, { is, found }] of [...this.waiters.entries()].reverse()) {
+      if (!is(received) && received.what !== 'closed') continue;
+      this.waiters.splice(at, 1);
+      found(received);
     }
   }
 }

@@ -1,11 +1,11 @@
 import type { Command, Option } from 'commander';
 import type { Context } from '../context';
-import { usage } from '../failure';
+import { usageError } from '../failure';
 import { DATA_FILE } from '../file-kind';
-import { exportFolder } from '../verbs/export';
-import { importFolder } from '../verbs/import';
+import { exportDirectory } from '../verbs/export';
+import { importDirectory } from '../verbs/import';
 import { exportToZooKeeper, importFromZooKeeper } from '../verbs/mirror';
-import type { MirrorVerbOptions } from '../verbs/mirror';
+import type { MirrorCommandOptions } from '../verbs/mirror';
 import type { Environment, ToAction } from './declaration';
 import { credentialsOption } from './global-options';
 
@@ -53,7 +53,7 @@ Exporting to a directory:
     file next to it, and import restores it.
 ${zooKeeperHelp}`;
 
-interface CopyOptions extends MirrorVerbOptions {
+interface CopyOptions extends MirrorCommandOptions {
   readonly force?: boolean;
 }
 
@@ -106,7 +106,7 @@ async function runImport(context: Context, first: string | undefined, second: st
   }
   const syntax = 'import DIR PATH, or import --from zookeeper://HOST:PORT/PATH [PATH]';
   const [directory, path] = checkDirectoryArguments(first, second, options, syntax);
-  return importFolder(context, directory, path, options);
+  return importDirectory(context, directory, path, options);
 }
 
 async function runExport(context: Context, first: string | undefined, second: string | undefined, options: ExportOptions): Promise<void> {
@@ -116,12 +116,12 @@ async function runExport(context: Context, first: string | undefined, second: st
   }
   const syntax = 'export PATH DIR, or export --to zookeeper://HOST:PORT/PATH [PATH]';
   const [path, directory] = checkDirectoryArguments(first, second, options, syntax);
-  return exportFolder(context, path, directory, options);
+  return exportDirectory(context, path, directory, options);
 }
 
 function checkMirrorArguments(second: string | undefined, options: CopyOptions): void {
-  if (second !== undefined) throw usage('with --from or --to, specify at most one path, which is the path in Grove');
-  if (options.force === true) throw usage('--force applies only to directories; a ZooKeeper copy always overwrites differences');
+  if (second !== undefined) throw usageError('with --from or --to, specify at most one path, which is the path in Grove');
+  if (options.force === true) throw usageError('--force applies only to directories; a ZooKeeper copy always overwrites differences');
 }
 
 function checkDirectoryArguments(
@@ -130,9 +130,9 @@ function checkDirectoryArguments(
   options: CopyOptions,
   syntax: string,
 ): readonly [string, string] {
-  if (first === undefined || second === undefined) throw usage(`missing argument: ${syntax}`);
+  if (first === undefined || second === undefined) throw usageError(`missing argument: ${syntax}`);
   if (options.once === true || options.delete === true || options.acl !== undefined) {
-    throw usage('--once, --delete and --acl require --from or --to');
+    throw usageError('--once, --delete and --acl require --from or --to');
   }
   return [first, second];
 }

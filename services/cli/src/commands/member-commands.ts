@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { addMembers, demoteMembers, listOfMembers, moveMembers, promoteMembers, raiseLevel, removeMembers } from '../verbs/member';
+import { addMembers, demoteMembers, showMembers, moveMembers, promoteMembers, raiseLevel, removeMembers } from '../verbs/member';
 import { parseInteger } from './declaration';
 import type { ToAction } from './declaration';
 
@@ -51,7 +51,7 @@ export function addMemberCommands(program: Command, toAction: ToAction): void {
       .option('--dry-run', 'show the outcome and whether it is safe, without changing anything')
       .addHelpText('after', memberHelp);
 
-  member.command('list').description('list the members with their roles and addresses').action(toAction(listOfMembers));
+  member.command('list').description('list the members with their roles and addresses').action(toAction(showMembers));
   addChange('add <N=HOST:PEERPORT[/HOST:CLIENTPORT]...>', 'add replicas to the cluster')
     .option('--observer', 'add them as non-voting observers')
     .option('--replace <N...>', 'remove these voters when the new replicas become voters')

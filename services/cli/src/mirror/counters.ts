@@ -1,22 +1,22 @@
 import { inParallel } from '../in-parallel';
-import { parentOf, ROUND } from './side';
-import type { Side } from './side';
+import { parentOf, COUNTER_MODULUS } from './side';
+import type { MirrorSide } from './side';
 
 /** Number of parents compared in parallel. */
 const PARENTS_AT_A_TIME = 256;
 /** Number of counters raised in parallel. It is low because each write is large. */
 const WRITES_AT_A_TIME = 2;
-const TELL_EVERY_MS = 5_000;
+const PROGRESS_INTERVAL_MS = 5_000;
 
 /** Returns how far the target's counter is behind the source's, or 0 if it is ahead. Counters wrap around. */
 export function lagOf(source: number, target: number): number {
-  const lag = (source - target + ROUND) % ROUND;
-  return lag < ROUND / 2 ? lag : 0;
+  const lag = (source - target + COUNTER_MODULUS) % COUNTER_MODULUS;
+  return lag < COUNTER_MODULUS / 2 ? lag : 0;
 }
 
-export interface CountersOptions {
-  readonly source: Pick<Side, 'count' | 'isReserved'>;
-  readonly target: Pick<Side, 'count' | 'isReserved' | 'raise'>;
+export interface SequenceCountersOptions {
+  readonly source: Pick<MirrorSide, 'count' | 'isReserved'>;
+  readonly target: Pick<MirrorSide, 'count' | 'isReserved' | 'raise'>;
   readonly note: (line: string) => void;
 }
 
@@ -25,10 +25,10 @@ export interface CountersOptions {
  * and be processed out of order or never. A counter is raised by creating and deleting children in one multi, so they are never visible and
  * an aborted copy leaves none behind.
  */
-export class Counters {
+export class SequenceCounters {
   private parents = new Set<string>();
 
-  constructor(private readonly options: CountersOptions) {}
+  constructor(private readonly options: SequenceCountersOptions) {}
 
   /** Marks a parent whose counter may have advanced in the source. */
   add(parent: string): void {
@@ -65,7 +65,7 @@ export class Counters {
     const { target, note } = this.options;
     const all = behind.reduce((sum, { lag }) => sum + lag, 0);
     let done = 0;
-    let toldAtMs = performance.now();
+    let reportedAtMs = performance.now();
     await inParallel(behind, WRITES_AT_A_TIME, async ({ path, lag }) => {
       for (let left = lag; left > 0;) {
         const raised = await target.raise(path, left);
@@ -78,8 +78,8 @@ export class Counters {
         }
         left -= raised;
         done += raised;
-        if (performance.now() - toldAtMs < TELL_EVERY_MS) continue;
-        toldAtMs = performance.now();
+        if (performance.now() - reportedAtMs < PROGRESS_INTERVAL_MS) continue;
+        reportedAtMs = performance.now();
         note(`raising sequence counters: ${done} of ${all}`);
       }
     });

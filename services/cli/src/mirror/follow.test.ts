@@ -2,7 +2,7 @@ import type { Acl } from '@grove/client';
 import { Interrupted } from '../context';
 import { follow } from './follow';
 import type { FollowOptions } from './follow';
-import { MemoryTree, everybody } from './memory-side.testkit';
+import { MemoryTree, openAcl } from './memory-side.testkit';
 
 const never = new Promise<void>(() => undefined);
 const bob: readonly Acl[] = [{ rights: 31, identity: { scheme: 'digest', id: 'bob:hash' } }];
@@ -27,7 +27,7 @@ function options(more: Partial<FollowOptions> = {}): FollowOptions {
     interrupted: never,
     note: (line) => notes.push(line),
     progress: () => undefined,
-    inStep: () => undefined,
+    onCaughtUp: () => undefined,
     ...more,
   };
 }
@@ -43,7 +43,7 @@ function following(more: Partial<FollowOptions> = {}): {
   let count = 0;
   let seen = 0;
   let wake = (): void => undefined;
-  const ended = follow(options({ once: false, interrupted, inStep: () => (count++, wake()), ...more }));
+  const ended = follow(options({ once: false, interrupted, onCaughtUp: () => (count++, wake()), ...more }));
   ended.catch(() => undefined);
   return {
     ended,
@@ -266,7 +266,7 @@ describe('mirroring', () => {
   test('rejects an ACL with a masked hash unless a replacement ACL is given', async () => {
     source.setAcl('/c', [{ rights: 31, identity: { scheme: 'digest', id: 'bob:x' } }]);
     await expect(follow(options())).rejects.toThrow('requires the admin permission (--auth digest:USER:PASSWORD)');
-    await follow(options({ acl: everybody }));
+    await follow(options({ acl: openAcl }));
     expect(target.contents['/c']).toBe('');
   });
 

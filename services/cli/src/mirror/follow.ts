@@ -1,18 +1,18 @@
 import type { Acl } from '@grove/client';
 import { Interrupted } from '../context';
-import { Failure } from '../failure';
-import { Counters } from './counters';
+import { CliError } from '../failure';
+import { SequenceCounters } from './counters';
 import { Mirror } from './mirror';
-import { Lost, parentOf } from './side';
-import type { OpenSide, Side } from './side';
-import { Tally } from './tally';
+import { SessionLostError, parentOf } from './side';
+import type { OpenSide, MirrorSide } from './side';
+import { CopyState } from './tally';
 
 /** Give up after this many consecutive session losses without catching up. */
 const LOSSES_MAX = 10;
 /** Maximum number of extra comparison rounds if the source does not support recursive watches. */
 const ROUNDS_WITHOUT_WATCH = 5;
 /** Timeout for the final catch-up after Ctrl-C. */
-const END_MS = 10_000;
+const FINAL_CATCH_UP_MS = 10_000;
 
 export interface FollowOptions {
   readonly openSource: OpenSide;
@@ -24,35 +24,35 @@ export interface FollowOptions {
   readonly once: boolean;
   readonly interrupted: Promise<void>;
   readonly note: (line: string) => void;
-  readonly progress: (tally: Tally, isFollowing: boolean) => void;
+  readonly progress: (tally: CopyState, isFollowing: boolean) => void;
   /** Called when the target has everything that the source had at this zxid. */
-  readonly inStep: (zxid: string, tally: Tally) => void;
+  readonly onCaughtUp: (zxid: string, tally: CopyState) => void;
 }
 
 /**
  * Copies the source and follows its changes until interrupted or, with `once`, until the target has caught up. Returns the source zxid that
  * the target reached. If a session on either side is lost, events may have been missed, so it reconnects and compares everything again.
  */
-export async function follow(options: FollowOptions): Promise<{ readonly zxid: string; readonly tally: Tally }> {
-  const tally = new Tally(options.deletes);
-  const end = new End(options.interrupted);
+export async function follow(options: FollowOptions): Promise<{ readonly zxid: string; readonly tally: CopyState }> {
+  const tally = new CopyState(options.deletes);
+  const end = new StopRequest(options.interrupted);
   let zxid: string | null = null;
   for (let losses = 0; ;) {
     const session = new FollowSession(options, tally, end);
     try {
       zxid = await end.orInterrupted(session.catchUp());
       losses = 0;
-      options.inStep(zxid, tally);
+      options.onCaughtUp(zxid, tally);
       if (!options.once) zxid = await session.followToEnd();
       return { zxid, tally };
     } catch (error) {
-      if (error instanceof Interrupted || (end.isWanted && error instanceof Lost)) {
+      if (error instanceof Interrupted || (end.isRequested && error instanceof SessionLostError)) {
         if (zxid === null) throw new Interrupted();
-        throw new Failure(`stopped before the final catch-up: the target was in sync at zxid ${zxid}, and later changes may be missing`);
+        throw new CliError(`stopped before the final catch-up: the target was in sync at zxid ${zxid}, and later changes may be missing`);
       }
-      if (!(error instanceof Lost)) throw error;
+      if (!(error instanceof SessionLostError)) throw error;
       if (++losses > LOSSES_MAX) {
-        throw new Failure(
+        throw new CliError(
           `${error.message}, ${losses} times in a row. One possible cause is a znode larger than the server's limit (jute.maxbuffer)`,
         );
       }
@@ -64,16 +64,16 @@ export async function follow(options: FollowOptions): Promise<{ readonly zxid: s
 }
 
 /** A stop request from Ctrl-C. */
-class End {
-  isWanted = false;
+class StopRequest {
+  isRequested = false;
   private readonly interrupted: Promise<never>;
   /** Called once when the stop is requested. */
-  onWanted: () => void = () => undefined;
+  onRequested: () => void = () => undefined;
 
   constructor(interrupted: Promise<void>) {
     this.interrupted = interrupted.then(() => {
-      this.isWanted = true;
-      this.onWanted();
+      this.isRequested = true;
+      this.onRequested();
       throw new Interrupted();
     });
     this.interrupted.catch(() => undefined);
@@ -86,32 +86,32 @@ class End {
 
 /** One mirroring attempt, with one session on each side. */
 class FollowSession {
-  private source: Side | null = null;
-  private target: Side | null = null;
+  private source: MirrorSide | null = null;
+  private target: MirrorSide | null = null;
   private mirror: Mirror | null = null;
   private changed = new Set<string>();
-  private counters: Counters | null = null;
-  private lost: Lost | null = null;
+  private counters: SequenceCounters | null = null;
+  private lost: SessionLostError | null = null;
   private wake: () => void = () => undefined;
   private isFollowing = false;
   private isClosed = false;
 
   constructor(
     private readonly options: FollowOptions,
-    private readonly tally: Tally,
-    private readonly end: End,
+    private readonly tally: CopyState,
+    private readonly end: StopRequest,
   ) {}
 
   /** Runs the initial copy. Returns the source zxid that the target has reached. */
   async catchUp(): Promise<string> {
     const { options, tally } = this;
-    const onLost = (lost: Lost): void => {
+    const onLost = (lost: SessionLostError): void => {
       this.lost ??= lost;
       this.wake();
     };
     const source = (this.source = await this.open(options.openSource));
     const target = (this.target = await this.open(options.openTarget));
-    const counters = (this.counters = new Counters({ source, target, note: options.note }));
+    const counters = (this.counters = new SequenceCounters({ source, target, note: options.note }));
     const onChange = (path: string): void => {
       this.changed.add(path);
       counters.childChanged(path);
@@ -120,7 +120,7 @@ class FollowSession {
     // Set the watch before walking the tree, so that no change is missed.
     const canFollow = await source.watch(onChange, onLost);
     if (!canFollow && !options.once) {
-      throw new Failure(`following changes requires recursive watches (ZooKeeper 3.6 or later), which this server does not support; use --once for a one-time copy`);
+      throw new CliError(`following changes requires recursive watches (ZooKeeper 3.6 or later), which this server does not support; use --once for a one-time copy`);
     }
     await source.sync();
     const mirror = (this.mirror = new Mirror({
@@ -142,17 +142,17 @@ class FollowSession {
     for (;;) {
       await new Promise<void>((resolve) => {
         this.wake = resolve;
-        this.end.onWanted = resolve;
-        if (this.lost !== null || this.end.isWanted || this.changed.size > 0) resolve();
+        this.end.onRequested = resolve;
+        if (this.lost !== null || this.end.isRequested || this.changed.size > 0) resolve();
       });
       if (this.lost !== null) throw this.lost;
-      if (this.end.isWanted) break;
-      await this.takeChanges();
+      if (this.end.isRequested) break;
+      await this.copyChanges();
       const pending = (): ReadonlySet<string> => new Set([...this.changed].map(parentOf));
       await this.counters?.raise(pending);
       this.options.progress(this.tally, true);
     }
-    const late = new Promise<never>((_, reject) => setTimeout(() => reject(new Lost('no response')), END_MS).unref());
+    const late = new Promise<never>((_, reject) => setTimeout(() => reject(new SessionLostError('no response')), FINAL_CATCH_UP_MS).unref());
     late.catch(() => undefined);
     return Promise.race([this.source === null ? late : this.catchUpChanges(this.source), late]);
   }
@@ -162,25 +162,25 @@ class FollowSession {
     await Promise.all([this.source?.close(), this.target?.close()]);
   }
 
-  private async open(openSide: OpenSide): Promise<Side> {
+  private async open(openSide: OpenSide): Promise<MirrorSide> {
     const side = await openSide();
     // The command was stopped while the session was opening.
     if (this.isClosed) {
       await side.close();
-      throw new Lost('closed');
+      throw new SessionLostError('closed');
     }
     return side;
   }
 
   /** Copies the changes that the watch delivered before the response to `sync`, and returns that response's zxid. */
-  private async catchUpChanges(source: Side): Promise<string> {
+  private async catchUpChanges(source: MirrorSide): Promise<string> {
     const zxid = await source.sync();
-    await this.takeChanges();
+    await this.copyChanges();
     await this.counters?.raise();
     return zxid;
   }
 
-  private async takeChanges(): Promise<void> {
+  private async copyChanges(): Promise<void> {
     const { changed } = this;
     this.changed = new Set();
     if (changed.size > 0) await this.mirror?.compare(changed);

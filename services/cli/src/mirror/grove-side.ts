@@ -1,11 +1,11 @@
 import { ErrorCode, GroveError, connect } from '@grove/client';
 import type { Acl, GroveClient, MultiPart } from '@grove/client';
 import type { Context } from '../context';
-import { Failure } from '../failure';
-import { patiently } from '../patiently';
+import { CliError } from '../failure';
+import { retryThrottled } from '../patiently';
 import { isReserved } from '../zookeeper/address';
-import { Lost, absolutePath, countOf, passingChildren, relativePath } from './side';
-import type { OpenSide, Outcome, Side, Znode } from './side';
+import { SessionLostError, absolutePath, sequenceCounterOf, temporaryChildren, relativePath } from './side';
+import type { OpenSide, WriteOutcome, MirrorSide, Znode } from './side';
 
 const NO_DATA = new Uint8Array(0);
 
@@ -26,10 +26,10 @@ export function groveSides(context: Context, root: string): OpenSide {
 }
 
 /** A mirror side backed by a Grove client, which it owns and closes. */
-export class GroveSide implements Side {
+export class GroveSide implements MirrorSide {
   readonly name = 'Grove';
   readonly authOption = '--auth';
-  private onLost: (lost: Lost) => void = () => undefined;
+  private onLost: (lost: SessionLostError) => void = () => undefined;
   private readonly stopListening: () => void;
 
   constructor(
@@ -37,7 +37,7 @@ export class GroveSide implements Side {
     private readonly root: string,
   ) {
     this.stopListening = client.onState((state) => {
-      if (state === 'EXPIRED' || state === 'CLOSED') this.onLost(new Lost(`the Grove session is ${state.toLowerCase()}`));
+      if (state === 'EXPIRED' || state === 'CLOSED') this.onLost(new SessionLostError(`the Grove session is ${state.toLowerCase()}`));
     });
   }
 
@@ -45,11 +45,11 @@ export class GroveSide implements Side {
     const absolute = absolutePath(this.root, path);
     try {
       const [{ data, noData, stat }, { acl, stat: aclStat }] = await Promise.all([
-        patiently(() => this.client.getData(absolute), this.client),
-        patiently(() => this.client.getAcl(absolute), this.client),
+        retryThrottled(() => this.client.getData(absolute), this.client),
+        retryThrottled(() => this.client.getAcl(absolute), this.client),
       ]);
-      const children = stat.numChildren === 0 ? [] : await patiently(() => this.childrenOf(path), this.client);
-      if (stat.kind === 'unknown') throw new Failure(`${absolute} has a znode kind that this version does not support`);
+      const children = stat.numChildren === 0 ? [] : await retryThrottled(() => this.childrenOf(path), this.client);
+      if (stat.kind === 'unknown') throw new CliError(`${absolute} has a znode kind that this version does not support`);
       const mark = `${stat.czxid} ${stat.mzxid} ${aclStat.aversion}`;
       // Copy the data: the client returns a slice of a frame, which would otherwise stay in memory.
       return {
@@ -57,8 +57,8 @@ export class GroveSide implements Side {
         ttlMs: stat.ttlMs,
         data: noData === true ? null : new Uint8Array(data),
         acl,
-        mark,
-        count: countOf(stat),
+        fingerprint: mark,
+        count: sequenceCounterOf(stat),
         children,
       };
     } catch (error) {
@@ -67,7 +67,7 @@ export class GroveSide implements Side {
     }
   }
 
-  create(path: string, znode: Znode): Promise<Outcome> {
+  create(path: string, znode: Znode): Promise<WriteOutcome> {
     const { kind, acl } = znode;
     return this.write(() =>
       this.client.create(absolutePath(this.root, path), znode.data, {
@@ -78,7 +78,7 @@ export class GroveSide implements Side {
     );
   }
 
-  async setData(path: string, data: Uint8Array | null): Promise<Outcome> {
+  async setData(path: string, data: Uint8Array | null): Promise<WriteOutcome> {
     let isEphemeral = false;
     const outcome = await this.write(async () => {
       isEphemeral = (await this.client.setData(absolutePath(this.root, path), data)).stat.kind === 'ephemeral';
@@ -86,31 +86,31 @@ export class GroveSide implements Side {
     return isEphemeral ? 'exists' : outcome;
   }
 
-  setAcl(path: string, acl: readonly Acl[]): Promise<Outcome> {
+  setAcl(path: string, acl: readonly Acl[]): Promise<WriteOutcome> {
     return this.write(() => this.client.setAcl(absolutePath(this.root, path), acl));
   }
 
-  delete(path: string): Promise<Outcome> {
+  delete(path: string): Promise<WriteOutcome> {
     return this.write(() => this.client.delete(absolutePath(this.root, path)));
   }
 
   async count(path: string): Promise<number | null> {
     try {
-      const stat = await patiently(() => this.client.exists(absolutePath(this.root, path)), this.client);
-      return stat === null || stat.kind === 'ephemeral' ? null : countOf(stat);
+      const stat = await retryThrottled(() => this.client.exists(absolutePath(this.root, path)), this.client);
+      return stat === null || stat.kind === 'ephemeral' ? null : sequenceCounterOf(stat);
     } catch (error) {
       throw lostOr(error);
     }
   }
 
   async raise(path: string, by: number): Promise<number | 'missing' | 'refused'> {
-    const children = passingChildren(absolutePath(this.root, path), by);
+    const children = temporaryChildren(absolutePath(this.root, path), by);
     const parts = children.flatMap((child): MultiPart[] => [
       { type: 'create', path: child, data: NO_DATA, kind: 'persistent', sequential: false },
       { type: 'delete', path: child, version: null },
     ]);
     try {
-      await patiently(() => this.client.multi(parts), this.client);
+      await retryThrottled(() => this.client.multi(parts), this.client);
       return children.length;
     } catch (error) {
       if (error instanceof GroveError && error.code === ErrorCode.NONODE) return 'missing';
@@ -125,7 +125,7 @@ export class GroveSide implements Side {
     }
   }
 
-  async watch(onChange: (path: string) => void, onLost: (lost: Lost) => void): Promise<boolean> {
+  async watch(onChange: (path: string) => void, onLost: (lost: SessionLostError) => void): Promise<boolean> {
     this.onLost = onLost;
     try {
       await this.client.addWatch(
@@ -134,7 +134,7 @@ export class GroveSide implements Side {
           const path = relativePath(this.root, absolute);
           if (path !== null && !this.isReserved(path)) onChange(path);
         },
-        { recursive: true, types: ['created', 'deleted', 'dataChanged'], onLost: (error) => this.onLost(new Lost(error.message)) },
+        { recursive: true, types: ['created', 'deleted', 'dataChanged'], onLost: (error) => this.onLost(new SessionLostError(error.message)) },
       );
       return true;
     } catch (error) {
@@ -144,7 +144,7 @@ export class GroveSide implements Side {
 
   async sync(): Promise<string> {
     try {
-      return String((await patiently(() => this.client.sync(), this.client)).zxid);
+      return String((await retryThrottled(() => this.client.sync(), this.client)).zxid);
     } catch (error) {
       throw lostOr(error);
     }
@@ -168,9 +168,9 @@ export class GroveSide implements Side {
     return children;
   }
 
-  private async write(work: () => Promise<unknown>): Promise<Outcome> {
+  private async write(work: () => Promise<unknown>): Promise<WriteOutcome> {
     try {
-      await patiently(work, this.client);
+      await retryThrottled(work, this.client);
       return 'done';
     } catch (error) {
       const outcome = error instanceof GroveError ? outcomes.get(error.code) : undefined;
@@ -180,7 +180,7 @@ export class GroveSide implements Side {
   }
 }
 
-const outcomes: ReadonlyMap<number, Outcome> = new Map([
+const outcomes: ReadonlyMap<number, WriteOutcome> = new Map([
   [ErrorCode.NONODE, 'missing'],
   [ErrorCode.NODEEXISTS, 'exists'],
   [ErrorCode.NOTEMPTY, 'hasChildren'],
@@ -189,5 +189,5 @@ const outcomes: ReadonlyMap<number, Outcome> = new Map([
 const losses: readonly number[] = [ErrorCode.CONNECTIONLOSS, ErrorCode.SESSIONEXPIRED, ErrorCode.OUTCOMEUNKNOWN];
 
 function lostOr(error: unknown): unknown {
-  return error instanceof GroveError && losses.includes(error.code) ? new Lost(`Grove: ${error.message}`) : error;
+  return error instanceof GroveError && losses.includes(error.code) ? new SessionLostError(`Grove: ${error.message}`) : error;
 }

@@ -1,8 +1,8 @@
 import type { Acl, NodeKind } from '@grove/client';
-import { Lost, ROUND, parentOf } from './side';
-import type { OpenSide, Outcome, Side, Znode } from './side';
+import { SessionLostError, COUNTER_MODULUS, parentOf } from './side';
+import type { OpenSide, WriteOutcome, MirrorSide, Znode } from './side';
 
-export const everybody: readonly Acl[] = [{ rights: 31, identity: { scheme: 'world', id: 'anyone' } }];
+export const openAcl: readonly Acl[] = [{ rights: 31, identity: { scheme: 'world', id: 'anyone' } }];
 
 interface Stored {
   kind: NodeKind;
@@ -35,10 +35,10 @@ export class MemoryTree {
     for (const [path, data] of Object.entries(paths)) this.create(path, data);
   }
 
-  create(path: string, data: string | null = '', kind: NodeKind = 'persistent', acl = everybody): void {
+  create(path: string, data: string | null = '', kind: NodeKind = 'persistent', acl = openAcl): void {
     this.znodes.set(path, { kind, data, acl, zxid: ++this.zxid });
     if (path !== '') this.counts.set(parentOf(path), this.countOf(parentOf(path)) + 1);
-    this.tell(path);
+    this.notify(path);
   }
 
   countOf(path: string): number {
@@ -47,7 +47,7 @@ export class MemoryTree {
 
   set(path: string, data: string | null): void {
     Object.assign(this.at(path), { data, zxid: ++this.zxid });
-    this.tell(path);
+    this.notify(path);
   }
 
   setAcl(path: string, acl: readonly Acl[]): void {
@@ -60,7 +60,7 @@ export class MemoryTree {
     this.znodes.delete(path);
     this.counts.delete(path);
     this.zxid++;
-    this.tell(path);
+    this.notify(path);
   }
 
   childrenOf(path: string): string[] {
@@ -73,7 +73,7 @@ export class MemoryTree {
       [...this.znodes]
         .sort(([a], [b]) => (a < b ? -1 : 1))
         .map(([path, { kind, data, acl }]) => {
-          const list = acl === everybody ? '' : ` ${acl.map(({ identity }) => `${identity.scheme}:${identity.id}`).join(',')}`;
+          const list = acl === openAcl ? '' : ` ${acl.map(({ identity }) => `${identity.scheme}:${identity.id}`).join(',')}`;
           return [path, `${kind === 'persistent' ? '' : `${kind}: `}${data}${list}`];
         }),
     );
@@ -98,22 +98,22 @@ export class MemoryTree {
     return found;
   }
 
-  private tell(path: string): void {
+  private notify(path: string): void {
     for (const side of this.sessions) side.onChange(path);
   }
 }
 
-class MemorySide implements Side {
+class MemorySide implements MirrorSide {
   readonly name = 'the tree';
   readonly authOption = '--auth';
   onChange: (path: string) => void = () => undefined;
-  private onLost: (lost: Lost) => void = () => undefined;
-  private lost: Lost | null = null;
+  private onLost: (lost: SessionLostError) => void = () => undefined;
+  private lost: SessionLostError | null = null;
 
   constructor(private readonly tree: MemoryTree) {}
 
   lose(): void {
-    this.lost = new Lost('lost');
+    this.lost = new SessionLostError('lost');
     this.onChange = () => undefined;
     this.onLost(this.lost);
   }
@@ -138,7 +138,7 @@ class MemorySide implements Side {
     return znode;
   }
 
-  create(path: string, { kind, data, acl }: Znode): Promise<Outcome> {
+  create(path: string, { kind, data, acl }: Znode): Promise<WriteOutcome> {
     return this.write(`create ${path}`, path, () => {
       if (path !== '' && !this.tree.znodes.has(parentOf(path))) return 'missing';
       if (this.tree.znodes.has(path)) return 'exists';
@@ -147,7 +147,7 @@ class MemorySide implements Side {
     });
   }
 
-  setData(path: string, data: Uint8Array | null): Promise<Outcome> {
+  setData(path: string, data: Uint8Array | null): Promise<WriteOutcome> {
     return this.write(`set ${path}`, path, () => {
       if (!this.tree.znodes.has(path)) return 'missing';
       this.tree.set(path, data === null ? null : Buffer.from(data).toString());
@@ -155,7 +155,7 @@ class MemorySide implements Side {
     });
   }
 
-  setAcl(path: string, acl: readonly Acl[]): Promise<Outcome> {
+  setAcl(path: string, acl: readonly Acl[]): Promise<WriteOutcome> {
     return this.write(`setAcl ${path}`, path, () => {
       if (!this.tree.znodes.has(path)) return 'missing';
       this.tree.setAcl(path, acl);
@@ -163,7 +163,7 @@ class MemorySide implements Side {
     });
   }
 
-  delete(path: string): Promise<Outcome> {
+  delete(path: string): Promise<WriteOutcome> {
     return this.write(`delete ${path}`, path, () => {
       if (!this.tree.znodes.has(path)) return 'missing';
       if (this.tree.childrenOf(path).length > 0) return 'hasChildren';
@@ -183,7 +183,7 @@ class MemorySide implements Side {
     if (this.lost !== null) throw this.lost;
     const count = Math.min(by, this.tree.raisesAtOnce);
     if (this.tree.raisesAtOnce === 0) return 'refused';
-    this.tree.counts.set(path, (this.tree.countOf(path) + count) % ROUND);
+    this.tree.counts.set(path, (this.tree.countOf(path) + count) % COUNTER_MODULUS);
     this.tree.raised.push(`${path} by ${count}`);
     await this.answer();
     return count;
@@ -193,7 +193,7 @@ class MemorySide implements Side {
     return Promise.resolve();
   }
 
-  async watch(onChange: (path: string) => void, onLost: (lost: Lost) => void): Promise<boolean> {
+  async watch(onChange: (path: string) => void, onLost: (lost: SessionLostError) => void): Promise<boolean> {
     this.onLost = onLost;
     if (this.tree.hasWatches) this.onChange = onChange;
     await this.answer();
@@ -210,11 +210,11 @@ class MemorySide implements Side {
   }
 
   close(): Promise<void> {
-    this.lost = new Lost('closed');
+    this.lost = new SessionLostError('closed');
     return Promise.resolve();
   }
 
-  private async write(what: string, path: string, change: () => Outcome): Promise<Outcome> {
+  private async write(what: string, path: string, change: () => WriteOutcome): Promise<WriteOutcome> {
     this.tree.beforeWrite(path);
     if (this.lost !== null) throw this.lost;
     const outcome = change();

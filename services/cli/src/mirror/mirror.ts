@@ -1,25 +1,25 @@
 import type { Acl } from '@grove/client';
-import { Failure } from '../failure';
-import type { Counters } from './counters';
+import { CliError } from '../failure';
+import type { SequenceCounters } from './counters';
 import { isHidden, isSameAcl, isSameData, parentOf } from './side';
-import type { Outcome, Side, Znode } from './side';
-import type { Tally } from './tally';
+import type { WriteOutcome, MirrorSide, Znode } from './side';
+import type { CopyState } from './tally';
 
 /** Number of znodes in flight, enough to saturate the connection. */
-const ZNODES_AT_A_TIME = 512;
+const ZNODES_IN_FLIGHT_MAX = 512;
 /** Approximate limit on data in flight. It lowers the concurrency for large znodes. */
-const BYTES_AT_A_TIME = 64 * 1024 * 1024;
+const BYTES_IN_FLIGHT_MAX = 64 * 1024 * 1024;
 /** Maximum retries for a znode that another client keeps modifying in the target. */
 const TRIES = 20;
 
 export interface MirrorOptions {
-  readonly source: Side;
-  readonly target: Side;
+  readonly source: MirrorSide;
+  readonly target: MirrorSide;
   /** If set, replaces the ACL of every copied znode. */
   readonly acl: readonly Acl[] | null;
-  readonly tally: Tally;
+  readonly tally: CopyState;
   /** Receives every source znode that has ever had children. */
-  readonly counters: Counters;
+  readonly counters: SequenceCounters;
   /** Progress callback, called once per znode. */
   readonly advance: () => void;
 }
@@ -72,11 +72,11 @@ export class Mirror {
     return new Promise<void>((resolve, reject) => {
       let failure: { readonly error: unknown } | null = null;
       const pump = (): void => {
-        while (failure === null && active < ZNODES_AT_A_TIME && (active === 0 || active * this.recentBytes < BYTES_AT_A_TIME)) {
+        while (failure === null && active < ZNODES_IN_FLIGHT_MAX && (active === 0 || active * this.recentBytes < BYTES_IN_FLIGHT_MAX)) {
           const task = waiting.pop();
           if (task === undefined) break;
           active++;
-          this.settle(task)
+          this.reconcile(task)
             .catch((error: unknown) => (failure ??= { error }))
             .then(() => {
               active--;
@@ -93,14 +93,14 @@ export class Mirror {
     });
   }
 
-  private async settle(task: Task): Promise<void> {
+  private async reconcile(task: Task): Promise<void> {
     const { path, isDeep, tries } = task;
     const { source, target, tally } = this.options;
     if (source.isReserved(path) || target.isReserved(path)) return;
     const from = await source.read(path);
     this.options.advance();
     if (from !== null && from.kind !== 'ephemeral' && from.count > 0) this.options.counters.add(path);
-    if (from !== null && tally.isCopied(path, from.mark)) {
+    if (from !== null && tally.isCopied(path, from.fingerprint)) {
       if (isDeep) for (const name of from.children) this.waiting.push({ path: `${path}/${name}`, isNew: false, isDeep, tries });
       return;
     }
@@ -108,12 +108,12 @@ export class Mirror {
     this.recentBytes = Math.max(from?.data?.length ?? 0, to?.data?.length ?? 0, this.recentBytes * 0.99);
     if (from === null || from.kind === 'ephemeral') {
       if (path === '' && isDeep && tries === 0) {
-        throw new Failure(
+        throw new CliError(
           `the znode to copy ${from === null ? 'does not exist' : 'is ephemeral'} in ${source.name}; the target was not changed`,
         );
       }
       if (to !== null) await this.remove(path, to);
-      tally.gone(path, from !== null);
+      tally.recordAbsent(path, from !== null);
       return;
     }
     // The znode belongs to a client that already uses the target.
@@ -123,10 +123,10 @@ export class Mirror {
     }
     const outcome = await this.put(path, from, to);
     if (outcome !== 'done') {
-      this.again(task, outcome);
+      this.retry(task, outcome);
       return;
     }
-    tally.has(path, from.data?.length ?? 0, from.mark);
+    tally.recordCopied(path, from.data?.length ?? 0, from.fingerprint);
     if (!isDeep) return;
     const inSource = new Set(from.children);
     const inCopyAlone = (to?.children ?? []).filter((name) => !inSource.has(name));
@@ -135,18 +135,18 @@ export class Mirror {
   }
 
   /** Retries after a concurrent write to the target. If the parent is missing, starts from the parent. */
-  private again({ path, isDeep, tries }: Task, outcome: Outcome): void {
-    if (tries >= TRIES) throw new Failure(`${path || 'the root'} in the target keeps being modified by another client`);
+  private retry({ path, isDeep, tries }: Task, outcome: WriteOutcome): void {
+    if (tries >= TRIES) throw new CliError(`${path || 'the root'} in the target keeps being modified by another client`);
     const at = outcome === 'missing' ? parentOf(path) : path;
     this.waiting.push({ path: at, isNew: false, isDeep: isDeep || at !== path, tries: tries + 1 });
   }
 
-  private async put(path: string, from: Znode, to: Znode | null): Promise<Outcome> {
+  private async put(path: string, from: Znode, to: Znode | null): Promise<WriteOutcome> {
     const { source, target, tally } = this.options;
     const acl = this.options.acl ?? from.acl;
     if (acl.some(isHidden)) {
       // An ACL with a masked hash would match no client.
-      throw new Failure(
+      throw new CliError(
         `${source.name} masks part of the ACL of ${path || 'the root'}; copying it requires the admin permission (${source.authOption} digest:USER:PASSWORD), ` +
           'or use --acl to replace all ACLs',
       );
@@ -157,7 +157,7 @@ export class Mirror {
       if (outcome === 'done') tally.written++;
       return outcome;
     }
-    const writes: Promise<Outcome>[] = [];
+    const writes: Promise<WriteOutcome>[] = [];
     if (!isSameData(from.data, to.data)) writes.push(target.setData(path, from.data));
     // Set the ACL after the data, because the new ACL may lock out the caller.
     if (!isSameAcl(acl, to.acl)) writes.push(target.setAcl(path, acl));
@@ -176,7 +176,7 @@ export class Mirror {
       const outcome = await target.delete(path);
       if (outcome !== 'hasChildren') {
         if (outcome === 'done') tally.deleted++;
-        tally.gone(path, false);
+        tally.recordAbsent(path, false);
         return true;
       }
       const found = await target.read(path);
@@ -185,6 +185,6 @@ export class Mirror {
         if (child !== null && !(await this.remove(`${path}/${name}`, child))) return false;
       }
     }
-    throw new Failure(`cannot delete ${path} in the target: another client keeps creating children`);
+    throw new CliError(`cannot delete ${path} in the target: another client keeps creating children`);
   }
 }

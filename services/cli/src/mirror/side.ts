@@ -10,7 +10,7 @@ export interface Znode {
   readonly data: Uint8Array | null;
   readonly acl: readonly Acl[];
   /** An opaque value that changes whenever the data or the ACL changes. */
-  readonly mark: string;
+  readonly fingerprint: string;
   /** The sequence counter; see `MirrorSide.count`. */
   readonly count: number;
   /** Child names. */
@@ -23,29 +23,29 @@ export interface Znode {
  * - `exists`: the znode already exists, or the data was written to an ephemeral znode.
  * - `hasChildren`: the znode to delete is not empty.
  */
-export type Outcome = 'done' | 'missing' | 'exists' | 'hasChildren';
+export type WriteOutcome = 'done' | 'missing' | 'exists' | 'hasChildren';
 
 /**
  * The session was lost. Writes in flight may have been applied and events may have been missed, so a new session must compare everything.
  */
-export class Lost extends Error {}
+export class SessionLostError extends Error {}
 
 /**
  * The source or target of a copy: a subtree in ZooKeeper or Grove. Paths are relative to the subtree's root, which is ''. Operations may
  * run concurrently. They reject with SessionLostError or with an error for the user.
  */
-export interface Side {
+export interface MirrorSide {
   /** The system's name, for messages. */
   readonly name: string;
   /** The option that supplies credentials for this side, for messages. */
   readonly authOption: string;
   /** Returns null if the znode does not exist. */
   read(path: string): Promise<Znode | null>;
-  create(path: string, znode: Znode): Promise<Outcome>;
-  setData(path: string, data: Uint8Array | null): Promise<Outcome>;
-  setAcl(path: string, acl: readonly Acl[]): Promise<Outcome>;
+  create(path: string, znode: Znode): Promise<WriteOutcome>;
+  setData(path: string, data: Uint8Array | null): Promise<WriteOutcome>;
+  setAcl(path: string, acl: readonly Acl[]): Promise<WriteOutcome>;
   /** Deletes a znode that has no children. */
-  delete(path: string): Promise<Outcome>;
+  delete(path: string): Promise<WriteOutcome>;
   /**
    * Returns the sequence counter: the number of children ever created, modulo `COUNTER_MODULUS`. Returns null if the znode is missing or
    * ephemeral.
@@ -59,7 +59,7 @@ export interface Side {
   /** Creates the missing ancestors of the root. */
   makeParents(): Promise<void>;
   /** Calls `onChange` whenever a znode is created, deleted or has its data set. Returns false if the server has no recursive watches. */
-  watch(onChange: (path: string) => void, onLost: (lost: Lost) => void): Promise<boolean>;
+  watch(onChange: (path: string) => void, onLost: (lost: SessionLostError) => void): Promise<boolean>;
   /** Returns a zxid. All changes up to it have been delivered to the watch and are visible to reads. */
   sync(): Promise<string>;
   /** Returns true for a path that the server reserves for itself. */
@@ -68,9 +68,9 @@ export interface Side {
 }
 
 /** The counter wraps at 2^32. The value derived from a Stat wraps at 2^31, because cversion is nearly twice the counter. */
-export const ROUND = 2 ** 31;
+export const COUNTER_MODULUS = 2 ** 31;
 
-export function countOf(stat: { readonly cversion: number; readonly numChildren: number }): number {
+export function sequenceCounterOf(stat: { readonly cversion: number; readonly numChildren: number }): number {
   return ((stat.cversion + stat.numChildren) >>> 0) / 2;
 }
 
@@ -83,14 +83,14 @@ const MESSAGE_BYTES_MAX = 500_000;
 const PAIR_BYTES = 80;
 
 /** Returns unique paths of temporary children for `raise`. */
-export function passingChildren(parent: string, by: number): string[] {
+export function temporaryChildren(parent: string, by: number): string[] {
   const prefix = `${parent === '/' ? '' : parent}/passing-${randomBytes(6).toString('hex')}-`;
   const most = Math.floor(MESSAGE_BYTES_MAX / (PAIR_BYTES + 2 * (Buffer.byteLength(prefix) + 4)));
   return Array.from({ length: Math.max(1, Math.min(by, CHILDREN_MAX, most)) }, (_, number) => `${prefix}${number}`);
 }
 
 /** Opens a new session on one side. */
-export type OpenSide = () => Promise<Side>;
+export type OpenSide = () => Promise<MirrorSide>;
 
 export function absolutePath(root: string, path: string): string {
   if (root !== '/') return root + path;

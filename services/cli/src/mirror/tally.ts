@@ -1,13 +1,13 @@
 /** The state and statistics of a copy, kept across sessions. */
-export class Tally {
+export class CopyState {
   /** Znodes that were copied and were still in the source at the last read. `round` is the last round that saw the znode. */
   private readonly known = new Map<string, { readonly bytes: number; readonly mark: string; round: number }>();
-  private readonly passedOver = new Set<string>();
+  private readonly skippedEphemerals = new Set<string>();
   private readonly left = new Set<string>();
   private readonly occupiedPaths = new Set<string>();
   private round = 0;
   /** True after the first complete pass over the source. */
-  private isWhole = false;
+  private hasCompletedRound = false;
   bytes = 0;
   /** Number of znodes that were created or had their data or ACL updated. */
   written = 0;
@@ -22,7 +22,7 @@ export class Tally {
 
   /** Number of ephemeral znodes skipped in the source. */
   get ephemerals(): number {
-    return this.passedOver.size;
+    return this.skippedEphemerals.size;
   }
 
   /** Number of znodes that exist only in the target and were kept. */
@@ -36,27 +36,27 @@ export class Tally {
   }
 
   occupy(path: string): void {
-    this.gone(path, false);
+    this.recordAbsent(path, false);
     this.occupiedPaths.add(path);
   }
 
   /** Starts a complete pass over the source. */
   beginRound(): void {
     this.round++;
-    this.passedOver.clear();
+    this.skippedEphemerals.clear();
     this.occupiedPaths.clear();
   }
 
   /** Ends the pass. Returns the paths that earlier passes found and this one did not. */
   endRound(): Set<string> {
-    this.isWhole = true;
+    this.hasCompletedRound = true;
     return new Set([...this.known].filter(([, { round }]) => round !== this.round).map(([path]) => path));
   }
 
-  has(path: string, byteLength: number, mark: string): void {
+  recordCopied(path: string, byteLength: number, mark: string): void {
     this.bytes += byteLength - (this.known.get(path)?.bytes ?? 0);
     this.known.set(path, { bytes: byteLength, mark, round: this.round });
-    this.passedOver.delete(path);
+    this.skippedEphemerals.delete(path);
     this.left.delete(path);
     this.occupiedPaths.delete(path);
   }
@@ -67,18 +67,18 @@ export class Tally {
    */
   isCopied(path: string, mark: string): boolean {
     const known = this.known.get(path);
-    if (!this.isWhole || known?.mark !== mark) return false;
+    if (!this.hasCompletedRound || known?.mark !== mark) return false;
     known.round = this.round;
     return true;
   }
 
   /** Records that the source znode is missing or ephemeral. */
-  gone(path: string, isEphemeral: boolean): void {
+  recordAbsent(path: string, isEphemeral: boolean): void {
     this.bytes -= this.known.get(path)?.bytes ?? 0;
     this.known.delete(path);
     this.occupiedPaths.delete(path);
-    if (isEphemeral) this.passedOver.add(path);
-    else this.passedOver.delete(path);
+    if (isEphemeral) this.skippedEphemerals.add(path);
+    else this.skippedEphemerals.delete(path);
   }
 
   /**

@@ -2,13 +2,13 @@ import { ErrorCode, Right, errorName } from '@grove/client';
 import type { Acl, AuthOptions, NodeKind } from '@grove/client';
 import { AddWatchMode, CreateFlag, EventType } from '@grove/zookeeper-wire';
 import type { ZooKeeperAcl, ZooKeeperRequest, ZooKeeperStat } from '@grove/zookeeper-wire';
-import { Failure } from '../failure';
+import { CliError } from '../failure';
 import { isReserved } from '../zookeeper/address';
 import type { ZooKeeperAddress } from '../zookeeper/address';
 import { ConnectionLost, ZooKeeperConnection } from '../zookeeper/connection';
 import type { ZooKeeperReply } from '../zookeeper/connection';
-import { Lost, absolutePath, countOf, passingChildren, relativePath } from './side';
-import type { OpenSide, Outcome, Side, Znode } from './side';
+import { SessionLostError, absolutePath, sequenceCounterOf, temporaryChildren, relativePath } from './side';
+import type { OpenSide, WriteOutcome, MirrorSide, Znode } from './side';
 
 const OPEN_TIMEOUT_MS = 5_000;
 const PAUSE_MS = 200;
@@ -36,7 +36,7 @@ export function zooKeeperSides(options: ZooKeeperOptions): OpenSide {
     const failures = new Map<string, string>();
     for (const endAtMs = performance.now() + options.giveUpAfterMs; ;) {
       const server = servers[next++ % servers.length];
-      if (server === undefined) throw new Failure('no ZooKeeper server was specified');
+      if (server === undefined) throw new CliError('no ZooKeeper server was specified');
       try {
         const connection = await ZooKeeperConnection.open({ ...server, openTimeoutMs: OPEN_TIMEOUT_MS, lastZxidSeen });
         return await ZooKeeperSide.start(connection, path, options, {
@@ -54,7 +54,7 @@ export function zooKeeperSides(options: ZooKeeperOptions): OpenSide {
         if (!(error instanceof ConnectionLost)) throw error;
         failures.set(`${server.host}:${server.port}`, error.message);
         if (performance.now() > endAtMs) {
-          throw new Failure(
+          throw new CliError(
             `could not connect to ZooKeeper within ${options.giveUpAfterMs / 1000} s (${[...failures.values()].join('; ')}). ` +
               'Check that it is running, or increase --timeout. Run the command again to resume',
           );
@@ -66,7 +66,7 @@ export function zooKeeperSides(options: ZooKeeperOptions): OpenSide {
 }
 
 /** Server capabilities and the last seen zxid, kept across sessions. */
-interface Servers {
+interface EnsembleState {
   readonly hasWatches: boolean;
   noWatches(): void;
   readonly hasTtl: boolean;
@@ -74,27 +74,27 @@ interface Servers {
   seen(zxid: number): void;
 }
 
-class ZooKeeperSide implements Side {
+class ZooKeeperSide implements MirrorSide {
   readonly name = 'ZooKeeper';
   readonly authOption: string;
-  private onLost: (lost: Lost) => void = () => undefined;
+  private onLost: (lost: SessionLostError) => void = () => undefined;
 
   private constructor(
     private readonly connection: ZooKeeperConnection,
     private readonly root: string,
     private readonly options: ZooKeeperOptions,
-    private readonly servers: Servers,
+    private readonly servers: EnsembleState,
   ) {
     this.authOption = options.authOption;
-    connection.onLost = (error) => this.onLost(new Lost(error.message));
+    connection.onLost = (error) => this.onLost(new SessionLostError(error.message));
   }
 
-  static async start(connection: ZooKeeperConnection, root: string, options: ZooKeeperOptions, servers: Servers): Promise<ZooKeeperSide> {
+  static async start(connection: ZooKeeperConnection, root: string, options: ZooKeeperOptions, servers: EnsembleState): Promise<ZooKeeperSide> {
     for (const { scheme, credential } of options.auth) {
       const { error } = await connection.request({ type: 'auth', scheme, proof: Buffer.from(credential) });
       if (error === 0) continue;
       await connection.close();
-      throw new Failure(`ZooKeeper rejected the ${scheme} credential; check ${options.authOption} digest:USER:PASSWORD`);
+      throw new CliError(`ZooKeeper rejected the ${scheme} credential; check ${options.authOption} digest:USER:PASSWORD`);
     }
     return new ZooKeeperSide(connection, root, options, servers);
   }
@@ -102,15 +102,15 @@ class ZooKeeperSide implements Side {
   async read(path: string): Promise<Znode | null> {
     const absolute = absolutePath(this.root, path);
     const [data, acl] = await Promise.all([
-      this.ask({ type: 'getData', path: absolute, watch: false }),
-      this.ask({ type: 'getAcl', path: absolute }),
+      this.send({ type: 'getData', path: absolute, watch: false }),
+      this.send({ type: 'getAcl', path: absolute }),
     ]);
     if (data.error === ErrorCode.NONODE || acl.error === ErrorCode.NONODE) return null;
     if (data.result?.type !== 'getData') throw this.failure('getData', data.error, absolute);
     if (acl.result?.type !== 'getAcl') throw this.failure('getAcl', acl.error, absolute);
     let children: readonly string[] = [];
     if (data.result.stat.numChildren > 0) {
-      const list = await this.ask({ type: 'getChildren', path: absolute, watch: false });
+      const list = await this.send({ type: 'getChildren', path: absolute, watch: false });
       if (list.error === ErrorCode.NONODE) return null;
       if (list.result?.type !== 'getChildren') throw this.failure('getChildren', list.error, absolute);
       children = list.result.children.filter((name) => !this.isReserved(`${path}/${name}`));
@@ -120,59 +120,59 @@ class ZooKeeperSide implements Side {
       data: data.result.data,
       // ZooKeeper stores undefined permission bits, so mask them.
       acl: acl.result.acl.map(({ rights, scheme, id }) => ({ rights: rights & Right.all, identity: { scheme, id } })),
-      count: countOf(data.result.stat),
-      mark: `${data.result.stat.czxid} ${data.result.stat.mzxid} ${acl.result.stat.aversion}`,
+      count: sequenceCounterOf(data.result.stat),
+      fingerprint: `${data.result.stat.czxid} ${data.result.stat.mzxid} ${acl.result.stat.aversion}`,
       children,
     };
   }
 
-  async create(path: string, znode: Znode): Promise<Outcome> {
+  async create(path: string, znode: Znode): Promise<WriteOutcome> {
     const absolute = absolutePath(this.root, path);
     const create = { path: absolute, data: znode.data, acl: aclOf(znode.acl) };
     if (znode.kind === 'ttl' && this.servers.hasTtl) {
-      const { error } = await this.ask({ type: 'createTtl', ...create, flags: CreateFlag.ttl, ttlMs: znode.ttlMs });
+      const { error } = await this.send({ type: 'createTtl', ...create, flags: CreateFlag.ttl, ttlMs: znode.ttlMs });
       if (error !== ErrorCode.UNIMPLEMENTED) return this.outcome('create', error, absolute);
       this.servers.noTtl();
       this.options.note('this ZooKeeper server has TTL znodes disabled (extendedTypesEnabled); creating them as persistent znodes');
     }
     const isContainer = znode.kind === 'container';
-    const { error } = await this.ask(
+    const { error } = await this.send(
       isContainer ? { type: 'createContainer', ...create, flags: CreateFlag.container } : { type: 'create', ...create, flags: 0 },
     );
     return this.outcome('create', error, absolute);
   }
 
-  async setData(path: string, data: Uint8Array | null): Promise<Outcome> {
+  async setData(path: string, data: Uint8Array | null): Promise<WriteOutcome> {
     const absolute = absolutePath(this.root, path);
-    const { error, result } = await this.ask({ type: 'setData', path: absolute, data, version: -1 });
+    const { error, result } = await this.send({ type: 'setData', path: absolute, data, version: -1 });
     const isEphemeral = result !== null && 'stat' in result && kindOf(result.stat).kind === 'ephemeral';
     return isEphemeral ? 'exists' : this.outcome('setData', error, absolute);
   }
 
-  setAcl(path: string, acl: readonly Acl[]): Promise<Outcome> {
+  setAcl(path: string, acl: readonly Acl[]): Promise<WriteOutcome> {
     return this.write({ type: 'setAcl', path: absolutePath(this.root, path), acl: aclOf(acl), version: -1 });
   }
 
-  delete(path: string): Promise<Outcome> {
+  delete(path: string): Promise<WriteOutcome> {
     return this.write({ type: 'delete', path: absolutePath(this.root, path), version: -1 });
   }
 
   async count(path: string): Promise<number | null> {
     const absolute = absolutePath(this.root, path);
-    const { error, result } = await this.ask({ type: 'exists', path: absolute, watch: false });
+    const { error, result } = await this.send({ type: 'exists', path: absolute, watch: false });
     if (error === ErrorCode.NONODE) return null;
     if (result?.type !== 'exists') throw this.failure('exists', error, absolute);
-    return kindOf(result.stat).kind === 'ephemeral' ? null : countOf(result.stat);
+    return kindOf(result.stat).kind === 'ephemeral' ? null : sequenceCounterOf(result.stat);
   }
 
   async raise(path: string, by: number): Promise<number | 'missing' | 'refused'> {
     const absolute = absolutePath(this.root, path);
-    const children = passingChildren(absolute, by);
+    const children = temporaryChildren(absolute, by);
     const parts = children.flatMap((child): ZooKeeperRequest[] => [
       { type: 'create', path: child, data: NO_DATA, acl: OPEN_ACL, flags: 0 },
       { type: 'delete', path: child, version: -1 },
     ]);
-    const { error, result } = await this.ask({ type: 'multi', parts });
+    const { error, result } = await this.send({ type: 'multi', parts });
     // Parts before the failed one report 0, and parts after it report RUNTIMEINCONSISTENCY.
     const codes = result?.type === 'multi' ? result.results.map((part) => ('error' in part ? part.error : 0)) : [];
     const code = error !== 0 ? error : (codes.find((each) => each !== 0 && each !== ErrorCode.RUNTIMEINCONSISTENCY) ?? 0);
@@ -188,7 +188,7 @@ class ZooKeeperSide implements Side {
     }
   }
 
-  async watch(onChange: (path: string) => void, onLost: (lost: Lost) => void): Promise<boolean> {
+  async watch(onChange: (path: string) => void, onLost: (lost: SessionLostError) => void): Promise<boolean> {
     this.onLost = onLost;
     if (!this.servers.hasWatches) return false;
     this.connection.onEvent = ({ type, path: absolute }) => {
@@ -196,18 +196,18 @@ class ZooKeeperSide implements Side {
       const path = relativePath(this.root, absolute);
       if (path !== null && !this.isReserved(path)) onChange(path);
     };
-    const { error } = await this.ask({ type: 'addWatch', path: this.root, mode: AddWatchMode.persistentRecursive });
+    const { error } = await this.send({ type: 'addWatch', path: this.root, mode: AddWatchMode.persistentRecursive });
     if (error === ErrorCode.UNIMPLEMENTED) {
       // Such a server also closes the session.
       this.servers.noWatches();
-      throw new Lost(`${this.connection.server} is older than ZooKeeper 3.6 and does not support recursive watches`);
+      throw new SessionLostError(`${this.connection.server} is older than ZooKeeper 3.6 and does not support recursive watches`);
     }
     if (error !== 0) throw this.failure('addWatch', error, this.root);
     return true;
   }
 
   async sync(): Promise<string> {
-    const { error, zxid } = await this.ask({ type: 'sync', path: this.root });
+    const { error, zxid } = await this.send({ type: 'sync', path: this.root });
     if (error !== 0) throw this.failure('sync', error, this.root);
     return `0x${zxid.toString(16)}`;
   }
@@ -221,21 +221,21 @@ class ZooKeeperSide implements Side {
     await this.connection.close();
   }
 
-  private async write(request: ZooKeeperRequest & { readonly path: string }): Promise<Outcome> {
-    return this.outcome(request.type, (await this.ask(request)).error, request.path);
+  private async write(request: ZooKeeperRequest & { readonly path: string }): Promise<WriteOutcome> {
+    return this.outcome(request.type, (await this.send(request)).error, request.path);
   }
 
-  private async ask(request: ZooKeeperRequest): Promise<ZooKeeperReply> {
+  private async send(request: ZooKeeperRequest): Promise<ZooKeeperReply> {
     try {
       const reply = await this.connection.request(request);
       this.servers.seen(reply.zxid);
       return reply;
     } catch (error) {
-      throw error instanceof ConnectionLost ? new Lost(error.message) : error;
+      throw error instanceof ConnectionLost ? new SessionLostError(error.message) : error;
     }
   }
 
-  private outcome(operation: string, error: number, path: string): Outcome {
+  private outcome(operation: string, error: number, path: string): WriteOutcome {
     if (error === 0) return 'done';
     if (error === ErrorCode.NONODE) return 'missing';
     if (error === ErrorCode.NODEEXISTS) return 'exists';
@@ -244,13 +244,13 @@ class ZooKeeperSide implements Side {
   }
 
   private failure(operation: string, error: number, path: string): Error {
-    if (error === ErrorCode.CONNECTIONLOSS || error === ErrorCode.SESSIONEXPIRED) return new Lost(`ZooKeeper ended the session`);
+    if (error === ErrorCode.CONNECTIONLOSS || error === ErrorCode.SESSIONEXPIRED) return new SessionLostError(`ZooKeeper ended the session`);
     const hints: Readonly<Record<number, string>> = {
       [ErrorCode.NOAUTH]: ` (permission denied; authenticate with ${this.options.authOption} digest:USER:PASSWORD)`,
       [ErrorCode.INVALIDACL]: ' (the ACL uses a scheme that this server does not support; use --acl to replace all ACLs)',
       [ErrorCode.NOCHILDRENFOREPHEMERALS]: ' (the parent is ephemeral in ZooKeeper)',
     };
-    return new Failure(`ZooKeeper, ${operation} of ${path}: ${errorName(error)}${hints[error] ?? ''}`);
+    return new CliError(`ZooKeeper, ${operation} of ${path}: ${errorName(error)}${hints[error] ?? ''}`);
   }
 }
 

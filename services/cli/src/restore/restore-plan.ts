@@ -1,10 +1,10 @@
 import type { SavedState, SavedZnode } from '@grove/backup';
 import type { GroveClient, Stat } from '@grove/client';
-import { Failure } from '../failure';
+import { CliError } from '../failure';
 import { inParallel } from '../in-parallel';
 import { absolutePath, isSameAcl, isSameData, relativePath } from '../mirror/side';
 import type { TargetCheck } from '../overwrite-data';
-import { patiently } from '../patiently';
+import { retryThrottled } from '../patiently';
 import { walkTree } from '../walk-tree';
 import { isReserved } from '../zookeeper/address';
 import { counterOf } from './sequence-counter';
@@ -40,7 +40,7 @@ export interface RestorePlan {
 /** Number of znodes compared in parallel. */
 const COMPARED_AT_A_TIME = 256;
 
-export interface Restoration {
+export interface RestoreRequest {
   readonly state: SavedState;
   /** Root of the subtree in the backup. */
   readonly path: string;
@@ -50,27 +50,27 @@ export interface Restoration {
 }
 
 /** Maps a backup path to its cluster path. Ancestors of the restored subtree keep their paths. */
-export function targetOf({ path, target }: Pick<Restoration, 'path' | 'target'>, each: string): string {
+export function targetOf({ path, target }: Pick<RestoreRequest, 'path' | 'target'>, each: string): string {
   const relative = relativePath(path, each);
   return relative === null ? each : absolutePath(target, relative);
 }
 
 /** Refuses a target that the cluster deletes automatically, unless the saved znode `path` is of the same kind. */
-export function kindCheck({ state }: Restoration, path: string): TargetCheck {
+export function kindCheck({ state }: RestoreRequest, path: string): TargetCheck {
   return (target, { kind }) =>
     kind === 'persistent' || kind === state.stat(path)?.kind
       ? null
-      : new Failure(
+      : new CliError(
           `${target} is of kind ${kind}, unlike in the backup, so the restored data could be deleted automatically. Delete it, then run the command again`,
         );
 }
 
 /** Compares the backup with the cluster. Writes nothing. */
-export async function planRestore(client: GroveClient, restoration: Restoration): Promise<RestorePlan> {
+export async function planRestore(client: GroveClient, restoration: RestoreRequest): Promise<RestorePlan> {
   const { state, path, target, mode } = restoration;
   const present = await presentBelow(client, target);
   if (mode === 'new' && present.size > 0) {
-    throw new Failure(
+    throw new CliError(
       `${target} already exists. Use --missing-only to create only missing znodes, --force to also overwrite differences, or specify another target after ${path}`,
     );
   }
@@ -82,7 +82,7 @@ export async function planRestore(client: GroveClient, restoration: Restoration)
   let missingBytes = 0;
   let ephemerals = 0;
   let countersGivenUp = 0;
-  const look = ({ path: each, stat }: SavedZnode, isPresent: boolean): void => {
+  const planZnode = ({ path: each, stat }: SavedZnode, isPresent: boolean): void => {
     if (isReserved(each)) return;
     if (stat.kind === 'ephemeral') {
       ephemerals += 1;
@@ -102,7 +102,7 @@ export async function planRestore(client: GroveClient, restoration: Restoration)
       return;
     }
     const counter = counterOf(state, each);
-    if (counter.isGivenUp) countersGivenUp += 1;
+    if (counter.isSkipped) countersGivenUp += 1;
     else if (counter.count > 0) parents.push(each);
     if (isPresent) {
       same.push(each);
@@ -111,8 +111,8 @@ export async function planRestore(client: GroveClient, restoration: Restoration)
     missing.push(each);
     missingBytes += stat.dataLength;
   };
-  for (const above of await missingAbove(client, restoration)) look(above, false);
-  for (const each of state.walk(path)) look(each, present.has(targetOf(restoration, each.path)));
+  for (const above of await missingAbove(client, restoration)) planZnode(above, false);
+  for (const each of state.walk(path)) planZnode(each, present.has(targetOf(restoration, each.path)));
   const different = mode === 'force' ? await differences(client, restoration, same) : [];
   return { missing, missingBytes, different, kept: same.length - different.length, ephemerals, occupied, parents, countersGivenUp };
 }
@@ -125,26 +125,26 @@ async function presentBelow(client: GroveClient, target: string): Promise<Readon
 }
 
 /** Returns the missing ancestors of the target. They can be restored only if the subtree is restored to its original path. */
-async function missingAbove(client: GroveClient, { state, path, target }: Restoration): Promise<readonly SavedZnode[]> {
+async function missingAbove(client: GroveClient, { state, path, target }: RestoreRequest): Promise<readonly SavedZnode[]> {
   const missing: SavedZnode[] = [];
   for (let end = target.indexOf('/', 1); end > 0; end = target.indexOf('/', end + 1)) {
     const above = target.slice(0, end);
     if ((await client.exists(above)) !== null) continue;
     const stat = target === path ? state.stat(above) : null;
-    if (stat === null) throw new Failure(`${above} does not exist; create it first (grove create -p ${above})`);
+    if (stat === null) throw new CliError(`${above} does not exist; create it first (grove create -p ${above})`);
     missing.push({ path: above, stat });
   }
   return missing;
 }
 
-async function differences(client: GroveClient, restoration: Restoration, paths: readonly string[]): Promise<readonly Difference[]> {
+async function differences(client: GroveClient, restoration: RestoreRequest, paths: readonly string[]): Promise<readonly Difference[]> {
   const { state } = restoration;
   const found: Difference[] = [];
   await inParallel(paths, COMPARED_AT_A_TIME, async (path) => {
     const target = targetOf(restoration, path);
     const [{ data, noData, stat }, { acl }] = await Promise.all([
-      patiently(() => client.getData(target), client),
-      patiently(() => client.getAcl(target), client),
+      retryThrottled(() => client.getData(target), client),
+      retryThrottled(() => client.getAcl(target), client),
     ]);
     const failure = kindCheck(restoration, path)(target, stat);
     if (failure !== null) throw failure;

@@ -1,5 +1,5 @@
 import type { SavedState } from '@grove/backup';
-import { countOf } from '../mirror/side';
+import { sequenceCounterOf } from '../mirror/side';
 
 /** Matches the suffix of a sequential znode. */
 const SEQUENTIAL_NAME = /\d{10}$/;
@@ -8,7 +8,7 @@ const SEQUENTIAL_NAME = /\d{10}$/;
  * The largest gap that is restored for a parent without sequential children. Raising a counter takes about a minute per million, and
  * cluster recovery adds a million to the counter of every znode that ever had a child.
  */
-const UNPROVED_MAX = 10_000;
+const RAISE_WITHOUT_SEQUENTIAL_CHILD_MAX = 10_000;
 
 /** The sequence counter of a znode in a backup. */
 export interface SequenceCounter {
@@ -17,17 +17,17 @@ export interface SequenceCounter {
   /** Number of children that the restore creates. Each one advances the counter. */
   readonly restored: number;
   /** True if the backup has a child with a sequential name. */
-  readonly isProved: boolean;
+  readonly hasSequentialChild: boolean;
   /** True if the counter is too expensive to restore, so earlier sequence numbers may be reused. */
-  readonly isGivenUp: boolean;
+  readonly isSkipped: boolean;
 }
 
 export function counterOf(state: SavedState, path: string): SequenceCounter {
   const stat = state.stat(path);
-  const count = stat === null ? 0 : countOf(stat);
-  if (count === 0) return { count, restored: 0, isProved: false, isGivenUp: false };
+  const count = stat === null ? 0 : sequenceCounterOf(stat);
+  if (count === 0) return { count, restored: 0, hasSequentialChild: false, isSkipped: false };
   const children = state.children(path);
   const restored = children.filter((child) => child.stat.kind !== 'ephemeral').length;
-  const isProved = children.some((child) => SEQUENTIAL_NAME.test(child.path));
-  return { count, restored, isProved, isGivenUp: !isProved && count - restored > UNPROVED_MAX };
+  const hasSequentialChild = children.some((child) => SEQUENTIAL_NAME.test(child.path));
+  return { count, restored, hasSequentialChild, isSkipped: !hasSequentialChild && count - restored > RAISE_WITHOUT_SEQUENTIAL_CHILD_MAX };
 }

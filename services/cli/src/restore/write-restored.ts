@@ -1,15 +1,15 @@
 import { ErrorCode, GroveError, serverInfo } from '@grove/client';
 import type { GroveClient, MultiPart, TlsOptions } from '@grove/client';
-import { Failure } from '../failure';
+import { CliError } from '../failure';
 import { inParallel } from '../in-parallel';
-import { Counters } from '../mirror/counters';
+import { SequenceCounters } from '../mirror/counters';
 import { GroveSide } from '../mirror/grove-side';
-import { countOf, passingChildren, relativePath } from '../mirror/side';
+import { sequenceCounterOf, temporaryChildren, relativePath } from '../mirror/side';
 import { overwriteData } from '../overwrite-data';
-import { patiently } from '../patiently';
+import { retryThrottled } from '../patiently';
 import { isReserved } from '../zookeeper/address';
 import { kindCheck, targetOf } from './restore-plan';
-import type { Difference, Restoration, RestorePlan } from './restore-plan';
+import type { Difference, RestoreRequest, RestorePlan } from './restore-plan';
 import { counterOf } from './sequence-counter';
 
 /** A replica applies a multi in one event loop iteration, so small batches keep latency low for other clients. */
@@ -35,7 +35,7 @@ export interface RestoreOptions {
 /** Executes a restore plan. If it is interrupted, the znodes written so far remain, and another run can resume. */
 export async function writeRestored(
   client: GroveClient,
-  restoration: Restoration,
+  restoration: RestoreRequest,
   plan: RestorePlan,
   { connection, onProgress, note }: RestoreOptions,
 ): Promise<void> {
@@ -51,7 +51,7 @@ export async function writeRestored(
   const again: string[] = [];
   await inParallel(batchesOf(restoration, plan.missing, serverPartsMax), MULTIS_AT_A_TIME, async ({ paths, parts }) => {
     try {
-      await patiently(() => client.multi(parts), client);
+      await retryThrottled(() => client.multi(parts), client);
       advance(paths.length);
     } catch (error) {
       if (!isChangedMeanwhile(error)) throw error;
@@ -79,14 +79,14 @@ function isChangedMeanwhile(error: unknown): boolean {
   return error instanceof GroveError && (error.code === ErrorCode.NODEEXISTS || error.code === ErrorCode.NONODE);
 }
 
-function* batchesOf(restoration: Restoration, missing: Iterable<string>, serverPartsMax: number): Generator<Batch> {
+function* batchesOf(restoration: RestoreRequest, missing: Iterable<string>, serverPartsMax: number): Generator<Batch> {
   const partsMax = Math.min(PARTS_MAX, serverPartsMax);
   let paths: string[] = [];
   let parts: MultiPart[] = [];
   let bytes = 0;
   for (const path of missing) {
     const made = createPart(restoration, path);
-    const passing = passingParts(restoration, path, serverPartsMax);
+    const passing = counterRaisingParts(restoration, path, serverPartsMax);
     const madeBytes = made.path.length + made.data.length + PART_BYTES;
     if (parts.length > 0 && (parts.length + passing.length >= partsMax || bytes + madeBytes > BYTES_MAX)) {
       yield { paths, parts };
@@ -101,10 +101,10 @@ function* batchesOf(restoration: Restoration, missing: Iterable<string>, serverP
   if (parts.length > 0) yield { paths, parts };
 }
 
-function createPart(restoration: Restoration, path: string): Extract<MultiPart, { readonly type: 'create' }> {
+function createPart(restoration: RestoreRequest, path: string): Extract<MultiPart, { readonly type: 'create' }> {
   const { state } = restoration;
   const stat = state.stat(path);
-  if (stat === null || stat.kind === 'unknown') throw new Failure(`${path} has a znode kind that this version does not support`);
+  if (stat === null || stat.kind === 'unknown') throw new CliError(`${path} has a znode kind that this version does not support`);
   const data = state.data(path);
   return {
     type: 'create',
@@ -126,52 +126,52 @@ function createPart(restoration: Restoration, path: string): Extract<MultiPart, 
  * Whatever does not fit in one multi is raised at the end of the restore. So is the whole counter of a container, which could be deleted
  * once it has no children.
  */
-function passingParts(restoration: Restoration, path: string, serverPartsMax: number): MultiPart[] {
+function counterRaisingParts(restoration: RestoreRequest, path: string, serverPartsMax: number): MultiPart[] {
   const { state } = restoration;
-  const { count, restored, isProved, isGivenUp } = counterOf(state, path);
+  const { count, restored, hasSequentialChild: isProved, isSkipped: isGivenUp } = counterOf(state, path);
   if (count === 0 || isGivenUp || state.stat(path)?.kind === 'container') return [];
   const isAbove = relativePath(restoration.path, path) === null;
   const by = Math.min(isProved || isAbove ? count : count - restored, Math.floor((serverPartsMax - 1) / 2));
   if (by <= 0) return [];
-  return passingChildren(targetOf(restoration, path), by).flatMap((child): MultiPart[] => [
+  return temporaryChildren(targetOf(restoration, path), by).flatMap((child): MultiPart[] => [
     { type: 'create', path: child, data: new Uint8Array(0), kind: 'persistent', sequential: false },
     { type: 'delete', path: child, version: null },
   ]);
 }
 
 /** Returns false if another client has created the znode. */
-async function createOne(client: GroveClient, restoration: Restoration, path: string, serverPartsMax: number): Promise<boolean> {
+async function createOne(client: GroveClient, restoration: RestoreRequest, path: string, serverPartsMax: number): Promise<boolean> {
   try {
-    await patiently(() => client.multi([createPart(restoration, path), ...passingParts(restoration, path, serverPartsMax)]), client);
+    await retryThrottled(() => client.multi([createPart(restoration, path), ...counterRaisingParts(restoration, path, serverPartsMax)]), client);
     return true;
   } catch (error) {
     if (error instanceof GroveError && error.code === ErrorCode.NODEEXISTS) return false;
     if (!isChangedMeanwhile(error)) throw error;
-    throw new Failure(`the parent of ${targetOf(restoration, path)} was deleted during the restore; run the command again with --missing-only`);
+    throw new CliError(`the parent of ${targetOf(restoration, path)} was deleted during the restore; run the command again with --missing-only`);
   }
 }
 
-async function overwrite(client: GroveClient, restoration: Restoration, { path, data, acl }: Difference): Promise<void> {
+async function overwrite(client: GroveClient, restoration: RestoreRequest, { path, data, acl }: Difference): Promise<void> {
   const { state } = restoration;
   const target = targetOf(restoration, path);
   if (data) await overwriteData(client, target, state.data(path), kindCheck(restoration, path));
   // Set the ACL after the data, because the ACL may lock out the caller.
-  if (acl) await patiently(() => client.setAcl(target, state.acl(path)), client);
+  if (acl) await retryThrottled(() => client.setAcl(target, state.acl(path)), client);
 }
 
 /** Raises the counters of parents that already existed or whose increase did not fit in one multi. */
 async function raiseCounters(
   client: GroveClient,
-  restoration: Restoration,
+  restoration: RestoreRequest,
   parents: readonly string[],
   note: (line: string) => void,
 ): Promise<void> {
   const { state, path: root, target } = restoration;
-  const counters = new Counters({
+  const counters = new SequenceCounters({
     source: {
       count: (path) => {
         const stat = state.stat(root === '/' ? path || '/' : root + path);
-        return Promise.resolve(stat === null ? null : countOf(stat));
+        return Promise.resolve(stat === null ? null : sequenceCounterOf(stat));
       },
       isReserved: () => false,
     },

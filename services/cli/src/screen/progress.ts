@@ -20,7 +20,7 @@ export class Progress {
   total: number | undefined;
   readonly amount: (value: number) => string;
   private readonly startMs = performance.now();
-  private toldMs = this.startMs;
+  private reportedAtMs = this.startMs;
 
   /** `what` is the label before the amounts, such as `imported`. */
   constructor(
@@ -39,8 +39,8 @@ export class Progress {
   reach(done: number): void {
     this.done = done;
     const nowMs = performance.now();
-    if (nowMs - this.toldMs < EVERY_MS) return;
-    this.toldMs = nowMs;
+    if (nowMs - this.reportedAtMs < EVERY_MS) return;
+    this.reportedAtMs = nowMs;
     this.terminal.progress(`${this.what} ${progressText(this, nowMs - this.startMs)}`);
   }
 

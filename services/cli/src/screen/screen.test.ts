@@ -4,7 +4,7 @@ import { colored } from './piece';
 import { screenOf } from './screen';
 import type { Screen } from './screen';
 import { table } from './table';
-import { cutTo, textWidth } from './text-width';
+import { truncateToWidth, textWidth } from './text-width';
 
 type Kind = 'program' | 'person' | 'colors';
 
@@ -72,8 +72,8 @@ test.each([
   ['한글', 4],
 ])('%s is %i columns wide', (text, width) => {
   expect(textWidth(text)).toBe(width);
-  expect(textWidth(cutTo(text, width - 1))).toBeLessThan(width);
-  expect(cutTo(text, width)).toBe(text);
+  expect(textWidth(truncateToWidth(text, width - 1))).toBeLessThan(width);
+  expect(truncateToWidth(text, width)).toBe(text);
 });
 
 test('progress shows the amount, rate and time left a few times per second', () => {

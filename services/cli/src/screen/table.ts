@@ -17,7 +17,7 @@ export interface Cell {
   readonly width: number;
 }
 
-export function laidOut({ rows, widths }: Table, cellOf: (piece: Piece) => Cell): string {
+export function renderTable({ rows, widths }: Table, cellOf: (piece: Piece) => Cell): string {
   const cells = rows.map((row) => row.map(cellOf));
   for (const row of cells) row.forEach(({ width }, column) => (widths[column] = Math.max(widths[column] ?? 0, width)));
   const line = (row: readonly Cell[]): string =>

@@ -17,7 +17,7 @@ function hex(number: number, digits: number): string {
 }
 
 /** Escapes the characters that a terminal would interpret, except newlines and tabs. */
-export function visible(text: string): string {
+export function escapeControls(text: string): string {
   return text.replace(UNSAFE, (found) => {
     if (found === '\r\n') return '\n';
     return found === '\n' || found === '\t' ? found : escaped(found);
@@ -25,7 +25,7 @@ export function visible(text: string): string {
 }
 
 /** Like `escapeControls`, but also escapes newlines and tabs. */
-export function visibleInLine(text: string): string {
+export function escapeControlsInLine(text: string): string {
   return text.replace(UNSAFE_IN_LINE, escaped);
 }
 

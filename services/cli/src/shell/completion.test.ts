@@ -1,5 +1,5 @@
 import { Argument, Command } from 'commander';
-import { behindBreaks, candidatesOf, completionOf } from './completion';
+import { afterWordBreak, candidatesOf, completionOf } from './completion';
 
 const program = new Command('grove').option('--json').option('--endpoints <host:port>').option('--tls-ca <file>');
 program.command('get <path>').option('-s, --stat').option('-f, --file <file>');
@@ -60,6 +60,6 @@ test.each([
 });
 
 test('for bash, returns only the part after the last word break', async () => {
-  expect(behindBreaks(await completionOf(program, 'get /a:b=c', sources))).toEqual([String.raw`c-a\ b`]);
-  expect(behindBreaks(await completionOf(program, `get '/a:b=c`, sources))).toEqual(['/a:b=c-a b']);
+  expect(afterWordBreak(await completionOf(program, 'get /a:b=c', sources))).toEqual([String.raw`c-a\ b`]);
+  expect(afterWordBreak(await completionOf(program, `get '/a:b=c`, sources))).toEqual(['/a:b=c-a b']);
 });

@@ -2,13 +2,13 @@ import type { Command, Option } from 'commander';
 import { quoted, readLine } from './words';
 
 /** Returns the names that start with the given prefix. */
-export type NamesOf = (beginning: string) => Promise<readonly string[]>;
+export type Completer = (prefix: string) => Promise<readonly string[]>;
 
 export interface CompletionSources {
   /** Znode paths. */
-  readonly paths: NamesOf;
+  readonly paths: Completer;
   /** Local files and directories. Directories end with /. */
-  readonly files: NamesOf;
+  readonly files: Completer;
 }
 
 /** The argument names, as shown in the help, that take a znode path or a local file. */
@@ -19,7 +19,7 @@ const FILES: ReadonlySet<string> = new Set(['file', 'dir', 'folder']);
 export async function candidatesOf(program: Command, words: readonly string[], { paths, files }: CompletionSources): Promise<string[]> {
   const last = words[words.length - 1] ?? '';
   const before = words.slice(words[0] === 'help' && words.length > 1 ? 1 : 0, -1);
-  const { command, option, position } = placeBehind(program, before);
+  const { command, option, position } = positionAfter(program, before);
   const { registeredArguments: declared } = command;
   const argument = declared[position] ?? declared.filter(({ variadic }) => variadic).pop();
   const [name, choices] =
@@ -42,13 +42,13 @@ export async function candidatesOf(program: Command, words: readonly string[], {
 }
 
 /** The role of the next word: the value of an option, or an argument of a command. */
-interface Place {
+interface WordPosition {
   readonly command: Command;
   readonly option: Option | null;
   readonly position: number;
 }
 
-function placeBehind(program: Command, words: readonly string[]): Place {
+function positionAfter(program: Command, words: readonly string[]): WordPosition {
   let command = program;
   let option: Option | null = null;
   let position = 0;
@@ -92,13 +92,13 @@ export async function completionOf(program: Command, line: string, sources: Comp
 }
 
 /** Strips the part up to the last : or =, which bash treats as word breaks outside quotes. */
-export function behindBreaks({ typed, found, isQuoted }: Completion): readonly string[] {
+export function afterWordBreak({ typed, found, isQuoted }: Completion): readonly string[] {
   const start = isQuoted ? 0 : Math.max(typed.lastIndexOf(':'), typed.lastIndexOf('=')) + 1;
   return found.map((each) => each.slice(start));
 }
 
 /** Strips the common directory prefix, for display in a list of candidates. */
-export function behindFolder({ typed, found }: Completion): { readonly typed: string; readonly found: string[] } {
+export function afterLastSlash({ typed, found }: Completion): { readonly typed: string; readonly found: string[] } {
   const start = typed.lastIndexOf('/') + 1;
   return { typed: typed.slice(start), found: found.map((each) => each.slice(start)) };
 }

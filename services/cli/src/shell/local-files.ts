@@ -1,8 +1,8 @@
 import { readdir } from 'node:fs/promises';
-import type { NamesOf } from './completion';
+import type { Completer } from './completion';
 
 /** Completes local files and directories. Hidden entries are offered only after a dot is typed. */
-export const localFiles: NamesOf = async (beginning) => {
+export const localFiles: Completer = async (beginning) => {
   const folder = beginning.slice(0, beginning.lastIndexOf('/') + 1);
   const name = beginning.slice(folder.length);
   const entries = await readdir(folder === '' ? '.' : folder, { withFileTypes: true }).catch(() => []);

@@ -4,11 +4,11 @@ import { createInterface } from 'node:readline';
 import type { Interface } from 'node:readline';
 import type { Command } from 'commander';
 import type { Context } from '../context';
-import { usage } from '../failure';
+import { usageError } from '../failure';
 import { screenOf } from '../screen/screen';
 import { failOnClosedPipe } from '../standard-output';
 import type { Terminal } from '../terminal';
-import { behindFolder, completionOf } from './completion';
+import { afterLastSlash, completionOf } from './completion';
 import { HISTORY_MAX, History } from './history';
 import { localFiles } from './local-files';
 import { readLine, wordsOf } from './words';
@@ -41,7 +41,7 @@ export async function shell(terminal: Terminal, context: () => Context, program:
     removeHistoryDuplicates: true,
     completer: (line: string, done: (error: null, result: [string[], string]) => void) => {
       void completionOf(program, line, { paths: paths.of, files: localFiles })
-        .then(behindFolder)
+        .then(afterLastSlash)
         .then(({ typed, found }) => done(null, [found, typed]));
     },
   });
@@ -117,7 +117,7 @@ function atPrompt(terminal: Terminal, interrupted: Promise<void>): Terminal {
   return {
     ...terminal,
     hasInput: false,
-    readStdin: () => Promise.reject(usage('standard input is not available in the shell; pass the data as an argument or in a file')),
+    readStdin: () => Promise.reject(usageError('standard input is not available in the shell; pass the data as an argument or in a file')),
     interrupted,
   };
 }

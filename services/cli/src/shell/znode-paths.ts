@@ -1,12 +1,12 @@
 import { connect } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import type { Context } from '../context';
-import type { NamesOf } from './completion';
+import type { Completer } from './completion';
 
 /** Maximum number of candidates. */
 const SHOWN_MAX = 100;
 /** Time limit for one completion. */
-const PATIENCE_MS = 1_500;
+const COMPLETION_TIMEOUT_MS = 1_500;
 
 /** Completes znode paths, using one session that is opened on first use. */
 export class ZnodePaths implements AsyncDisposable {
@@ -14,10 +14,10 @@ export class ZnodePaths implements AsyncDisposable {
 
   constructor(private readonly context: () => Context) {}
 
-  readonly of: NamesOf = async (beginning) => {
+  readonly of: Completer = async (beginning) => {
     const parent = beginning.slice(0, beginning.lastIndexOf('/')) || '/';
     const name = beginning.slice(beginning.lastIndexOf('/') + 1);
-    const untilMs = performance.now() + PATIENCE_MS;
+    const untilMs = performance.now() + COMPLETION_TIMEOUT_MS;
     try {
       const client = await (this.client ??= this.connect());
       const shown: string[] = [];
@@ -26,7 +26,7 @@ export class ZnodePaths implements AsyncDisposable {
       let isCut = false;
       for await (const child of client.children(parent)) {
         if (!child.name.startsWith(name)) continue;
-        common = common === null ? child.name : commonBeginning(common, child.name);
+        common = common === null ? child.name : commonPrefix(common, child.name);
         isCut = shown.length === SHOWN_MAX;
         if (!isCut) shown.push(child.name);
         if (performance.now() > untilMs) common = name;
@@ -45,18 +45,18 @@ export class ZnodePaths implements AsyncDisposable {
     const { client } = this;
     this.client = null;
     await client?.then(
-      (open) => open.close(PATIENCE_MS),
+      (open) => open.close(COMPLETION_TIMEOUT_MS),
       () => undefined,
     );
   }
 
   private connect(): Promise<GroveClient> {
     const { endpoints, auth, connection } = this.context();
-    return connect({ endpoints, auth, connectTimeoutMs: PATIENCE_MS, giveUpAfterMs: PATIENCE_MS, allowReadOnly: true, ...connection });
+    return connect({ endpoints, auth, connectTimeoutMs: COMPLETION_TIMEOUT_MS, giveUpAfterMs: COMPLETION_TIMEOUT_MS, allowReadOnly: true, ...connection });
   }
 }
 
-function commonBeginning(one: string, other: string): string {
+function commonPrefix(one: string, other: string): string {
   let length = 0;
   while (length < one.length && one[length] === other[length]) length += 1;
   return one.slice(0, length);

@@ -1,9 +1,9 @@
 import { ErrorCode, createPolicy, newUser, readPolicy } from '@grove/client';
-import { ADMIN_ROLE, POLICY_PATH, policyOf, rightNames } from '@grove/wire';
+import { ADMIN_ROLE, POLICY_PATH, validatePolicy, rightNames } from '@grove/wire';
 import { bytesOfFile, type Context } from '../context';
-import { usage } from '../failure';
+import { usageError } from '../failure';
 import { json, table } from '../format';
-import { jsonOfFile } from '../json-file';
+import { parseJsonFile } from '../json-file';
 import { editPolicy, withPolicy } from '../policy-edit';
 import { withoutRights } from './access-rules';
 import { withPassword, type PasswordOptions } from './access-users';
@@ -73,9 +73,9 @@ export async function showPolicy(context: Context): Promise<void> {
 }
 
 export async function applyPolicy(context: Context, file: string): Promise<void> {
-  const value = jsonOfFile(file === '-' ? await context.terminal.readStdin() : bytesOfFile('the policy', file), file);
-  const given = policyOf(typeof value === 'object' ? { ...value, users: [] } : value);
-  if (typeof given === 'string') throw usage(`${file}: ${given}`);
+  const value = parseJsonFile(file === '-' ? await context.terminal.readStdin() : bytesOfFile('the policy', file), file);
+  const given = validatePolicy(typeof value === 'object' ? { ...value, users: [] } : value);
+  if (typeof given === 'string') throw usageError(`${file}: ${given}`);
   const listed = userNamesIn(value, file);
   let absent: readonly string[] = [];
   await editPolicy(context, ({ users }) => {
@@ -90,7 +90,7 @@ function userNamesIn(policy: unknown, file: string): string[] {
   const users = (policy as { readonly users?: unknown }).users ?? [];
   const names = Array.isArray(users) ? users.map((user: { readonly name?: unknown } | null) => user?.name) : [null];
   if (names.every((name) => typeof name === 'string')) return names;
-  throw usage(`${file}: "users" must be a list of objects with a "name"; manage users with \`grove access user\``);
+  throw usageError(`${file}: "users" must be a list of objects with a "name"; manage users with \`grove access user\``);
 }
 
 export function closeAccess(context: Context): Promise<void> {
@@ -102,6 +102,6 @@ export function setAnonymous(context: Context, served: 'on' | 'off'): Promise<vo
 }
 
 export async function removePolicy(context: Context, { force }: { readonly force?: boolean }): Promise<void> {
-  if (force !== true) throw usage('this deletes all users, roles and rules, leaving only znode ACLs in effect; add --force to confirm');
+  if (force !== true) throw usageError('this deletes all users, roles and rules, leaving only znode ACLs in effect; add --force to confirm');
   await withPolicy(context, async (client) => client.delete(POLICY_PATH, { version: (await readPolicy(client)).version }));
 }

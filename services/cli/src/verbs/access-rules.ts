@@ -1,12 +1,12 @@
 import { rightNames, type AccessRule, type RightName } from '@grove/wire';
 import { checkPath, type Context } from '../context';
-import { Failure, usage } from '../failure';
+import { CliError, usageError } from '../failure';
 import { editPolicy } from '../policy-edit';
 
-export const grant = adding('allow');
-export const deny = adding('deny');
+export const grant = ruleAdder('allow');
+export const deny = ruleAdder('deny');
 
-function adding(effect: 'allow' | 'deny') {
+function ruleAdder(effect: 'allow' | 'deny') {
   return (context: Context, path: string, who: string, text = 'all'): Promise<void> => {
     checkPath(path);
     checkWho(who);
@@ -25,7 +25,7 @@ export function revoke(context: Context, path: string, who: string, text = 'all'
     const left = withoutRights(rules, checkPath(path), who, rights, rights);
     const count = (all: readonly AccessRule[]): number => all.flatMap(({ allow = [], deny = [] }) => [...allow, ...deny]).length;
     if (count(left) === count(rules)) {
-      throw new Failure(
+      throw new CliError(
         `no rule at ${path} has these permissions for ${who}; to override a grant on an ancestor or through a role, use \`grove access deny\``,
       );
     }
@@ -62,9 +62,9 @@ export function addToRole(context: Context, name: string, members: readonly stri
 export function removeFromRole(context: Context, name: string, members: readonly string[]): Promise<void> {
   return editPolicy(context, ({ roles, rules }) => {
     const role = roles.find((each) => each.name === name);
-    if (role === undefined) throw new Failure(`role ${name} does not exist; list the roles with \`grove access show\``);
-    const stranger = members.find((member) => !role.members.includes(member));
-    if (stranger !== undefined) throw new Failure(`${stranger} is not a member of ${name}`);
+    if (role === undefined) throw new CliError(`role ${name} does not exist; list the roles with \`grove access show\``);
+    const nonMember = members.find((member) => !role.members.includes(member));
+    if (nonMember !== undefined) throw new CliError(`${nonMember} is not a member of ${name}`);
     const others = roles.filter((each) => each !== role);
     if (members.length === 0) return { roles: others, rules: rules.filter(({ who }) => who !== `role:${name}`) };
     return { roles: [...others, { name, members: role.members.filter((member) => !members.includes(member)) }] };
@@ -72,13 +72,13 @@ export function removeFromRole(context: Context, name: string, members: readonly
 }
 
 function checkWho(who: string): void {
-  if (!who.includes(':')) throw usage(`"${who}" needs a scheme, for example user:${who} or role:${who}; see grove access --help`);
+  if (!who.includes(':')) throw usageError(`"${who}" needs a scheme, for example user:${who} or role:${who}; see grove access --help`);
 }
 
 function parseRights(text: string): RightName[] {
   return text.split(',').flatMap((word) => {
     const rights = rightNames.filter((right) => ['all', right].includes(word.trim().toLowerCase()));
-    if (rights.length === 0) throw usage(`unknown permission "${word}"; expected a comma-separated list of ${rightNames.join(', ')}, or all`);
+    if (rights.length === 0) throw usageError(`unknown permission "${word}"; expected a comma-separated list of ${rightNames.join(', ')}, or all`);
     return rights;
   });
 }

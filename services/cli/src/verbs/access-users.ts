@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { changePolicy, newUser, readPolicy, type AccessPolicy, type AccessUser } from '@grove/client';
 import { bytesOfFile, type Context } from '../context';
-import { Failure, usage } from '../failure';
+import { CliError, usageError } from '../failure';
 import { json } from '../format';
 import { editPolicy, withPolicy } from '../policy-edit';
 import { textOfFile } from '../text-file';
@@ -23,7 +23,7 @@ export async function withPassword(
   if (file !== undefined) {
     const bytes = file === '-' ? await terminal.readStdin() : bytesOfFile('--password-file', file);
     const password = textOfFile(bytes, `--password-file: ${file}`).trim();
-    if (password === '' || /[\r\n]/.test(password)) throw usage(`--password-file: ${file} must contain only the password, on one line`);
+    if (password === '' || /[\r\n]/.test(password)) throw usageError(`--password-file: ${file} must contain only the password, on one line`);
     return store(password);
   }
   const password = randomBytes(16).toString('hex');
@@ -38,7 +38,7 @@ export function addUser(context: Context, name: string, options: PasswordOptions
       const user = await newUser(name, password, options);
       await changePolicy(client, (policy) => {
         if (policy.users.some((each) => each.name === name))
-          throw new Failure(`user ${name} already exists; to change the password, use \`grove access user password\``);
+          throw new CliError(`user ${name} already exists; to change the password, use \`grove access user password\``);
         return { ...policy, users: [...policy.users, user] };
       });
     }),
@@ -72,6 +72,6 @@ export function removeUser(context: Context, name: string): Promise<void> {
 
 function userOf({ users }: AccessPolicy, name: string): AccessUser {
   const user = users.find((each) => each.name === name);
-  if (user === undefined) throw new Failure(`user ${name} does not exist; list the users with \`grove access show\``);
+  if (user === undefined) throw new CliError(`user ${name} does not exist; list the users with \`grove access show\``);
   return user;
 }

@@ -31,7 +31,7 @@ export async function setAcl(
   const { terminal } = context;
   await withClient(context, async (client) => {
     if (options.recursive === true) {
-      const changed = await setBelow(client, path, acl);
+      const changed = await setAclRecursively(client, path, acl);
       if (context.output === 'json') terminal.out(json({ path, changed }));
       return;
     }
@@ -45,7 +45,7 @@ export async function setAcl(
  * Sets the ACL of a whole subtree and returns the number of znodes. Children go before their parents, because the new ACL may lock out the
  * caller.
  */
-async function setBelow(client: GroveClient, path: string, acl: ReturnType<typeof parseAcl>): Promise<number> {
+async function setAclRecursively(client: GroveClient, path: string, acl: ReturnType<typeof parseAcl>): Promise<number> {
   const paths: string[] = [];
   await walkTree(client, path, (found) => {
     paths.push(found.path);

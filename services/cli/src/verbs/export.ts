@@ -5,7 +5,7 @@ import type { GroveClient } from '@grove/client';
 import { POLICY_PATH } from '@grove/wire';
 import { checkPath, withClient } from '../context';
 import type { Context } from '../context';
-import { Failure } from '../failure';
+import { CliError } from '../failure';
 import { DATA_FILE, kindOf } from '../file-kind';
 import { json } from '../format';
 import { inParallel } from '../in-parallel';
@@ -17,10 +17,10 @@ import { walkTree } from '../walk-tree';
 const FILES_AT_A_TIME = 64;
 
 /** Writes a subtree as directories and files. The inverse of `importDirectory`. */
-export async function exportFolder(context: Context, path: string, folder: string, options: { readonly force?: boolean }): Promise<void> {
+export async function exportDirectory(context: Context, path: string, folder: string, options: { readonly force?: boolean }): Promise<void> {
   checkPath(path);
   const { terminal } = context;
-  await checkFolder(folder, options.force === true);
+  await checkDirectory(folder, options.force === true);
   const counts = await withClient(context, async (client) => {
     // Sync first, because the replica may lag behind acknowledged writes. A replica without a leader cannot sync.
     if (client.state !== 'CONNECTED_READ_ONLY') await client.sync();
@@ -50,15 +50,15 @@ export async function exportFolder(context: Context, path: string, folder: strin
   else terminal.out(`exported ${counts.files} files and ${counts.folders} directories (${counts.bytes} bytes) to ${folder}\n`);
 }
 
-async function checkFolder(folder: string, isForced: boolean): Promise<void> {
+async function checkDirectory(folder: string, isForced: boolean): Promise<void> {
   let names: string[];
   try {
     names = await readdir(folder);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
-    throw new Failure(`${folder} is not a writable directory`);
+    throw new CliError(`${folder} is not a writable directory`);
   }
-  if (names.length > 0 && !isForced) throw new Failure(`${folder} is not empty; choose another directory, or use --force to write into it`);
+  if (names.length > 0 && !isForced) throw new CliError(`${folder} is not empty; choose another directory, or use --force to write into it`);
 }
 
 /** A znode with data and its output file. Both paths are relative. */
@@ -82,7 +82,7 @@ async function plan(client: GroveClient, path: string, layout: ExportLayout): Pr
     if (kind === 'file') files.push({ znode, file: location });
     else if (kind === 'both') files.push({ znode, file: `${location}/${DATA_FILE}` });
   });
-  if (files.some(({ file }) => file === '')) throw new Failure(`${path} is a single file; use \`grove get ${path} > FILE\` instead`);
+  if (files.some(({ file }) => file === '')) throw new CliError(`${path} is a single file; use \`grove get ${path} > FILE\` instead`);
   folders.sort();
   return { folders, files };
 }

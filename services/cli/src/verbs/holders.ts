@@ -5,12 +5,12 @@ import type { Context } from '../context';
 import { json, table } from '../format';
 import { HolderAddresses } from '../holder-addresses';
 import { duration, readQueue, shownName } from '../lock-queue';
-import type { Place } from '../lock-queue';
+import type { QueueEntry } from '../lock-queue';
 import { colored } from '../screen/piece';
 import type { Table } from '../screen/table';
 
 /** Poll even without watch events, because only a request detects an expired session. */
-const LOOK_EVERY_MS = 5_000;
+const POLL_INTERVAL_MS = 5_000;
 
 /** Prints a lock's holders and waiters. With `follow`, prints them again after every change until Ctrl-C. */
 export async function holders(context: Context, path: string, options: { readonly follow?: boolean }): Promise<void> {
@@ -18,15 +18,15 @@ export async function holders(context: Context, path: string, options: { readonl
   const addresses = new HolderAddresses(context, path);
   if (options.follow !== true) {
     const queue = await withClient(context, (client) => readHolders(client, path, addresses));
-    if (context.output === 'json') context.terminal.out(json(queue.map(jsonPlace)));
+    if (context.output === 'json') context.terminal.out(json(queue.map(jsonHolder)));
     else context.terminal.out(textOf(queue));
     return;
   }
-  const told = { last: '' };
+  const printed = { last: '' };
   for (;;) {
     try {
       const work = (client: GroveClient): Promise<void> =>
-        Promise.race([follow(context, client, path, addresses, told), context.terminal.interrupted]);
+        Promise.race([follow(context, client, path, addresses, printed), context.terminal.interrupted]);
       await withClient(context, work, 'work');
       return;
     } catch (error) {
@@ -37,7 +37,7 @@ export async function holders(context: Context, path: string, options: { readonl
 }
 
 /** A queue entry with its client's address, which is empty if unknown. */
-type Holder = Place & { readonly address: string };
+type Holder = QueueEntry & { readonly address: string };
 
 async function readHolders(client: GroveClient, path: string, addresses: HolderAddresses): Promise<readonly Holder[]> {
   const queue = await readQueue(client, path);
@@ -50,31 +50,31 @@ async function follow(
   client: GroveClient,
   path: string,
   addresses: HolderAddresses,
-  told: { last: string },
+  printed: { last: string },
 ): Promise<never> {
-  let look = (): void => undefined;
+  let wake = (): void => undefined;
   let hasChanged = false;
   const changed = (): void => {
     hasChanged = true;
-    look();
+    wake();
   };
   await client.addWatch(path, changed, { recursive: true, onLost: changed });
   for (;;) {
     hasChanged = false;
     const queue = await readHolders(client, path, addresses);
-    const state = JSON.stringify(queue.map(jsonPlace));
-    if (state !== told.last) {
+    const state = JSON.stringify(queue.map(jsonHolder));
+    if (state !== printed.last) {
       if (context.output === 'json') context.terminal.out(`${state}\n`);
-      else context.terminal.out(told.last === '' ? '' : '\n', textOf(queue));
+      else context.terminal.out(printed.last === '' ? '' : '\n', textOf(queue));
     }
-    told.last = state;
+    printed.last = state;
     await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, LOOK_EVERY_MS);
-      look = () => {
+      const timer = setTimeout(resolve, POLL_INTERVAL_MS);
+      wake = () => {
         clearTimeout(timer);
         resolve();
       };
-      if (hasChanged) look();
+      if (hasChanged) wake();
     });
   }
 }
@@ -92,7 +92,7 @@ function textOf(queue: readonly Holder[]): string | Table {
   return table([['STATE', 'NAME', 'ADDRESS', 'SINCE', 'TOKEN', 'SESSION'], ...rows]);
 }
 
-function jsonPlace({ holds, name, address, kind, sinceMs, token, sessionId, znode }: Holder): unknown {
+function jsonHolder({ holds, name, address, kind, sinceMs, token, sessionId, znode }: Holder): unknown {
   const since = sinceMs === null ? null : new Date(sinceMs).toISOString();
   return { holds, name, address: address || null, kind, since, token, session: sessionId, znode };
 }

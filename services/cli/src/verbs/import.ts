@@ -3,18 +3,18 @@ import { ErrorCode, GroveError, serverInfo } from '@grove/client';
 import type { GroveClient } from '@grove/client';
 import { checkPath, withClient } from '../context';
 import type { Context } from '../context';
-import { Failure, usage } from '../failure';
+import { CliError, usageError } from '../failure';
 import { json } from '../format';
 import { inParallel } from '../in-parallel';
 import { overwriteData, refuseEphemeral } from '../overwrite-data';
-import { scanFolder } from '../scan-folder';
+import { scanDirectory } from '../scan-folder';
 import type { ScannedEntry } from '../scan-folder';
 import { Progress } from '../screen/progress';
 
 /** Number of files imported in parallel. It is enough to fill frames, and bounds memory use. */
 const FILES_AT_A_TIME = 64;
 /** Directories have no data, so more can be in flight. */
-const FOLDERS_AT_A_TIME = 1_000;
+const DIRECTORIES_AT_A_TIME = 1_000;
 
 const NO_DATA = new Uint8Array(0);
 
@@ -22,16 +22,16 @@ const NO_DATA = new Uint8Array(0);
  * Creates a znode for every file and subdirectory. All writes use one session, which resends unanswered requests after a failover, so each
  * write is applied exactly once.
  */
-export async function importFolder(context: Context, folder: string, path: string, options: { readonly force?: boolean }): Promise<void> {
+export async function importDirectory(context: Context, folder: string, path: string, options: { readonly force?: boolean }): Promise<void> {
   checkPath(path);
   const { terminal } = context;
   const found = await stat(folder).catch(() => null);
-  if (found?.isDirectory() !== true) throw usage(`${folder} is not a directory`);
-  const { entries, skipped } = await scanFolder(folder);
+  if (found?.isDirectory() !== true) throw usageError(`${folder} is not a directory`);
+  const { entries, skipped } = await scanDirectory(folder);
   for (const line of skipped) terminal.note(`skipped ${line}`);
 
-  const files = entries.filter((entry) => !entry.isFolder);
-  const folders = entries.filter((entry) => entry.isFolder);
+  const files = entries.filter((entry) => !entry.isDirectory);
+  const folders = entries.filter((entry) => entry.isDirectory);
   await withClient(context, async (client) => {
     await checkSizes(context, client, files);
     const progress = new Progress(terminal, 'imported', { total: entries.length });
@@ -40,12 +40,12 @@ export async function importFolder(context: Context, folder: string, path: strin
     await checkKinds(client, path, entries, znodeOf, terminal.note);
     await makeParents(client, path);
     // A session's requests are applied in order, so pipelined writes still create parents before children.
-    await inParallel(folders, FOLDERS_AT_A_TIME, async (entry) => {
-      await putFolder(client, znodeOf(entry));
+    await inParallel(folders, DIRECTORIES_AT_A_TIME, async (entry) => {
+      await putDirectory(client, znodeOf(entry));
       progress.advance();
     });
     await inParallel(files, FILES_AT_A_TIME, async (entry) => {
-      const put = entry.isOfFolder === true ? putDataOfFolder : putFile;
+      const put = entry.isDirectoryData === true ? putDirectoryData : putFile;
       await put(client, znodeOf(entry), await readFile(entry.source), options.force === true);
       progress.advance();
     });
@@ -63,21 +63,21 @@ async function checkSizes(context: Context, client: GroveClient, files: readonly
   const limits = await serverInfo(endpoint, context.connection).catch(() => null);
   const tooLarge = limits === null ? undefined : files.find((entry) => entry.byteLength > limits.maxDataBytes);
   if (tooLarge === undefined || limits === null) return;
-  throw new Failure(
+  throw new CliError(
     `${tooLarge.source} is ${tooLarge.byteLength} bytes, but the znode size limit is ${limits.maxDataBytes}. Nothing was imported`,
   );
 }
 
 /** Creates the target's missing ancestors, like `mkdir -p`. */
 async function makeParents(client: GroveClient, path: string): Promise<void> {
-  for (let end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) await putFolder(client, path.slice(0, end));
+  for (let end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) await putDirectory(client, path.slice(0, end));
 }
 
 async function checkTarget(client: GroveClient, path: string, isForced: boolean): Promise<void> {
   if (isForced || path === '/') return;
   const found = await client.exists(path);
   if (found !== null && (found.numChildren > 0 || found.dataLength > 0)) {
-    throw new Failure(`${path} is not empty; delete it with \`grove deleteall ${path}\`, or use --force to write into it`);
+    throw new CliError(`${path} is not empty; delete it with \`grove deleteall ${path}\`, or use --force to write into it`);
   }
 }
 
@@ -90,18 +90,18 @@ async function checkKinds(
   note: (line: string) => void,
 ): Promise<void> {
   if ((await client.exists(path)) === null) return;
-  await inParallel(entries, FOLDERS_AT_A_TIME, async (entry) => {
+  await inParallel(entries, DIRECTORIES_AT_A_TIME, async (entry) => {
     const znode = znodeOf(entry);
     const found = await client.exists(znode);
     if (found === null) return;
     const failure = refuseEphemeral(znode, found);
     if (failure !== null) throw failure;
-    if (!entry.isFolder && found.kind !== 'persistent')
+    if (!entry.isDirectory && found.kind !== 'persistent')
       note(`${znode} remains a ${found.kind} znode, so the cluster may delete it and its data automatically`);
   });
 }
 
-async function putFolder(client: GroveClient, path: string): Promise<void> {
+async function putDirectory(client: GroveClient, path: string): Promise<void> {
   if (path === '/') return;
   try {
     await client.create(path, NO_DATA);
@@ -128,9 +128,9 @@ async function putFile(client: GroveClient, path: string, data: Uint8Array, isFo
 }
 
 /** Sets the data of a directory's znode, which already exists. */
-async function putDataOfFolder(client: GroveClient, path: string, data: Uint8Array, isForced: boolean): Promise<void> {
+async function putDirectoryData(client: GroveClient, path: string, data: Uint8Array, isForced: boolean): Promise<void> {
   const found = isForced ? null : await client.exists(path);
-  if (found !== null && found.dataLength > 0) throw new Failure(`${path} already has data; use --force to overwrite it`);
+  if (found !== null && found.dataLength > 0) throw new CliError(`${path} already has data; use --force to overwrite it`);
   await overwriteData(client, path, data, refuseEphemeral);
 }
 

@@ -1,8 +1,8 @@
 import { transferLeadership } from '@grove/client';
 import { unlessInterrupted } from '../context';
 import type { Context } from '../context';
-import { askEveryReplica } from '../every-replica';
-import { Failure } from '../failure';
+import { probeAllReplicas } from '../every-replica';
+import { CliError } from '../failure';
 import { json } from '../format';
 
 /** Allows time for the new leader to catch up and win the election. */
@@ -19,15 +19,15 @@ export async function transferLeader(context: Context, to: number | undefined): 
   const { terminal, auth, connection, output } = context;
   const { replica, endpoint } = await unlessInterrupted(terminal, leaderOf(context));
   const now = await transferLeadership(endpoint, to ?? 0, { timeoutMs: TRANSFER_MS, auth, ...connection });
-  if (to !== undefined && now !== to) throw new Failure(`the transfer to replica ${to} failed, and replica ${now} is the leader; run \`grove check\``);
+  if (to !== undefined && now !== to) throw new CliError(`the transfer to replica ${to} failed, and replica ${now} is the leader; run \`grove check\``);
   if (output === 'json') terminal.out(json({ leader: now, before: replica }));
   else terminal.out(now === replica ? `replica ${now} is already the leader\n` : `replica ${now} is now the leader (previously replica ${replica})\n`);
 }
 
 async function leaderOf(context: Context): Promise<{ readonly replica: number; readonly endpoint: string }> {
-  const asked = await askEveryReplica(context);
+  const asked = await probeAllReplicas(context);
   const found = asked.find(({ status }) => status?.role === 'leader');
   if (found?.status === undefined || found.status === null)
-    throw new Failure('there is no leader, or the leader is unreachable; run `grove check`');
+    throw new CliError('there is no leader, or the leader is unreachable; run `grove check`');
   return { replica: found.status.replica, endpoint: found.endpoint };
 }

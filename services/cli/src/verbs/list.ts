@@ -7,7 +7,7 @@ import { Progress } from '../screen/progress';
 import { dateAndTime } from '../screen/times';
 import { walkTree } from '../walk-tree';
 
-export interface ListVerbOptions {
+export interface ListCommandOptions {
   readonly recursive?: boolean;
   readonly stat?: boolean;
   readonly long?: boolean;
@@ -23,14 +23,14 @@ interface Listed {
 /** Number of rows formatted in one batch. */
 const LINES_AT_A_TIME = 1_000;
 
-export async function list(context: Context, path: string, options: ListVerbOptions): Promise<void> {
+export async function list(context: Context, path: string, options: ListCommandOptions): Promise<void> {
   checkPath(path);
   await withClient(context, (client) =>
-    options.recursive === true ? listBelow(context, client, path, options.long === true) : listChildren(context, client, path, options),
+    options.recursive === true ? listRecursively(context, client, path, options.long === true) : listChildren(context, client, path, options),
   );
 }
 
-async function listBelow({ terminal, output }: Context, client: GroveClient, path: string, isLong: boolean): Promise<void> {
+async function listRecursively({ terminal, output }: Context, client: GroveClient, path: string, isLong: boolean): Promise<void> {
   const found: Listed[] = [];
   const progress = new Progress(terminal, 'found');
   await walkTree(client, path, ({ path: name, stat }) => {
@@ -44,7 +44,7 @@ async function listBelow({ terminal, output }: Context, client: GroveClient, pat
   else terminal.out(found.map(({ name }) => `${name}\n`).join(''));
 }
 
-async function listChildren({ terminal, output }: Context, client: GroveClient, path: string, options: ListVerbOptions): Promise<void> {
+async function listChildren({ terminal, output }: Context, client: GroveClient, path: string, options: ListCommandOptions): Promise<void> {
   const isLong = options.long === true;
   const found: Listed[] = [];
   const widths: number[] = [];

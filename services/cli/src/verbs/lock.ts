@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Hold, HoldOptions, Recipes } from '@grove/recipes';
 import { Interrupted, checkPath } from '../context';
 import type { Context } from '../context';
-import { Failure, explain, usage } from '../failure';
+import { CliError, formatError, usageError } from '../failure';
 import { recipesPackage } from '../load-recipes';
 import { duration, readQueue, shownName } from '../lock-queue';
 import { explainNoSession } from '../no-session';
@@ -27,18 +27,18 @@ export interface ElectOptions extends WaitingOptions {
 }
 
 /** EX_TEMPFAIL from sysexits.h: a temporary failure, so try again later. */
-const NOT_HAD = 75;
+const EX_TEMPFAIL = 75;
 
 /** Waits shorter than this are not reported. */
 const QUIET_MS = 500;
-const LOOK_EVERY_MS = 2_000;
+const POLL_INTERVAL_MS = 2_000;
 const CLOSE_MS_MAX = 2_000;
 
 type Acquire = (grove: Recipes, options: HoldOptions) => Promise<Hold>;
 
 export function lock(context: Context, path: string, command: readonly string[], options: LockOptions): Promise<number> {
   const { shared, permits } = options;
-  if (shared === true && permits !== undefined) throw usage('--shared and --permits cannot be used together');
+  if (shared === true && permits !== undefined) throw usageError('--shared and --permits cannot be used together');
   return holdAndRun(context, path, command, options, true, (grove, waiting) => {
     if (permits !== undefined) return grove.semaphore(path, permits, waiting);
     return shared === true ? grove.readLock(path, waiting) : grove.lock(path, waiting);
@@ -57,7 +57,7 @@ async function holdAndRun(
   isOnce: boolean,
   acquire: Acquire,
 ): Promise<number> {
-  if (checkPath(path) === '/') throw usage('the root cannot be used as a lock; specify a path such as /locks/report');
+  if (checkPath(path) === '/') throw usageError('the root cannot be used as a lock; specify a path such as /locks/report');
   const { terminal } = context;
   const { WaitTimeoutError } = await recipesPackage();
   const stopping = new AbortController();
@@ -81,8 +81,8 @@ async function holdAndRun(
         note: (line) => terminal.note(line),
       });
       if (hold.isHeld) return code;
-      const lost = `${explain(hold.signal.reason)}. The command has exited (exit code ${code})`;
-      if (isOnce || stopping.signal.aborted) throw new Failure(lost);
+      const lost = `${formatError(hold.signal.reason)}. The command has exited (exit code ${code})`;
+      if (isOnce || stopping.signal.aborted) throw new CliError(lost);
       terminal.note(`grove: ${lost}; rejoining the election`);
       // Not awaited, because it can block until a replica is reachable. The next acquire is ordered after it.
       hold.release().catch(() => undefined);
@@ -90,7 +90,7 @@ async function holdAndRun(
   } catch (error) {
     if (!(error instanceof WaitTimeoutError)) throw error;
     terminal.note(`grove: could not acquire ${path}${wait === 0 ? '' : ` within ${wait} s`}${await heldBy(grove, path)}`);
-    return NOT_HAD;
+    return EX_TEMPFAIL;
   } finally {
     // Closing the session releases the lock. If no replica is reachable, the session expires instead.
     await Promise.race([grove.close(), sleep(CLOSE_MS_MAX, undefined, { ref: false })]);
@@ -120,7 +120,7 @@ async function connected(context: Context, stopping: AbortSignal): Promise<Recip
 async function withProgress(context: Context, grove: Recipes, path: string, acquired: Promise<Hold>): Promise<Hold> {
   const { terminal } = context;
   const done = new AbortController();
-  const tell = async (): Promise<void> => {
+  const report = async (): Promise<void> => {
     await sleep(QUIET_MS, undefined, { signal: done.signal });
     for (let isFirst = true; ;) {
       const line = await describeWait(grove, path);
@@ -128,11 +128,11 @@ async function withProgress(context: Context, grove: Recipes, path: string, acqu
       if (line !== null && isFirst) terminal.note(`grove: ${line}`);
       else if (line !== null) terminal.progress(line);
       isFirst &&= line === null;
-      await sleep(LOOK_EVERY_MS, undefined, { signal: done.signal });
+      await sleep(POLL_INTERVAL_MS, undefined, { signal: done.signal });
     }
   };
   // Ignore errors here, because the acquire call reports them.
-  tell().catch(() => undefined);
+  report().catch(() => undefined);
   const stopReporting = reportOutages(context, grove, path);
   try {
     return await acquired;
@@ -152,7 +152,7 @@ function reportOutages({ terminal, endpoints }: Context, grove: Recipes, path: s
     wasReachable = isReachable;
     const problem = `no replica at ${endpoints.join(', ')} is available; still waiting for ${path} (--wait limits the wait)`;
     terminal.note(`grove: ${isReachable ? 'reconnected' : problem}`);
-  }, LOOK_EVERY_MS);
+  }, POLL_INTERVAL_MS);
   return () => clearInterval(timer);
 }
 

@@ -2,14 +2,14 @@ import { errorName } from '@grove/client';
 import type { ClusterMember, DryRun, Membership } from '@grove/client';
 import type { Context } from '../context';
 import { json, table } from '../format';
-import { partOf } from './member-part';
+import { memberRoleOf } from './member-part';
 
 /**
  * Prints the result of a dry run. Returns exit code 1 if the membership change would be rejected, for example because it would leave no
  * quorum.
  */
-export function tellDryRun({ terminal, output }: Context, membership: Membership, dryRun: DryRun): number {
-  const { lines, isSafe } = judged(membership.members, dryRun);
+export function printDryRun({ terminal, output }: Context, membership: Membership, dryRun: DryRun): number {
+  const { lines, isSafe } = describeDryRun(membership.members, dryRun);
   if (output === 'json') terminal.out(json({ ...membership, isSafe }));
   else {
     const rows = membership.members.map((member) => {
@@ -17,7 +17,7 @@ export function tellDryRun({ terminal, output }: Context, membership: Membership
       const { replica, peerAddress, clientAddress } = member;
       return [
         String(replica),
-        partOf(member),
+        memberRoleOf(member),
         peerAddress,
         clientAddress,
         state?.heard === true ? 'yes' : 'no',
@@ -31,7 +31,7 @@ export function tellDryRun({ terminal, output }: Context, membership: Membership
   return isSafe ? 0 : 1;
 }
 
-function judged(members: readonly ClusterMember[], { code, message, members: states }: DryRun): { lines: string[]; isSafe: boolean } {
+function describeDryRun(members: readonly ClusterMember[], { code, message, members: states }: DryRun): { lines: string[]; isSafe: boolean } {
   if (code !== 0) return { lines: [`the change would be rejected: ${errorName(code)}: ${message}`], isSafe: false };
   const voters = members.filter(({ voter }) => voter);
   const answering = voters.filter(({ replica }) => states.some((state) => state.replica === replica && state.heard)).length;

@@ -2,14 +2,14 @@ import { changeMembers } from '@grove/client';
 import type { DryRun, Membership, MembershipOptions } from '@grove/client';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Context } from '../context';
-import { explain } from '../failure';
+import { formatError } from '../failure';
 import { Progress } from '../screen/progress';
 
-const LOOK_EVERY_MS = 500;
+const POLL_INTERVAL_MS = 500;
 /** A replica that is already running makes contact within this time. */
 const STARTED_MS = 3_000;
 /** An observer that lags by fewer log entries than this counts as caught up. */
-const IN_STEP = 1_000;
+const CAUGHT_UP_LAG_MAX = 1_000;
 
 type Member = Membership['members'][number] & DryRun['members'][number];
 
@@ -24,20 +24,20 @@ export async function showJoining(context: Context, replicas: readonly number[],
     terminal.note('the replicas continue to join in the background; check with `grove member list`'),
   );
   try {
-    await Promise.race([look(context, replicas, options), interrupted]);
+    await Promise.race([pollProgress(context, replicas, options), interrupted]);
   } catch (error) {
-    terminal.note(`could not get the join progress (${explain(error)}); check with \`grove member list\``);
+    terminal.note(`could not get the join progress (${formatError(error)}); check with \`grove member list\``);
   }
   terminal.progress('');
 }
 
-async function look({ terminal, endpoints }: Context, replicas: readonly number[], options: MembershipOptions): Promise<void> {
+async function pollProgress({ terminal, endpoints }: Context, replicas: readonly number[], options: MembershipOptions): Promise<void> {
   const startMs = performance.now();
   /** Progress of the replicas that are catching up. It is reset when that set changes. */
   let copying = { names: '', from: 0, progress: new Progress(terminal, '') };
   for (;;) {
     const members = await statesOf(endpoints, replicas, options);
-    const waiting = members.filter((member) => !isInStep(member));
+    const waiting = members.filter((member) => !isCaughtUp(member));
     if (waiting.length === 0) {
       terminal.note(`${nameOf(members)} caught up`);
       return;
@@ -56,7 +56,7 @@ async function look({ terminal, endpoints }: Context, replicas: readonly number[
     else if (behind === copying.from)
       terminal.progress(`${names} receiving the state; ${behind.toLocaleString('en-US')} log entries behind`);
     else copying.progress.reach(copying.from - behind);
-    await sleep(LOOK_EVERY_MS);
+    await sleep(POLL_INTERVAL_MS);
   }
 }
 
@@ -69,8 +69,8 @@ async function statesOf(endpoints: readonly string[], replicas: readonly number[
     .map((member) => ({ heard: false, behind: 0, ...dryRun?.members.find(({ replica }) => replica === member.replica), ...member }));
 }
 
-function isInStep({ voter, observer, incarnation, heard, behind }: Member): boolean {
-  return voter || (observer === true && incarnation !== '' && heard && behind < IN_STEP);
+function isCaughtUp({ voter, observer, incarnation, heard, behind }: Member): boolean {
+  return voter || (observer === true && incarnation !== '' && heard && behind < CAUGHT_UP_LAG_MAX);
 }
 
 function nameOf(members: readonly Member[]): string {

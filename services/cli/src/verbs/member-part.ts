@@ -1,7 +1,7 @@
 import type { ClusterMember } from '@grove/client';
 
 /** Returns a member's role for the PART column. */
-export function partOf({ voter, observer, replaced, incarnation }: ClusterMember): string {
+export function memberRoleOf({ voter, observer, replaced, incarnation }: ClusterMember): string {
   if (replaced === true) return 'replaced';
   if (voter) return 'voter';
   if (incarnation === '') return observer === true ? 'awaited observer' : 'awaited';

@@ -1,11 +1,11 @@
 import { ErrorCode, GroveError, changeMembers, listMembers } from '@grove/client';
 import type { ClusterMember, MemberAddress, Membership, MembershipChange, MembershipOptions } from '@grove/client';
 import type { Context } from '../context';
-import { usage } from '../failure';
+import { usageError } from '../failure';
 import { json, table } from '../format';
-import { tellDryRun } from './member-dry-run';
+import { printDryRun } from './member-dry-run';
 import { showJoining } from './member-joining';
-import { partOf } from './member-part';
+import { memberRoleOf } from './member-part';
 
 /** Implements the `grove member` subcommands. */
 
@@ -22,23 +22,23 @@ export interface AddOptions extends MemberOptions {
 
 type Edit = Pick<MembershipChange, 'joining' | 'leaving' | 'observing' | 'promoting' | 'replacing'>;
 
-const NOTHING: Edit = { joining: [], leaving: [] };
+const EMPTY_EDIT: Edit = { joining: [], leaving: [] };
 /** Maximum attempts if the membership changes between reading and updating it. */
 const ATTEMPTS = 10;
 
-export async function listOfMembers(context: Context): Promise<void> {
+export async function showMembers(context: Context): Promise<void> {
   show(context, await listMembers(context.endpoints, optionsOf(context)));
 }
 
 export async function addMembers(context: Context, texts: readonly string[], options: AddOptions): Promise<number> {
   const { observer = false, replace = [] } = options;
-  if (observer && replace.length > 0) throw usage('--observer cannot be used with --replace, because an observer does not vote');
-  const exitCode = await changed(context, options, ({ members }) => {
+  if (observer && replace.length > 0) throw usageError('--observer cannot be used with --replace, because an observer does not vote');
+  const exitCode = await applyEdit(context, options, ({ members }) => {
     const joining = texts.map(parseMember);
     const present = joining.find(({ replica }) => members.some((member) => member.replica === replica));
-    if (present !== undefined) throw usage(`replica ${present.replica} is already a member (to change its address, use grove member move)`);
-    if (observer) return { ...NOTHING, observing: joining };
-    return { ...NOTHING, joining, ...(replace.length === 0 ? {} : { replacing: replace.map(parseNumber) }) };
+    if (present !== undefined) throw usageError(`replica ${present.replica} is already a member (to change its address, use grove member move)`);
+    if (observer) return { ...EMPTY_EDIT, observing: joining };
+    return { ...EMPTY_EDIT, joining, ...(replace.length === 0 ? {} : { replacing: replace.map(parseNumber) }) };
   });
   const added = texts.map((text) => parseMember(text).replica);
   if (exitCode === 0 && options.dryRun !== true) await showJoining(context, added, optionsOf(context));
@@ -46,29 +46,29 @@ export async function addMembers(context: Context, texts: readonly string[], opt
 }
 
 export function moveMembers(context: Context, texts: readonly string[], options: MemberOptions): Promise<number> {
-  return changed(context, options, ({ members }) => {
+  return applyEdit(context, options, ({ members }) => {
     const joining = texts.map(parseMember);
     const missing = joining.find(({ replica }) => members.every((member) => member.replica !== replica));
-    if (missing !== undefined) throw usage(`replica ${missing.replica} is not a member`);
-    return { ...NOTHING, joining };
+    if (missing !== undefined) throw usageError(`replica ${missing.replica} is not a member`);
+    return { ...EMPTY_EDIT, joining };
   });
 }
 
 export function removeMembers(context: Context, texts: readonly string[], options: MemberOptions): Promise<number> {
-  return changed(context, options, () => ({ ...NOTHING, leaving: texts.map(parseNumber) }));
+  return applyEdit(context, options, () => ({ ...EMPTY_EDIT, leaving: texts.map(parseNumber) }));
 }
 
 export function promoteMembers(context: Context, texts: readonly string[], options: MemberOptions): Promise<number> {
-  return changed(context, options, () => ({ ...NOTHING, promoting: texts.map(parseNumber) }));
+  return applyEdit(context, options, () => ({ ...EMPTY_EDIT, promoting: texts.map(parseNumber) }));
 }
 
 /** Turns voters into observers. Their addresses stay the same. */
 export function demoteMembers(context: Context, texts: readonly string[], options: MemberOptions): Promise<number> {
-  return changed(context, options, ({ members }) => ({
-    ...NOTHING,
+  return applyEdit(context, options, ({ members }) => ({
+    ...EMPTY_EDIT,
     observing: texts.map(parseNumber).map((replica) => {
       const member = members.find((each) => each.replica === replica);
-      if (member === undefined) throw usage(`replica ${replica} is not a member`);
+      if (member === undefined) throw usageError(`replica ${replica} is not a member`);
       return { replica, peerAddress: member.peerAddress, clientAddress: member.clientAddress };
     }),
   }));
@@ -76,22 +76,22 @@ export function demoteMembers(context: Context, texts: readonly string[], option
 
 /** Raises the feature level. The operation is irreversible and idempotent. */
 export async function raiseLevel(context: Context, level: string | undefined, { dryRun = false }: MemberOptions): Promise<number> {
-  if (level !== undefined && !/^[1-9][0-9]{0,8}$/.test(level)) throw usage(`invalid feature level "${level}"; expected a positive integer`);
-  const change = { version: null, ...NOTHING, members: null, featureLevel: level === undefined ? -1 : Number(level), dryRun };
-  return tell(context, await changeMembers(context.endpoints, change, optionsOf(context)));
+  if (level !== undefined && !/^[1-9][0-9]{0,8}$/.test(level)) throw usageError(`invalid feature level "${level}"; expected a positive integer`);
+  const change = { version: null, ...EMPTY_EDIT, members: null, featureLevel: level === undefined ? -1 : Number(level), dryRun };
+  return printResult(context, await changeMembers(context.endpoints, change, optionsOf(context)));
 }
 
 /**
  * Applies a membership edit with optimistic concurrency. Each attempt is conditional on the version it read, so no edit is applied twice or
  * to a membership it has not seen.
  */
-async function changed(context: Context, { version, dryRun = false }: MemberOptions, editOf: (now: Membership) => Edit): Promise<number> {
+async function applyEdit(context: Context, { version, dryRun = false }: MemberOptions, editOf: (now: Membership) => Edit): Promise<number> {
   const options = optionsOf(context);
   for (let attempt = 1; ; attempt += 1) {
     const now = await listMembers(context.endpoints, options);
     const change = { ...editOf(now), version: version ?? now.version, members: null, dryRun };
     try {
-      return tell(context, await changeMembers(context.endpoints, change, options));
+      return printResult(context, await changeMembers(context.endpoints, change, options));
     } catch (error) {
       const isOutdated = error instanceof GroveError && error.code === ErrorCode.BADVERSION && version === undefined;
       if (!isOutdated || attempt === ATTEMPTS) throw error;
@@ -100,14 +100,14 @@ async function changed(context: Context, { version, dryRun = false }: MemberOpti
 }
 
 /** Prints the result and returns the exit code. */
-function tell(context: Context, membership: Membership): number {
-  if (membership.dryRun !== undefined) return tellDryRun(context, membership, membership.dryRun);
+function printResult(context: Context, membership: Membership): number {
+  if (membership.dryRun !== undefined) return printDryRun(context, membership, membership.dryRun);
   show(context, membership);
   return 0;
 }
 
 function parseNumber(text: string): number {
-  if (!/^[1-9]$/.test(text)) throw usage(`invalid replica ID "${text}"; expected 1 to 9`);
+  if (!/^[1-9]$/.test(text)) throw usageError(`invalid replica ID "${text}"; expected 1 to 9`);
   return Number(text);
 }
 
@@ -120,7 +120,7 @@ function parseMember(text: string): MemberAddress {
   const [, number = '', peerAddress = '', clientAddress] = /^([1-9])=([^/,\s]+)(?:\/([^/,\s]+))?$/.exec(text) ?? [];
   const [, host = '', port = ''] = /^(.+):([0-9]{1,5})$/.exec(peerAddress) ?? [];
   if (number === '' || host === '')
-    throw usage(`"${text}" is not N=HOST:PEERPORT[/HOST:CLIENTPORT] with N from 1 to 9 (for example 4=h4:7420)`);
+    throw usageError(`"${text}" is not N=HOST:PEERPORT[/HOST:CLIENTPORT] with N from 1 to 9 (for example 4=h4:7420)`);
   return { replica: Number(number), peerAddress, clientAddress: clientAddress ?? `${host}:${Number(port) - 10}` };
 }
 
@@ -136,5 +136,5 @@ function show({ terminal, output }: Context, membership: Membership): void {
 }
 
 function row(member: ClusterMember): string[] {
-  return [String(member.replica), partOf(member), member.peerAddress, member.clientAddress];
+  return [String(member.replica), memberRoleOf(member), member.peerAddress, member.clientAddress];
 }

@@ -2,16 +2,16 @@ import type { Acl } from '@grove/client';
 import { parseAcl } from '../acl-text';
 import { checkPath, parseAuth } from '../context';
 import type { Context } from '../context';
-import { Failure, usage } from '../failure';
+import { CliError, usageError } from '../failure';
 import { follow } from '../mirror/follow';
 import { groveSides } from '../mirror/grove-side';
 import type { OpenSide } from '../mirror/side';
-import type { Tally } from '../mirror/tally';
+import type { CopyState } from '../mirror/tally';
 import { zooKeeperSides } from '../mirror/zookeeper-side';
 import { Progress } from '../screen/progress';
 import { isReserved, parseZooKeeperAddress } from '../zookeeper/address';
 
-export interface MirrorVerbOptions {
+export interface MirrorCommandOptions {
   readonly once?: boolean;
   readonly delete?: boolean;
   /** If set, replaces the ACL of every copied znode. */
@@ -24,7 +24,7 @@ export function importFromZooKeeper(
   address: string,
   path: string | undefined,
   auth: readonly string[],
-  options: MirrorVerbOptions,
+  options: MirrorCommandOptions,
 ): Promise<void> {
   return mirror(context, address, path, auth, options, 'import');
 }
@@ -35,7 +35,7 @@ export function exportToZooKeeper(
   address: string,
   path: string | undefined,
   auth: readonly string[],
-  options: MirrorVerbOptions,
+  options: MirrorCommandOptions,
 ): Promise<void> {
   return mirror(context, address, path, auth, options, 'export');
 }
@@ -45,13 +45,13 @@ async function mirror(
   text: string,
   grovePath: string | undefined,
   auth: readonly string[],
-  options: MirrorVerbOptions,
+  options: MirrorCommandOptions,
   direction: 'import' | 'export',
 ): Promise<void> {
   const { terminal } = context;
   const address = parseZooKeeperAddress(text);
   const path = checkPath(grovePath ?? address.path);
-  if (isReserved(path)) throw usage(`${path} is reserved by Grove; choose another path`);
+  if (isReserved(path)) throw usageError(`${path} is reserved by Grove; choose another path`);
   const acl: readonly Acl[] | null = options.acl === undefined ? null : parseAcl(options.acl);
   const authOption = direction === 'import' ? '--from-auth' : '--to-auth';
   const zooKeeper = zooKeeperSides({
@@ -78,7 +78,7 @@ async function mirror(
       if (isFollowing) terminal.progress(`following: ${so.znodes} znodes; ${so.written} written, ${so.deleted} deleted`);
       else comparing.advance();
     },
-    inStep: (at, so) => {
+    onCaughtUp: (at, so) => {
       terminal.progress('');
       if (!isAgain) for (const line of remarks(so)) terminal.note(line);
       if (!once && so.occupied.length > 0) terminal.note(notCopied(so));
@@ -89,12 +89,12 @@ async function mirror(
   });
   terminal.progress('');
   if (!once) report(context, zxid, tally, false, `stopped in sync at zxid ${zxid}, ${tally.znodes} znodes, ${tally.bytes} bytes`);
-  if (tally.occupied.length > 0) throw new Failure(notCopied(tally));
+  if (tally.occupied.length > 0) throw new CliError(notCopied(tally));
 }
 
 const PATHS_SHOWN = 5;
 
-function notCopied({ occupied }: Tally): string {
+function notCopied({ occupied }: CopyState): string {
   const shown = occupied.slice(0, PATHS_SHOWN).map((path) => path || '/');
   return (
     `${occupied.length} znodes and their subtrees were not copied because the target has ephemeral znodes of the same names ` +
@@ -103,7 +103,7 @@ function notCopied({ occupied }: Tally): string {
 }
 
 /** Returns notes about znodes that were skipped or kept. */
-function remarks(tally: Tally): string[] {
+function remarks(tally: CopyState): string[] {
   return [
     ...(tally.ephemerals > 0
       ? [`skipped ${tally.ephemerals} ephemeral znodes; their clients recreate them after migrating`]
@@ -114,7 +114,7 @@ function remarks(tally: Tally): string[] {
   ];
 }
 
-function report(context: Context, zxid: string, tally: Tally, isFollowing: boolean, line: string): void {
+function report(context: Context, zxid: string, tally: CopyState, isFollowing: boolean, line: string): void {
   const { znodes, bytes, written, deleted, ephemerals, leftAlone } = tally;
   const values = { zxid, znodes, bytes, written, deleted, ephemerals, leftAlone, isFollowing };
   context.terminal.out(context.output === 'json' ? `${JSON.stringify(values)}\n` : `${line}\n`);

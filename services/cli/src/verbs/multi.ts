@@ -5,24 +5,24 @@ import { errorName } from '@grove/wire';
 import { parseAcl } from '../acl-text';
 import { checkPath, withClient } from '../context';
 import type { Context } from '../context';
-import { Failure, usage } from '../failure';
+import { CliError, usageError } from '../failure';
 import { json, jsonData } from '../format';
-import { jsonOfFile } from '../json-file';
+import { parseJsonFile } from '../json-file';
 import { checkFields } from '../multi-fields';
 
 /** Parses the JSON input of `grove multi`. See `grove multi --help` for the format. */
 export function parseMulti(value: unknown): MultiPart[] {
-  if (!Array.isArray(value) || value.length === 0) throw usage('the input must be a JSON array with at least one operation');
+  if (!Array.isArray(value) || value.length === 0) throw usageError('the input must be a JSON array with at least one operation');
   return value.map((part: unknown, index) => parsePart(part, index + 1));
 }
 
 function parsePart(value: unknown, number: number): MultiPart {
-  if (typeof value !== 'object' || value === null) throw usage(`part ${number} is not an object`);
+  if (typeof value !== 'object' || value === null) throw usageError(`part ${number} is not an object`);
   const part = value as Record<string, unknown>;
   checkFields(part, number);
   const text = (name: string): string => {
     const found = part[name] ?? '';
-    if (typeof found !== 'string') throw usage(`part ${number}: "${name}" must be a string`);
+    if (typeof found !== 'string') throw usageError(`part ${number}: "${name}" must be a string`);
     return found;
   };
   const path = checkPath(text('path'));
@@ -47,7 +47,7 @@ function parsePart(value: unknown, number: number): MultiPart {
     case 'exists':
       return { type: 'exists', path };
     default:
-      throw usage(`part ${number}: "op" must be create, delete, set, check, checkNotExists, get, ls or exists`);
+      throw usageError(`part ${number}: "op" must be create, delete, set, check, checkNotExists, get, ls or exists`);
   }
 }
 
@@ -55,15 +55,15 @@ type CreateFields = Pick<Extract<MultiPart, { readonly type: 'create' }>, 'kind'
 
 function createFields(part: Readonly<Record<string, unknown>>, number: number): CreateFields {
   const { ttlMs, acl } = part;
-  if (ttlMs !== undefined && !Number.isSafeInteger(ttlMs)) throw usage(`part ${number}: "ttlMs" must be an integer`);
-  if (acl !== undefined && typeof acl !== 'string') throw usage(`part ${number}: "acl" must be a string of the form SCHEME:ID:RIGHTS,...`);
+  if (ttlMs !== undefined && !Number.isSafeInteger(ttlMs)) throw usageError(`part ${number}: "ttlMs" must be an integer`);
+  if (acl !== undefined && typeof acl !== 'string') throw usageError(`part ${number}: "acl" must be a string of the form SCHEME:ID:RIGHTS,...`);
   const kinds = [
     part['ephemeral'] === true && 'ephemeral',
     part['container'] === true && 'container',
     ttlMs !== undefined && 'ttl',
   ] as const;
   const [kind, second] = kinds.filter((each) => each !== false);
-  if (second !== undefined) throw usage(`part ${number}: only one of "ephemeral", "container" and "ttlMs" is allowed`);
+  if (second !== undefined) throw usageError(`part ${number}: only one of "ephemeral", "container" and "ttlMs" is allowed`);
   return {
     kind: kind ?? 'persistent',
     ...(ttlMs !== undefined && { ttlMs: ttlMs as number }),
@@ -92,7 +92,7 @@ function line({ result }: MultiPartResult): string {
 
 export async function multi(context: Context, file: string): Promise<void> {
   const bytes = file === '-' ? await context.terminal.readStdin() : await readFile(file);
-  const parts = parseMulti(jsonOfFile(bytes, file === '-' ? 'standard input' : file));
+  const parts = parseMulti(parseJsonFile(bytes, file === '-' ? 'standard input' : file));
   try {
     const { results, zxid } = await withClient(context, (client) => client.multi(parts));
     if (context.output === 'json') context.terminal.out(json({ zxid, results: results.map(jsonResult) }));
@@ -100,6 +100,6 @@ export async function multi(context: Context, file: string): Promise<void> {
   } catch (error) {
     if (!(error instanceof MultiError)) throw error;
     const failing = error.results.findIndex((part) => errorName(part.code) === error.name);
-    throw new Failure(`${error.name}: ${parts[failing]?.path ?? ''}: part ${failing + 1} of ${parts.length} failed; nothing was changed`);
+    throw new CliError(`${error.name}: ${parts[failing]?.path ?? ''}: part ${failing + 1} of ${parts.length} failed; nothing was changed`);
   }
 }

@@ -1,7 +1,7 @@
 import type { QuotaUse } from '@grove/client';
 import { checkPath, withClient } from '../context';
 import type { Context } from '../context';
-import { usage } from '../failure';
+import { usageError } from '../failure';
 import { json, table } from '../format';
 
 /** Implements the `grove quota` subcommands. A quota covers a subtree, including its root. */
@@ -15,7 +15,7 @@ export async function setQuota(
   const { count = -1, countSoft = -1, bytes = -1, bytesSoft = -1 } = options;
   const quota = { countHard: count, countSoft, bytesHard: bytes, bytesSoft };
   if (Object.values(quota).every((limit) => limit < 0))
-    throw usage('specify at least one limit: --count, --count-soft, --bytes or --bytes-soft');
+    throw usageError('specify at least one limit: --count, --count-soft, --bytes or --bytes-soft');
   const { zxid } = await withClient(context, (client) => client.setQuota(path, quota));
   if (context.output === 'json') context.terminal.out(json({ path, quota, zxid }));
 }

@@ -1,8 +1,8 @@
 import { ErrorCode, GroveError, terminateSession } from '@grove/client';
 import { unlessInterrupted } from '../context';
 import type { Context } from '../context';
-import { askEveryReplica } from '../every-replica';
-import { Failure } from '../failure';
+import { probeAllReplicas } from '../every-replica';
+import { CliError } from '../failure';
 import { json } from '../format';
 
 export const FENCING_WARNING =
@@ -11,14 +11,14 @@ export const FENCING_WARNING =
 /** Closes another client's session. */
 export async function closeSession(context: Context, sessionId: number): Promise<void> {
   const { terminal, auth, connection, output } = context;
-  const replicas = await unlessInterrupted(terminal, askEveryReplica(context));
+  const replicas = await unlessInterrupted(terminal, probeAllReplicas(context));
   const leader = replicas.find(({ status }) => status?.role === 'leader');
-  if (leader === undefined) throw new Failure('no leader is reachable, so the session was not closed; run `grove check`');
+  if (leader === undefined) throw new CliError('no leader is reachable, so the session was not closed; run `grove check`');
   try {
     await unlessInterrupted(terminal, terminateSession(leader.endpoint, sessionId, { auth, ...connection }));
   } catch (error) {
     if (!(error instanceof GroveError && error.code === ErrorCode.SESSIONEXPIRED)) throw error;
-    throw new Failure(`session ${sessionId} does not exist; list the open sessions with \`grove sessions\``);
+    throw new CliError(`session ${sessionId} does not exist; list the open sessions with \`grove sessions\``);
   }
   terminal.out(output === 'json' ? json({ session: sessionId, closed: true }) : `closed session ${sessionId}\n`);
   terminal.note(`grove: warning: ${FENCING_WARNING}`);

@@ -1,11 +1,11 @@
 import type { KnownSession } from '@grove/console';
 import { checkPath, unlessInterrupted } from '../context';
 import type { Context } from '../context';
-import { askEveryReplica } from '../every-replica';
-import { Failure } from '../failure';
+import { probeAllReplicas } from '../every-replica';
+import { CliError } from '../failure';
 import { json, table } from '../format';
 import { knownSessions } from '../session-owners';
-import { refuseUnlessSuperuser } from './check';
+import { requireSuperuser } from './check';
 
 /** Number of paths shown per row. JSON output has up to 100. */
 const PATHS_SHOWN = 3;
@@ -23,11 +23,11 @@ export async function sessions(context: Context, path: string | undefined): Prom
 }
 
 async function everySession(context: Context, path: string | undefined): ReturnType<typeof knownSessions> {
-  const asked = await askEveryReplica(context);
-  refuseUnlessSuperuser(asked);
+  const asked = await probeAllReplicas(context);
+  requireSuperuser(asked);
   const known = await knownSessions(context, asked, path === undefined ? {} : { owningBelow: path });
   if (known.missing.length === asked.length) {
-    throw new Failure(
+    throw new CliError(
       `could not list sessions from any replica: ${asked.map(({ endpoint, silence }) => `${endpoint} (${silence?.reason ?? 'no response'})`).join(', ')}`,
     );
   }

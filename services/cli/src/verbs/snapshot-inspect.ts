@@ -2,7 +2,7 @@ import type { BackupHeader, SavedState, StateSizes, SubtreeSize } from '@grove/b
 import { formatAcl } from '../acl-text';
 import { checkPath } from '../context';
 import type { Context } from '../context';
-import { Failure, usage } from '../failure';
+import { CliError, usageError } from '../failure';
 import { json, jsonData, megabytes, statTable, table } from '../format';
 import { backupPackage, loadBackup } from '../load-backup';
 import { parentOf } from '../mirror/side';
@@ -10,14 +10,14 @@ import { isReserved } from '../zookeeper/address';
 
 /** Implements `grove snapshot inspect` and `verify`, which need no cluster. */
 
-export interface InspectVerbOptions {
+export interface InspectCommandOptions {
   readonly recursive?: boolean;
   readonly data?: boolean;
 }
 
 const LARGEST = 10;
 /** A subtree is left out of the largest subtrees if one child holds at least this fraction of it. */
-const MOSTLY = 0.9;
+const DOMINANT_CHILD_SHARE = 0.9;
 /** Length of the data preview. --data prints all of the data. */
 const PREVIEW_CHARACTERS = 200;
 
@@ -29,13 +29,13 @@ export async function verifyBackup(context: Context, file: string): Promise<void
   else context.terminal.out(`${file} is intact: all checksums match, and its ${znodes} znodes have the expected digest ${digest}\n`);
 }
 
-export async function inspectBackup(context: Context, file: string, path: string | undefined, options: InspectVerbOptions): Promise<void> {
-  if (path === undefined && options.data === true) throw usage('--data requires a path');
+export async function inspectBackup(context: Context, file: string, path: string | undefined, options: InspectCommandOptions): Promise<void> {
+  if (path === undefined && options.data === true) throw usageError('--data requires a path');
   if (path !== undefined) checkPath(path);
   const { backup, state } = await loadBackup(context.terminal, file);
   const { sizesOf } = await backupPackage();
   if (path !== undefined && state.stat(path) === null) {
-    throw new Failure(`${path} is not in ${file}; list its parent with grove snapshot inspect ${file} ${parentOf(path) || '/'}`);
+    throw new CliError(`${path} is not in ${file}; list its parent with grove snapshot inspect ${file} ${parentOf(path) || '/'}`);
   }
   if (options.recursive === true) listAll(context, state, path ?? '/');
   else if (path !== undefined) showZnode(context, state, path, options.data === true, () => sizesOf(state, path));
@@ -124,7 +124,7 @@ function largestOf(subtrees: readonly SubtreeSize[]): readonly SubtreeSize[] {
     largestBelow.set(parent, Math.max(largestBelow.get(parent) ?? 0, znodes));
   }
   return subtrees
-    .filter(({ path, znodes }) => path !== '/' && !isReserved(path) && (largestBelow.get(path) ?? 0) < MOSTLY * znodes)
+    .filter(({ path, znodes }) => path !== '/' && !isReserved(path) && (largestBelow.get(path) ?? 0) < DOMINANT_CHILD_SHARE * znodes)
     .sort((one, other) => other.znodes - one.znodes || (one.path < other.path ? -1 : 1))
     .slice(0, LARGEST);
 }

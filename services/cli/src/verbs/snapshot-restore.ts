@@ -1,6 +1,6 @@
 import { checkPath, withClient } from '../context';
 import type { Context } from '../context';
-import { Failure, usage } from '../failure';
+import { CliError, usageError } from '../failure';
 import { json, megabytes } from '../format';
 import { loadBackup } from '../load-backup';
 import { planRestore } from '../restore/restore-plan';
@@ -11,7 +11,7 @@ import { isReserved } from '../zookeeper/address';
 
 /** Implements `grove snapshot restore`. */
 
-export interface RestoreVerbOptions {
+export interface RestoreCommandOptions {
   readonly force?: boolean;
   readonly missingOnly?: boolean;
   readonly dryRun?: boolean;
@@ -22,25 +22,25 @@ export async function restoreBackup(
   file: string,
   path: string | undefined,
   targetPath: string | undefined,
-  options: RestoreVerbOptions,
+  options: RestoreCommandOptions,
 ): Promise<void> {
   if (path === undefined) {
-    throw usage(
+    throw usageError(
       `specify the subtree to restore: grove snapshot restore ${file} PATH. To restore the whole tree, with sessions and counters, into a new cluster, ` +
         `run grove-replica recover --from ${file} with the replica's settings`,
     );
   }
   const target = checkPath(targetPath ?? checkPath(path));
-  if (isReserved(path) || isReserved(target)) throw usage('/zookeeper is reserved by Grove; recreate quotas with `grove quota set`');
-  if (options.force === true && options.missingOnly === true) throw usage('--force and --missing-only cannot be used together');
+  if (isReserved(path) || isReserved(target)) throw usageError('/zookeeper is reserved by Grove; recreate quotas with `grove quota set`');
+  if (options.force === true && options.missingOnly === true) throw usageError('--force and --missing-only cannot be used together');
   const mode: RestoreMode = options.force === true ? 'force' : options.missingOnly === true ? 'missing' : 'new';
   const { terminal } = context;
   const { state } = await loadBackup(terminal, file);
   const asOf = new Date(state.header.timeMs).toISOString();
   const kind = state.stat(path)?.kind;
-  if (kind === undefined) throw new Failure(`${path} is not in ${file} (state as of ${asOf}); list its contents with grove snapshot inspect ${file}`);
+  if (kind === undefined) throw new CliError(`${path} is not in ${file} (state as of ${asOf}); list its contents with grove snapshot inspect ${file}`);
   if (kind === 'ephemeral')
-    throw new Failure(`${path} is ephemeral in ${file} and cannot be restored; its client must recreate it`);
+    throw new CliError(`${path} is ephemeral in ${file} and cannot be restored; its client must recreate it`);
 
   const restoration = { state, path, target, mode };
   let done = 0;
@@ -49,7 +49,7 @@ export async function restoreBackup(
       if (client.state !== 'CONNECTED_READ_ONLY') await client.sync();
       const planned = await planRestore(client, restoration);
       const all = planned.missing.length + planned.different.length;
-      if (context.output === 'table') terminal.note(announcement(planned, path, target, asOf));
+      if (context.output === 'table') terminal.note(describePlan(planned, path, target, asOf));
       for (const each of planned.occupied) {
         terminal.note(`${each} is skipped because an ephemeral znode exists at that path. Run the command again after that znode is deleted`);
       }
@@ -81,7 +81,7 @@ function countsOf({ missing, missingBytes, different, kept, ephemerals }: Restor
   return { created: missing.length, bytes: missingBytes, overwritten: different.length, kept, ephemerals };
 }
 
-function announcement(
+function describePlan(
   { missing, missingBytes, different, kept, ephemerals, countersGivenUp }: RestorePlan,
   path: string,
   target: string,

@@ -1,13 +1,13 @@
 import { mkdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import type { Retained, WrittenBackup } from '@grove/backup';
+import type { RetentionResult, WrittenBackup } from '@grove/backup';
 import { ErrorCode, GroveError, saveSnapshot, status } from '@grove/client';
 import type { SavedSnapshotHeader } from '@grove/client';
 import { isStandardOutput, openBackupStream } from '../backup-stream';
 import type { BackupStream } from '../backup-stream';
 import { Interrupted, unlessInterrupted } from '../context';
 import type { Context } from '../context';
-import { Failure, explain, usage } from '../failure';
+import { CliError, formatError, usageError } from '../failure';
 import { json, megabytes, seconds } from '../format';
 import { backupPackage } from '../load-backup';
 import { Progress } from '../screen/progress';
@@ -15,7 +15,7 @@ import type { Terminal } from '../terminal';
 
 /** Implements `grove snapshot save`. */
 
-export interface SaveVerbOptions {
+export interface SaveCommandOptions {
   readonly force?: boolean;
   readonly dir?: string;
   readonly keep?: number;
@@ -24,7 +24,7 @@ export interface SaveVerbOptions {
 const STATUS_MS_MAX = 3_000;
 
 /** Errors that every replica would return. NOAUTH is not one, because the superuser is configured per replica. */
-const FINAL: ReadonlySet<number> = new Set([ErrorCode.AUTHFAILED, ErrorCode.BADARGUMENTS]);
+const PERMANENT_ERRORS: ReadonlySet<number> = new Set([ErrorCode.AUTHFAILED, ErrorCode.BADARGUMENTS]);
 
 interface Saved {
   readonly file: string;
@@ -40,10 +40,10 @@ interface Destination {
   readonly stream: BackupStream | null;
 }
 
-export async function saveBackup(context: Context, file: string | undefined, options: SaveVerbOptions): Promise<void> {
+export async function saveBackup(context: Context, file: string | undefined, options: SaveCommandOptions): Promise<void> {
   const { dir, keep, force } = options;
-  if ((file === undefined) === (dir === undefined)) throw usage('specify either a file (grove snapshot save FILE) or a directory with --dir');
-  if (keep !== undefined && dir === undefined) throw usage('--keep requires --dir');
+  if ((file === undefined) === (dir === undefined)) throw usageError('specify either a file (grove snapshot save FILE) or a directory with --dir');
+  if (keep !== undefined && dir === undefined) throw usageError('--keep requires --dir');
   const { terminal } = context;
   const { backupName, keepNewest } = await backupPackage();
   const startMs = performance.now();
@@ -61,7 +61,7 @@ export async function saveBackup(context: Context, file: string | undefined, opt
   const elapsed = (performance.now() - startMs) / 1000;
 
   const { header, written, endpoint } = saved;
-  let retained: Retained = { deleted: [], damaged: [] };
+  let retained: RetentionResult = { deleted: [], damaged: [] };
   if (dir !== undefined && keep !== undefined) {
     terminal.progress(`verifying older backups in ${dir} …`);
     retained = await unlessInterrupted(terminal, keepNewest(dir, keep, header, basename(saved.file)));
@@ -125,20 +125,20 @@ async function saveFromOne(context: Context, { fileOf, replaces, stream }: Desti
         : unlessInterrupted(terminal, streamBackup(stream, header, chunks, onProgress)).catch((error: unknown) => {
             signal.throwIfAborted();
             // The next replica would start from the beginning, and a stream cannot be rewound.
-            throw new Failure(`the backup written to ${file} is incomplete: ${explain(error)}. Discard it and run the command again`);
+            throw new CliError(`the backup written to ${file} is incomplete: ${formatError(error)}. Discard it and run the command again`);
           }));
-      if (failures.size > 0) terminal.note(`earlier attempts failed: ${told(failures)}`);
+      if (failures.size > 0) terminal.note(`earlier attempts failed: ${describeFailures(failures)}`);
       return { file, endpoint, header, written };
     } catch (error) {
-      if (error instanceof BackupError) throw new Failure(`${error.message} (use --force to overwrite it)`);
-      if (!(error instanceof GroveError) || FINAL.has(error.code)) throw error;
+      if (error instanceof BackupError) throw new CliError(`${error.message} (use --force to overwrite it)`);
+      if (!(error instanceof GroveError) || PERMANENT_ERRORS.has(error.code)) throw error;
       failures.set(error.message, [...(failures.get(error.message) ?? []), endpoint]);
     }
   }
-  throw new Failure(`no replica delivered a snapshot, so nothing was written. ${told(failures)}`);
+  throw new CliError(`no replica delivered a snapshot, so nothing was written. ${describeFailures(failures)}`);
 }
 
-function told(failures: ReadonlyMap<string, readonly string[]>): string {
+function describeFailures(failures: ReadonlyMap<string, readonly string[]>): string {
   return Array.from(failures, ([message, endpoints]) => `${endpoints.join(', ')}: ${message}`).join('; ');
 }
 

@@ -1,7 +1,7 @@
 import { status as askStatus } from '@grove/client';
 import type { ReplicaStatus } from '@grove/client';
 import type { Context } from '../context';
-import { explain } from '../failure';
+import { formatError } from '../failure';
 import { json, table } from '../format';
 import { colored } from '../screen/piece';
 import type { Piece } from '../screen/piece';
@@ -17,7 +17,7 @@ export async function status(context: Context): Promise<number> {
           error: null,
         };
       } catch (error) {
-        return { endpoint, status: null, error: explain(error) };
+        return { endpoint, status: null, error: formatError(error) };
       }
     }),
   );

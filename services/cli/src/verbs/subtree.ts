@@ -2,7 +2,7 @@ import { ErrorCode, GroveError } from '@grove/client';
 import type { Child, GroveClient } from '@grove/client';
 import { checkPath, withClient } from '../context';
 import type { Context } from '../context';
-import { Failure } from '../failure';
+import { CliError } from '../failure';
 import { json, table } from '../format';
 import { Progress } from '../screen/progress';
 import { joinPath, walkTree } from '../walk-tree';
@@ -12,15 +12,15 @@ import { joinPath, walkTree } from '../walk-tree';
 /** Maximum number of passes if other clients keep creating znodes in the subtree. */
 const DELETE_ROUNDS = 5;
 
-const OF_THE_CLUSTER: ReadonlySet<string> = new Set(['/zookeeper', '/zookeeper/quota', '/zookeeper/config']);
+const RESERVED_PATHS: ReadonlySet<string> = new Set(['/zookeeper', '/zookeeper/quota', '/zookeeper/config']);
 
 export async function deleteAll(context: Context, path: string): Promise<void> {
   checkPath(path);
-  if (path === '/') throw new Failure('the root cannot be deleted; specify a subtree', 2);
+  if (path === '/') throw new CliError('the root cannot be deleted; specify a subtree', 2);
   // Reject this early: the child-by-child fallback would delete the quotas before failing.
-  if (OF_THE_CLUSTER.has(path)) throw new Failure(`${path} is reserved by Grove and cannot be deleted`, 2);
+  if (RESERVED_PATHS.has(path)) throw new CliError(`${path} is reserved by Grove and cannot be deleted`, 2);
   const progress = new Progress(context.terminal, 'deleted');
-  await withClient(context, (client) => deleteWhole(client, path, progress));
+  await withClient(context, (client) => deleteSubtree(client, path, progress));
   progress.end();
   if (context.output === 'json') context.terminal.out(json({ path, deleted: progress.done }));
 }
@@ -30,7 +30,7 @@ function isError(error: unknown, code: number): boolean {
 }
 
 /** Deletes a subtree in one write, or child by child if it exceeds the server's limit. */
-async function deleteWhole(client: GroveClient, path: string, progress: Progress): Promise<void> {
+async function deleteSubtree(client: GroveClient, path: string, progress: Progress): Promise<void> {
   for (let round = 1; ; round++) {
     try {
       progress.advance((await client.delete(path, { subtree: true })).deleted);
@@ -40,7 +40,7 @@ async function deleteWhole(client: GroveClient, path: string, progress: Progress
       const { stat } = await client.getChildren(path).catch(() => ({ stat: null }));
       // A leaf cannot be too large, so the path itself is not deletable.
       if (stat?.numChildren === 0) throw error;
-      if (round === DELETE_ROUNDS) throw new Failure(`${path}: other clients keep creating znodes in this subtree; everything else was deleted`);
+      if (round === DELETE_ROUNDS) throw new CliError(`${path}: other clients keep creating znodes in this subtree; everything else was deleted`);
     }
     progress.total ??= await client.getAllChildrenNumber(path).then(
       ({ count }) => count + 1,
@@ -56,7 +56,7 @@ async function deleteChild(client: GroveClient, parent: string, child: Child, pr
   const path = joinPath(parent, child.name);
   try {
     if (child.stat?.numChildren === 0) progress.advance((await client.delete(path, { subtree: true })).deleted);
-    else await deleteWhole(client, path, progress);
+    else await deleteSubtree(client, path, progress);
   } catch (error) {
     // Another client has already deleted it.
     if (!isError(error, ErrorCode.NONODE)) throw error;

@@ -2,18 +2,18 @@ import { listTraffic, type Traffic } from '@grove/client';
 import { roundedRate, trafficRates, type Rate } from '@grove/console';
 import { unlessInterrupted } from '../context';
 import type { Context } from '../context';
-import { askEveryReplica, questionOptions } from '../every-replica';
-import { Failure } from '../failure';
+import { probeAllReplicas, probeOptions } from '../every-replica';
+import { CliError } from '../failure';
 import { json, table } from '../format';
-import { refuseUnlessSuperuser } from './check';
+import { requireSuperuser } from './check';
 
 /** Request more rows than are shown: a path can rank low on each replica but high in total. */
-const ASKED = 100;
+const ROWS_PER_REPLICA = 100;
 
 /** Prints the busiest clients and paths. */
 export async function top(context: Context, { count }: { readonly count: number }): Promise<void> {
   const { terminal } = context;
-  const { told, missing } = await unlessInterrupted(terminal, everyTraffic(context));
+  const { reports: told, missing } = await unlessInterrupted(terminal, collectTraffic(context));
   const { total, clients, paths } = trafficRates(told);
   const shown = { clients: clients.slice(0, count), paths: paths.slice(0, count) };
   if (context.output === 'json') {
@@ -30,13 +30,13 @@ export async function top(context: Context, { count }: { readonly count: number 
   for (const { endpoint, reason } of missing) terminal.note(`grove: ${endpoint}: ${reason}; its traffic is not included`);
 }
 
-async function everyTraffic(context: Context): Promise<{
-  readonly told: readonly { readonly replica: number | null; readonly traffic: Traffic }[];
+async function collectTraffic(context: Context): Promise<{
+  readonly reports: readonly { readonly replica: number | null; readonly traffic: Traffic }[];
   readonly missing: readonly { readonly endpoint: string; readonly reason: string }[];
 }> {
-  const asked = await askEveryReplica(context);
-  refuseUnlessSuperuser(asked);
-  const told: { replica: number | null; traffic: Traffic }[] = [];
+  const asked = await probeAllReplicas(context);
+  requireSuperuser(asked);
+  const reports: { replica: number | null; traffic: Traffic }[] = [];
   const missing: { endpoint: string; reason: string }[] = [];
   await Promise.all(
     asked.map(async ({ endpoint, replica, examination, silence }) => {
@@ -45,15 +45,15 @@ async function everyTraffic(context: Context): Promise<{
         return;
       }
       try {
-        told.push({ replica, traffic: await listTraffic(endpoint, ASKED, questionOptions(context)) });
+        reports.push({ replica, traffic: await listTraffic(endpoint, ROWS_PER_REPLICA, probeOptions(context)) });
       } catch (error) {
         missing.push({ endpoint, reason: error instanceof Error ? error.message : String(error) });
       }
     }),
   );
-  if (told.length === 0)
-    throw new Failure(`could not get traffic statistics from any replica: ${missing.map(({ endpoint, reason }) => `${endpoint} (${reason})`).join(', ')}`);
-  return { told, missing };
+  if (reports.length === 0)
+    throw new CliError(`could not get traffic statistics from any replica: ${missing.map(({ endpoint, reason }) => `${endpoint} (${reason})`).join(', ')}`);
+  return { reports, missing };
 }
 
 const COLUMNS = ['READS/S', 'WRITES/S', 'KB/S'];

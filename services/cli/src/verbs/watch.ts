@@ -5,7 +5,7 @@ import type { Context } from '../context';
 import { jsonData, megabytes, table } from '../format';
 import { colored, textOf } from '../screen/piece';
 import { clockTime } from '../screen/times';
-import { textOfBytes, visibleInLine } from '../screen/visible';
+import { textOfBytes, escapeControlsInLine } from '../screen/visible';
 
 const words = {
   created: colored('green', 'created'),
@@ -17,7 +17,7 @@ const words = {
 /** At a terminal, values are truncated to this length. */
 const SHOWN_CHARACTERS = 500;
 
-export interface WatchVerbOptions {
+export interface WatchCommandOptions {
   readonly recursive?: boolean;
   readonly count?: number;
   readonly data?: boolean;
@@ -26,7 +26,7 @@ export interface WatchVerbOptions {
 }
 
 /** Prints events until Ctrl-C, or until `count` events have been printed. */
-export async function watch(context: Context, path: string, options: WatchVerbOptions): Promise<void> {
+export async function watch(context: Context, path: string, options: WatchCommandOptions): Promise<void> {
   checkPath(path);
   const { terminal, output } = context;
   const stream = watchStream(path, {
@@ -96,5 +96,5 @@ function writtenValue(data: Uint8Array): string {
 /** Formats a value for a terminal: escapes binary bytes and truncates long data. */
 function shownValue(data: Uint8Array): string {
   const text = textOfBytes(data.subarray(0, SHOWN_CHARACTERS));
-  return `"${visibleInLine(text)}"${data.length > SHOWN_CHARACTERS ? ` … (${megabytes(data.length)})` : ''}`;
+  return `"${escapeControlsInLine(text)}"${data.length > SHOWN_CHARACTERS ? ` … (${megabytes(data.length)})` : ''}`;
 }

@@ -4,7 +4,7 @@ import type { CreateOptions, GroveClient, VersionOption } from '@grove/client';
 import { checkPath, withClient } from '../context';
 import type { Context } from '../context';
 import { parseAcl } from '../acl-text';
-import { Failure, usage } from '../failure';
+import { CliError, usageError } from '../failure';
 import { json, jsonData, statTable } from '../format';
 
 /** Implements the subcommands that operate on a single znode. */
@@ -42,14 +42,14 @@ export async function set(
 ): Promise<void> {
   checkPath(path);
   if (argument === undefined && options.file === undefined && context.terminal.hasInput === true) {
-    throw usage(`no data was given, but standard input is a pipe or a file; pass "-" to read the data from it, or '' to set empty data`);
+    throw usageError(`no data was given, but standard input is a pipe or a file; pass "-" to read the data from it, or '' to set empty data`);
   }
   const data = await dataFrom(context, argument, options.file);
   const { stat, zxid } = await withClient(context, (client) => client.setData(path, data, versionOption(options.version)));
   if (context.output === 'json') context.terminal.out(json({ path, zxid, stat }));
 }
 
-export interface CreateVerbOptions {
+export interface CreateCommandOptions {
   readonly ephemeral?: boolean;
   readonly sequential?: boolean;
   readonly container?: boolean;
@@ -59,12 +59,12 @@ export interface CreateVerbOptions {
   readonly file?: string;
 }
 
-export async function create(context: Context, path: string, argument: string | undefined, options: CreateVerbOptions): Promise<void> {
+export async function create(context: Context, path: string, argument: string | undefined, options: CreateCommandOptions): Promise<void> {
   if (!path.startsWith('/') || options.sequential !== true) checkPath(path);
   const data = await dataFrom(context, argument, options.file);
   const isEphemeral = options.ephemeral === true;
   if ([isEphemeral, options.container === true, options.ttl !== undefined].filter(Boolean).length > 1) {
-    throw usage('only one of --ephemeral, --container and --ttl is allowed');
+    throw usageError('only one of --ephemeral, --container and --ttl is allowed');
   }
   const kind: CreateOptions = {
     ephemeral: isEphemeral,
@@ -92,7 +92,7 @@ async function heldUntilInterrupted(client: GroveClient, context: Context): Prom
     });
   });
   const isOver = await Promise.race([ended.then(() => true), context.terminal.interrupted.then(() => false)]);
-  if (isOver) throw new Failure('SESSIONEXPIRED: the session ended, so the ephemeral znode was deleted');
+  if (isOver) throw new CliError('SESSIONEXPIRED: the session ended, so the ephemeral znode was deleted');
 }
 
 export async function remove(context: Context, path: string, options: { readonly version?: number }): Promise<void> {

@@ -1,4 +1,4 @@
-import { usage } from '../failure';
+import { usageError } from '../failure';
 
 const DEFAULT_PORT = 2181;
 
@@ -11,10 +11,10 @@ export interface ZooKeeperAddress {
 /** Parses `zookeeper://HOST[:PORT],…/PATH`. IPv6 addresses go in brackets. The path defaults to `/`. */
 export function parseZooKeeperAddress(text: string): ZooKeeperAddress {
   const [, servers, path = '/'] = /^zookeeper:\/\/([^/]+)(\/.*)?$/s.exec(text) ?? [];
-  if (servers === undefined) throw usage(`invalid ZooKeeper URL "${text}"; expected zookeeper://HOST:PORT,HOST:PORT/PATH`);
-  if (servers.includes('@')) throw usage('the URL must not contain credentials; use --from-auth or --to-auth');
-  if (path.length > 1 && path.endsWith('/')) throw usage(`invalid ZooKeeper URL "${text}": the path must not end with /`);
-  if (isReserved(path)) throw usage(`${path} is reserved by ZooKeeper and cannot be copied`);
+  if (servers === undefined) throw usageError(`invalid ZooKeeper URL "${text}"; expected zookeeper://HOST:PORT,HOST:PORT/PATH`);
+  if (servers.includes('@')) throw usageError('the URL must not contain credentials; use --from-auth or --to-auth');
+  if (path.length > 1 && path.endsWith('/')) throw usageError(`invalid ZooKeeper URL "${text}": the path must not end with /`);
+  if (isReserved(path)) throw usageError(`${path} is reserved by ZooKeeper and cannot be copied`);
   return { servers: servers.split(',').map((server) => parseServer(server.trim())), path };
 }
 
@@ -22,7 +22,7 @@ function parseServer(text: string): { readonly host: string; readonly port: numb
   const [, bracketed, plain, digits] = /^(?:\[([0-9a-fA-F:.]+)\]|([^:[\]\s]+))(?::(\d{1,5}))?$/.exec(text) ?? [];
   const host = bracketed ?? plain;
   const port = Number(digits ?? DEFAULT_PORT);
-  if (host === undefined || port < 1 || port > 65_535) throw usage(`invalid server "${text}"; expected HOST:PORT (for example 127.0.0.1:2181)`);
+  if (host === undefined || port < 1 || port > 65_535) throw usageError(`invalid server "${text}"; expected HOST:PORT (for example 127.0.0.1:2181)`);
   return { host, port };
 }
 

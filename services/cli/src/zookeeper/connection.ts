@@ -40,7 +40,7 @@ export interface ZooKeeperReply {
 /** The connection was lost. Pending requests may or may not have been applied. */
 export class ConnectionLost extends Error {}
 
-interface Waiting {
+interface PendingRequest {
   readonly xid: number;
   readonly type: ZooKeeperRequest['type'];
   readonly resolve: (reply: ZooKeeperReply) => void;
@@ -60,7 +60,7 @@ export class ZooKeeperConnection {
   private readonly packets = new PacketStream(PACKET_BYTES_MAX);
   private readonly reader = new JuteReader();
   private readonly writer = new JuteWriter(16 * 1024);
-  private readonly waiting: Waiting[] = [];
+  private readonly waiting: PendingRequest[] = [];
   /** Index in `waiting` of the oldest request that has no response yet. */
   private answered = 0;
   private nextXid = 1;
@@ -68,7 +68,7 @@ export class ZooKeeperConnection {
   private lost: ConnectionLost | null = null;
   private opened: ((timeoutMs: number) => void) | null = null;
   private timer: NodeJS.Timeout | null = null;
-  private heardAtMs = performance.now();
+  private lastReceivedMs = performance.now();
 
   private constructor(
     private readonly socket: Socket,
@@ -76,7 +76,7 @@ export class ZooKeeperConnection {
   ) {
     this.server = `${options.host}:${options.port}`;
     this.lastZxid = options.lastZxidSeen;
-    socket.on('data', (piece) => this.take(piece));
+    socket.on('data', (piece) => this.onData(piece));
     socket.on('error', (error) => this.lose(error.message));
     socket.on('close', () => this.lose('the server closed the connection'));
   }
@@ -143,7 +143,7 @@ export class ZooKeeperConnection {
 
   private keepAlive(timeoutMs: number): void {
     this.timer = setInterval(() => {
-      if (performance.now() - this.heardAtMs > (timeoutMs * 2) / 3) {
+      if (performance.now() - this.lastReceivedMs > (timeoutMs * 2) / 3) {
         this.lose('the server stopped responding');
         return;
       }
@@ -152,19 +152,19 @@ export class ZooKeeperConnection {
     }, timeoutMs / 4);
   }
 
-  private take(piece: Uint8Array): void {
-    this.heardAtMs = performance.now();
+  private onData(piece: Uint8Array): void {
+    this.lastReceivedMs = performance.now();
     this.packets.push(piece);
     while (this.lost === null && this.packets.next()) {
       const { buffer, start, end } = this.packets;
       this.reader.reset(buffer, start, end);
-      if (this.opened === null) this.takeReply();
-      else this.takeConnected(this.opened);
+      if (this.opened === null) this.handleReply();
+      else this.handleConnectResponse(this.opened);
     }
     if (this.packets.failed) this.lose(`received an invalid packet length (${this.packets.refusedLength} bytes); check that this is ZooKeeper's client port`);
   }
 
-  private takeConnected(opened: (timeoutMs: number) => void): void {
+  private handleConnectResponse(opened: (timeoutMs: number) => void): void {
     const response = readConnectResponse(this.reader);
     if (response === null || response.timeoutMs <= 0) {
       this.lose('the server did not create a session');
@@ -174,7 +174,7 @@ export class ZooKeeperConnection {
     opened(response.timeoutMs);
   }
 
-  private takeReply(): void {
+  private handleReply(): void {
     const { reader } = this;
     const { xid, zxid, error } = readReplyHeader(reader);
     if (xid === Xid.ping) return;

@@ -20,7 +20,7 @@ const NO_BYTES: Uint8Array = new Uint8Array(0);
  * Encodes audit records directly into a buffer. This is on the write path, so it creates no strings. The writes in one frame differ only in
  * path and zxid, so the other fields are copied from the previous record.
  */
-export class AuditLines {
+export class AuditEncoder {
   length = 0;
   count = 0;
   private readonly callers = new WeakMap<Principal, Uint8Array>();
@@ -56,7 +56,7 @@ export class AuditLines {
   /** Adds a record about the audit log itself, such as a count of omitted records. */
   note(operation: string, count: number): void {
     this.reserve(0);
-    this.put(noteOf(operation, count));
+    this.put(encodeAuditNote(operation, count));
     this.count += 1;
   }
 
@@ -154,6 +154,6 @@ export class AuditLines {
   }
 }
 
-export function noteOf(operation: string, count: number): Buffer {
+export function encodeAuditNote(operation: string, count: number): Buffer {
   return Buffer.from(`${JSON.stringify({ time: new Date().toISOString(), operation, count })}\n`);
 }

@@ -1,7 +1,7 @@
 import { appendFileSync, readFileSync, readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { AuditedOperation } from '@grove/engine';
-import { filesOf } from '../testing/certificates.testkit';
+import { writeTempFiles } from '../testing/certificates.testkit';
 import { SilentLogger } from '../testing/silent-logger.testkit';
 import { AuditFile } from './audit-file';
 import { AuditWriter } from './audit-writer';
@@ -83,7 +83,7 @@ test('a flood of denials is counted and does not displace writes or other addres
 });
 
 test('the log rotates through ten files, and startup finds the last complete record', async () => {
-  const files = filesOf({ audit: '' });
+  const files = writeTempFiles({ audit: '' });
   const path = files.file('audit');
   const file = new AuditFile(path, 250);
   for (let zxid = 10; zxid < 50; zxid += 1) await file.write(Buffer.from(`{"zxid":${zxid}}\n`));

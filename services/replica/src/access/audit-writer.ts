@@ -3,7 +3,7 @@ import type { Logger } from '@grove/telemetry';
 import { ErrorCode } from '@grove/wire';
 import type { AuditSettings } from '../configuration/access';
 import { AuditFile } from './audit-file';
-import { AuditLines, noteOf } from './audit-lines';
+import { AuditEncoder, encodeAuditNote } from './audit-lines';
 
 const FLUSH_MS = 100;
 const FLUSH_BYTES = 256 * 1024;
@@ -19,7 +19,7 @@ export type AuditSink = Pick<AuditFile, 'write' | 'close'>;
 
 /** Buffers audit records and writes them in the background. */
 export class AuditWriter implements AuditLog {
-  private readonly lines = new AuditLines(Buffer.allocUnsafe(2 * FLUSH_BYTES));
+  private readonly lines = new AuditEncoder(Buffer.allocUnsafe(2 * FLUSH_BYTES));
   private spare: Buffer = Buffer.allocUnsafe(2 * FLUSH_BYTES);
   private writing: Promise<void> | null = null;
   /** Number of dropped records that have not yet been reported in the audit log. */
@@ -37,7 +37,7 @@ export class AuditWriter implements AuditLog {
   ) {}
 
   static async open({ file, bytesMax }: AuditSettings, logger: Logger, countLost: (lines: number) => void): Promise<AuditWriter> {
-    if (file === null) return new AuditWriter(outputOf(logger), Infinity, logger, countLost);
+    if (file === null) return new AuditWriter(stdoutSink(logger), Infinity, logger, countLost);
     const sink = new AuditFile(file, bytesMax);
     const recordedZxid = await sink.begin().catch((error: unknown) => {
       throw new Error(`cannot write to --audit-log: ${(error as Error).message}`);
@@ -90,7 +90,7 @@ export class AuditWriter implements AuditLog {
     const { length, count } = this.lines;
     const bytes = this.lines.take(this.spare);
     const { lost } = this;
-    const note = lost === 0 ? null : noteOf('linesLost', lost);
+    const note = lost === 0 ? null : encodeAuditNote('linesLost', lost);
     try {
       await this.sink.write(note === null ? bytes.subarray(0, length) : Buffer.concat([bytes.subarray(0, length), note]));
       this.lost -= lost;
@@ -108,7 +108,7 @@ export class AuditWriter implements AuditLog {
 }
 
 /** Writes to standard output through the logger, so that audit records and log lines never interleave. */
-function outputOf(logger: Logger): AuditSink {
+function stdoutSink(logger: Logger): AuditSink {
   return {
     write: (lines) =>
       logger.writeLines(Buffer.from(lines).toString()) ? Promise.resolve() : Promise.reject(new Error('standard output is not being read')),

@@ -1,11 +1,11 @@
-import { filesOf } from '../testing/certificates.testkit';
+import { writeTempFiles } from '../testing/certificates.testkit';
 import { TestSigner } from '../testing/signer.testkit';
 import { SilentLogger } from '../testing/silent-logger.testkit';
-import { Tokens } from './tokens';
+import { TokenVerifier } from './tokens';
 
 const signer = new TestSigner('https://login.example');
 const { keys } = JSON.parse(signer.keySet) as { keys: object[] };
-const files = filesOf({ once: signer.keySet, twice: JSON.stringify({ keys: [...keys, ...keys] }) });
+const files = writeTempFiles({ once: signer.keySet, twice: JSON.stringify({ keys: [...keys, ...keys] }) });
 afterAll(() => files.remove());
 const valid = (...groups: string[]) => ({ proved: { identities: ['oidc:a@b', ...groups] } });
 const omitted = { type: 'refused', reason: expect.stringContaining('omitted') as string };
@@ -20,7 +20,7 @@ test.each([
   ['a key listed twice', 'twice', 'groups', {}, valid()],
 ] as const)('handles %s', async (_name, file, groupsClaim, claims, expected) => {
   const oidc = { issuer: signer.issuer, keysFile: files.file(file), nameClaim: 'email', groupsClaim };
-  const tokens = new Tokens({ audience: 'grove', oidc, kubernetes: null }, new SilentLogger());
+  const tokens = new TokenVerifier({ audience: 'grove', oidc, kubernetes: null }, new SilentLogger());
   const verdict = await new Promise((resolve) => tokens.check(Buffer.from(signer.token({ email: 'a@b', ...claims })), '', resolve));
   tokens.stop();
   expect(verdict).toMatchObject(expected);

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import type { RequestOptions } from 'node:https';
 import { join } from 'node:path';
 import { urlToHttpOptions } from 'node:url';
-import { isSafeSource, keysIn, type TokenSettings } from '../configuration/access';
+import { isSafeSource, parseKeySet, type TokenSettings } from '../configuration/access';
 import { httpGet } from '../connections/http-get';
 import { claimAt, hasMalformedParent, isClaimOmitted, isEmailVerified } from './claims';
 import { proxyFor, tunnelOptions, type Environment } from './https-proxy';
@@ -36,7 +36,7 @@ export interface IssuerDeps {
 
 type Get = (url: string) => Promise<Buffer>;
 
-export function issuersOf({ oidc, kubernetes }: TokenSettings, deps: IssuerDeps): Issuer[] {
+export function createIssuers({ oidc, kubernetes }: TokenSettings, deps: IssuerDeps): Issuer[] {
   return [...(kubernetes === null ? [] : [kubernetesIssuer(kubernetes, deps)]), ...(oidc === null ? [] : [oidcIssuer(oidc, deps)])];
 }
 
@@ -50,11 +50,11 @@ function oidcIssuer(
     saved: dataDir === undefined || keysFile !== null ? null : new SavedKeys(dataDir, 'oidc', name),
     refreshMs: keysFile === null ? REFRESH_MS.server : REFRESH_MS.file,
     async load() {
-      if (keysFile !== null) return { name, keys: keysIn(await readFile(keysFile)) };
+      if (keysFile !== null) return { name, keys: parseKeySet(await readFile(keysFile)) };
       const { issuer, jwks_uri: url } = await discover(name.replace(/\/$/, ''), getPublic);
       if (issuer !== name) throw new Error(`the issuer identifies itself as ${issuer}; set --token-issuer to exactly this value`);
       if (typeof url !== 'string' || !isSafeSource(url)) throw new Error("the issuer's jwks_uri must start with https://");
-      return { name, keys: keysIn(await getPublic(url)) };
+      return { name, keys: parseKeySet(await getPublic(url)) };
     },
     identitiesOf(claims) {
       const own = claimAt(claims, nameClaim);
@@ -81,7 +81,7 @@ function kubernetesIssuer({ url, accountDir }: NonNullable<TokenSettings['kubern
       const token = await readFile(join(accountDir, 'token'), 'utf8');
       const options = { ca: await readFile(join(accountDir, 'ca.crt')), headers: { authorization: `Bearer ${token.trim()}` } };
       const getAsPod: Get = (address) => get(address, options);
-      return { name: (await discover(url, getAsPod)).issuer, keys: keysIn(await getAsPod(`${url}/openid/v1/jwks`)) };
+      return { name: (await discover(url, getAsPod)).issuer, keys: parseKeySet(await getAsPod(`${url}/openid/v1/jwks`)) };
     },
     identitiesOf({ sub }) {
       const [, namespace, account] = (isName(sub) && /^system:serviceaccount:([a-z0-9-]+):([a-z0-9.-]+)$/.exec(sub)) || [];

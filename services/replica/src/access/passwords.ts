@@ -2,25 +2,25 @@ import { scrypt, timingSafeEqual } from 'node:crypto';
 import type { Verdict } from '@grove/engine';
 import { PASSWORD_COST, PASSWORD_HASH } from '@grove/wire';
 import { FairQueue } from './fair-queue';
-import { BUSY, VerdictCache } from './verdict-cache';
+import { BUSY, CredentialCache } from './verdict-cache';
 
 /** A hash that matches no password. It is checked for unknown users so that their rejection takes as long as any other. */
-const OF_NOBODY = `$scrypt$ln=${PASSWORD_COST.ln},r=8,p=${PASSWORD_COST.p}$${'A'.repeat(22)}$${'A'.repeat(43)}`;
+const DUMMY_HASH = `$scrypt$ln=${PASSWORD_COST.ln},r=8,p=${PASSWORD_COST.p}$${'A'.repeat(22)}$${'A'.repeat(43)}`;
 const MEMORY_BYTES_MAX = 80 * 1024 * 1024;
-const WAITING_OF_ADDRESS_MAX = 32;
+const QUEUED_PER_ADDRESS_MAX = 32;
 const WAITING_MAX = 256;
 
 /** Authenticates passwords against their scrypt hashes, off the event loop. */
-export class Passwords {
-  private readonly verdicts = new VerdictCache<null>();
-  private readonly queue = new FairQueue(WAITING_OF_ADDRESS_MAX, WAITING_MAX);
+export class PasswordVerifier {
+  private readonly verdicts = new CredentialCache<null>();
+  private readonly queue = new FairQueue(QUEUED_PER_ADDRESS_MAX, WAITING_MAX);
 
   check(password: Uint8Array, hash: string | null, address: string, done: (verdict: Verdict) => void): void {
-    const check = (): Promise<Verdict> => this.queue.run(address, () => compare(password, hash ?? OF_NOBODY)) ?? Promise.resolve(BUSY);
+    const check = (): Promise<Verdict> => this.queue.run(address, () => compare(password, hash ?? DUMMY_HASH)) ?? Promise.resolve(BUSY);
     // Check for overload before consulting the cache. Otherwise an attacker could fill the queue and test guesses against the cache at no
     // cost.
     if (this.queue.isFull(address) || this.verdicts.isFull(address)) done(BUSY);
-    else this.verdicts.ask(password, hash ?? '', address, check, done);
+    else this.verdicts.verify(password, hash ?? '', address, check, done);
   }
 }
 

@@ -1,8 +1,8 @@
 import { dirname } from 'node:path';
-import { filesOf } from '../testing/certificates.testkit';
+import { writeTempFiles } from '../testing/certificates.testkit';
 import { SavedKeys } from './saved-keys';
 
-const files = filesOf<string>({});
+const files = writeTempFiles<string>({});
 afterAll(() => files.remove());
 
 test('saved keys are used only for the issuer URL that they came from', async () => {

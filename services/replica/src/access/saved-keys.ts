@@ -1,6 +1,6 @@
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { keysIn } from '../configuration/access';
+import { parseKeySet } from '../configuration/access';
 
 export interface KeySet {
   /** The issuer's `iss`. */
@@ -30,7 +30,7 @@ export class SavedKeys {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
       throw error;
     }
-    const keys = keysIn(bytes);
+    const keys = parseKeySet(bytes);
     const { source, name } = JSON.parse(bytes.toString()) as Record<string, unknown>;
     return source === this.source && typeof name === 'string' ? { name, keys } : null;
   }

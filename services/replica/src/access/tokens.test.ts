@@ -1,15 +1,15 @@
 import { writeFileSync } from 'node:fs';
 import type { TokenClaims, Verdict } from '@grove/engine';
-import { isSafeSource, keysIn } from '../configuration/access';
-import { filesOf } from '../testing/certificates.testkit';
+import { isSafeSource, parseKeySet } from '../configuration/access';
+import { writeTempFiles } from '../testing/certificates.testkit';
 import { TestSigner } from '../testing/signer.testkit';
 import { SilentLogger } from '../testing/silent-logger.testkit';
-import { Tokens } from './tokens';
+import { TokenVerifier } from './tokens';
 
 const signer = new TestSigner('https://login.example');
-const files = filesOf({ keys: signer.keySet });
+const files = writeTempFiles({ keys: signer.keySet });
 const oidc = { issuer: signer.issuer, keysFile: files.file('keys'), nameClaim: 'email', groupsClaim: 'groups' };
-const tokens = new Tokens({ audience: 'grove', oidc, kubernetes: null }, new SilentLogger());
+const tokens = new TokenVerifier({ audience: 'grove', oidc, kubernetes: null }, new SilentLogger());
 const check = (token: string) => new Promise<Verdict<TokenClaims>>((resolve) => tokens.check(Buffer.from(token), '', resolve));
 const email = 'ann@example.org';
 
@@ -47,7 +47,7 @@ test('accepts a new key on first use, rejects a revoked key, and ignores an inva
 }, 20_000);
 
 test('accepts only public keys, fetched over HTTPS or from loopback', () => {
-  expect(() => keysIn(Buffer.from('{"keys":[{"kty":"oct","k":"c2VjcmV0"}]}'))).toThrow('only public keys');
+  expect(() => parseKeySet(Buffer.from('{"keys":[{"kty":"oct","k":"c2VjcmV0"}]}'))).toThrow('only public keys');
   expect(['https://a.example', 'http://127.0.0.1:1', 'http://a.example', 'http://127.0.0.1.example'].map(isSafeSource)).toEqual([
     true,
     true,

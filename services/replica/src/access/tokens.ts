@@ -4,11 +4,11 @@ import type { JWTVerifyGetKey, JWTVerifyOptions, JWTVerifyResult } from 'jose' w
 import type { TokenSettings } from '../configuration/access';
 import { FairQueue } from './fair-queue';
 import { IssuerKeys } from './issuer-keys';
-import { issuersOf, type IssuerDeps } from './issuers';
-import { BUSY, VerdictCache } from './verdict-cache';
+import { createIssuers, type IssuerDeps } from './issuers';
+import { BUSY, CredentialCache } from './verdict-cache';
 
 const TOKEN_BYTES_MAX = 32 * 1024;
-const WAITING_OF_ADDRESS_MAX = 2_000;
+const QUEUED_PER_ADDRESS_MAX = 2_000;
 const WAITING_MAX = 10_000;
 /** Clock skew allowed for `nbf`. The engine checks expiry separately, without tolerance. */
 const CLOCK_TOLERANCE_S = 60;
@@ -19,9 +19,9 @@ const NOT_SIGNED = { type: 'refused', reason: "the token's signature does not ma
 const NO_KEYS = { type: 'unavailable', reason: "cannot load the token issuer's keys; see the replica's log for the cause" } as const;
 
 /** Authenticates JSON Web Tokens, using `jose`. */
-export class Tokens {
-  private readonly verdicts = new VerdictCache<TokenClaims>();
-  private readonly queue = new FairQueue(WAITING_OF_ADDRESS_MAX, WAITING_MAX);
+export class TokenVerifier {
+  private readonly verdicts = new CredentialCache<TokenClaims>();
+  private readonly queue = new FairQueue(QUEUED_PER_ADDRESS_MAX, WAITING_MAX);
   private readonly issuers: readonly IssuerKeys[];
 
   constructor(
@@ -29,7 +29,7 @@ export class Tokens {
     logger: Logger,
     deps: IssuerDeps = {},
   ) {
-    this.issuers = issuersOf(settings, deps).map((issuer) => new IssuerKeys(issuer, logger, () => this.verdicts.forget()));
+    this.issuers = createIssuers(settings, deps).map((issuer) => new IssuerKeys(issuer, logger, () => this.verdicts.clear()));
   }
 
   get hasIssuer(): boolean {
@@ -38,19 +38,19 @@ export class Tokens {
 
   check(token: Uint8Array, address: string, done: (verdict: Verdict<TokenClaims>) => void): void {
     if (token.length > TOKEN_BYTES_MAX) done({ type: 'refused', reason: `the token exceeds the maximum size of ${TOKEN_BYTES_MAX} bytes` });
-    else this.verdicts.ask(token, '', address, () => this.judge(Buffer.from(token).toString().trim(), address).catch(refusalOf), done);
+    else this.verdicts.verify(token, '', address, () => this.authenticate(Buffer.from(token).toString().trim(), address).catch(toRejection), done);
   }
 
   stop(): void {
     for (const issuer of this.issuers) issuer.stop();
   }
 
-  private async judge(token: string, address: string): Promise<Verdict<TokenClaims>> {
+  private async authenticate(token: string, address: string): Promise<Verdict<TokenClaims>> {
     const { iss } = (await import('jose')).decodeJwt(token);
     const from = this.issuers.find(({ name }) => name === iss) ?? this.issuers.find(({ name }) => name === null);
     if (from === undefined) return { type: 'refused', reason: "the token's issuer (iss) is not trusted" };
     await from.initialized;
-    const verify = () => this.queue.run(address, () => this.verify(token, from).catch(refusalOf)) ?? BUSY;
+    const verify = () => this.queue.run(address, () => this.verify(token, from).catch(toRejection)) ?? BUSY;
     const first = await verify();
     if (first !== NOT_SIGNED) return first;
     // Refresh the keys and retry, so that key rotation does not fail any call.
@@ -87,7 +87,7 @@ async function verifyWithAnyKey(token: string, keys: JWTVerifyGetKey, options: J
   }
 }
 
-function refusalOf(error: unknown): Verdict<never> {
+function toRejection(error: unknown): Verdict<never> {
   const { code, claim } = error as { readonly code?: string; readonly claim?: string };
   switch (code) {
     case 'ERR_JWKS_NO_MATCHING_KEY':

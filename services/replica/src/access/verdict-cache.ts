@@ -1,7 +1,7 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import type { Verdict } from '@grove/engine';
 
-const KEPT_MAX = 10_000;
+const ENTRIES_MAX = 10_000;
 /** Limit on calls per address that wait for a credential check. Each holds its request in memory. */
 const WAITING_MAX = 10_000;
 
@@ -11,10 +11,10 @@ export const BUSY = { type: 'unavailable', reason: 'too many credential checks a
  * Caches successful credential checks, because unary clients send credentials with every call. It stores keyed hashes, never the
  * credentials.
  */
-export class VerdictCache<Proved> {
+export class CredentialCache<Proved> {
   private readonly secret = randomBytes(32);
   private valid = new Map<string, Verdict<Proved>>();
-  private readonly underWay = new Map<string, Promise<Verdict<Proved>>>();
+  private readonly inFlight = new Map<string, Promise<Verdict<Proved>>>();
   private readonly waiting = new Map<string, number>();
 
   isFull(address: string): boolean {
@@ -25,14 +25,14 @@ export class VerdictCache<Proved> {
    * Calls `done` with the cached result, or runs `check`, which must never reject. `against` is any other input that the result depends on,
    * such as the stored password hash.
    */
-  ask(
-    proof: Uint8Array,
+  verify(
+    credential: Uint8Array,
     against: string,
     address: string,
     check: () => Promise<Verdict<Proved>>,
     done: (verdict: Verdict<Proved>) => void,
   ): void {
-    const key = createHmac('sha256', this.secret).update(`${against}\n`).update(proof).digest('base64');
+    const key = createHmac('sha256', this.secret).update(`${against}\n`).update(credential).digest('base64');
     const known = this.valid.get(key) ?? (this.isFull(address) ? BUSY : undefined);
     if (known !== undefined) {
       done(known);
@@ -40,15 +40,15 @@ export class VerdictCache<Proved> {
     }
     const { valid } = this;
     const checked =
-      this.underWay.get(key) ??
+      this.inFlight.get(key) ??
       check().then((verdict) => {
-        this.underWay.delete(key);
+        this.inFlight.delete(key);
         if (verdict.type === 'valid') valid.set(key, verdict);
-        const [oldest] = valid.size > KEPT_MAX ? valid.keys() : [];
+        const [oldest] = valid.size > ENTRIES_MAX ? valid.keys() : [];
         if (oldest !== undefined) valid.delete(oldest);
         return verdict;
       });
-    this.underWay.set(key, checked);
+    this.inFlight.set(key, checked);
     this.count(address, 1);
     void checked.then((verdict) => {
       this.count(address, -1);
@@ -63,7 +63,7 @@ export class VerdictCache<Proved> {
   }
 
   /** Clears the cache. Results of checks in progress are not cached either. */
-  forget(): void {
+  clear(): void {
     this.valid = new Map();
   }
 }

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { ConfigurationMistake } from './configuration-mistake';
+import { ConfigurationError } from './configuration-mistake';
 import type { SettingValues } from './settings';
-import { apiOf } from './stateful-set';
+import { apiServerAddress } from './stateful-set';
 
 export interface TokenSettings {
   readonly audience: string;
@@ -28,20 +28,20 @@ export function tokenSettings(values: SettingValues, environment: Readonly<Recor
   const issuer = values['token-issuer'].trim();
   const audience = values['token-audience'].trim();
   const keysFile = values['token-keys'] === '' ? null : values['token-keys'];
-  if (audience === '') throw new ConfigurationMistake('--token-audience must not be empty.');
+  if (audience === '') throw new ConfigurationError('--token-audience must not be empty.');
   if (keysFile !== null) {
-    if (issuer === '') throw new ConfigurationMistake('--token-keys requires --token-issuer, set to the `iss` claim of the tokens.');
+    if (issuer === '') throw new ConfigurationError('--token-keys requires --token-issuer, set to the `iss` claim of the tokens.');
     try {
-      keysIn(readFileSync(keysFile));
+      parseKeySet(readFileSync(keysFile));
     } catch (error) {
-      throw new ConfigurationMistake(`--token-keys: ${keysFile}: ${(error as Error).message}`);
+      throw new ConfigurationError(`--token-keys: ${keysFile}: ${(error as Error).message}`);
     }
   } else if (issuer !== '' && !isSafeSource(issuer)) {
-    throw new ConfigurationMistake(
+    throw new ConfigurationError(
       '--token-issuer must start with https:// (http:// is allowed only on loopback), unless --token-keys provides its keys.',
     );
   }
-  const { host, port } = apiOf(environment);
+  const { host, port } = apiServerAddress(environment);
   const url = `https://${host.includes(':') ? `[${host}]` : host}:${port}`;
   return {
     audience,
@@ -63,7 +63,7 @@ export function isSafeSource(url: string): boolean {
 }
 
 /** Parses a JSON Web Key Set encoded in UTF-8 or UTF-16. Throws if it is invalid; the error never quotes the content. */
-export function keysIn(bytes: Buffer): object[] {
+export function parseKeySet(bytes: Buffer): object[] {
   const [first, second] = bytes;
   const encoding = first === 0xfe || first === 0 ? 'utf-16be' : first === 0xff || second === 0 ? 'utf-16le' : 'utf-8';
   let keys: unknown;

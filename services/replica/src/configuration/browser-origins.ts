@@ -1,4 +1,4 @@
-import { ConfigurationMistake } from './configuration-mistake';
+import { ConfigurationError } from './configuration-mistake';
 
 /** Parses `--browser-origins`. There is no wildcard, because it would let any web page access the tree through a visitor's browser. */
 export function parseOrigins(list: string): ReadonlySet<string> {
@@ -9,7 +9,7 @@ export function parseOrigins(list: string): ReadonlySet<string> {
   for (const text of origins) {
     const url = URL.canParse(text) ? new URL(text) : null;
     if (url === null || !/^https?:$/.test(url.protocol) || url.origin !== text)
-      throw new ConfigurationMistake(`--browser-origins: '${text}' is not a valid origin; expected https://HOST or http://HOST:PORT.`);
+      throw new ConfigurationError(`--browser-origins: '${text}' is not a valid origin; expected https://HOST or http://HOST:PORT.`);
   }
   return new Set(origins);
 }

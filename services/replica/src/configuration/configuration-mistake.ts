@@ -1,2 +1,2 @@
 /** An invalid configuration. The message is a single line without secrets. The process exits with code 2. */
-export class ConfigurationMistake extends Error {}
+export class ConfigurationError extends Error {}

@@ -4,10 +4,10 @@ import { defaultEngineOptions, type EngineOptions } from '@grove/engine';
 import type { LogLevelName } from '@grove/telemetry';
 import { auditSettings, tokenSettings, type AuditSettings, type TokenSettings } from './access';
 import { parseOrigins } from './browser-origins';
-import { ConfigurationMistake } from './configuration-mistake';
+import { ConfigurationError } from './configuration-mistake';
 import { ANY_ADDRESS } from './listen-host';
-import { boundOfBuffer, dataBytesMax, processMemoryBytes } from './memory-share';
-import { apiOf, firstPods, podName, PODS_MAX, type StatefulSet } from './stateful-set';
+import { bufferLimit, dataBytesMax, processMemoryBytes } from './memory-share';
+import { apiServerAddress, seedPods, parsePodName, PODS_MAX, type StatefulSet } from './stateful-set';
 import { environmentName, settingGroups, type Setting, type SettingValues } from './settings';
 import { readTls, type Tls } from './tls';
 import { fourLetterWords } from './zookeeper-words';
@@ -91,7 +91,7 @@ export type ConfigurationResult =
 const JUTE_BUFFER_BYTES = 1024 * 1024 - 1;
 const BUFFER_BYTES_MIN = 64 * 1024;
 /** Headroom for unread responses that a client may have queued when its largest response arrives. */
-const UNREAD_BESIDE_BYTES = 2 * 1024 * 1024;
+const BACKLOG_HEADROOM_BYTES = 2 * 1024 * 1024;
 
 /** Values of the settings that have no default. */
 const unset = {
@@ -123,16 +123,16 @@ const unset = {
 } as const;
 
 /** Removes line breaks, which user input quoted in a message may contain. */
-function inOneLine(message: string): string {
+function toSingleLine(message: string): string {
   return message.replaceAll(/\s*[\r\n]+\s*/g, ' ');
 }
 
-function endpointOf(text: string): string | null {
+function parseOtlpEndpoint(text: string): string | null {
   if (text === '') return null;
   const { protocol = '', username = '', password = '' } = URL.canParse(text) ? new URL(text) : {};
   if (/^https?:$/.test(protocol) && username === '' && password === '') return text;
   // Do not echo the value, because it may contain a password.
-  throw new ConfigurationMistake('--otlp-endpoint must be a URL such as http://HOST:4318, without credentials.');
+  throw new ConfigurationError('--otlp-endpoint must be a URL such as http://HOST:4318, without credentials.');
 }
 
 /**
@@ -159,10 +159,10 @@ export function readConfiguration(
       configuration: buildConfiguration({ ...unset, ...command.opts<SettingValues>() }, environment, hostname, memoryBytes),
     };
   } catch (error) {
-    if (error instanceof ConfigurationMistake) return { type: 'mistake', message: inOneLine(error.message) };
+    if (error instanceof ConfigurationError) return { type: 'mistake', message: toSingleLine(error.message) };
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return { type: 'text', text: printed };
-    return { type: 'mistake', message: inOneLine(error.message.replace(/^error: /, '')) };
+    return { type: 'mistake', message: toSingleLine(error.message.replace(/^error: /, '')) };
   }
 }
 
@@ -256,7 +256,7 @@ function buildConfiguration(
     engine: engineOptions(values, bootstrap, memoryBytes),
     dataDir: values['data-dir'],
     logLevel: values['log-level'] as LogLevelName,
-    otlpEndpoint: endpointOf(values['otlp-endpoint']),
+    otlpEndpoint: parseOtlpEndpoint(values['otlp-endpoint']),
     listenHost: values['listen-host'] === '' ? defaultListenHost(self.peerAddress) : values['listen-host'],
     clientPort: values['client-port'],
     peerPort: values['peer-port'],
@@ -281,16 +281,16 @@ function parseBootstrapSettings(
   hostname: string,
 ): BootstrapSettings & { readonly self: EngineOptions['initialMembers'][number] } {
   const replica = statefulSet === null ? parseReplica(values.replica, hostname) : Math.min(statefulSet.ordinal + 1, PODS_MAX);
-  const initialMembers = statefulSet === null ? parseMembers(values.members) : firstPods(statefulSet, replica);
+  const initialMembers = statefulSet === null ? parseMembers(values.members) : seedPods(statefulSet, replica);
   const self = initialMembers.find((member) => member.id === replica);
-  if (self === undefined) throw new ConfigurationMistake(`--members must include this replica (${replica}).`);
+  if (self === undefined) throw new ConfigurationError(`--members must include this replica (${replica}).`);
   if (values.join && initialMembers.length === 1) {
-    throw new ConfigurationMistake(
+    throw new ConfigurationError(
       '--join requires --members to list at least one member of the existing cluster in addition to this replica.',
     );
   }
   if (values.join && values.form)
-    throw new ConfigurationMistake('--join and --form are mutually exclusive: --join joins an existing cluster, and --form bootstraps a new one.');
+    throw new ConfigurationError('--join and --form are mutually exclusive: --join joins an existing cluster, and --form bootstraps a new one.');
   // In a StatefulSet, only the first pod bootstraps the cluster. Pods that read different replica counts could otherwise bootstrap two
   // clusters.
   const joinsOnly = values.join || statefulSet !== null;
@@ -299,16 +299,16 @@ function parseBootstrapSettings(
 
 function validateNames(values: SettingValues): void {
   if (values['data-dir'] === '')
-    throw new ConfigurationMistake("--data-dir (GROVE_DATA_DIR) is required: set it to this replica's data directory.");
+    throw new ConfigurationError("--data-dir (GROVE_DATA_DIR) is required: set it to this replica's data directory.");
   if (!/^[A-Za-z0-9._-]{1,64}$/.test(values.cluster))
-    throw new ConfigurationMistake('--cluster must be 1 to 64 letters, digits, dots, dashes or underscores.');
+    throw new ConfigurationError('--cluster must be 1 to 64 letters, digits, dots, dashes or underscores.');
 }
 
 function validatePorts(values: SettingValues): void {
   const ports = [values['client-port'], values['peer-port'], values['http-port']].filter((port) => port !== 0);
-  if (new Set(ports).size !== ports.length) throw new ConfigurationMistake('--client-port, --peer-port and --http-port must differ.');
+  if (new Set(ports).size !== ports.length) throw new ConfigurationError('--client-port, --peer-port and --http-port must differ.');
   if (values.zookeeper && ports.includes(values['zookeeper-port']))
-    throw new ConfigurationMistake('--zookeeper-port must differ from the other ports.');
+    throw new ConfigurationError('--zookeeper-port must differ from the other ports.');
 }
 
 function validateTimeouts(values: SettingValues): void {
@@ -316,11 +316,11 @@ function validateTimeouts(values: SettingValues): void {
   mustNotExceed(values, 'session-timeout-min-ms', 'session-timeout-default-ms');
   mustNotExceed(values, 'session-timeout-default-ms', 'session-timeout-max-ms');
   if (values['shutdown-pause-ms'] * 2 > values['shutdown-timeout-ms'])
-    throw new ConfigurationMistake(
+    throw new ConfigurationError(
       '--shutdown-pause-ms must be at most half of --shutdown-timeout-ms, to leave time for a graceful shutdown.',
     );
   if (values['heartbeat-interval-ms'] * 3 > values['election-timeout-min-ms']) {
-    throw new ConfigurationMistake(
+    throw new ConfigurationError(
       '--heartbeat-interval-ms must be at most a third of --election-timeout-min-ms, so that one lost heartbeat does not trigger an election.',
     );
   }
@@ -328,14 +328,14 @@ function validateTimeouts(values: SettingValues): void {
 
 function validateFrameSize(values: SettingValues): void {
   if (values['data-max-bytes'] + 65_536 > values['frame-max-bytes']) {
-    throw new ConfigurationMistake('--frame-max-bytes must exceed --data-max-bytes by at least 65536, so that the largest request fits in a frame.');
+    throw new ConfigurationError('--frame-max-bytes must exceed --data-max-bytes by at least 65536, so that the largest request fits in a frame.');
   }
 }
 
 function validateSuperuserDigest(values: SettingValues): void {
   // Do not echo the value, because it may be a plaintext password entered by mistake.
   if (values['superuser-digest'] !== '' && !/^[^:]+:[A-Za-z0-9+/]{27}=$/.test(values['superuser-digest'])) {
-    throw new ConfigurationMistake('--superuser-digest must be USER:HASH, where HASH is the base64-encoded SHA-1 of USER:PASSWORD (28 characters).');
+    throw new ConfigurationError('--superuser-digest must be USER:HASH, where HASH is the base64-encoded SHA-1 of USER:PASSWORD (28 characters).');
   }
 }
 
@@ -346,15 +346,15 @@ function readClientTls(values: SettingValues): Tls | null {
     ca: values['client-tls-ca'],
   });
   const clientCa = values['client-tls-ca'] !== '';
-  if (values['client-tls-require'] && !clientCa) throw new ConfigurationMistake('--client-tls-require requires --client-tls-ca.');
-  if (values['superuser-x509'] !== '' && !clientCa) throw new ConfigurationMistake('--superuser-x509 requires --client-tls-ca.');
+  if (values['client-tls-require'] && !clientCa) throw new ConfigurationError('--client-tls-require requires --client-tls-ca.');
+  if (values['superuser-x509'] !== '' && !clientCa) throw new ConfigurationError('--superuser-x509 requires --client-tls-ca.');
   return clientTls;
 }
 
 function readPeerTls(values: SettingValues): Tls | null {
   const peerTls = readTls('peer-tls', { cert: values['peer-tls-cert'], key: values['peer-tls-key'], ca: values['peer-tls-ca'] });
   if (peerTls !== null && peerTls.ca === null) {
-    throw new ConfigurationMistake('--peer-tls-cert requires --peer-tls-ca, because replicas authenticate each other.');
+    throw new ConfigurationError('--peer-tls-cert requires --peer-tls-ca, because replicas authenticate each other.');
   }
   return peerTls;
 }
@@ -380,18 +380,18 @@ function engineOptions(values: SettingValues, bootstrap: BootstrapSettings, memo
     maxSessions: values['sessions-max'],
     maxWatchesPerSession: values['session-watches-max'],
     maxWatchBytes: values['watches-max-bytes'],
-    maxPendingBytes: boundOfBuffer('pending-max-bytes', values, memoryBytes),
+    maxPendingBytes: bufferLimit('pending-max-bytes', values, memoryBytes),
     diskReserveBytes: values['disk-reserve-bytes'],
     memoryMaxBytes: values['memory-max-bytes'] === 0 ? dataBytesMax(memoryBytes) : values['memory-max-bytes'],
-    maxWaitingBytes: boundOfBuffer('waiting-max-bytes', values, memoryBytes),
+    maxWaitingBytes: bufferLimit('waiting-max-bytes', values, memoryBytes),
     reapIntervalMs: values['reap-interval-ms'],
     superuserDigest: values['superuser-digest'],
     superuserX509: values['superuser-x509'],
     maxClientBacklogBytes: values['client-backlog-max-bytes'],
-    maxBacklogBytes: boundOfBuffer('clients-backlog-max-bytes', values, memoryBytes),
+    maxBacklogBytes: bufferLimit('clients-backlog-max-bytes', values, memoryBytes),
     snapshotEveryEntries: values['snapshot-every-entries'],
     slowRequestMs: values['slow-request-ms'],
-    snapshotEveryBytes: boundOfBuffer('snapshot-every-bytes', values, memoryBytes),
+    snapshotEveryBytes: bufferLimit('snapshot-every-bytes', values, memoryBytes),
     logKeepEntries: values['log-keep-entries'],
     snapshotsKept: values['snapshots-kept'],
     historyMaxBytes: values['history-max-bytes'],
@@ -430,9 +430,9 @@ function clientSettings(values: SettingValues, tls: Tls | null): ClientSettings 
 function zooKeeperSettings(values: SettingValues): ZooKeeperSettings {
   const bufferBytesMax = values['zookeeper-buffer-max-bytes'];
   if (bufferBytesMax !== 0 && bufferBytesMax < BUFFER_BYTES_MIN)
-    throw new ConfigurationMistake(`--zookeeper-buffer-max-bytes must be 0 or at least ${BUFFER_BYTES_MIN}.`);
-  if (bufferBytesMax > JUTE_BUFFER_BYTES && bufferBytesMax + UNREAD_BESIDE_BYTES > values['client-backlog-max-bytes'])
-    throw new ConfigurationMistake('--zookeeper-buffer-max-bytes must be at least 2 MiB below --client-backlog-max-bytes.');
+    throw new ConfigurationError(`--zookeeper-buffer-max-bytes must be 0 or at least ${BUFFER_BYTES_MIN}.`);
+  if (bufferBytesMax > JUTE_BUFFER_BYTES && bufferBytesMax + BACKLOG_HEADROOM_BYTES > values['client-backlog-max-bytes'])
+    throw new ConfigurationError('--zookeeper-buffer-max-bytes must be at least 2 MiB below --client-backlog-max-bytes.');
   return {
     isOn: values.zookeeper,
     port: values['zookeeper-port'],
@@ -441,7 +441,7 @@ function zooKeeperSettings(values: SettingValues): ZooKeeperSettings {
     isReconfigOn: values['zookeeper-reconfig'],
     enforcesQuota: values['zookeeper-enforce-quota'],
     bufferBytesMax:
-      bufferBytesMax > 0 ? bufferBytesMax : Math.max(JUTE_BUFFER_BYTES, values['client-backlog-max-bytes'] - UNREAD_BESIDE_BYTES),
+      bufferBytesMax > 0 ? bufferBytesMax : Math.max(JUTE_BUFFER_BYTES, values['client-backlog-max-bytes'] - BACKLOG_HEADROOM_BYTES),
     knowsClientBuffer: bufferBytesMax > 0,
   };
 }
@@ -453,12 +453,12 @@ function parseWords(list: string): ReadonlySet<string> {
     .filter((word) => word !== '');
   if (words.includes('*')) return new Set(fourLetterWords);
   if (words.some((word) => !fourLetterWords.includes(word)))
-    throw new ConfigurationMistake(`--four-letter-words must be * or a comma-separated subset of: ${fourLetterWords.join(', ')}.`);
+    throw new ConfigurationError(`--four-letter-words must be * or a comma-separated subset of: ${fourLetterWords.join(', ')}.`);
   return new Set(words);
 }
 
 function mustNotExceed(values: SettingValues, low: keyof SettingValues, high: keyof SettingValues): void {
-  if (values[low] > values[high]) throw new ConfigurationMistake(`--${low} (${values[low]}) must not exceed --${high} (${values[high]}).`);
+  if (values[low] > values[high]) throw new ConfigurationError(`--${low} (${values[low]}) must not exceed --${high} (${values[high]}).`);
 }
 
 function parseStatefulSet(
@@ -469,66 +469,66 @@ function parseStatefulSet(
   const service = values['kubernetes-service'];
   if (service === '') return null;
   if (!/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(service))
-    throw new ConfigurationMistake(
+    throw new ConfigurationError(
       `--kubernetes-service '${service}' is not a valid Service name; set it to the StatefulSet's serviceName.`,
     );
   if (values.members !== '')
-    throw new ConfigurationMistake(
+    throw new ConfigurationError(
       '--kubernetes-service and --members are mutually exclusive, because the members are the pods of the StatefulSet. Remove GROVE_MEMBERS from the manifest.',
     );
   if (values.replica !== '' && values.replica !== 'hostname')
-    throw new ConfigurationMistake("--kubernetes-service derives the replica ID from the pod's name; remove --replica.");
-  if (values.form) throw new ConfigurationMistake('--kubernetes-service and --form are mutually exclusive.');
-  const pod = podName(hostname);
+    throw new ConfigurationError("--kubernetes-service derives the replica ID from the pod's name; remove --replica.");
+  if (values.form) throw new ConfigurationError('--kubernetes-service and --form are mutually exclusive.');
+  const pod = parsePodName(hostname);
   if (pod === null)
-    throw new ConfigurationMistake(
+    throw new ConfigurationError(
       `--kubernetes-service: the hostname '${hostname}' is not a StatefulSet pod name (NAME-ORDINAL).`,
     );
   if (values['client-port'] === 0 || values['peer-port'] === 0)
-    throw new ConfigurationMistake('--kubernetes-service requires the same client and peer ports in all pods, so they must not be 0.');
+    throw new ConfigurationError('--kubernetes-service requires the same client and peer ports in all pods, so they must not be 0.');
   return {
     ...pod,
     service,
     forms: pod.ordinal === 0 && !values.join,
     peerPort: values['peer-port'],
     clientPort: values['client-port'],
-    api: apiOf(environment),
+    api: apiServerAddress(environment),
     accountDir: values['kubernetes-account-dir'],
     intervalMs: values['kubernetes-interval-ms'],
   };
 }
 
 function parseReplica(value: string, hostname: string): number {
-  if (value === '') throw new ConfigurationMistake('--replica (GROVE_REPLICA) is required: set it to the ID of this replica, from 1 to 9.');
+  if (value === '') throw new ConfigurationError('--replica (GROVE_REPLICA) is required: set it to the ID of this replica, from 1 to 9.');
   let number = /^[0-9]$/.test(value) ? Number(value) : 0;
   if (value === 'hostname') {
     const ordinal = /-([0-9]{1,2})$/.exec(hostname)?.[1];
     if (ordinal === undefined)
-      throw new ConfigurationMistake(`--replica hostname: the hostname '${hostname}' does not end in a dash and a number.`);
+      throw new ConfigurationError(`--replica hostname: the hostname '${hostname}' does not end in a dash and a number.`);
     number = Number(ordinal) + 1;
   }
   if (number < 1 || number > 9)
-    throw new ConfigurationMistake(`--replica '${value}' is invalid: expected a number from 1 to 9, or "hostname".`);
+    throw new ConfigurationError(`--replica '${value}' is invalid: expected a number from 1 to 9, or "hostname".`);
   return number;
 }
 
 /** Parses a member list such as `1=host:7420/host:7410,2=…`. */
 function parseMembers(list: string): EngineOptions['initialMembers'] {
-  if (list === '') throw new ConfigurationMistake('--members (GROVE_MEMBERS) is required: N=HOST:PEERPORT[/HOST:CLIENTPORT],…');
+  if (list === '') throw new ConfigurationError('--members (GROVE_MEMBERS) is required: N=HOST:PEERPORT[/HOST:CLIENTPORT],…');
   const members = list.split(',').map((item) => {
     const match = /^([1-9])=([^/,]+)(?:\/([^/,]+))?$/.exec(item.trim());
     const peer = parseAddress(match?.[2]);
     const client = match?.[3] === undefined ? peer && { host: peer.host, port: peer.port - 10 } : parseAddress(match[3]);
     if (match === null || !peer || !client || client.port < 1) {
-      throw new ConfigurationMistake(`--members: '${item}' is invalid; expected N=HOST:PEERPORT[/HOST:CLIENTPORT] with N from 1 to 9.`);
+      throw new ConfigurationError(`--members: '${item}' is invalid; expected N=HOST:PEERPORT[/HOST:CLIENTPORT] with N from 1 to 9.`);
     }
     return { id: Number(match[1]), peerAddress: `${peer.host}:${peer.port}`, clientAddress: `${client.host}:${client.port}` };
   });
   for (const [index, member] of members.entries()) {
     if (members.findIndex((other) => other.id === member.id) !== index)
-      throw new ConfigurationMistake(`--members lists replica ${member.id} twice.`);
+      throw new ConfigurationError(`--members lists replica ${member.id} twice.`);
     if (members.findIndex((other) => other.peerAddress === member.peerAddress) !== index) {
-      throw new ConfigurationMistake(`--members assigns ${member.peerAddress} to two replicas.`);
+      throw new ConfigurationError(`--members assigns ${member.peerAddress} to two replicas.`);
     }
   }
   return members;

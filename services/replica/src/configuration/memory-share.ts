@@ -9,7 +9,7 @@ const MIB = 1024 * 1024;
 const SHARE_OF_MACHINE = 1 / 2;
 
 /** Fixed memory overhead of a replica: 110 MiB for Node.js and code, 50 MiB for the history and log cache, and 40 MiB for RocksDB. */
-const BESIDE_DATA_BYTES = 200 * MIB;
+const FIXED_OVERHEAD_BYTES = 200 * MIB;
 /**
  * Fraction of the remaining memory that data may use. The rest is for buffers, the log replayed at startup, and copies made during a
  * snapshot.
@@ -21,7 +21,7 @@ const DATA_BYTES_MIN = 16 * MIB;
  * Caps on default buffer limits, as fractions of available memory. Uncapped, the defaults would not fit in a small container. The snapshot
  * threshold is included because startup loads the log since the last snapshot into memory.
  */
-const PARTS = {
+const BUFFER_DEFAULTS = {
   'pending-max-bytes': { initial: defaultEngineOptions.maxPendingBytes, share: 1 / 16 },
   'waiting-max-bytes': { initial: defaultEngineOptions.maxWaitingBytes, share: 1 / 32 },
   'clients-backlog-max-bytes': { initial: defaultEngineOptions.maxBacklogBytes, share: 1 / 8 },
@@ -40,11 +40,11 @@ export function processMemoryBytes(): number {
 
 /** Returns the default memory limit for data, given the memory available to the process. */
 export function dataBytesMax(processBytes: number): number {
-  return Math.max(DATA_BYTES_MIN, Math.floor((processBytes - BESIDE_DATA_BYTES) * DATA_SHARE));
+  return Math.max(DATA_BYTES_MIN, Math.floor((processBytes - FIXED_OVERHEAD_BYTES) * DATA_SHARE));
 }
 
 /** Returns a buffer's limit. A default value is capped to a fraction of available memory; any other value is used as is. */
-export function boundOfBuffer(name: keyof typeof PARTS, values: SettingValues, processBytes: number): number {
-  const { initial, share } = PARTS[name];
+export function bufferLimit(name: keyof typeof BUFFER_DEFAULTS, values: SettingValues, processBytes: number): number {
+  const { initial, share } = BUFFER_DEFAULTS[name];
   return values[name] === initial ? Math.min(initial, Math.floor(processBytes * share)) : values[name];
 }

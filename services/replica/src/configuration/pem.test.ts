@@ -1,5 +1,5 @@
 import { TestAuthority } from '../testing/certificates.testkit';
-import { certificatesIn, isCutOff, pemOf } from './pem';
+import { parseCertificates, isTruncated, normalizePem } from './pem';
 
 const pem = Buffer.concat([new TestAuthority('CN=One').cert, new TestAuthority('CN=Two').cert]);
 const text = pem.toString();
@@ -20,24 +20,24 @@ describe('PEM normalization', () => {
     ['in lines of 76 characters', text.replace(/([^-])\n(?!-)/g, '$1').replace(/[^-\n]{76}/g, '$&\n')],
     ['without a final newline', text.trimEnd()],
   ])('preserves every block: %s', (_how, file) => {
-    expect(pemOf(Buffer.from(file)).toString()).toBe(text);
+    expect(normalizePem(Buffer.from(file)).toString()).toBe(text);
   });
 
   test('leaves text between blocks and commented-out blocks unchanged', () => {
     const file = `subject=CN = One\n${text}${text.replace(/^(?=.)/gm, '# ')}`;
-    expect(pemOf(Buffer.from(file)).toString()).toBe(file);
+    expect(normalizePem(Buffer.from(file)).toString()).toBe(file);
   });
 
   test('leaves a key with header lines unchanged', () => {
     const file = '-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\n\nAAAA\n-----END RSA PRIVATE KEY-----\n';
-    expect(pemOf(Buffer.from(file)).toString()).toBe(file);
+    expect(normalizePem(Buffer.from(file)).toString()).toBe(file);
   });
 });
 
 test('detects a file truncated anywhere inside a block', () => {
-  expect([isCutOff(pem), certificatesIn(pem).length]).toEqual([false, 2]);
+  expect([isTruncated(pem), parseCertificates(pem).length]).toEqual([false, 2]);
   const second = text.lastIndexOf('-----BEGIN');
   for (const length of [second + 12, second + 40, text.length - 20, text.length - 3]) {
-    expect(isCutOff(pem.subarray(0, length))).toBe(true);
+    expect(isTruncated(pem.subarray(0, length))).toBe(true);
   }
 });

@@ -7,7 +7,7 @@ const lineLetters = /.{1,64}/g;
  * Normalizes a PEM file that has a byte-order mark, UTF-16 encoding, extra whitespace or other line endings. OpenSSL silently skips such
  * blocks, which could drop a CA from a bundle.
  */
-export function pemOf(file: Buffer): Buffer {
+export function normalizePem(file: Buffer): Buffer {
   const lines = textOf(file)
     .split(/\r\n?|\n/)
     .map((line) => line.trim());
@@ -32,13 +32,13 @@ function textOf(file: Buffer): string {
 }
 
 /** Parses all certificates in a PEM file. Throws if any is invalid. */
-export function certificatesIn(pem: Buffer): X509Certificate[] {
+export function parseCertificates(pem: Buffer): X509Certificate[] {
   const blocks = pem.toString('latin1').match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
   return blocks.map((each) => new X509Certificate(each));
 }
 
 /** Returns true if the file ends inside a PEM block, for example because it is still being written. */
-export function isCutOff(pem: Buffer): boolean {
+export function isTruncated(pem: Buffer): boolean {
   const text = pem.toString('latin1');
   return (text.match(/-----BEGIN /g) ?? []).length !== (text.match(/-----END [A-Z0-9 ]+-----/g) ?? []).length;
 }

@@ -21,16 +21,16 @@ export interface StatefulSet {
 /** Maximum number of cluster members. Additional pods stay idle. */
 export const PODS_MAX = 9;
 /** Minimum number of pods that a joining replica contacts. If a cluster exists, one of them belongs to it. */
-const ASKED_MIN = 3;
+const SEED_PODS_MIN = 3;
 
 /** Parses a pod's hostname: `grove-2` is ordinal 2 of the StatefulSet `grove`. Returns null for other hostnames. */
-export function podName(hostname: string): Pick<StatefulSet, 'name' | 'ordinal'> | null {
+export function parsePodName(hostname: string): Pick<StatefulSet, 'name' | 'ordinal'> | null {
   const match = /^([a-z0-9][a-z0-9.-]*)-([0-9]{1,4})$/.exec(hostname.split('.', 1)[0] ?? '');
   return match === null ? null : { name: match[1] ?? '', ordinal: Number(match[2]) };
 }
 
 /** Returns the API server's address from the environment variables that the kubelet sets. */
-export function apiOf(environment: Readonly<Record<string, string | undefined>>): StatefulSet['api'] {
+export function apiServerAddress(environment: Readonly<Record<string, string | undefined>>): StatefulSet['api'] {
   const port = Number(environment['KUBERNETES_SERVICE_PORT']);
   return { host: environment['KUBERNETES_SERVICE_HOST'] || 'kubernetes.default.svc', port: port > 0 && port <= 65_535 ? port : 443 };
 }
@@ -44,6 +44,6 @@ export function podsAsMembers({ name, service, peerPort, clientPort }: StatefulS
 }
 
 /** Returns the pods that a replica contacts to join the cluster, and the replica itself. */
-export function firstPods(statefulSet: StatefulSet, replica: number): MemberAddresses {
-  return podsAsMembers(statefulSet, Math.max(ASKED_MIN, replica));
+export function seedPods(statefulSet: StatefulSet, replica: number): MemberAddresses {
+  return podsAsMembers(statefulSet, Math.max(SEED_PODS_MIN, replica));
 }

@@ -6,7 +6,7 @@ import { PeerServer } from '../peers/peer-server';
 import { GrpcPeerTransport } from '../peers/peer-transport';
 import { SystemClock } from '../process/clock';
 import { SystemRandom } from '../process/random';
-import { filesOf, TestAuthority } from '../testing/certificates.testkit';
+import { writeTempFiles, TestAuthority } from '../testing/certificates.testkit';
 import { FakeEngine } from '../testing/fake-engine.testkit';
 import { SilentLogger } from '../testing/silent-logger.testkit';
 import { readConfiguration, type Configuration } from './configuration';
@@ -21,7 +21,7 @@ const identity = (bytes: Buffer): Buffer => bytes;
 
 const replicaTls = peers.issue('O=Grove,CN=replica-1');
 const serverTls = peers.issue('CN=server', clients.cert);
-const files = filesOf({
+const files = writeTempFiles({
   'server.pem': serverTls.cert,
   'server.key': serverTls.key,
   'clients.pem': clients.cert,

@@ -1,8 +1,8 @@
 import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createSecureContext, type SecureContextOptions, type TlsOptions } from 'node:tls';
-import { ConfigurationMistake } from './configuration-mistake';
-import { certificatesIn, pemOf } from './pem';
+import { ConfigurationError } from './configuration-mistake';
+import { parseCertificates, normalizePem } from './pem';
 import { trustAnchors } from './trust-anchors';
 
 /**
@@ -42,23 +42,23 @@ export interface TlsFiles {
 export function readTls(name: string, files: TlsFiles): Tls | null {
   if (files.cert === '' && files.key === '') {
     if (files.ca === '') return null;
-    throw new ConfigurationMistake(`--${name}-ca requires --${name}-cert and --${name}-key.`);
+    throw new ConfigurationError(`--${name}-ca requires --${name}-cert and --${name}-key.`);
   }
-  if (files.cert === '' || files.key === '') throw new ConfigurationMistake(`--${name}-cert and --${name}-key must be set together.`);
+  if (files.cert === '' || files.key === '') throw new ConfigurationError(`--${name}-cert and --${name}-key must be set together.`);
   const cert = read(`--${name}-cert`, files.cert);
   const key = read(`--${name}-key`, files.key);
   const ca = files.ca === '' ? null : read(`--${name}-ca`, files.ca);
-  return fittingTls({ name, files }, cert, key, ca);
+  return validateTls({ name, files }, cert, key, ca);
 }
 
 /** Verifies that the certificates are valid and that the key matches. Throws like `readTls`. */
-export function fittingTls(origin: TlsOrigin, cert: Buffer, key: Buffer, ca: Buffer | null): Tls {
+export function validateTls(origin: TlsOrigin, cert: Buffer, key: Buffer, ca: Buffer | null): Tls {
   const { name, files } = origin;
   const [own] = certificates(`--${name}-cert`, files.cert, cert);
   if (ca !== null) certificates(`--${name}-ca`, files.ca, ca);
   const privateKey = attempt(`--${name}-key: '${files.key}' does not contain an unencrypted private key`, () => createPrivateKey(key));
   if (own?.checkPrivateKey(privateKey) !== true) {
-    throw new ConfigurationMistake(`--${name}-key: '${files.key}' does not match the certificate in '${files.cert}'.`);
+    throw new ConfigurationError(`--${name}-key: '${files.key}' does not match the certificate in '${files.cert}'.`);
   }
   // Let OpenSSL apply its own checks, such as key length and signature strength.
   attempt(`--${name}-cert: '${files.cert}' was rejected by OpenSSL`, () => createSecureContext(secureOptions({ cert, key, ca })));
@@ -67,20 +67,20 @@ export function fittingTls(origin: TlsOrigin, cert: Buffer, key: Buffer, ca: Buf
 
 function read(flag: string, file: string): Buffer {
   try {
-    return pemOf(readFileSync(file));
+    return normalizePem(readFileSync(file));
   } catch (error) {
-    throw unreadable(flag, file, error);
+    throw unreadableFileError(flag, file, error);
   }
 }
 
-export function unreadable(flag: string, file: string, error: unknown): ConfigurationMistake {
-  return new ConfigurationMistake(`${flag}: '${file}' cannot be read${codeOf(error)}.`);
+export function unreadableFileError(flag: string, file: string, error: unknown): ConfigurationError {
+  return new ConfigurationError(`${flag}: '${file}' cannot be read${codeOf(error)}.`);
 }
 
 /** Parses a PEM file. Throws unless it contains at least one certificate. */
 function certificates(flag: string, file: string, pem: Buffer): readonly X509Certificate[] {
-  const found = attempt(`${flag}: '${file}' contains an invalid certificate`, () => certificatesIn(pem));
-  if (found.length === 0) throw new ConfigurationMistake(`${flag}: '${file}' contains no PEM certificate.`);
+  const found = attempt(`${flag}: '${file}' contains an invalid certificate`, () => parseCertificates(pem));
+  if (found.length === 0) throw new ConfigurationError(`${flag}: '${file}' contains no PEM certificate.`);
   return found;
 }
 
@@ -89,7 +89,7 @@ function attempt<T>(mistake: string, make: () => T): T {
   try {
     return make();
   } catch (error) {
-    throw new ConfigurationMistake(`${mistake}${codeOf(error)}.`);
+    throw new ConfigurationError(`${mistake}${codeOf(error)}.`);
   }
 }
 

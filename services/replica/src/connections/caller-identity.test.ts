@@ -1,5 +1,5 @@
 import { Socket } from 'node:net';
-import { callerOf, distinguishedName, plainAddress, remoteEnd } from './caller-identity';
+import { callerOf, distinguishedName, normalizeAddress, formatRemoteAddress } from './caller-identity';
 
 test.each([
   ['10.0.0.7', '10.0.0.7'],
@@ -9,7 +9,7 @@ test.each([
   ['fe80::1%eth0', 'fe80::1'],
   ['unknown', null],
 ])('normalizes the remote address %s to %s', (peer, address) => {
-  expect(plainAddress(peer)).toBe(address);
+  expect(normalizeAddress(peer)).toBe(address);
 });
 
 test.each([
@@ -17,7 +17,7 @@ test.each([
   ['::ffff:10.0.0.7', '10.0.0.7:90'],
   ['::1', '[::1]:90'],
 ])('formats the remote address %s as %s', (remoteAddress, printed) => {
-  expect(remoteEnd(Object.defineProperties(new Socket(), { remoteAddress: { value: remoteAddress }, remotePort: { value: 90 } }))).toBe(
+  expect(formatRemoteAddress(Object.defineProperties(new Socket(), { remoteAddress: { value: remoteAddress }, remotePort: { value: 90 } }))).toBe(
     printed,
   );
 });

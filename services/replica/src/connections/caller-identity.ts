@@ -16,16 +16,16 @@ const subjectsKept = 1_000;
  */
 export function callerOf(socket: Socket): Caller {
   const identities: string[] = [];
-  const address = plainAddress(socket.remoteAddress ?? '');
+  const address = normalizeAddress(socket.remoteAddress ?? '');
   if (address !== null) identities.push(`ip:${address}`);
   if (socket instanceof TLSSocket && socket.authorized) {
     const certificate = socket.getPeerCertificate();
-    const spellings = certificate.raw === undefined ? [] : spellingsOf(certificate.fingerprint256, certificate.raw);
+    const spellings = certificate.raw === undefined ? [] : subjectFormats(certificate.fingerprint256, certificate.raw);
     for (const subject of spellings) identities.push(`x509:${subject}`);
     const spiffeId = spiffeIdOf(certificate.subjectaltname ?? '');
     if (spiffeId !== null) identities.push(spiffeId);
   }
-  return address === null ? { identities } : { identities, address: remoteEnd(socket) };
+  return address === null ? { identities } : { identities, address: formatRemoteAddress(socket) };
 }
 
 /** Adds the bearer token or password from a call's `authorization` header to the caller. Other schemes are ignored. */
@@ -49,19 +49,19 @@ export function spiffeIdOf(alternativeNames: string): string | null {
 }
 
 /** Normalizes an IP address, converting IPv4-mapped IPv6 to IPv4. Returns null if there is no valid address, as on a closed socket. */
-export function plainAddress(text: string): string | null {
+export function normalizeAddress(text: string): string | null {
   const address = text.replace(/%.*$/, '').replace(/^::ffff:(?=[0-9]+\.)/i, '');
   return isIP(address) === 0 ? null : address;
 }
 
 /** Formats the remote address as `1.2.3.4:5` or `[::1]:5`. */
-export function remoteEnd(socket: Socket): string {
-  const address = plainAddress(socket.remoteAddress ?? '') ?? '';
+export function formatRemoteAddress(socket: Socket): string {
+  const address = normalizeAddress(socket.remoteAddress ?? '') ?? '';
   return `${isIP(address) === 6 ? `[${address}]` : address}:${socket.remotePort ?? ''}`;
 }
 
 /** Returns the subject as OpenSSL and, if different, as Java formats it. ACLs and policy rules can name either. */
-function spellingsOf(fingerprint: string, raw: Buffer): readonly string[] {
+function subjectFormats(fingerprint: string, raw: Buffer): readonly string[] {
   let spellings = subjects.get(fingerprint);
   if (spellings === undefined) {
     if (subjects.size >= subjectsKept) subjects.clear();

@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { connect } from 'node:tls';
 import { listenerOptions } from '../configuration/tls';
-import { filesOf, TestAuthority } from '../testing/certificates.testkit';
+import { writeTempFiles, TestAuthority } from '../testing/certificates.testkit';
 import { callerOf } from './caller-identity';
 import { ConnectionAcceptor } from './connection-acceptor';
 
 const withOpenssl = spawnSync('openssl', ['version']).status === 0 ? test : test.skip;
-const { file, remove } = filesOf<string>({});
+const { file, remove } = writeTempFiles<string>({});
 afterAll(remove);
 
 function issue(name: string, subject: string, issuer: string | null): void {
@@ -44,6 +44,6 @@ withOpenssl.each([
   } finally {
     client.destroy();
     acceptor.stopListening();
-    acceptor.cut();
+    acceptor.destroyAll();
   }
 });

@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import { ConnectionAcceptor, SESSIONS_PER_TURN } from './connection-acceptor';
+import { ConnectionAcceptor, CONNECTIONS_PER_TICK } from './connection-acceptor';
 
 const dialled: Socket[] = [];
 
@@ -36,7 +36,7 @@ test('sets up a burst of connections in batches without losing early data', asyn
   });
   dial(await acceptor.listen('127.0.0.1', 0), CROWD);
   await until(() => said.size === CROWD);
-  expect(most).toBeLessThanOrEqual(SESSIONS_PER_TURN);
+  expect(most).toBeLessThanOrEqual(CONNECTIONS_PER_TICK);
   const closed = new Promise<void>((resolve) => acceptor.close(resolve));
   for (const socket of dialled) socket.destroy();
   await closed;

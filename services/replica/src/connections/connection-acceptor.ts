@@ -6,9 +6,9 @@ import { openFiles } from '../process/open-files';
 import { TlsHandshakes } from './tls-handshakes';
 
 /** Maximum number of connections set up per event loop iteration. Each costs about 0.15 ms, plus a TLS handshake if enabled. */
-export const SESSIONS_PER_TURN = 64;
+export const CONNECTIONS_PER_TICK = 64;
 /** Time budget for connection setup per event loop iteration. */
-const TURN_MS = 8;
+const TICK_BUDGET_MS = 8;
 
 export interface AcceptorOptions {
   readonly connectionsMax: number;
@@ -41,7 +41,7 @@ export class ConnectionAcceptor {
 
   constructor(
     private readonly options: AcceptorOptions,
-    private readonly handOn: (socket: Socket) => void,
+    private readonly onConnection: (socket: Socket) => void,
   ) {
     this.server = createServer({ pauseOnConnect: true }, (socket) => {
       if (openFiles.admit(options.fileShare ?? 'client', socket)) this.take(socket);
@@ -50,7 +50,7 @@ export class ConnectionAcceptor {
     this.server.maxConnections = options.connectionsMax;
     this.server.on('drop', () => options.refused?.());
     const failed = (error: Error, socket: TLSSocket): void => options.handshakeFailed?.(error, socket);
-    const secured = (socket: TLSSocket): void => socketScope(socket).run(() => handOn(socket));
+    const secured = (socket: TLSSocket): void => socketScope(socket).run(() => onConnection(socket));
     this.tls = options.tls === null ? null : new TlsHandshakes(options.tls, secured, failed);
   }
 
@@ -91,7 +91,7 @@ export class ConnectionAcceptor {
   }
 
   /** Destroys all connections immediately. */
-  cut(): void {
+  destroyAll(): void {
     for (const socket of this.sockets) socket.destroy();
   }
 
@@ -100,14 +100,14 @@ export class ConnectionAcceptor {
     this.isScheduled = true;
     setImmediate(() => {
       this.isScheduled = false;
-      this.turn();
+      this.processBatch();
     });
   }
 
-  private turn(): void {
+  private processBatch(): void {
     const startMs = performance.now();
     let taken = 0;
-    while (taken < this.waiting.length && taken < SESSIONS_PER_TURN && performance.now() - startMs < TURN_MS) {
+    while (taken < this.waiting.length && taken < CONNECTIONS_PER_TICK && performance.now() - startMs < TICK_BUDGET_MS) {
       const socket = this.waiting[taken];
       taken += 1;
       if (socket === undefined || socket.destroyed) continue;
@@ -126,7 +126,7 @@ export class ConnectionAcceptor {
     socket.setNoDelay(true);
     this.sockets.add(socket);
     socket.on('close', () => this.sockets.delete(socket));
-    if (this.tls === null) this.handOn(socket);
+    if (this.tls === null) this.onConnection(socket);
     else this.tls.begin(socket);
   }
 }

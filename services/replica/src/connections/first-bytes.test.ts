@@ -1,6 +1,6 @@
-import { ReadingTurns } from '@grove/http2';
+import { ReadScheduler } from '@grove/http2';
 import { Socket } from 'node:net';
-import { awaitFirstBytes, isHttp1 } from './first-bytes';
+import { detectProtocol, isHttp1 } from './first-bytes';
 
 test.each([
   ['POST /grove.v1', true],
@@ -20,7 +20,7 @@ test.each([
 
 test('a connection error before the first byte is harmless', async () => {
   const socket = new Socket();
-  awaitFirstBytes(socket, 60_000, new ReadingTurns(), () => undefined);
+  detectProtocol(socket, 60_000, new ReadScheduler(), () => undefined);
   const closed = new Promise((resolve) => socket.once('close', resolve));
   // Without an error listener, this would crash the process.
   socket.destroy(new Error('reset'));

@@ -1,4 +1,4 @@
-import type { ReadingTurns } from '@grove/http2';
+import type { ReadScheduler } from '@grove/http2';
 import type { Socket } from 'node:net';
 import { inActiveScope } from '../process/fault-scope';
 
@@ -16,7 +16,7 @@ export function isHttp1(first: Buffer): boolean | null {
  * Detects HTTP/1.1 from a connection's first bytes, calls `known`, and then replays the bytes to the socket's new listeners. A connection
  * that stays silent for `silentMsMax` is closed. Connection setup is scheduled through `turns`, to limit the work per event loop iteration.
  */
-export function awaitFirstBytes(socket: Socket, silentMsMax: number, turns: ReadingTurns, known: (isHttp1: boolean) => void): void {
+export function detectProtocol(socket: Socket, silentMsMax: number, turns: ReadScheduler, known: (isHttp1: boolean) => void): void {
   let first: Buffer = Buffer.alloc(0);
   const cut = (): void => void socket.destroy();
   const take = (chunk: Buffer): void => {

@@ -2,14 +2,14 @@ import {
   BodyReader,
   MessageReader,
   ProtocolError,
-  UnfinishedShare,
+  ReassemblyShare,
   type ByteCall,
   type CallEvents,
   type HeaderField,
   type Headers,
   type MessageEvents,
   type MessageFault,
-  type Unfinished,
+  type ReassemblyBudget,
 } from '@grove/http2';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { TLSSocket } from 'node:tls';
@@ -17,22 +17,22 @@ import { TLSSocket } from 'node:tls';
 export interface Http1CallOptions {
   readonly messageBytesMax: number;
   readonly promisedBytesMax: number;
-  readonly unfinished?: Unfinished;
+  readonly unfinished?: ReassemblyBudget;
 }
 
 /** A connection is closed if the client reads nothing of a finished response for this long. */
 const UNREAD_MS_MAX = 30_000;
 const PREFIX_BYTES = 5;
 
-const nobody: CallEvents = { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };
+const noopEvents: CallEvents = { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };
 
 /** Adapts an HTTP/1.1 request and response to the HTTP/2 call interface, so that handlers work with both. */
 export class Http1Call implements ByteCall, MessageEvents {
-  private events = nobody;
+  private events = noopEvents;
   private reader: MessageReader | BodyReader;
   private body: BodyReader | null = null;
-  private readonly unfinished: UnfinishedShare;
-  private isOver = false;
+  private readonly unfinished: ReassemblyShare;
+  private isFinished = false;
   private holds = 0;
 
   constructor(
@@ -40,7 +40,7 @@ export class Http1Call implements ByteCall, MessageEvents {
     private readonly response: ServerResponse,
     { messageBytesMax, promisedBytesMax, unfinished }: Http1CallOptions,
   ) {
-    this.unfinished = new UnfinishedShare(unfinished ?? null);
+    this.unfinished = new ReassemblyShare(unfinished ?? null);
     this.reader = new MessageReader(messageBytesMax, promisedBytesMax, this, this.unfinished);
   }
 
@@ -66,8 +66,8 @@ export class Http1Call implements ByteCall, MessageEvents {
     this.response.on('error', () => undefined);
     this.response.on('close', () => {
       this.reader.drop();
-      if (this.isOver) return;
-      this.isOver = true;
+      if (this.isFinished) return;
+      this.isFinished = true;
       this.events.onLost();
     });
   }
@@ -78,7 +78,7 @@ export class Http1Call implements ByteCall, MessageEvents {
   }
 
   sendHeaders(fields: readonly HeaderField[]): void {
-    if (this.isOver || this.response.headersSent) return;
+    if (this.isFinished || this.response.headersSent) return;
     const status = fields.find(({ name }) => name === ':status')?.value;
     const others = fields.filter(({ name }) => !name.startsWith(':')).map(({ name, value }) => [name, value]);
     this.response.writeHead(Number(status), Object.fromEntries(others) as Record<string, string>);
@@ -91,16 +91,16 @@ export class Http1Call implements ByteCall, MessageEvents {
   }
 
   sendBytes(bytes: Buffer, written?: () => void): void {
-    if (!this.isOver && !this.response.writableEnded) this.response.write(bytes, () => written?.());
+    if (!this.isFinished && !this.response.writableEnded) this.response.write(bytes, () => written?.());
   }
 
   end(trailers: readonly HeaderField[] = [], sent?: () => void): void {
-    if (this.isOver || this.response.writableEnded) return;
+    if (this.isFinished || this.response.writableEnded) return;
     this.sendHeaders(trailers);
     this.response.setTimeout(UNREAD_MS_MAX, () => this.request.socket.destroy());
     this.response.end(() => {
-      if (this.isOver) return;
-      this.isOver = true;
+      if (this.isFinished) return;
+      this.isFinished = true;
       sent?.();
     });
   }
@@ -118,21 +118,21 @@ export class Http1Call implements ByteCall, MessageEvents {
   }
 
   cancel(): void {
-    this.isOver = true;
+    this.isFinished = true;
     this.request.socket.destroy();
   }
 
   onMessage(message: Buffer, isCompressed: boolean): void {
-    if (this.isOver) return;
+    if (this.isFinished) return;
     if (!isCompressed) this.events.onMessage(message);
     else if (this.events.onCompressed !== undefined) this.events.onCompressed(message);
-    else this.breakOff();
+    else this.abort();
   }
 
   onFault(fault: MessageFault, bytes: number): void {
-    if (this.isOver) return;
+    if (this.isFinished) return;
     if (this.events.onFault !== undefined) this.events.onFault(fault, bytes);
-    else this.breakOff();
+    else this.abort();
   }
 
   private take(part: Buffer): void {
@@ -140,12 +140,12 @@ export class Http1Call implements ByteCall, MessageEvents {
       this.reader.take(part);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
-      this.breakOff();
+      this.abort();
     }
   }
 
   private takeEnd(): void {
-    if (this.isOver) return;
+    if (this.isFinished) return;
     if (this.reader.isWithinMessage) {
       this.reader.drop();
       this.onFault('cut off', 0);
@@ -156,7 +156,7 @@ export class Http1Call implements ByteCall, MessageEvents {
   }
 
   /** Destroys the connection. The resulting close event notifies the call's owner. */
-  private breakOff(): void {
+  private abort(): void {
     this.request.socket.destroy();
   }
 }

@@ -98,7 +98,7 @@ describe('HTTP/1.1 server', () => {
   });
 
   test('ignores pipelined requests after a Connection: close response', async () => {
-    http1.leave();
+    http1.disableKeepAlive();
     const request = (path: string): string => `POST ${path} HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n`;
     expect(await say(request('/first') + request('/second'))).toContain('got 0');
     expect(taken).toEqual(['/first']);

@@ -1,4 +1,4 @@
-import type { ByteCall, CallEvents, Headers, ReadingTurns } from '@grove/http2';
+import type { ByteCall, CallEvents, Headers, ReadScheduler } from '@grove/http2';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { FaultScope } from '../process/fault-scope';
@@ -6,7 +6,7 @@ import { Http1Call, type Http1CallOptions } from './http1-call';
 
 export interface Http1Options extends Http1CallOptions {
   /** Scheduler that limits request handling per event loop iteration. If absent, requests are handled immediately. */
-  readonly turns?: ReadingTurns;
+  readonly turns?: ReadScheduler;
 }
 
 /** HTTP server timeouts, in milliseconds. */
@@ -19,7 +19,7 @@ const defaultTimes = {
 /** Idle time before TCP keepalive probes start. */
 const PROBE_MS = 30_000;
 /** Maximum number of pipelined requests queued per connection. */
-const AHEAD_MAX = 64;
+const PIPELINED_MAX = 64;
 /** Fits the largest accepted token (32 KiB) and Node's default of 16 KiB for the other headers. */
 const HEAD_BYTES_MAX = 48 * 1024;
 
@@ -36,8 +36,8 @@ interface Http1Connection {
 export class Http1Server {
   private readonly server: Server;
   private readonly connections = new WeakMap<Socket, Http1Connection>();
-  private readonly answers = new Set<ServerResponse>();
-  private isLeaving = false;
+  private readonly responses = new Set<ServerResponse>();
+  private isKeepAliveDisabled = false;
   private isClosing = false;
   private readonly whenDrained: (() => void)[] = [];
 
@@ -61,23 +61,23 @@ export class Http1Server {
   }
 
   /** Adds `Connection: close` to all further responses. HTTP/1.1 has no other way to make clients reconnect elsewhere. */
-  leave(): void {
-    this.isLeaving = true;
-    for (const answer of this.answers) answer.shouldKeepAlive = false;
+  disableKeepAlive(): void {
+    this.isKeepAliveDisabled = true;
+    for (const answer of this.responses) answer.shouldKeepAlive = false;
   }
 
   /**
    * Disables keep-alive and calls `drained` once no call is active. Idle connections stay open, because a client may be about to use them.
    */
   drain(drained: () => void): void {
-    this.leave();
+    this.disableKeepAlive();
     this.whenDrained.push(drained);
-    this.tellDrained();
+    this.notifyIfDrained();
   }
 
   /** Closes each connection as soon as it is idle. */
   close(): void {
-    this.leave();
+    this.disableKeepAlive();
     this.isClosing = true;
     this.server.closeIdleConnections();
     this.server.close();
@@ -86,7 +86,7 @@ export class Http1Server {
   private onRequest(request: IncomingMessage, response: ServerResponse): void {
     const { socket } = request;
     const connection = this.connections.get(socket);
-    if (connection === undefined || connection.ahead.length === AHEAD_MAX) {
+    if (connection === undefined || connection.ahead.length === PIPELINED_MAX) {
       socket.destroy();
       return;
     }
@@ -98,37 +98,37 @@ export class Http1Server {
   private begin(connection: Http1Connection, request: IncomingMessage, response: ServerResponse): void {
     const { socket } = request;
     connection.isBusy = true;
-    this.answers.add(response);
+    this.responses.add(response);
     response.once('close', () => {
-      this.answers.delete(response);
+      this.responses.delete(response);
       connection.isBusy = false;
       // Do not process pipelined requests after a `Connection: close` response (RFC 9112, section 9.6).
       const next = socket.writable ? connection.ahead.shift() : undefined;
       if (next !== undefined) next();
       else if (this.isClosing) socket.end();
-      this.tellDrained();
+      this.notifyIfDrained();
     });
     const { turns } = this.options;
     // Node's HTTP parser reads the socket directly, bypassing the socket's own scope.
     const scope = new FaultScope(() => socket.destroy());
     scope.cover(request);
     scope.cover(response);
-    const reader = { readOn: () => scope.run(() => this.handOn(connection, request, response)) };
+    const reader = { readOn: () => scope.run(() => this.dispatch(connection, request, response)) };
     if (turns === undefined) reader.readOn();
     else if (turns.isFree) turns.read(reader);
     else turns.later(reader);
   }
 
-  private handOn(connection: Http1Connection, request: IncomingMessage, response: ServerResponse): void {
+  private dispatch(connection: Http1Connection, request: IncomingMessage, response: ServerResponse): void {
     // The client may have disconnected while the request was queued.
     if (response.destroyed) return;
-    if (this.isLeaving) response.shouldKeepAlive = false;
+    if (this.isKeepAliveDisabled) response.shouldKeepAlive = false;
     const call = new Http1Call(request, response, this.options);
     call.begin(connection.onCall(call, call.headers()));
   }
 
-  private tellDrained(): void {
-    if (this.answers.size > 0) return;
+  private notifyIfDrained(): void {
+    if (this.responses.size > 0) return;
     for (const drained of this.whenDrained.splice(0)) drained();
   }
 }

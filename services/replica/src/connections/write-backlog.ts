@@ -8,9 +8,9 @@ export interface TotalBacklog {
 }
 
 /** A listener that is notified whenever the backlog falls below `below` bytes. */
-export interface Drained {
+export interface DrainListener {
   readonly below: number;
-  tell(): void;
+  notify(): void;
 }
 
 /**
@@ -26,14 +26,14 @@ export class WriteBacklog {
   private behind: number[] | null = null;
   private head = 0;
   private waiting = 0;
-  private isGivenUp = false;
+  private isReleased = false;
   private wasAbove = false;
 
   /** The backlog also counts toward `total` until it is released. */
   constructor(
     stream: ByteWritable,
     private readonly total: TotalBacklog = { bytes: 0 },
-    private readonly drained: Drained | null = null,
+    private readonly drained: DrainListener | null = null,
   ) {
     this.stream = stream;
   }
@@ -44,7 +44,7 @@ export class WriteBacklog {
 
   write(bytes: Uint8Array): void {
     this.waiting += bytes.length;
-    if (!this.isGivenUp) this.total.bytes += bytes.length;
+    if (!this.isReleased) this.total.bytes += bytes.length;
     if (this.drained !== null && this.waiting >= this.drained.below) this.wasAbove = true;
     if (this.count === 0) this.oldest = bytes.length;
     else (this.behind ??= []).push(bytes.length);
@@ -53,20 +53,20 @@ export class WriteBacklog {
   }
 
   /** Removes this backlog from the total after the stream has closed. */
-  giveUp(): void {
-    if (this.isGivenUp) return;
-    this.isGivenUp = true;
+  release(): void {
+    if (this.isReleased) return;
+    this.isReleased = true;
     this.total.bytes -= this.waiting;
   }
 
   private readonly onWritten = (): void => {
     this.waiting -= this.oldest;
-    if (!this.isGivenUp) this.total.bytes -= this.oldest;
+    if (!this.isReleased) this.total.bytes -= this.oldest;
     this.count -= 1;
     if (this.behind !== null) this.takeNext(this.behind);
     if (this.wasAbove && this.drained !== null && this.waiting < this.drained.below) {
       this.wasAbove = false;
-      this.drained.tell();
+      this.drained.notify();
     }
   };
 

@@ -3,14 +3,14 @@ import type { Metrics } from '@grove/telemetry';
 import type { Method } from '../grpc/grpc-call';
 import { unaryMethod } from '../grpc/unary-method';
 import { examineHandler } from './examine';
-import type { Examiner } from './examiner';
+import type { DiagnosticsCollector } from './examiner';
 import { listSessionsHandler } from './list-sessions';
 import { listTrafficHandler } from './list-traffic';
 
 /** Returns the methods of grove.v1.DiagnosticsService, keyed by name. */
 export function diagnosticsMethods(
   diagnosis: DiagnosisApi,
-  examiner: Examiner,
+  examiner: DiagnosticsCollector,
   messageBytesMax: number,
   clock: Clock,
   metrics: Metrics,

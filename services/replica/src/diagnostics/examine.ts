@@ -2,10 +2,10 @@ import type { DiagnosisApi } from '@grove/engine';
 import { ErrorCode, decodeListMembersRequest, encodeExamination } from '@grove/wire';
 import type { UnaryHandler } from '../grpc/unary-method';
 import { whenPermitted } from '../grpc/when-permitted';
-import type { Examiner } from './examiner';
+import type { DiagnosticsCollector } from './examiner';
 
 /** Handles Examine. Its request has the same single field as ListMembersRequest, so it shares that decoder. */
-export function examineHandler(diagnosis: DiagnosisApi, examiner: Examiner): UnaryHandler {
+export function examineHandler(diagnosis: DiagnosisApi, examiner: DiagnosticsCollector): UnaryHandler {
   return (bytes, reply, caller) => {
     const call = decodeListMembersRequest(bytes);
     if (call === null) {

@@ -1,22 +1,22 @@
 import type { EngineApi } from '@grove/engine';
-import type { CertificateEnd, Metrics } from '@grove/telemetry';
+import type { CertificateExpiry, Metrics } from '@grove/telemetry';
 import type { Examination } from '@grove/wire';
 import type { Configuration } from '../configuration/configuration';
 import { readinessChecks } from '../process/readiness';
 import { statusReport } from '../process/status-report';
-import { findingsOf, type Facts } from './findings';
-import { figuresOf } from './figures';
+import { evaluateFindings, type HealthInputs } from './findings';
+import { buildFigures } from './figures';
 import { CountHistory } from './recent-counts';
 
 /** Collects diagnostics for this replica from its status and metrics. `findings.ts` evaluates them. */
-export class Examiner {
+export class DiagnosticsCollector {
   private readonly counts: CountHistory;
 
   constructor(
     private readonly engine: EngineApi,
     private readonly configuration: Configuration,
     private readonly metrics: Metrics,
-    private readonly certificates: () => readonly CertificateEnd[],
+    private readonly certificates: () => readonly CertificateExpiry[],
   ) {
     this.counts = new CountHistory(async () => ({
       syncs: await this.read('grove_fsync_seconds'),
@@ -30,11 +30,11 @@ export class Examiner {
     const facts = await this.facts();
     return {
       status: statusReport(engine),
-      findings: findingsOf(facts),
+      findings: evaluateFindings(facts),
       clockMs: facts.nowMs,
-      figures: figuresOf(facts),
+      figures: buildFigures(facts),
       members: engine.status().config.members.map(({ id, ...member }) => ({ ...member, replica: id })),
-      inStep: engine.diagnosis.inStep(),
+      inStep: engine.diagnosis.caughtUpMembers(),
       featureLevelSupported: this.configuration.engine.featureLevel,
     };
   }
@@ -43,7 +43,7 @@ export class Examiner {
     this.counts.stop();
   }
 
-  private async facts(): Promise<Facts> {
+  private async facts(): Promise<HealthInputs> {
     const { engine, configuration } = this;
     const { diskReserveBytes, maxSessions, maxWatchesPerSession } = configuration.engine;
     const recent = await this.counts.recent();

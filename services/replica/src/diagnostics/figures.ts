@@ -1,10 +1,10 @@
-import type { Facts } from './findings';
+import type { HealthInputs } from './findings';
 
 /**
  * Returns the measurements behind the findings, and the counters since startup, as integers. Unknown values are omitted. Each name ends
  * with its unit, and must not change because programs read it.
  */
-export function figuresOf(facts: Facts): Readonly<Record<string, number>> {
+export function buildFigures(facts: HealthInputs): Readonly<Record<string, number>> {
   const { status, recent, certificates, nowMs, sinceStart } = facts;
   const figures: Record<string, number> = {
     'disk-reserve-bytes': facts.diskReserveBytes,

@@ -1,14 +1,14 @@
 import { readinessChecks } from '../process/readiness';
 import { FakeEngine } from '../testing/fake-engine.testkit';
-import { figuresOf } from './figures';
-import { findingsOf, type Facts } from './findings';
+import { buildFigures } from './figures';
+import { evaluateFindings, type HealthInputs } from './findings';
 import { countsBetween, type Counts } from './recent-counts';
 
 const gibibyte = 1024 ** 3;
 const day = 86_400_000;
 const nowMs = Date.parse('2026-03-01T00:00:00Z');
 
-const healthy: Facts = {
+const healthy: HealthInputs = {
   status: {
     ...new FakeEngine().state,
     diskFreeBytes: 50 * gibibyte,
@@ -44,11 +44,11 @@ const healthy: Facts = {
   },
 };
 
-type Changes = Partial<Omit<Facts, 'status'>> & { readonly status?: Partial<Facts['status']> };
+type Changes = Partial<Omit<HealthInputs, 'status'>> & { readonly status?: Partial<HealthInputs['status']> };
 
 function found({ status = {}, ...changes }: Changes): string[] {
   const merged = { ...healthy, ...changes, status: { ...healthy.status, ...status } };
-  return findingsOf({ ...merged, readiness: readinessChecks(merged.status) }).map(({ severity, name }) => `${severity} ${name}`);
+  return evaluateFindings({ ...merged, readiness: readinessChecks(merged.status) }).map(({ severity, name }) => `${severity} ${name}`);
 }
 
 test('a healthy replica under load has no findings', () => {
@@ -87,7 +87,7 @@ test('a few slow fsyncs are not reported, even if the total is small', () => {
 test('lists the ten fullest quotas and counts the rest', () => {
   const quota = { countHard: 100, countSoft: -1, bytesHard: 1_000, bytesSoft: 10 };
   const use = { path: '/a', quota, count: 81, bytes: 1_000 };
-  const problems = (quotas: Facts['quotas']): string[] => findingsOf({ ...healthy, quotas }).map(({ problem }) => problem);
+  const problems = (quotas: HealthInputs['quotas']): string[] => evaluateFindings({ ...healthy, quotas }).map(({ problem }) => problem);
   expect(problems([use])).toEqual([
     '/a has 1000 bytes; its hard quota is 1000; writes that exceed it are rejected',
     '/a has 81 znodes; its hard quota is 100',
@@ -103,7 +103,7 @@ test('cluster-wide findings come from the leader, or from every replica if there
 });
 
 test('figures are integers', () => {
-  const figures = figuresOf({ ...healthy, loopLateMs: 1.23456 });
+  const figures = buildFigures({ ...healthy, loopLateMs: 1.23456 });
   expect(figures).toMatchObject({ 'event-loop-late-p99-us': 1_235, 'client-certificate-left-s': 60 * 86_400, 'fsync-p99-us': 20_000 });
   expect(figures).toMatchObject({ 'uptime-ms': 5_000, 'reads-total-count': 70, 'writes-within-500-us-count': 10 });
   expect(Object.values(figures).every((value) => Number.isSafeInteger(value))).toBe(true);
@@ -127,8 +127,8 @@ test.each([
   [7_200_000, "cluster time is 7200 s ahead of the replicas' clocks"],
   [-60_000, "cluster time is 60 s behind the replicas' clocks"],
 ])('the leader reports a cluster time offset of %i ms', (clusterTimeOffsetMs, text) => {
-  const facts: Facts = { ...healthy, status: { ...healthy.status, role: 'leader', featureLevel: 3, clusterTimeOffsetMs } };
-  expect(findingsOf(facts)).toMatchObject([{ name: 'cluster-time-offset', ofCluster: true }]);
-  expect(findingsOf(facts)[0]?.problem).toContain(text);
-  expect(figuresOf(facts)['cluster-time-offset-ms']).toBe(clusterTimeOffsetMs);
+  const facts: HealthInputs = { ...healthy, status: { ...healthy.status, role: 'leader', featureLevel: 3, clusterTimeOffsetMs } };
+  expect(evaluateFindings(facts)).toMatchObject([{ name: 'cluster-time-offset', ofCluster: true }]);
+  expect(evaluateFindings(facts)[0]?.problem).toContain(text);
+  expect(buildFigures(facts)['cluster-time-offset-ms']).toBe(clusterTimeOffsetMs);
 });

@@ -1,14 +1,14 @@
 import type { EngineStatus } from '@grove/engine';
-import type { CertificateEnd } from '@grove/telemetry';
+import type { CertificateExpiry } from '@grove/telemetry';
 import { Feature } from '@grove/tree';
 import type { Finding, QuotaUse, Severity } from '@grove/wire';
-import { isEnding, timeText } from '../process/certificate-term';
+import { expiresSoon, timeText } from '../process/certificate-term';
 import { sharesOf } from '../process/open-files';
 import type { ReadinessCheck } from '../process/readiness';
 import type { Buckets, RecentCounts } from './recent-counts';
 
 /** The inputs to a replica's health checks. */
-export interface Facts {
+export interface HealthInputs {
   readonly status: EngineStatus;
   readonly readiness: readonly ReadinessCheck[];
   /** Unix time, in milliseconds. */
@@ -22,7 +22,7 @@ export interface Facts {
   readonly openFiles: number;
   readonly openFilesMax: number;
   readonly diskReserveBytes: number;
-  readonly certificates: readonly CertificateEnd[];
+  readonly certificates: readonly CertificateExpiry[];
   readonly quotas: readonly QuotaUse[];
   /** The highest watch count of any client. */
   readonly mostWatches: number;
@@ -44,7 +44,7 @@ export interface CountsSinceStart {
 
 const dayMs = 86_400_000;
 /** Fraction of a limit above which a warning is reported. */
-const near = 0.8;
+const warningThreshold = 0.8;
 /** The disk is reported as slow if more than 1% of the fsyncs, and at least `slowSyncsMin`, were slow. */
 const slowShare = 0.01;
 const slowSyncsMin = 5;
@@ -58,23 +58,23 @@ const clusterTimeOffsetMsMax = 5_000;
 /** Maximum number of quotas that get their own finding. */
 const quotasNamed = 10;
 
-type Judged = Omit<Finding, 'ofCluster'>;
+type ReplicaFinding = Omit<Finding, 'ofCluster'>;
 
 /**
  * Returns this replica's findings, most severe first. Cluster-wide findings are reported only by the leader, or by every replica if there
  * is no leader.
  */
-export function findingsOf(facts: Facts): readonly Finding[] {
-  const speaksForAll = facts.status.role === 'leader' || facts.status.leader === 0;
-  const own = [serving, state, disk, processor, certificates, clients, memory].flatMap((judge) => [...judge(facts)]);
-  const ofAll = speaksForAll ? [elections, clusterTime, refusedWrites, sessions, quotas].flatMap((judge) => [...judge(facts)]) : [];
+export function evaluateFindings(facts: HealthInputs): readonly Finding[] {
+  const reportsClusterFindings = facts.status.role === 'leader' || facts.status.leader === 0;
+  const own = [serving, state, disk, processor, certificates, clients, memory].flatMap((check) => [...check(facts)]);
+  const ofAll = reportsClusterFindings ? [elections, clusterTime, refusedWrites, sessions, quotas].flatMap((check) => [...check(facts)]) : [];
   const found = [...own.map((each) => ({ ...each, ofCluster: false })), ...ofAll.map((each) => ({ ...each, ofCluster: true }))];
   const order: readonly Severity[] = ['problem', 'warning', 'note'];
   return found.sort((one, other) => order.indexOf(one.severity) - order.indexOf(other.severity));
 }
 
 /** A missing leader is not reported here; `grove check` detects it by querying all replicas. */
-function* serving({ status, readiness }: Facts): Iterable<Judged> {
+function* serving({ status, readiness }: HealthInputs): Iterable<ReplicaFinding> {
   if (status.diverged) {
     yield {
       severity: 'problem',
@@ -95,7 +95,7 @@ function* serving({ status, readiness }: Facts): Iterable<Judged> {
   }
 }
 
-function* state({ differences, status }: Facts): Iterable<Judged> {
+function* state({ differences, status }: HealthInputs): Iterable<ReplicaFinding> {
   if (differences === 0 || status.diverged) return;
   yield {
     severity: 'problem',
@@ -106,7 +106,7 @@ function* state({ differences, status }: Facts): Iterable<Judged> {
   };
 }
 
-function* elections({ recent: { leaderChanges } }: Facts): Iterable<Judged> {
+function* elections({ recent: { leaderChanges } }: HealthInputs): Iterable<ReplicaFinding> {
   if (leaderChanges <= leaderChangesMax) return;
   yield {
     severity: 'warning',
@@ -116,7 +116,7 @@ function* elections({ recent: { leaderChanges } }: Facts): Iterable<Judged> {
   };
 }
 
-function* clusterTime({ status: { clusterTimeOffsetMs: offsetMs = 0, featureLevel } }: Facts): Iterable<Judged> {
+function* clusterTime({ status: { clusterTimeOffsetMs: offsetMs = 0, featureLevel } }: HealthInputs): Iterable<ReplicaFinding> {
   if (Math.abs(offsetMs) <= clusterTimeOffsetMsMax) return;
   const canCorrect = featureLevel >= Feature.clockOffset;
   const effect = canCorrect ? '' : offsetMs > 0 ? ', and TTL znodes do not expire' : ', and TTLs run up to 10 % fast';
@@ -130,7 +130,7 @@ function* clusterTime({ status: { clusterTimeOffsetMs: offsetMs = 0, featureLeve
   };
 }
 
-function* disk({ status, recent, diskReserveBytes }: Facts): Iterable<Judged> {
+function* disk({ status, recent, diskReserveBytes }: HealthInputs): Iterable<ReplicaFinding> {
   const { diskWaitingMs, diskFreeBytes, diskLow, memoryBytes } = status;
   if (diskWaitingMs >= diskHangsMs) {
     yield {
@@ -167,7 +167,7 @@ function* disk({ status, recent, diskReserveBytes }: Facts): Iterable<Judged> {
   }
 }
 
-function* processor({ loopLateMs }: Facts): Iterable<Judged> {
+function* processor({ loopLateMs }: HealthInputs): Iterable<ReplicaFinding> {
   if (loopLateMs < loopLateMsMax) return;
   yield {
     severity: 'warning',
@@ -177,9 +177,9 @@ function* processor({ loopLateMs }: Facts): Iterable<Judged> {
   };
 }
 
-function* certificates({ certificates: ends, nowMs }: Facts): Iterable<Judged> {
+function* certificates({ certificates: ends, nowMs }: HealthInputs): Iterable<ReplicaFinding> {
   for (const { certificate, endMs } of ends) {
-    if (!isEnding(endMs, nowMs)) continue;
+    if (!expiresSoon(endMs, nowMs)) continue;
     const refused = certificate === 'client' ? 'new client connections fail' : 'restarted replicas cannot reconnect';
     yield {
       severity: endMs - nowMs < dayMs ? 'problem' : 'warning',
@@ -190,9 +190,9 @@ function* certificates({ certificates: ends, nowMs }: Facts): Iterable<Judged> {
   }
 }
 
-function* clients(facts: Facts): Iterable<Judged> {
+function* clients(facts: HealthInputs): Iterable<ReplicaFinding> {
   const { status, maxConnections, openFiles, openFilesMax, mostWatches, maxWatchesPerSession } = facts;
-  if (status.connections > near * maxConnections) {
+  if (status.connections > warningThreshold * maxConnections) {
     yield {
       severity: 'warning',
       name: 'connections-near-limit',
@@ -200,7 +200,7 @@ function* clients(facts: Facts): Iterable<Judged> {
       remedy: 'identify the clients with `grove sessions`, or raise --client-connections-max and --client-streams-max',
     };
   }
-  if (openFilesMax > 0 && openFiles > near * sharesOf(openFilesMax).client) {
+  if (openFilesMax > 0 && openFiles > warningThreshold * sharesOf(openFilesMax).client) {
     yield {
       severity: 'warning',
       name: 'files-near-limit',
@@ -216,7 +216,7 @@ function* clients(facts: Facts): Iterable<Judged> {
       remedy: 'find the client in the WATCHES column of `grove sessions`, and use one recursive watch there, or raise --watches-max-bytes',
     };
   }
-  if (mostWatches > near * maxWatchesPerSession) {
+  if (mostWatches > warningThreshold * maxWatchesPerSession) {
     yield {
       severity: 'warning',
       name: 'watches-near-limit',
@@ -227,7 +227,7 @@ function* clients(facts: Facts): Iterable<Judged> {
   }
 }
 
-function* refusedWrites({ status }: Facts): Iterable<Judged> {
+function* refusedWrites({ status }: HealthInputs): Iterable<ReplicaFinding> {
   const { refusedForDisk, refusedForMemory, shortReplicas } = status;
   if (!refusedForDisk && !refusedForMemory) return;
   const why = refusedForDisk ? 'too few replicas have enough free disk space' : 'the data has reached the memory limit';
@@ -239,8 +239,8 @@ function* refusedWrites({ status }: Facts): Iterable<Judged> {
   };
 }
 
-function* memory({ status: { memoryBytes, memoryMaxBytes, refusedForMemory } }: Facts): Iterable<Judged> {
-  if (memoryMaxBytes === 0 || refusedForMemory || memoryBytes <= near * memoryMaxBytes) return;
+function* memory({ status: { memoryBytes, memoryMaxBytes, refusedForMemory } }: HealthInputs): Iterable<ReplicaFinding> {
+  if (memoryMaxBytes === 0 || refusedForMemory || memoryBytes <= warningThreshold * memoryMaxBytes) return;
   yield {
     severity: 'warning',
     name: 'memory-filling',
@@ -249,7 +249,7 @@ function* memory({ status: { memoryBytes, memoryMaxBytes, refusedForMemory } }: 
   };
 }
 
-function* sessions({ status, maxSessions, recent: { sessionsExpired } }: Facts): Iterable<Judged> {
+function* sessions({ status, maxSessions, recent: { sessionsExpired } }: HealthInputs): Iterable<ReplicaFinding> {
   if (sessionsExpired > sessionsExpiredMax) {
     yield {
       severity: 'note',
@@ -258,7 +258,7 @@ function* sessions({ status, maxSessions, recent: { sessionsExpired } }: Facts):
       remedy: 'check whether these clients exited or could not reach any replica; `grove sessions` shows which clients are currently silent',
     };
   }
-  if (status.sessions <= near * maxSessions) return;
+  if (status.sessions <= warningThreshold * maxSessions) return;
   yield {
     severity: 'warning',
     name: 'sessions-near-limit',
@@ -267,10 +267,10 @@ function* sessions({ status, maxSessions, recent: { sessionsExpired } }: Facts):
   };
 }
 
-function* quotas({ quotas: uses }: Facts): Iterable<Judged> {
+function* quotas({ quotas: uses }: HealthInputs): Iterable<ReplicaFinding> {
   const tight = uses.flatMap(({ path, quota, count, bytes }) => [
-    ...tightness(path, 'znodes', count, quota.countHard, quota.countSoft),
-    ...tightness(path, 'bytes', bytes, quota.bytesHard, quota.bytesSoft),
+    ...quotaWarnings(path, 'znodes', count, quota.countHard, quota.countSoft),
+    ...quotaWarnings(path, 'bytes', bytes, quota.bytesHard, quota.bytesSoft),
   ]);
   tight.sort((one, other) => other.share - one.share);
   for (const { path, problem } of tight.slice(0, quotasNamed)) {
@@ -291,14 +291,14 @@ function* quotas({ quotas: uses }: Facts): Iterable<Judged> {
   }
 }
 
-function tightness(
+function quotaWarnings(
   path: string,
   unit: string,
   used: number,
   hard: number,
   soft: number,
 ): { path: string; share: number; problem: string }[] {
-  if (hard >= 0 && used > near * hard) {
+  if (hard >= 0 && used > warningThreshold * hard) {
     const full = used >= hard ? '; writes that exceed it are rejected' : '';
     return [{ path, share: used / hard, problem: `${path} has ${used} ${unit}; its hard quota is ${hard}${full}` }];
   }

@@ -23,31 +23,31 @@ export interface RecentCounts {
 /** Threshold for a slow fsync. It must be a bucket boundary of the histogram. */
 export const slowSeconds = 0.1;
 
-const lookEveryMs = 60_000;
-const looksKept = 5;
-const nothing: Counts = { syncs: [], leaderChanges: 0, sessionsExpired: 0 };
+const sampleIntervalMs = 60_000;
+const samplesKept = 5;
+const zeroCounts: Counts = { syncs: [], leaderChanges: 0, sessionsExpired: 0 };
 
 /** Samples the counters every minute, to compute their increase over the last five minutes. */
 export class CountHistory {
-  private readonly looks: Counts[] = [nothing];
+  private readonly samples: Counts[] = [zeroCounts];
   private readonly timer: NodeJS.Timeout;
 
   constructor(private readonly now: () => Promise<Counts>) {
-    this.timer = setInterval(() => void this.look(), lookEveryMs);
+    this.timer = setInterval(() => void this.sample(), sampleIntervalMs);
     this.timer.unref();
   }
 
   async recent(): Promise<RecentCounts> {
-    return countsBetween(this.looks[0] ?? nothing, await this.now());
+    return countsBetween(this.samples[0] ?? zeroCounts, await this.now());
   }
 
   stop(): void {
     clearInterval(this.timer);
   }
 
-  private async look(): Promise<void> {
-    this.looks.push(await this.now());
-    if (this.looks.length > looksKept) this.looks.shift();
+  private async sample(): Promise<void> {
+    this.samples.push(await this.now());
+    if (this.samples.length > samplesKept) this.samples.shift();
   }
 }
 

@@ -3,7 +3,7 @@ import { closeSync, existsSync, mkdtempSync, openSync, readdirSync, readFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { KeyValueOp } from '@grove/storage';
-import { BackgroundErrors } from './background-errors';
+import { BackgroundErrorMonitor } from './background-errors';
 import { openRocksDb, type RocksDbStore } from './rocksdb-store';
 
 const root = mkdtempSync(join(tmpdir(), 'grove-background-'));
@@ -57,7 +57,7 @@ test('S63 a compaction that reads a corrupted byte fails the store and any block
 
 test('reports a background error once, even if the info log has no cause', async () => {
   const told: Error[] = [];
-  const watch = new BackgroundErrors({ getProperty: () => '2' }, join(root, 'nowhere'), (error) => told.push(error));
+  const watch = new BackgroundErrorMonitor({ getProperty: () => '2' }, join(root, 'nowhere'), (error) => told.push(error));
   while (told.length === 0) await new Promise((resolve) => setTimeout(resolve, 50));
   await new Promise((resolve) => setTimeout(resolve, 600));
   watch.stop();

@@ -7,9 +7,9 @@ export interface Properties {
 }
 
 /** Each poll costs about 2 µs. */
-const LOOK_INTERVAL_MS = 250;
+const POLL_INTERVAL_MS = 250;
 /** Number of polls to wait for an error's cause. RocksDB increments the counter just before it logs the cause. */
-const LOOKS_FOR_REASON = 4;
+const POLLS_FOR_REASON = 4;
 /** Number of bytes at the end of RocksDB's info log to search for the cause. */
 const TAIL_BYTES = 64 * 1024;
 
@@ -26,11 +26,11 @@ const REASON = /Waiting after background (flush|compaction) error: (.*?)(?:, )?A
  * A full disk is not reported as an error. Compaction needs space only temporarily, and all data is still in the write-ahead log. Writes
  * that cannot wait for space fail on their own.
  */
-export class BackgroundErrors {
+export class BackgroundErrorMonitor {
   private readonly timer: NodeJS.Timeout;
-  private looksInVain = 0;
+  private pollsWithoutReason = 0;
   /** The error count at the last tolerated out-of-space error. */
-  private borne = 0;
+  private toleratedErrors = 0;
 
   /** `onError` is called at most once. Its message starts with RocksDB's error category, like the errors from other RocksDB calls. */
   constructor(
@@ -38,7 +38,7 @@ export class BackgroundErrors {
     private readonly folder: string,
     private readonly onError: (error: Error) => void,
   ) {
-    this.timer = setInterval(() => this.look(), LOOK_INTERVAL_MS).unref();
+    this.timer = setInterval(() => this.poll(), POLL_INTERVAL_MS).unref();
   }
 
   /** Must be called before the database is closed, because reading a property afterwards crashes the binding. */
@@ -46,14 +46,14 @@ export class BackgroundErrors {
     clearInterval(this.timer);
   }
 
-  private look(): void {
+  private poll(): void {
     const errors = Number(this.database.getProperty('rocksdb.background-errors'));
-    if (errors === this.borne) return;
-    const reason = reasonIn(this.folder);
-    if (reason === null && ++this.looksInVain < LOOKS_FOR_REASON) return;
+    if (errors === this.toleratedErrors) return;
+    const reason = findErrorReason(this.folder);
+    if (reason === null && ++this.pollsWithoutReason < POLLS_FOR_REASON) return;
     if (reason?.includes(NO_SPACE) === true) {
-      this.borne = errors;
-      this.looksInVain = 0;
+      this.toleratedErrors = errors;
+      this.pollsWithoutReason = 0;
       return;
     }
     this.stop();
@@ -73,7 +73,7 @@ export function removeOldLogs(folder: string): void {
   for (const name of names) if (name === LOG_NAME || name.startsWith(`${LOG_NAME}.old.`)) rmSync(join(folder, name), { force: true });
 }
 
-function reasonIn(folder: string): string | null {
+function findErrorReason(folder: string): string | null {
   let text: string;
   try {
     text = tailOf(join(folder, LOG_NAME));

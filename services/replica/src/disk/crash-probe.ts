@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { bindingToLoad } from '../native-binding';
-import { settingsOf, type StoreUse } from './rocksdb-store';
-import { stretchDatabases } from './stretch-folder';
+import { rocksDbSettings, type StoreUse } from './rocksdb-store';
+import { listSegmentDatabases } from './stretch-folder';
 
 /** Signals that indicate a crash. SIGKILL and SIGTERM are external and do not indicate a corrupted store. */
 const CRASH_SIGNALS: readonly string[] = ['SIGABRT', 'SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE', 'SIGTRAP'];
@@ -46,9 +46,9 @@ probe(0);
  * also aborts a process.
  */
 export async function probeForCrash(folder: string, use: StoreUse): Promise<string | null> {
-  const settings = settingsOf(folder, use);
+  const settings = rocksDbSettings(folder, use);
   // As during startup, only the newest log segment is opened for writing.
-  const segments = (use === 'log' ? stretchDatabases(folder) : []).map((segment, at, all) => ({
+  const segments = (use === 'log' ? listSegmentDatabases(folder) : []).map((segment, at, all) => ({
     folder: segment,
     settings: at === all.length - 1 ? settings : { ...settings, readOnly: true, createIfMissing: false },
   }));

@@ -8,7 +8,7 @@ declare const WebAssembly: { readonly Memory: new (pages: { initial: number; max
  * file systems do not support it, so callers need a buffered fallback.
  */
 export class DirectFile {
-  private isRefused = false;
+  private isUnsupported = false;
 
   private constructor(
     private readonly fd: number,
@@ -23,8 +23,8 @@ export class DirectFile {
     open(path, O_RDWR | O_DSYNC | O_DIRECT, (error, fd) => done(error === null ? new DirectFile(fd, aligned) : null));
   }
 
-  takes(pages: Uint8Array): boolean {
-    return !this.isRefused && pages.length <= this.aligned.length;
+  canWrite(pages: Uint8Array): boolean {
+    return !this.isUnsupported && pages.length <= this.aligned.length;
   }
 
   /** Writes pages. Calls must not overlap. If there is no error and `isWritten` is false, the caller must fall back to a buffered write. */
@@ -32,8 +32,8 @@ export class DirectFile {
     this.aligned.set(pages);
     write(this.fd, this.aligned, 0, pages.length, offset, (error, count) => {
       // EINVAL means that the device's block size exceeds a page, or that the file system accepts O_DIRECT only on open.
-      this.isRefused = error?.code === 'EINVAL';
-      done(this.isRefused ? null : error, error === null && count === pages.length);
+      this.isUnsupported = error?.code === 'EINVAL';
+      done(this.isUnsupported ? null : error, error === null && count === pages.length);
     });
   }
 

@@ -2,7 +2,7 @@ import { close, constants, fsync, open, read, write } from 'node:fs';
 import { dirname } from 'node:path';
 import { JOURNAL_PAGE_BYTES, type JournalFile } from '@grove/storage';
 import { DirectFile } from './direct-file';
-import { syncFolder } from './sync-folder';
+import { syncDirectory } from './sync-folder';
 
 type Done = (error: Error | null) => void;
 
@@ -25,7 +25,7 @@ export function openJournalFile(path: string, pages: number, done: (error: Error
     if (openError !== null) return done(openError, null);
     const byteLength = pages * JOURNAL_PAGE_BYTES;
     const fail = (error: Error): void => close(fd, () => done(error, null));
-    readWhole(fd, byteLength, (readError, content, length) => {
+    readFully(fd, byteLength, (readError, content, length) => {
       if (readError !== null) return fail(readError);
       const opened = (): void => DirectFile.open(path, (direct) => done(null, new FileJournal(fd, direct, content)));
       if (length === byteLength) return opened();
@@ -33,13 +33,13 @@ export function openJournalFile(path: string, pages: number, done: (error: Error
       // otherwise validate the truncated content.
       const from = Math.max(length, JOURNAL_PAGE_BYTES);
       content.fill(0, 0, JOURNAL_PAGE_BYTES);
-      writeWhole(fd, content.subarray(0, JOURNAL_PAGE_BYTES), 0, (headerError) => {
+      writeFully(fd, content.subarray(0, JOURNAL_PAGE_BYTES), 0, (headerError) => {
         if (headerError !== null) return fail(headerError);
-        writeWhole(fd, content.subarray(from), from, (writeError) => {
+        writeFully(fd, content.subarray(from), from, (writeError) => {
           if (writeError !== null) return fail(writeError);
           fsync(fd, (syncError) => {
             if (syncError !== null) return fail(syncError);
-            syncFolder(dirname(path), (folderError) => {
+            syncDirectory(dirname(path), (folderError) => {
               if (folderError !== null) return fail(folderError);
               opened();
             });
@@ -51,7 +51,7 @@ export function openJournalFile(path: string, pages: number, done: (error: Error
 }
 
 /** Reads `byteLength` bytes, padded with zeros past the end of the file, and reports how many bytes the file had. */
-function readWhole(fd: number, byteLength: number, done: (error: Error | null, content: Buffer, length: number) => void): void {
+function readFully(fd: number, byteLength: number, done: (error: Error | null, content: Buffer, length: number) => void): void {
   const content = Buffer.alloc(byteLength);
   const from = (offset: number): void => {
     if (offset === byteLength) return done(null, content, offset);
@@ -63,11 +63,11 @@ function readWhole(fd: number, byteLength: number, done: (error: Error | null, c
   from(0);
 }
 
-function writeWhole(fd: number, bytes: Uint8Array, offset: number, done: Done): void {
+function writeFully(fd: number, bytes: Uint8Array, offset: number, done: Done): void {
   write(fd, bytes, 0, bytes.length, offset, (error, count) => {
     if (error !== null || count === bytes.length) return done(error);
     if (count === 0) return done(new Error('a journal write made no progress'));
-    writeWhole(fd, bytes.subarray(count), offset + count, done);
+    writeFully(fd, bytes.subarray(count), offset + count, done);
   });
 }
 
@@ -98,10 +98,10 @@ export class FileJournal implements JournalFile {
       this.failure ??= error;
       done(error);
     };
-    if (this.direct?.takes(pages) !== true) return writeWhole(this.fd, pages, offset, end);
+    if (this.direct?.canWrite(pages) !== true) return writeFully(this.fd, pages, offset, end);
     this.direct.write(pages, offset, (error, isWritten) => {
       if (error !== null || isWritten) end(error);
-      else writeWhole(this.fd, pages, offset, end);
+      else writeFully(this.fd, pages, offset, end);
     });
   }
 

@@ -8,7 +8,7 @@ import type rocksdb from 'rocksdb';
 import { RocksDbStore } from './rocksdb-store';
 import type { Stores } from './stores';
 import { openStores } from './stores';
-import { openWitnessFile, type FileWitness } from './witness-file';
+import { openTailMarkerFile, type FileTailMarker } from './witness-file';
 
 /** Enough blocks to produce several tables with a small write buffer. */
 const BLOCKS = 3_000;
@@ -76,8 +76,8 @@ async function written(dataDir: string): Promise<readonly number[]> {
   const stores = {
     log: await smallBuffers(join(dataDir, 'log')),
     snapshots: await smallBuffers(join(dataDir, 'snapshots')),
-    witness: await new Promise<FileWitness>((resolve, reject) =>
-      openWitnessFile(join(dataDir, 'witness'), (error, file) => (file === null ? reject(error ?? new Error('none')) : resolve(file))),
+    witness: await new Promise<FileTailMarker>((resolve, reject) =>
+      openTailMarkerFile(join(dataDir, 'witness'), (error, file) => (file === null ? reject(error ?? new Error('none')) : resolve(file))),
     ),
   };
   const opened = await openLog(stores);

@@ -1,12 +1,12 @@
 import { statfsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
-import { OneAtATime, type KeyValueOp, type KeyValueRow, type KeyValueStore, type ScanRange } from '@grove/storage';
+import { SerialQueue, type KeyValueOp, type KeyValueRow, type KeyValueStore, type ScanRange } from '@grove/storage';
 import type rocksdb from 'rocksdb';
 import { processMemoryBytes } from '../configuration/memory-share';
 import { bindingToLoad } from '../native-binding';
 import { openFiles } from '../process/open-files';
-import { BackgroundErrors, removeOldLogs } from './background-errors';
+import { BackgroundErrorMonitor, removeOldLogs } from './background-errors';
 import { blockBytes } from './block-size';
 
 type Database = ReturnType<typeof rocksdb>;
@@ -25,12 +25,12 @@ const WRITE_BUFFER_SHARE_OF_VOLUME = 1 / 64;
 const LOG_WRITE_BUFFER_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Settings of a log segment's database. */
-interface StretchUse {
+interface SegmentSettings {
   readonly writeBufferSize: number;
   readonly readOnly?: true;
 }
 
-export function settingsOf(folder: string, use: StoreUse | StretchUse): Readonly<Record<string, unknown>> {
+export function rocksDbSettings(folder: string, use: StoreUse | SegmentSettings): Readonly<Record<string, unknown>> {
   const common = { compression: false, cacheSize: 1024 * 1024, maxOpenFiles: openFiles.filesPerStore };
   if (typeof use === 'object' && use.readOnly === true) return { ...common, ...use, createIfMissing: false };
   // Setting a level enables RocksDB's info log, the only place that records why background work failed.
@@ -65,7 +65,7 @@ function view(bytes: Uint8Array): Buffer {
  */
 export function openRocksDb(
   folder: string,
-  use: StoreUse | StretchUse,
+  use: StoreUse | SegmentSettings,
   onFailure: (error: Error) => void,
   done: (error: Error | null, store: RocksDbStore | null) => void,
 ): void {
@@ -73,7 +73,7 @@ export function openRocksDb(
   const open = createRequire(__filename)(bindingToLoad()) as typeof rocksdb;
   const database = open(folder);
   removeOldLogs(folder);
-  database.open(settingsOf(folder, use), (error) => {
+  database.open(rocksDbSettings(folder, use), (error) => {
     if (error !== null && error !== undefined) return done(error, null);
     const store = new RocksDbStore(database, onFailure);
     store.watchBackground(folder);
@@ -88,12 +88,12 @@ export function openRocksDb(
  * (S54).
  */
 export class RocksDbStore implements KeyValueStore {
-  private readonly writes = new OneAtATime();
+  private readonly writes = new SerialQueue();
   private reads = 0;
   private failure: Error | null = null;
   /** Called after the last read completes while the store is closing. */
   private onIdle: (() => void) | null = null;
-  private background: BackgroundErrors | null = null;
+  private background: BackgroundErrorMonitor | null = null;
   private isReclaiming = false;
   private isClosing = false;
   /** Hook that runs at the start of `close`. */
@@ -106,12 +106,12 @@ export class RocksDbStore implements KeyValueStore {
 
   /** Starts treating flush and compaction errors as store failures. */
   watchBackground(folder: string): void {
-    this.background = new BackgroundErrors(this.database, folder, (error) => this.note(error));
+    this.background = new BackgroundErrorMonitor(this.database, folder, (error) => this.recordError(error));
   }
 
   batch(ops: readonly KeyValueOp[], sync: boolean, done: Done): void {
     // The binding copies keys and values before the call returns.
-    this.inTurn((end) => {
+    this.enqueueWrite((end) => {
       const batch = ops.map((op) =>
         op.type === 'put'
           ? { type: 'put' as const, key: view(op.key), value: view(op.value) }
@@ -122,7 +122,7 @@ export class RocksDbStore implements KeyValueStore {
   }
 
   clear(gte: Uint8Array, lt: Uint8Array, done: Done): void {
-    this.inTurn((end) => this.database.clear({ gte: view(gte), lt: view(lt) }, end), done);
+    this.enqueueWrite((end) => this.database.clear({ gte: view(gte), lt: view(lt) }, end), done);
   }
 
   get(key: Uint8Array, done: (error: Error | null, value: Uint8Array | null) => void): void {
@@ -173,7 +173,7 @@ export class RocksDbStore implements KeyValueStore {
   close(done: Done): void {
     this.isClosing = true;
     this.onClose?.();
-    this.inTurn((end) => {
+    this.enqueueWrite((end) => {
       this.failure = new Error('the store is closed');
       this.background?.stop();
       // Wait for reads to finish, because the binding does not wait for its iterators.
@@ -192,10 +192,10 @@ export class RocksDbStore implements KeyValueStore {
     });
   }
 
-  private inTurn(run: (end: (error: Error | null | undefined) => void) => void, done: Done): void {
+  private enqueueWrite(run: (end: (error: Error | null | undefined) => void) => void, done: Done): void {
     this.writes.run((next) => {
       const end = (error: Error | null | undefined): void => {
-        const failure = this.note(error);
+        const failure = this.recordError(error);
         // Start the next write before running the callback, to keep the disk busy.
         next();
         done(failure);
@@ -207,7 +207,7 @@ export class RocksDbStore implements KeyValueStore {
 
   private readEnded(error: Error | null | undefined): Error | null {
     this.reads -= 1;
-    const failure = this.note(error);
+    const failure = this.recordError(error);
     if (this.reads === 0 && this.onIdle !== null) {
       const idle = this.onIdle;
       this.onIdle = null;
@@ -216,7 +216,7 @@ export class RocksDbStore implements KeyValueStore {
     return failure;
   }
 
-  private note(error: Error | null | undefined): Error | null {
+  private recordError(error: Error | null | undefined): Error | null {
     if (error === null || error === undefined) return null;
     if (this.failure === null) {
       this.failure = error;

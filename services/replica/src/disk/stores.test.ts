@@ -245,7 +245,7 @@ onJournal('the journal beside them', () => {
 
   test('S23 a missing, emptied, truncated or foreign journal is reported as log damage', async () => {
     const other = await abandoned('of-another');
-    const spoilt: readonly (readonly [string, (journal: string) => void, RegExp])[] = [
+    const corruptions: readonly (readonly [string, (journal: string) => void, RegExp])[] = [
       ['gone', (journal) => rmSync(journal), /missing or corrupted/],
       ['zeroed', (journal) => writeFileSync(journal, Buffer.alloc(4 * 1024 * 1024)), /missing or corrupted/],
       ['empty', (journal) => writeFileSync(journal, ''), /missing or corrupted/],
@@ -253,7 +253,7 @@ onJournal('the journal beside them', () => {
       ['cut-short', (journal) => truncateSync(journal, 20 * 4096), /missing or corrupted/],
       ['of-other', (journal) => cpSync(join(other.dataDir, 'journal'), journal), /does not belong to this log/],
     ];
-    for (const [name, spoil, reason] of spoilt) {
+    for (const [name, spoil, reason] of corruptions) {
       const { dataDir, blocks } = await abandoned(name);
       spoil(join(dataDir, 'journal'));
       const stores = await openStores(dataDir);

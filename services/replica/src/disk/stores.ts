@@ -1,25 +1,25 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { StretchedStore, type JournalFile, type KeyValueStore, type WitnessFile } from '@grove/storage';
+import { SegmentedStore, type JournalFile, type KeyValueStore, type TailMarkerFile } from '@grove/storage';
 import { Feature } from '@grove/tree';
 import { ensureNativeBinding } from '../native-binding';
 import { probeForCrash } from './crash-probe';
 import { JOURNAL_IS_SUPPORTED, JOURNAL_PAGES, openJournalFile, type FileJournal } from './journal-file';
 import { OpeningMarker } from './opening-marker';
 import { isCorruption, logWriteBufferBytes, openRocksDb, type RocksDbStore, type StoreUse } from './rocksdb-store';
-import { stretchFolder } from './stretch-folder';
-import { openWitnessFile, type FileWitness } from './witness-file';
+import { openSegmentDirectory } from './stretch-folder';
+import { openTailMarkerFile, type FileTailMarker } from './witness-file';
 
 /** Maximum size of a log segment. The active segment is held in memory, and creating a segment costs several syncs. */
-const STRETCH_BYTES_MAX = 16 * 1024 * 1024;
+const SEGMENT_BYTES_MAX = 16 * 1024 * 1024;
 /** A log segment can be deleted only when all its blocks are obsolete, so each snapshot interval should span several segments. */
-const STRETCHES_PER_SNAPSHOT = 8;
+const SEGMENTS_PER_SNAPSHOT = 8;
 
 /** The persistent stores of a replica. */
 export interface Stores {
   readonly log: KeyValueStore;
   readonly snapshots: KeyValueStore;
-  readonly witness: WitnessFile;
+  readonly witness: TailMarkerFile;
   readonly journal?: JournalFile;
   /** Call after the initial read of the stores. If the process exits before that, the next startup probes them for corruption. */
   readonly markStarted?: () => void;
@@ -58,19 +58,19 @@ export async function openStores(
   // Open all stores concurrently, so that each replays its write-ahead log on its own thread. If one fails, the process exits, so the
   // others need no cleanup.
   const [log, snapshots, witness, journal] = await Promise.all([
-    openOrSetAside(dataDir, 'log', logMarker, { ...options, onFailure }, (first, folder, onError) =>
-      openLog(first, folder, snapshotEveryBytes / STRETCHES_PER_SNAPSHOT, onError),
+    openOrQuarantine(dataDir, 'log', logMarker, { ...options, onFailure }, (first, folder, onError) =>
+      openLog(first, folder, snapshotEveryBytes / SEGMENTS_PER_SNAPSHOT, onError),
     ),
-    openOrSetAside(dataDir, 'snapshots', snapshotsMarker, { ...options, onFailure }, (store) => Promise.resolve(store)),
-    openWitness(dataDir),
+    openOrQuarantine(dataDir, 'snapshots', snapshotsMarker, { ...options, onFailure }, (store) => Promise.resolve(store)),
+    openTailMarker(dataDir),
     JOURNAL_IS_SUPPORTED ? openJournal(dataDir) : null,
   ]);
   return { witness, log, snapshots, markStarted, ...(journal === null ? {} : { journal }) };
 }
 
-function openWitness(dataDir: string): Promise<FileWitness> {
+function openTailMarker(dataDir: string): Promise<FileTailMarker> {
   return new Promise((resolve, reject) => {
-    openWitnessFile(join(dataDir, 'witness'), (error, file) =>
+    openTailMarkerFile(join(dataDir, 'witness'), (error, file) =>
       file === null ? reject(error ?? new Error('failed to open the tail marker file')) : resolve(file),
     );
   });
@@ -90,7 +90,7 @@ function openJournal(dataDir: string): Promise<FileJournal> {
  * Corruption found at run time terminates the process and leaves an `.is-corrupt` file for the next startup. Corruption that crashes
  * RocksDB leaves only the opening marker, just as a kill does, so a probe distinguishes the two.
  */
-async function openOrSetAside(
+async function openOrQuarantine(
   dataDir: string,
   use: StoreUse,
   marker: OpeningMarker,
@@ -110,7 +110,7 @@ async function openOrSetAside(
   };
   const setAside = (reason: string): void => {
     if (!existsSync(folder)) return;
-    const movedTo = nextCorruptFolder(dataDir, use);
+    const movedTo = nextQuarantineDirectory(dataDir, use);
     renameSync(folder, movedTo);
     onSetAside?.({ store: use, movedTo, reason });
   };
@@ -131,7 +131,7 @@ async function openOrSetAside(
 }
 
 /** Returns an unused directory name, even if an operator has deleted some earlier ones. */
-function nextCorruptFolder(dataDir: string, use: StoreUse): string {
+function nextQuarantineDirectory(dataDir: string, use: StoreUse): string {
   const pattern = new RegExp(`^${use}\\.corrupt-(\\d+)$`);
   const numbers = readdirSync(dataDir).map((name) => Number(pattern.exec(name)?.[1] ?? 0));
   return join(dataDir, `${use}.corrupt-${Math.max(0, ...numbers) + 1}`);
@@ -145,10 +145,10 @@ function openOne(folder: string, use: StoreUse, onFailure: (error: Error) => voi
 
 function openLog(first: RocksDbStore, folder: string, bytesMax: number, onFailure: (error: Error) => void): Promise<KeyValueStore> {
   // A log segment ends well before its write buffer is full, so it is never flushed.
-  const stretchBytes = Math.ceil(Math.min(STRETCH_BYTES_MAX, bytesMax, logWriteBufferBytes(folder) / 2));
-  const stretches = stretchFolder(folder, 2 * stretchBytes, onFailure);
+  const stretchBytes = Math.ceil(Math.min(SEGMENT_BYTES_MAX, bytesMax, logWriteBufferBytes(folder) / 2));
+  const segments = openSegmentDirectory(folder, 2 * stretchBytes, onFailure);
   return new Promise((resolve, reject) => {
-    StretchedStore.open(first, stretches, { stretchBytes, level: Feature.logStretches, onFailure }, (error, store) =>
+    SegmentedStore.open(first, segments, { segmentBytes: stretchBytes, level: Feature.logStretches, onFailure }, (error, store) =>
       store === null ? first.close(() => reject(error ?? new Error('failed to open the log store'))) : resolve(store),
     );
   });

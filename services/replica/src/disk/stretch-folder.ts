@@ -1,31 +1,31 @@
 import { existsSync, readdirSync, rm, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { StretchFolder } from '@grove/storage';
+import type { SegmentDirectory } from '@grove/storage';
 import { openRocksDb } from './rocksdb-store';
-import { syncFolder } from './sync-folder';
+import { syncDirectory } from './sync-folder';
 
 const NAME = /^stretch-([1-9][0-9]*)$/;
-const NO_ROOM = /No space left|quota exceeded|Too many open files|No file descriptors/i;
-const WHOLE = { recursive: true, force: true };
+const RESOURCE_EXHAUSTED = /No space left|quota exceeded|Too many open files|No file descriptors/i;
+const RECURSIVE = { recursive: true, force: true };
 
 /**
  * Manages the log segments on disk. Each is a RocksDB database in a subdirectory of the log directory. The caller must hold the log's lock.
  */
-export function stretchFolder(log: string, writeBufferSize: number, onFailure: (error: Error) => void): StretchFolder {
+export function openSegmentDirectory(log: string, writeBufferSize: number, onFailure: (error: Error) => void): SegmentDirectory {
   const pathOf = (number: number): string => join(log, `stretch-${number}`);
   const numbers: number[] = [];
-  for (const number of numbersIn(log)) {
+  for (const number of segmentNumbers(log)) {
     if (holdsData(pathOf(number))) numbers.push(number);
     // Delete a partially created or partially removed segment, because it might fail to open.
-    else rmSync(pathOf(number), WHOLE);
+    else rmSync(pathOf(number), RECURSIVE);
   }
   return {
     numbers,
     open(number, done) {
       const isNew = !existsSync(pathOf(number));
       openRocksDb(pathOf(number), { writeBufferSize }, onFailure, (error, store) => {
-        if (store !== null) syncFolder(log, (syncError) => done(syncError, syncError === null ? store : null));
-        else if (isNew && NO_ROOM.test(error?.message ?? '')) rm(pathOf(number), WHOLE, () => done(null, null));
+        if (store !== null) syncDirectory(log, (syncError) => done(syncError, syncError === null ? store : null));
+        else if (isNew && RESOURCE_EXHAUSTED.test(error?.message ?? '')) rm(pathOf(number), RECURSIVE, () => done(null, null));
         else done(error, null);
       });
     },
@@ -36,19 +36,19 @@ export function stretchFolder(log: string, writeBufferSize: number, onFailure: (
         done(isLost ? null : error, store);
       });
     },
-    remove: (number, done) => rm(pathOf(number), WHOLE, (error) => done(error ?? null)),
+    remove: (number, done) => rm(pathOf(number), RECURSIVE, (error) => done(error ?? null)),
   };
 }
 
 /** Returns the directories of the log segments that hold data, oldest first. Changes nothing, so it needs no lock. */
-export function stretchDatabases(log: string): string[] {
-  return numbersIn(log)
+export function listSegmentDatabases(log: string): string[] {
+  return segmentNumbers(log)
     .sort((a, b) => a - b)
     .map((number) => join(log, `stretch-${number}`))
     .filter(holdsData);
 }
 
-function numbersIn(log: string): number[] {
+function segmentNumbers(log: string): number[] {
   return readdirSync(log).flatMap((name) => NAME.exec(name)?.slice(1).map(Number) ?? []);
 }
 

@@ -1,7 +1,7 @@
 import { close, constants, fsync, open } from 'node:fs';
 
 /** Calls fsync on a directory, to make its entries durable. */
-export function syncFolder(folder: string, done: (error: Error | null) => void): void {
+export function syncDirectory(folder: string, done: (error: Error | null) => void): void {
   open(folder, constants.O_RDONLY, (openError, fd) => {
     if (openError !== null) return done(openError);
     fsync(fd, (syncError) => close(fd, (closeError) => done(syncError ?? closeError ?? null)));

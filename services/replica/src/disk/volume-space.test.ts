@@ -1,5 +1,5 @@
 import { tmpdir } from 'node:os';
-import { volumeSpace } from './volume-space';
+import { diskSpace } from './volume-space';
 
 jest.mock('node:fs', () => ({
   ...jest.requireActual<object>('node:fs'),
@@ -7,5 +7,5 @@ jest.mock('node:fs', () => ({
 }));
 
 test('counts free blocks in fragments, not in the I/O size', async () => {
-  expect(await new Promise((resolve) => volumeSpace(tmpdir()).freeBytes(resolve))).toBe(40_960);
+  expect(await new Promise((resolve) => diskSpace(tmpdir()).freeBytes(resolve))).toBe(40_960);
 });

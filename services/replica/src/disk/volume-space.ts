@@ -3,7 +3,7 @@ import type { DiskSpace } from '@grove/engine';
 import { blockBytes } from './block-size';
 
 /** Reports the free space on a directory's file system, excluding the space reserved for root. */
-export function volumeSpace(folder: string): DiskSpace {
+export function diskSpace(folder: string): DiskSpace {
   return {
     freeBytes: (done) => {
       statfs(folder, (error, found) => done(error === null ? found.bavail * blockBytes(folder, found) : null));

@@ -1,7 +1,7 @@
 import fs, { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openWitnessFile, WITNESS_CONTENT_BYTES_MAX, type FileWitness } from './witness-file';
+import { openTailMarkerFile, TAIL_MARKER_CONTENT_BYTES_MAX, type FileTailMarker } from './witness-file';
 
 const folder = mkdtempSync(join(tmpdir(), 'grove-witness-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -9,17 +9,17 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 let number = 0;
 const newPath = (): string => join(folder, `witness-${(number += 1)}`);
 
-const open = (path: string): Promise<FileWitness> =>
+const open = (path: string): Promise<FileTailMarker> =>
   new Promise((resolve, reject) =>
-    openWitnessFile(path, (error, file) => (file === null ? reject(error ?? new Error('no file')) : resolve(file))),
+    openTailMarkerFile(path, (error, file) => (file === null ? reject(error ?? new Error('no file')) : resolve(file))),
   );
-const read = (file: FileWitness): Promise<string | null> =>
+const read = (file: FileTailMarker): Promise<string | null> =>
   new Promise((resolve, reject) =>
     file.read((error, content) => (error === null ? resolve(content === null ? null : Buffer.from(content).toString()) : reject(error))),
   );
-const write = (file: FileWitness, content: string, sync: boolean): Promise<void> =>
+const write = (file: FileTailMarker, content: string, sync: boolean): Promise<void> =>
   new Promise((resolve, reject) => file.write(Buffer.from(content), sync, (error) => (error === null ? resolve() : reject(error))));
-const close = (file: FileWitness): Promise<void> =>
+const close = (file: FileTailMarker): Promise<void> =>
   new Promise((resolve, reject) => file.close((error) => (error === null ? resolve() : reject(error))));
 
 test('returns the newest content, whether or not it was synced', async () => {
@@ -110,11 +110,11 @@ test('S12 only synced writes wait for the disk', async () => {
 test('accepts content up to the maximum size and rejects anything larger', async () => {
   const path = newPath();
   const file = await open(path);
-  await write(file, 'x'.repeat(WITNESS_CONTENT_BYTES_MAX), true);
-  expect(() => file.write(new Uint8Array(WITNESS_CONTENT_BYTES_MAX + 1), true, () => undefined)).toThrow('tail marker is too large');
+  await write(file, 'x'.repeat(TAIL_MARKER_CONTENT_BYTES_MAX), true);
+  expect(() => file.write(new Uint8Array(TAIL_MARKER_CONTENT_BYTES_MAX + 1), true, () => undefined)).toThrow('tail marker is too large');
   await close(file);
   const again = await open(path);
-  expect((await read(again))?.length).toBe(WITNESS_CONTENT_BYTES_MAX);
+  expect((await read(again))?.length).toBe(TAIL_MARKER_CONTENT_BYTES_MAX);
   await close(again);
 });
 

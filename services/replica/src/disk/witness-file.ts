@@ -1,7 +1,7 @@
 import { close, constants, fdatasync, fsync, ftruncate, open, read, write } from 'node:fs';
 import { dirname } from 'node:path';
-import { crc32c, type WitnessFile } from '@grove/storage';
-import { syncFolder } from './sync-folder';
+import { crc32c, type TailMarkerFile } from '@grove/storage';
+import { syncDirectory } from './sync-folder';
 
 /**
  * The tail marker file has two slots on separate pages, so that a torn write damages only one. Slot layout, little-endian: magic "GRVS" (4
@@ -11,7 +11,7 @@ const SLOT_BYTES = 4096;
 const FILE_BYTES = 2 * SLOT_BYTES;
 const MAGIC = 0x53565247;
 const HEADER_BYTES = 16;
-export const WITNESS_CONTENT_BYTES_MAX = SLOT_BYTES - HEADER_BYTES - 4;
+export const TAIL_MARKER_CONTENT_BYTES_MAX = SLOT_BYTES - HEADER_BYTES - 4;
 
 type Slot = 0 | 1;
 type Done = (error: Error | null) => void;
@@ -22,7 +22,7 @@ interface QueuedWrite {
   readonly done: Done;
 }
 
-function sealSlot(counter: number, content: Uint8Array): Buffer {
+function encodeSlot(counter: number, content: Uint8Array): Buffer {
   const bytes = Buffer.alloc(HEADER_BYTES + content.length + 4);
   bytes.writeUInt32LE(MAGIC, 0);
   bytes.writeBigUInt64LE(BigInt(counter), 4);
@@ -32,7 +32,7 @@ function sealSlot(counter: number, content: Uint8Array): Buffer {
   return bytes;
 }
 
-function openSlot(bytes: Buffer): { readonly counter: number; readonly content: Uint8Array } | null {
+function decodeSlot(bytes: Buffer): { readonly counter: number; readonly content: Uint8Array } | null {
   if (bytes.length < HEADER_BYTES + 4 || bytes.readUInt32LE(0) !== MAGIC) return null;
   const end = HEADER_BYTES + bytes.readUInt32LE(12);
   if (end + 4 > bytes.length || crc32c(bytes, 0, end) !== bytes.readUInt32LE(end)) return null;
@@ -40,7 +40,7 @@ function openSlot(bytes: Buffer): { readonly counter: number; readonly content: 
 }
 
 /** Opens the tail marker file, or creates it with two empty slots, and syncs its directory. */
-export function openWitnessFile(path: string, done: (error: Error | null, file: FileWitness | null) => void): void {
+export function openTailMarkerFile(path: string, done: (error: Error | null, file: FileTailMarker | null) => void): void {
   open(path, constants.O_RDWR | constants.O_CREAT, 0o600, (openError, fd) => {
     if (openError !== null) return done(openError, null);
     const fail = (error: Error): void => close(fd, () => done(error, null));
@@ -50,11 +50,11 @@ export function openWitnessFile(path: string, done: (error: Error | null, file: 
       // This also flushes anything that a killed process left in the page cache, so the slot read next is durable.
       fsync(fd, (syncError) => {
         if (syncError !== null) return fail(syncError);
-        syncFolder(dirname(path), (folderError) => {
+        syncDirectory(dirname(path), (folderError) => {
           if (folderError !== null) return fail(folderError);
           readSlots(fd, (readError, slots) => {
             if (readError !== null || slots === null) return fail(readError ?? new Error('failed to read the tail marker slots'));
-            done(null, new FileWitness(fd, slots));
+            done(null, new FileTailMarker(fd, slots));
           });
         });
       });
@@ -72,8 +72,8 @@ function readSlots(fd: number, done: (error: Error | null, slots: Slots | null) 
   const bytes = Buffer.alloc(FILE_BYTES);
   read(fd, bytes, 0, FILE_BYTES, 0, (error, count) => {
     if (error !== null) return done(error, null);
-    const first = openSlot(bytes.subarray(0, Math.min(count, SLOT_BYTES)));
-    const second = openSlot(bytes.subarray(SLOT_BYTES, Math.max(count, SLOT_BYTES)));
+    const first = decodeSlot(bytes.subarray(0, Math.min(count, SLOT_BYTES)));
+    const second = decodeSlot(bytes.subarray(SLOT_BYTES, Math.max(count, SLOT_BYTES)));
     if (first !== null && (second === null || first.counter > second.counter)) return done(null, { newest: 0, ...first });
     if (second !== null) return done(null, { newest: 1, ...second });
     done(null, { newest: null, counter: 0, content: null });
@@ -84,7 +84,7 @@ function readSlots(fd: number, done: (error: Error | null, slots: Slots | null) 
  * The file-backed tail marker. Each write goes to the slot that does not hold the last synced content, so a failed write cannot destroy
  * that content. After the first error, all calls fail.
  */
-export class FileWitness implements WitnessFile {
+export class FileTailMarker implements TailMarkerFile {
   private content: Uint8Array | null;
   private counter: number;
   private syncedSlot: Slot;
@@ -106,7 +106,7 @@ export class FileWitness implements WitnessFile {
   }
 
   write(content: Uint8Array, sync: boolean, done: Done): void {
-    if (content.length > WITNESS_CONTENT_BYTES_MAX) throw new RangeError(`the tail marker is too large: ${content.length} bytes`);
+    if (content.length > TAIL_MARKER_CONTENT_BYTES_MAX) throw new RangeError(`the tail marker is too large: ${content.length} bytes`);
     if (this.failure !== null) return process.nextTick(done, this.failure);
     this.queue.push({ content, sync, done });
     if (this.queue.length === 1) this.writeHead();
@@ -124,7 +124,7 @@ export class FileWitness implements WitnessFile {
     if (head === undefined) return;
     const slot: Slot = this.syncedSlot === 0 ? 1 : 0;
     this.counter += 1;
-    const bytes = sealSlot(this.counter, head.content);
+    const bytes = encodeSlot(this.counter, head.content);
     write(this.fd, bytes, 0, bytes.length, slot * SLOT_BYTES, (error, written) => {
       if (error !== null) return this.fail(error);
       if (written !== bytes.length) return this.fail(new Error(`short write to the tail marker file: ${written} of ${bytes.length} bytes`));

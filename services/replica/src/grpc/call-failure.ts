@@ -13,7 +13,7 @@ const multiResponseBytesMax = 2_048;
 /** Default retry delay suggested to a throttled client. */
 export const retryAfterMs = 1_000;
 
-export interface FailureFacts {
+export interface FailureDetails {
   /** An ErrorCode value. */
   readonly code: number;
   /** Human-readable description. May be empty. */
@@ -33,11 +33,11 @@ export interface FailureFacts {
  * name; domain: grove; metadata: path, zxid, part). It also contains a RetryInfo if the call was throttled, and a failed multi's
  * MultiResponse if that is small enough.
  */
-export function callFailure(facts: FailureFacts): CallFailure {
+export function callFailure(facts: FailureDetails): CallFailure {
   const code = grpcStatusOf(facts.code);
   const name = errorName(facts.code);
-  const path = shortened(facts.path);
-  const words = shortened(facts.message);
+  const path = truncate(facts.path);
+  const words = truncate(facts.message);
   const details = [name, path, words].filter((part) => part !== '').join(': ');
   const status = encodeStatusDetails({
     grpcCode: code,
@@ -52,7 +52,7 @@ export function callFailure(facts: FailureFacts): CallFailure {
   return { code, details, status };
 }
 
-function shortened(text: string): string {
+function truncate(text: string): string {
   if (text.length * 3 <= textBytesMax) return text;
   const bytes = Buffer.from(text);
   if (bytes.length <= textBytesMax) return text;

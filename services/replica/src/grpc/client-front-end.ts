@@ -1,7 +1,7 @@
 import { clientDrainedBytes, type ClientSink, type EngineApi, type SessionStream } from '@grove/engine';
 import { ErrorCode } from '@grove/wire';
 import type { Metrics } from '@grove/telemetry';
-import { WriteBacklog, type Drained, type TotalBacklog } from '../connections/write-backlog';
+import { WriteBacklog, type DrainListener, type TotalBacklog } from '../connections/write-backlog';
 import { callFailure, retryAfterMs } from './call-failure';
 import type { Call, CallHandler, Method } from './grpc-call';
 import type { StreamLimit } from './stream-limit';
@@ -22,19 +22,19 @@ export class ClientFrontEnd {
   ) {}
 
   readonly open: Method = (call) => {
-    if (this.limit.enter()) return new ClientStream(call, this.engine, this.metrics, this.unwritten, () => this.limit.leave());
+    if (this.limit.tryAcquire()) return new ClientStream(call, this.engine, this.metrics, this.unwritten, () => this.limit.release());
     call.fail(callFailure({ code: ErrorCode.THROTTLEDOP, message: 'too many streams on this replica', path: '', zxid: 0, retryAfterMs }));
-    return refused;
+    return noopHandler;
   };
 }
 
-const refused: CallHandler = { onMessage: () => undefined, onEnd: () => undefined, onGone: () => undefined };
+const noopHandler: CallHandler = { onMessage: () => undefined, onEnd: () => undefined, onClose: () => undefined };
 
-class ClientStream implements CallHandler, ClientSink, Drained {
+class ClientStream implements CallHandler, ClientSink, DrainListener {
   readonly below = clientDrainedBytes;
   private readonly backlog: WriteBacklog;
   private readonly stream: SessionStream;
-  private engineKnows = true;
+  private isAttached = true;
   private timer: NodeJS.Timeout | null = null;
   private framesSent = 0;
 
@@ -53,17 +53,17 @@ class ClientStream implements CallHandler, ClientSink, Drained {
   onMessage(frame: Buffer): void {
     this.metrics.framesReceivedTotal.inc();
     this.metrics.frameReceivedBytesTotal.inc(frame.length);
-    if (this.engineKnows) this.stream.receive(frame);
-    if (this.engineKnows) this.stream.answerIfAlone?.();
+    if (this.isAttached) this.stream.receive(frame);
+    if (this.isAttached) this.stream.answerIfAlone?.();
   }
 
   /** Called when the backlog has drained. */
-  tell(): void {
-    if (this.engineKnows) this.stream.drained?.();
+  notify(): void {
+    if (this.isAttached) this.stream.drained?.();
   }
 
   send(frame: Uint8Array): void {
-    if (!this.engineKnows) return;
+    if (!this.isAttached) return;
     this.framesSent += 1;
     this.metrics.framesSentTotal.inc();
     this.metrics.frameSentBytesTotal.inc(frame.length);
@@ -80,8 +80,8 @@ class ClientStream implements CallHandler, ClientSink, Drained {
   }
 
   end(): void {
-    if (!this.engineKnows) return;
-    this.engineKnows = false;
+    if (!this.isAttached) return;
+    this.isAttached = false;
     this.finish();
   }
 
@@ -98,7 +98,7 @@ class ClientStream implements CallHandler, ClientSink, Drained {
    * their requests.
    */
   onEnd(): void {
-    if (!this.engineKnows) return;
+    if (!this.isAttached) return;
     const seen = this.framesSent;
     this.clearTimer();
     this.timer = setTimeout(() => {
@@ -106,22 +106,22 @@ class ClientStream implements CallHandler, ClientSink, Drained {
         this.onEnd();
         return;
       }
-      this.leaveEngine();
+      this.detach();
       this.finish();
     }, halfClosedIdleMs);
   }
 
-  onGone(): void {
-    this.leaveEngine();
+  onClose(): void {
+    this.detach();
     this.clearTimer();
-    this.backlog.giveUp();
+    this.backlog.release();
     this.metrics.sessionStreams.dec();
     this.closed();
   }
 
-  private leaveEngine(): void {
-    if (!this.engineKnows) return;
-    this.engineKnows = false;
+  private detach(): void {
+    if (!this.isAttached) return;
+    this.isAttached = false;
     this.stream.disconnected();
   }
 

@@ -5,7 +5,7 @@ import { GrpcServer } from './grpc-server';
 /** HTTP/2 flow control window per stream and per connection. It fits a few hundred pipelined 1 KiB writes. */
 const RECEIVE_WINDOW_BYTES = 256 * 1024;
 /** Maximum memory allocated for a message before its bytes arrive, because a client can announce many messages. */
-const PROMISED_BYTES_MAX = 2_048;
+const PREALLOCATED_BYTES_MAX = 2_048;
 
 /** The source of client calls: this process's connections or those of its workers. */
 export type ClientPort = Omit<GrpcServer, 'adopt'>;
@@ -20,7 +20,7 @@ export function clientPort({ client, engine }: ClientPortSettings): GrpcServer {
   return new GrpcServer(
     {
       receiveWindowBytes: RECEIVE_WINDOW_BYTES,
-      promisedBytesMax: PROMISED_BYTES_MAX,
+      preallocatedBytesMax: PREALLOCATED_BYTES_MAX,
       unfinished: { bytes: 0, bytesMax: engine.maxBacklogBytes },
       // Higher than the engine's limit, so that a slightly oversized message gets a typed error instead of a broken stream.
       messageBytesMax: engine.maxFrameBytes * 2 + 1024 * 1024,

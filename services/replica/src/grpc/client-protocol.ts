@@ -15,7 +15,7 @@ export const streamingMethods: ReadonlySet<string> = new Set([
 ]);
 
 /** Methods that stream in both directions. */
-export const twoWayMethods: ReadonlySet<string> = new Set(['/grove.v1.CoordinationService/Session']);
+export const bidirectionalMethods: ReadonlySet<string> = new Set(['/grove.v1.CoordinationService/Session']);
 
 /** Returns a method's request path (see "Path" in the gRPC over HTTP/2 specification). */
 export function methodPath(service: string, method: string): string {

@@ -7,10 +7,10 @@ import { clientPort, type ClientPort } from './client-port';
 import { clientServices, methodPath } from './client-protocol';
 import { containedMethod } from './contained-method';
 import type { Method } from './grpc-call';
-import type { OtherRequest } from './grpc-server';
-import { Health } from './health';
+import type { NonGrpcRequest } from './grpc-server';
+import { HealthService } from './health';
 import { maintenanceCalls } from './maintenance';
-import { Reflection } from './reflection';
+import { ReflectionService } from './reflection';
 import { sessionCalls } from './session-calls';
 import { StreamLimit } from './stream-limit';
 import { operationCalls } from './unary-front-end';
@@ -19,8 +19,8 @@ import { watchMethod } from './watch-front-end';
 
 /** The client-facing gRPC server: the grove.v1 services, health checking and reflection. */
 export class ClientServer {
-  private readonly health = new Health();
-  private readonly reflection: Reflection;
+  private readonly health = new HealthService();
+  private readonly reflection: ReflectionService;
 
   constructor(
     engine: EngineApi,
@@ -43,7 +43,7 @@ export class ClientServer {
 
     this.health.addTo(this.server);
     this.setServing(false);
-    this.reflection = new Reflection(this.server);
+    this.reflection = new ReflectionService(this.server);
   }
 
   /** Registers the methods of a service that is implemented elsewhere. */
@@ -52,8 +52,8 @@ export class ClientServer {
   }
 
   /** Sets the handler for non-gRPC requests on this port. */
-  serveOthers(take: (request: OtherRequest) => CallEvents): void {
-    this.server.serveOthers(take);
+  serveNonGrpc(take: (request: NonGrpcRequest) => CallEvents): void {
+    this.server.serveNonGrpc(take);
   }
 
   /** Sets the status that the health service reports. */
@@ -76,8 +76,8 @@ export class ClientServer {
   }
 
   /** Keeps serving, but disables HTTP/1.1 keep-alive so that those clients reconnect elsewhere. */
-  leave(): void {
-    this.server.leave();
+  disableKeepAlive(): void {
+    this.server.disableKeepAlive();
   }
 
   /** Sends GOAWAY to all clients and serves the calls that still arrive. Resolves when no call remains, or after `msMax`. */

@@ -25,7 +25,7 @@ export function containedMethod(method: Method): Method {
       onEnd: () => {
         if (!scope.hasFailed) scope.run(() => handler?.onEnd());
       },
-      onGone: () => scope.run(() => handler?.onGone()),
+      onClose: () => scope.run(() => handler?.onClose()),
     };
   };
 }

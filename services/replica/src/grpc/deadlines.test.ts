@@ -1,4 +1,4 @@
-import { Deadlines, timeoutMsOf, type Expiring } from './deadlines';
+import { Deadlines, parseGrpcTimeout, type Expiring } from './deadlines';
 
 test.each([
   ['1H', 3_600_000],
@@ -15,8 +15,8 @@ test.each([
   ['1s', null],
   ['', null],
 ])('parses the timeout %s', (text, ms) => {
-  if (ms === null) expect(timeoutMsOf(text)).toBeNull();
-  else expect(timeoutMsOf(text)).toBeCloseTo(ms, 9);
+  if (ms === null) expect(parseGrpcTimeout(text)).toBeNull();
+  else expect(parseGrpcTimeout(text)).toBeCloseTo(ms, 9);
 });
 
 describe('deadlines', () => {

@@ -6,7 +6,7 @@ const DIGITS_MAX = 8;
 const timeoutText = /^\d+$/;
 
 /** Parses a `grpc-timeout` value (up to eight digits and a unit) into milliseconds. Returns null if it is invalid. */
-export function timeoutMsOf(text: string): number | null {
+export function parseGrpcTimeout(text: string): number | null {
   const unit = unitMs[text.slice(-1)];
   const digits = text.slice(0, -1);
   return unit === undefined || digits.length > DIGITS_MAX || !timeoutText.test(digits) ? null : Number(digits) * unit;
@@ -38,11 +38,11 @@ export class Deadlines {
     this.fresh.push(call);
     if (this.timer !== null) return;
     this.tick = tickOf(performance.now());
-    this.timer = setInterval(this.look, TICK_MS);
+    this.timer = setInterval(this.onTick, TICK_MS);
     this.timer.unref();
   }
 
-  private readonly look = (): void => {
+  private readonly onTick = (): void => {
     const nowMs = performance.now();
     const due = [this.fresh];
     this.fresh = [];
@@ -52,13 +52,13 @@ export class Deadlines {
       this.later.delete(this.tick);
       due.push(some);
     }
-    for (const some of due) for (const call of some) this.judge(call, nowMs);
+    for (const some of due) for (const call of some) this.expireOrReschedule(call, nowMs);
     if (this.later.size > 0 || this.fresh.length > 0 || this.timer === null) return;
     clearInterval(this.timer);
     this.timer = null;
   };
 
-  private judge(call: Expiring, nowMs: number): void {
+  private expireOrReschedule(call: Expiring, nowMs: number): void {
     if (call.isOver) return;
     const leftMs = call.deadlineMs - nowMs;
     if (leftMs <= 0) {

@@ -24,7 +24,7 @@ interface Task {
  * Decompresses messages off the event loop, because a small message can expand greatly. Only one task runs at a time, to leave the thread
  * pool free for storage. A connection pauses while it waits, so the queue holds at most one task per connection.
  */
-export class Decompression {
+export class DecompressionQueue {
   private tasks: Task[] = [];
   private head = 0;
   private isBusy = false;

@@ -2,8 +2,8 @@ import type { Caller } from '@grove/engine';
 import { errorCode, type ByteCall, type CallEvents, type HeaderField, type Headers, type MessageFault } from '@grove/http2';
 import { GrpcStatus } from '@grove/wire';
 import { encodeStatusMessage } from '../connections/status-message';
-import { timeoutMsOf, type Deadlines, type Expiring } from './deadlines';
-import { encodings, type Decompressed, type Decompression } from './decompression';
+import { parseGrpcTimeout, type Deadlines, type Expiring } from './deadlines';
+import { encodings, type Decompressed, type DecompressionQueue } from './decompression';
 
 /** Receives the events of one call. */
 export interface CallHandler {
@@ -12,7 +12,7 @@ export interface CallHandler {
   /** Called when the client half-closes the call. */
   onEnd(): void;
   /** Called exactly once, when the call has finished, was cancelled or lost its connection. */
-  onGone(): void;
+  onClose(): void;
 }
 
 /** A method's view of a call, independent of the transport protocol. */
@@ -46,7 +46,7 @@ export interface CallFailure {
   readonly status?: Uint8Array;
 }
 
-const answerFields: readonly HeaderField[] = [
+const responseHeaders: readonly HeaderField[] = [
   { name: ':status', value: '200' },
   { name: 'content-type', value: 'application/grpc' },
 ];
@@ -64,12 +64,12 @@ const faults: { readonly [Fault in Exclude<MessageFault, 'too long'>]: CallFailu
 /** Maximum length of client input quoted in an error message. */
 const PATH_LETTERS_MAX = 256;
 
-const nobody: CallHandler = { onMessage: () => undefined, onEnd: () => undefined, onGone: () => undefined };
+const noopHandler: CallHandler = { onMessage: () => undefined, onEnd: () => undefined, onClose: () => undefined };
 
 /** Dependencies shared by all calls of a server. */
-export interface CallSurroundings {
+export interface CallDeps {
   readonly messageBytesMax: number;
-  readonly decompression: Decompression;
+  readonly decompression: DecompressionQueue;
   readonly deadlines: Deadlines;
 }
 
@@ -77,8 +77,8 @@ export interface CallSurroundings {
 export class GrpcCall implements Call, CallEvents, Expiring {
   isOver = false;
   deadlineMs = Infinity;
-  private handler = nobody;
-  private hasAnswered = false;
+  private handler = noopHandler;
+  private hasSentHeaders = false;
   private encoding = 'identity';
   /** Events queued behind a message that is being decompressed, or null if no decompression is in progress. */
   private behind: (() => void)[] | null = null;
@@ -86,14 +86,14 @@ export class GrpcCall implements Call, CallEvents, Expiring {
   constructor(
     private readonly call: ByteCall,
     readonly caller: Caller,
-    private readonly surroundings: CallSurroundings,
+    private readonly deps: CallDeps,
   ) {}
 
   /** Dispatches the call to `method`, which is undefined for an unknown path. */
   begin(method: Method | undefined, path: string, headers: Headers): void {
     const encoding = headers.get('grpc-encoding') ?? 'identity';
     const timeout = headers.get('grpc-timeout');
-    if (timeout !== undefined && !this.keepDeadline(timeout)) return;
+    if (timeout !== undefined && !this.applyDeadline(timeout)) return;
     if (method === undefined) {
       this.fail({ code: GrpcStatus.UNIMPLEMENTED, details: `the server does not implement the method ${path.slice(0, PATH_LETTERS_MAX)}` });
     } else if (!encodings.has(encoding)) {
@@ -102,21 +102,21 @@ export class GrpcCall implements Call, CallEvents, Expiring {
     } else {
       this.encoding = encoding;
       const handler = method(this);
-      if (this.isOver) handler.onGone();
+      if (this.isOver) handler.onClose();
       else this.handler = handler;
     }
   }
 
   /** Applies the `grpc-timeout` header. Returns false if that ended the call. */
-  private keepDeadline(timeout: string): boolean {
-    const timeoutMs = timeoutMsOf(timeout);
+  private applyDeadline(timeout: string): boolean {
+    const timeoutMs = parseGrpcTimeout(timeout);
     if (timeoutMs === null) {
       this.fail({ code: GrpcStatus.INTERNAL, details: `invalid grpc-timeout '${timeout.slice(0, PATH_LETTERS_MAX)}'` });
       return false;
     }
     this.deadlineMs = performance.now() + timeoutMs;
     if (timeoutMs === 0) this.expire();
-    else this.surroundings.deadlines.add(this);
+    else this.deps.deadlines.add(this);
     return timeoutMs > 0;
   }
 
@@ -130,9 +130,9 @@ export class GrpcCall implements Call, CallEvents, Expiring {
 
   write(message: Uint8Array, written?: () => void): void {
     if (this.isOver) return;
-    if (!this.hasAnswered) {
-      this.hasAnswered = true;
-      this.call.sendHeaders(answerFields);
+    if (!this.hasSentHeaders) {
+      this.hasSentHeaders = true;
+      this.call.sendHeaders(responseHeaders);
     }
     this.call.sendMessage(message, written);
   }
@@ -173,7 +173,7 @@ export class GrpcCall implements Call, CallEvents, Expiring {
     }
     this.behind = [];
     const goOn = this.call.hold();
-    const { decompression, messageBytesMax } = this.surroundings;
+    const { decompression, messageBytesMax } = this.deps;
     decompression.add({
       decompress,
       message,
@@ -190,14 +190,14 @@ export class GrpcCall implements Call, CallEvents, Expiring {
     const behind = this.behind ?? [];
     this.behind = null;
     if (this.isOver) return;
-    if (plain === 'too long') this.onFault('too long', this.surroundings.messageBytesMax + 1);
+    if (plain === 'too long') this.onFault('too long', this.deps.messageBytesMax + 1);
     else if (plain === 'malformed') this.fail({ code: GrpcStatus.INTERNAL, details: "failed to decompress the message with the call's grpc-encoding" });
     else this.handler.onMessage(plain);
     for (const each of behind) each();
   }
 
   onFault(fault: MessageFault, bytes: number): void {
-    const { messageBytesMax } = this.surroundings;
+    const { messageBytesMax } = this.deps;
     const tooLong = `the message is too large: at least ${bytes} bytes, but the limit is ${messageBytesMax}`;
     this.fail(fault === 'too long' ? { code: GrpcStatus.RESOURCE_EXHAUSTED, details: tooLong } : faults[fault]);
   }
@@ -213,8 +213,8 @@ export class GrpcCall implements Call, CallEvents, Expiring {
 
   private finish(trailers: readonly HeaderField[]): void {
     if (this.isOver) return;
-    const fields = this.hasAnswered ? trailers : answerFields.concat(trailers);
-    this.hasAnswered = true;
+    const fields = this.hasSentHeaders ? trailers : responseHeaders.concat(trailers);
+    this.hasSentHeaders = true;
     this.call.end(fields, () => this.over());
   }
 
@@ -222,8 +222,8 @@ export class GrpcCall implements Call, CallEvents, Expiring {
     if (this.isOver) return;
     this.isOver = true;
     const { handler } = this;
-    this.handler = nobody;
-    handler.onGone();
+    this.handler = noopHandler;
+    handler.onClose();
   }
 }
 
@@ -265,12 +265,12 @@ class SingleRequest implements CallHandler {
       return;
     }
     const opened = this.open(this.request, this.call);
-    if (this.isGone) opened?.onGone();
+    if (this.isGone) opened?.onClose();
     else this.opened = opened;
   }
 
-  onGone(): void {
+  onClose(): void {
     this.isGone = true;
-    this.opened?.onGone();
+    this.opened?.onClose();
   }
 }

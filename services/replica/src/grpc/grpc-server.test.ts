@@ -28,7 +28,7 @@ describe('a gRPC server', () => {
     server = new GrpcServer(
       {
         receiveWindowBytes: 65_535,
-        promisedBytesMax: 1_000,
+        preallocatedBytesMax: 1_000,
         messageBytesMax: MESSAGE_BYTES_MAX,
         callsMax: 10,
         keepaliveMs: 60_000,
@@ -43,14 +43,14 @@ describe('a gRPC server', () => {
       singleRequest((request, call) => {
         call.write(request);
         call.end();
-        return { onGone: () => gone.push('Echo') };
+        return { onClose: () => gone.push('Echo') };
       }),
     );
     server.add(
       '/x.Y/Hold',
       singleRequest((_request, call) => {
         held.push(call);
-        return { onGone: () => gone.push('Hold') };
+        return { onClose: () => gone.push('Hold') };
       }),
     );
     port = await server.listen('127.0.0.1', 0);
@@ -147,7 +147,7 @@ describe('a gRPC server', () => {
         seen.push('end');
         many.end();
       },
-      onGone: () => seen.push('gone'),
+      onClose: () => seen.push('gone'),
     }));
     const zip = (letter: string): Buffer => framed(gzipSync(Buffer.alloc(MESSAGE_BYTES_MAX, letter)), true);
     const plain = (letter: string): Buffer => framed(Buffer.from(letter));
@@ -261,7 +261,7 @@ describe('a gRPC server', () => {
       '/x.Y/AtOnce',
       singleRequest((_request, at) => {
         at.fail({ code: GrpcStatus.NOT_FOUND, details: 'ü %' });
-        return { onGone: () => gone.push('AtOnce') };
+        return { onClose: () => gone.push('AtOnce') };
       }),
     );
     const { says } = await call('/x.Y/AtOnce', framed(Buffer.of(1)));

@@ -1,16 +1,16 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Caller } from '@grove/engine';
-import { Connection, ReadingTurns, type ByteCall, type CallEvents, type ConnectionOptions, type Headers } from '@grove/http2';
+import { Connection, ReadScheduler, type ByteCall, type CallEvents, type ConnectionOptions, type Headers } from '@grove/http2';
 import { GrpcStatus } from '@grove/wire';
 import { listenerOptions, type ClientCertificate, type Tls } from '../configuration/tls';
 import { callerOf, withAuthorization } from '../connections/caller-identity';
 import { ConnectionAcceptor } from '../connections/connection-acceptor';
-import { awaitFirstBytes } from '../connections/first-bytes';
+import { detectProtocol } from '../connections/first-bytes';
 import { Http1Server } from '../connections/http1-server';
 import { Deadlines } from './deadlines';
-import { Decompression } from './decompression';
-import { GrpcCall, type CallSurroundings, type Method } from './grpc-call';
+import { DecompressionQueue } from './decompression';
+import { GrpcCall, type CallDeps, type Method } from './grpc-call';
 
 const HANDSHAKE_MS_MAX = 30_000;
 /** Maximum HTTP/2 frame size. Clients send 16 KiB frames in practice, and a small limit bounds the data buffered before parsing. */
@@ -18,7 +18,7 @@ const FRAME_BYTES_MAX = 65_536;
 const isGrpc = /^application\/grpc($|[+;])/;
 
 /** A non-gRPC request over HTTP/2 or HTTP/1.1. */
-export interface OtherRequest {
+export interface NonGrpcRequest {
   readonly call: ByteCall;
   readonly headers: Headers;
   /** True if the headers exceeded the limit and were truncated. */
@@ -42,15 +42,15 @@ export class GrpcServer {
   /** Created when the first HTTP/1.1 client connects. */
   private http1: Http1Server | null = null;
   private readonly options: ConnectionOptions;
-  private readonly turns = new ReadingTurns();
-  private readonly surroundings: CallSurroundings;
-  private isLeaving = false;
+  private readonly turns = new ReadScheduler();
+  private readonly callDeps: CallDeps;
+  private isKeepAliveDisabled = false;
   private isClosing = false;
-  private takeOther = ({ call, isCut }: OtherRequest): CallEvents => new OtherCall(call, isCut ? '431' : '415');
+  private handleNonGrpc = ({ call, isCut }: NonGrpcRequest): CallEvents => new RejectedHttpCall(call, isCut ? '431' : '415');
 
   constructor(options: ConnectionOptions, tls: Tls | null, clientCertificate: ClientCertificate, connectionsMax: number) {
     this.options = { ...options, turns: this.turns, frameBytesMax: FRAME_BYTES_MAX };
-    this.surroundings = { messageBytesMax: options.messageBytesMax, decompression: new Decompression(), deadlines: new Deadlines() };
+    this.callDeps = { messageBytesMax: options.messageBytesMax, decompression: new DecompressionQueue(), deadlines: new Deadlines() };
     const tlsOptions =
       tls === null
         ? null
@@ -64,8 +64,8 @@ export class GrpcServer {
   }
 
   /** Sets the handler for non-gRPC requests, which are rejected by default. */
-  serveOthers(take: (request: OtherRequest) => CallEvents): void {
-    this.takeOther = take;
+  serveNonGrpc(take: (request: NonGrpcRequest) => CallEvents): void {
+    this.handleNonGrpc = take;
   }
 
   /** Starts listening and returns the bound port. An IPv6 host may be given with or without brackets. */
@@ -88,9 +88,9 @@ export class GrpcServer {
   }
 
   /** Keeps serving, but closes HTTP/1.1 connections after each response so that their clients reconnect elsewhere. */
-  leave(): void {
-    this.isLeaving = true;
-    this.http1?.leave();
+  disableKeepAlive(): void {
+    this.isKeepAliveDisabled = true;
+    this.http1?.disableKeepAlive();
   }
 
   /**
@@ -99,7 +99,7 @@ export class GrpcServer {
    */
   async drain(msMax: number): Promise<void> {
     this.acceptor.stopListening();
-    this.leave();
+    this.disableKeepAlive();
     this.isClosing = true;
     let timer: NodeJS.Timeout | null = null;
     const late = new Promise<void>((resolve) => {
@@ -115,12 +115,12 @@ export class GrpcServer {
   /** Rejects new calls, waits up to `graceMs` for active ones, and then destroys the remaining connections. */
   close(graceMs: number): Promise<void> {
     return new Promise((resolve) => {
-      const timer = setTimeout(() => this.acceptor.cut(), graceMs);
+      const timer = setTimeout(() => this.acceptor.destroyAll(), graceMs);
       this.acceptor.close(() => {
         clearTimeout(timer);
         resolve();
       });
-      this.leave();
+      this.disableKeepAlive();
       this.isClosing = true;
       for (const connection of this.connections) connection.drain();
       this.http1?.close();
@@ -135,7 +135,7 @@ export class GrpcServer {
     }
     this.silent.add(socket);
     socket.on('close', () => this.silent.delete(socket));
-    awaitFirstBytes(socket, this.options.keepaliveMs + this.options.keepaliveTimeoutMs, this.turns, (isHttp1) => {
+    detectProtocol(socket, this.options.keepaliveMs + this.options.keepaliveTimeoutMs, this.turns, (isHttp1) => {
       this.silent.delete(socket);
       if (isHttp1) this.takeHttp1(socket);
       else this.takeHttp2(socket);
@@ -146,13 +146,13 @@ export class GrpcServer {
     const caller = callerOf(socket);
     this.http1 ??= new Http1Server(this.options);
     this.http1.take(socket, (call, headers) => this.other({ call, headers, isCut: false, isHttp1: true, caller }));
-    if (this.isLeaving) this.http1.leave();
+    if (this.isKeepAliveDisabled) this.http1.disableKeepAlive();
   }
 
-  private other(request: Omit<OtherRequest, 'messageBytesMax' | 'methodOf'>): CallEvents {
+  private other(request: Omit<NonGrpcRequest, 'messageBytesMax' | 'methodOf'>): CallEvents {
     const { messageBytesMax } = this.options;
     const caller = withAuthorization(request.caller, request.headers.get('authorization'));
-    return this.takeOther({ ...request, caller, messageBytesMax, methodOf: (path) => this.methods.get(path) });
+    return this.handleNonGrpc({ ...request, caller, messageBytesMax, methodOf: (path) => this.methods.get(path) });
   }
 
   private takeHttp2(socket: Socket): void {
@@ -160,7 +160,7 @@ export class GrpcServer {
     const connection: Connection = new Connection(socket, 'server', this.options, {
       onCall: (byteCall, headers, isCut) => {
         if (!isGrpc.test(headers.get('content-type') ?? '')) return this.other({ call: byteCall, headers, isCut, isHttp1: false, caller });
-        const call = new GrpcCall(byteCall, withAuthorization(caller, headers.get('authorization')), this.surroundings);
+        const call = new GrpcCall(byteCall, withAuthorization(caller, headers.get('authorization')), this.callDeps);
         const path = headers.get(':path') ?? '';
         if (isCut) call.fail({ code: GrpcStatus.RESOURCE_EXHAUSTED, details: 'the request metadata is too large' });
         else call.begin(this.methods.get(path), path, headers);
@@ -175,7 +175,7 @@ export class GrpcServer {
 }
 
 /** Rejects a non-gRPC request with an HTTP status. */
-class OtherCall implements CallEvents {
+class RejectedHttpCall implements CallEvents {
   constructor(
     private readonly call: ByteCall,
     private readonly status: string,

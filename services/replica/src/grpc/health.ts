@@ -11,7 +11,7 @@ const ServingStatus = { serving: 1, notServing: 2, serviceUnknown: 3 } as const;
  * Implements grpc.health.v1. The standard library for it is not used because it loads a .proto parser, which accounts for a sixth of the
  * startup time.
  */
-export class Health {
+export class HealthService {
   private readonly statuses = new Map<string, number>();
   private readonly watchers = new Map<Call, string>();
 
@@ -37,7 +37,7 @@ export class Health {
         }
         this.watchers.set(call, name);
         call.write(response(this.statuses.get(name) ?? ServingStatus.serviceUnknown));
-        return { onGone: () => this.watchers.delete(call) };
+        return { onClose: () => this.watchers.delete(call) };
       }),
     );
     server.add(

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ReflectionThread } from '../reflection-thread';
 import { GrpcServer } from './grpc-server';
-import { Reflection } from './reflection';
+import { ReflectionService } from './reflection';
 
 const identity = (bytes: Buffer): Buffer => bytes;
 const versions = ['grpc.reflection.v1.ServerReflection', 'grpc.reflection.v1alpha.ServerReflection'];
@@ -36,11 +36,11 @@ describe('reflection', () => {
   const folder = mkdtempSync(join(tmpdir(), 'grove-reflection-test-'));
   const closed: (() => void)[] = [];
   let client: Client;
-  let reflection: Reflection;
+  let reflection: ReflectionService;
 
   async function serve(thread?: ReflectionThread): Promise<void> {
     const server = new GrpcServer(options, null, 'none', 10);
-    reflection = new Reflection(server, thread);
+    reflection = new ReflectionService(server, thread);
     const port = await server.listen('127.0.0.1', 0);
     client = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
     closed.push(() => {
@@ -212,10 +212,10 @@ describe('reflection', () => {
        parentPort.on('message', ({ id }) => parentPort.postMessage({ id, response: Uint8Array.of(threadId) }));`,
     );
     const thread = new ReflectionThread(file, 0);
-    const first = await thread.ask('', list);
+    const first = await thread.handle('', list);
     // The idle timer was set earlier, so it fires before this one.
     await new Promise((resolve) => setTimeout(resolve, 2));
-    const second = await thread.ask('', list);
+    const second = await thread.handle('', list);
     thread.close();
     expect(second).not.toEqual(first);
   });
@@ -231,7 +231,7 @@ describe('reflection', () => {
     await ask(idle, list);
     const busy = open();
     const asked = new Promise<void>((resolve) => {
-      const real = thread.ask.bind(thread);
+      const real = thread.handle.bind(thread);
       jest.spyOn(thread, 'ask').mockImplementationOnce((...question) => {
         resolve();
         return real(...question);

@@ -21,7 +21,7 @@ const WAITING_BYTES_MAX = 256 * 1024;
  * Implements gRPC server reflection. It is rarely used and needs a slow .proto parser, so the work runs in a worker thread that starts on
  * the first request. This class only forwards bytes.
  */
-export class Reflection {
+export class ReflectionService {
   private readonly limit = new StreamLimit(STREAMS_MAX);
   private readonly streams = new Set<ReflectionStream>();
   private closed = false;
@@ -38,23 +38,23 @@ export class Reflection {
   /** Ends all streams and the worker immediately, so that pending requests do not delay shutdown. */
   close(): void {
     this.closed = true;
-    for (const stream of this.streams) stream.goDown();
+    for (const stream of this.streams) stream.shutDown();
     this.thread.close();
   }
 
   private open(service: string, call: Call): CallHandler {
-    const isFull = !this.limit.enter();
+    const isFull = !this.limit.tryAcquire();
     const stream = new ReflectionStream(
       call,
-      (request) => this.thread.ask(service, request),
+      (request) => this.thread.handle(service, request),
       () => {
-        if (!isFull) this.limit.leave();
+        if (!isFull) this.limit.release();
         this.streams.delete(stream);
       },
     );
     this.streams.add(stream);
     if (isFull) stream.fail(GrpcStatus.RESOURCE_EXHAUSTED, 'too many reflection streams on this replica');
-    else if (this.closed) stream.goDown();
+    else if (this.closed) stream.shutDown();
     return stream;
   }
 }
@@ -62,7 +62,7 @@ export class Reflection {
 /** One reflection stream. Its requests are handled sequentially. */
 class ReflectionStream implements CallHandler {
   private isOver = false;
-  private asking = false;
+  private isRequestInFlight = false;
   private hasEnded = false;
   private waiting: Buffer[] = [];
   private waitingBytes = 0;
@@ -93,11 +93,11 @@ class ReflectionStream implements CallHandler {
     this.next();
   }
 
-  onGone(): void {
+  onClose(): void {
     this.over();
   }
 
-  goDown(): void {
+  shutDown(): void {
     this.fail(GrpcStatus.UNAVAILABLE, 'this replica is shutting down');
   }
 
@@ -107,14 +107,14 @@ class ReflectionStream implements CallHandler {
   }
 
   private next(): void {
-    if (this.isOver || this.asking) return;
+    if (this.isOver || this.isRequestInFlight) return;
     const request = this.waiting.shift();
     if (request === undefined) {
       if (this.hasEnded) this.finish();
       return;
     }
     this.waitingBytes -= request.length + REQUEST_COST_BYTES;
-    this.asking = true;
+    this.isRequestInFlight = true;
     this.ask(request)
       .then(
         (response) => this.settled(() => this.onResponse(response)),
@@ -131,7 +131,7 @@ class ReflectionStream implements CallHandler {
 
   /** If the stream ended while a request was in flight, it is released only now, because the request held memory until this point. */
   private settled(goOn: () => void): void {
-    this.asking = false;
+    this.isRequestInFlight = false;
     if (this.isOver) this.left();
     else goOn();
   }
@@ -153,6 +153,6 @@ class ReflectionStream implements CallHandler {
     if (this.isOver) return;
     this.isOver = true;
     this.waiting = [];
-    if (!this.asking) this.left();
+    if (!this.isRequestInFlight) this.left();
   }
 }

@@ -5,13 +5,13 @@ export class StreamLimit {
   constructor(private readonly max: number) {}
 
   /** Reserves a slot. Returns false if the limit is reached. */
-  enter(): boolean {
+  tryAcquire(): boolean {
     if (this.open >= this.max) return false;
     this.open += 1;
     return true;
   }
 
-  leave(): void {
+  release(): void {
     this.open -= 1;
   }
 }

@@ -1,6 +1,6 @@
 import type { EngineApi } from '@grove/engine';
 import { answerToUnaryResponse, ByteReader, ErrorCode, failingPart, pathOfPart, splitUnary, type UnaryKind } from '@grove/wire';
-import type { FailureFacts } from './call-failure';
+import type { FailureDetails } from './call-failure';
 import type { UnaryHandler } from './unary-method';
 
 const kinds: { readonly [Kind in UnaryKind as Capitalize<Kind>]: Kind } = {
@@ -58,7 +58,7 @@ export function operationCalls(engine: EngineApi): Readonly<Record<string, Unary
 }
 
 /** For a failed multi, reports the path of the failing operation if the result identifies it. */
-function failureOf(kind: UnaryKind, request: Uint8Array, answer: NonNullable<ReturnType<typeof answerToUnaryResponse>>): FailureFacts {
+function failureOf(kind: UnaryKind, request: Uint8Array, answer: NonNullable<ReturnType<typeof answerToUnaryResponse>>): FailureDetails {
   const part = kind === 'multi' ? failingPart(answer.response) : null;
   if (part === null) return { ...answer, path: pathOf(kind, request) };
   return { ...answer, path: pathOfPart(request, part), multi: { part, response: answer.response } };

@@ -1,14 +1,14 @@
 import type { Caller, Clock, PartSink } from '@grove/engine';
 import type { Metrics } from '@grove/telemetry';
 import { ErrorCode } from '@grove/wire';
-import { callFailure, type FailureFacts } from './call-failure';
+import { callFailure, type FailureDetails } from './call-failure';
 import { singleRequest, type Method } from './grpc-call';
 import { PartStream } from './part-stream';
 
 /** Responds to a call that has one request. The handler must call exactly one of these methods, once. */
 export interface UnaryReply {
   ok(response: Uint8Array): void;
-  failed(facts: FailureFacts): void;
+  failed(facts: FailureDetails): void;
   /** Fails the call because the request could not be decoded. */
   malformed(): void;
   /** Responds with a stream of parts, which `open` starts. */

@@ -13,7 +13,7 @@ const endGraceMs = 5_000;
 export function watchMethod(engine: EngineApi, limit: StreamLimit, metrics: Metrics): Method {
   return singleRequest((bytes, call) => {
     const request = decodeWatchRequest(bytes);
-    if (request !== null && limit.enter()) return new WatchStream(call, request, engine, metrics, () => limit.leave());
+    if (request !== null && limit.tryAcquire()) return new WatchStream(call, request, engine, metrics, () => limit.release());
     const failure =
       request === null
         ? endStatus(ErrorCode.MARSHALLINGERROR, 'malformed Watch request', '', 0)

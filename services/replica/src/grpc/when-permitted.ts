@@ -9,7 +9,7 @@ export function whenPermitted(
   reply: UnaryReply,
   then: () => void,
 ): void {
-  diagnosis.judge(call, operation, (refusal) => {
+  diagnosis.authorize(call, operation, (refusal) => {
     if (refusal === null) then();
     else reply.failed({ ...refusal, path: '', zxid: 0, retryAfterMs: 0 });
   });

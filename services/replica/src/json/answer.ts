@@ -3,7 +3,7 @@ import { encodeStatusMessage } from '../connections/status-message';
 import type { ConnectError } from './connect-error';
 
 /** Writes a call's messages and final status to an HTTP response. */
-export interface Answer {
+export interface ResponseWriter {
   /** Writes a message that is already in the client's encoding. `written` is called if and when it has left the process. */
   message(bytes: Buffer, written?: () => void): void;
   /** Ends the response. `error` is null on success. `sent` is called after everything has been sent. */
@@ -11,7 +11,7 @@ export interface Answer {
 }
 
 /** Creates a response writer for one protocol. `fields` are additional response headers. */
-export type AnswerForm = (call: ByteCall, fields: readonly HeaderField[]) => Answer;
+export type ResponseFormat = (call: ByteCall, fields: readonly HeaderField[]) => ResponseWriter;
 
 const newline = Buffer.from('\n');
 /** Flags that mark the last message of a stream, in Connect and in gRPC-Web. */
@@ -23,7 +23,7 @@ function field(name: string, value: string): HeaderField {
 }
 
 /** Sends a complete HTTP response. */
-export function answerWhole(
+export function sendResponse(
   call: ByteCall,
   status: number,
   type: string,
@@ -43,7 +43,7 @@ export function answerWhole(
 }
 
 /** Unary format: the body is one message, and a failure sets the HTTP status (Connect protocol, "Unary-Response"). */
-export function singleAnswer(type: string): AnswerForm {
+export function unaryFormat(type: string): ResponseFormat {
   const end = type === 'application/json' ? newline : Buffer.alloc(0);
   return (call, fields) => {
     let body = Buffer.alloc(0);
@@ -54,15 +54,15 @@ export function singleAnswer(type: string): AnswerForm {
         whenWritten = written;
       },
       end: (error, sent) => {
-        if (error === null) answerWhole(call, 200, type, body, fields, sent, whenWritten);
-        else answerWhole(call, error.httpStatus, 'application/json', Buffer.from(`${error.json}\n`), fields, sent);
+        if (error === null) sendResponse(call, 200, type, body, fields, sent, whenWritten);
+        else sendResponse(call, error.httpStatus, 'application/json', Buffer.from(`${error.json}\n`), fields, sent);
       },
     };
   };
 }
 
 /** Streaming format. The HTTP status is always 200, because it is sent before the outcome is known. */
-function streamAnswer(type: string, send: (call: ByteCall, bytes: Buffer, written?: () => void) => void, last: LastPart): AnswerForm {
+function streamFormat(type: string, send: (call: ByteCall, bytes: Buffer, written?: () => void) => void, last: LastPart): ResponseFormat {
   return (call, fields) => {
     let hasBegun = false;
     const begin = (): void => {
@@ -91,8 +91,8 @@ type LastPart = (error: ConnectError | null) => Buffer;
  * Connect streaming format: each message has a five-byte prefix, and the last one holds the status as JSON (Connect protocol,
  * "Streaming-Response").
  */
-export function envelopes(type: string): AnswerForm {
-  return streamAnswer(
+export function connectStreamFormat(type: string): ResponseFormat {
+  return streamFormat(
     type,
     (call, bytes, written) => call.sendMessage(bytes, written),
     (error) => enveloped(END_OF_STREAM, error === null ? '{}' : `{"error":${error.json}}`),
@@ -100,14 +100,14 @@ export function envelopes(type: string): AnswerForm {
 }
 
 /** Newline-delimited JSON format. An error is sent as the last line. */
-export const lines: AnswerForm = streamAnswer(
+export const ndjsonFormat: ResponseFormat = streamFormat(
   'application/x-ndjson',
   (call, bytes, written) => call.sendBytes(Buffer.concat([bytes, newline]), written),
   (error) => Buffer.from(error === null ? '' : `{"error":${error.json}}\n`),
 );
 
 /** gRPC-Web format: the trailers are sent as the last message. */
-export const grpcWeb: AnswerForm = streamAnswer(
+export const grpcWeb: ResponseFormat = streamFormat(
   'application/grpc-web+proto',
   (call, bytes, written) => call.sendMessage(bytes, written),
   (error) => {

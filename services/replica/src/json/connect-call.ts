@@ -3,16 +3,16 @@ import { errorCode, type ByteCall, type CallEvents, type MessageFault } from '@g
 import { GrpcStatus } from '@grove/wire';
 import { clientServices } from '../grpc/client-protocol';
 import type { Deadlines, Expiring } from '../grpc/deadlines';
-import { encodings, type Decompression } from '../grpc/decompression';
+import { encodings, type DecompressionQueue } from '../grpc/decompression';
 import type { Call, CallFailure, CallHandler, Method } from '../grpc/grpc-call';
 import type { JsonThread } from '../json-thread';
 import { FaultScope } from '../process/fault-scope';
-import type { Answer } from './answer';
+import type { ResponseWriter } from './answer';
 import { connectError, type ConnectError } from './connect-error';
 
 /** Dependencies shared by all calls. */
-export interface ConnectSurroundings {
-  readonly decompression: Decompression;
+export interface ConnectDeps {
+  readonly decompression: DecompressionQueue;
   readonly deadlines: Deadlines;
   readonly thread: JsonThread;
   /** Total size of the requests waiting for decompression or conversion, and its limit. */
@@ -37,13 +37,13 @@ export interface ConnectRequest {
 /** Time allowed to deliver the final status after the deadline has passed. */
 const LATE_MS_MAX = 1_000;
 
-const nobody: CallHandler = { onMessage: () => undefined, onEnd: () => undefined, onGone: () => undefined };
+const noopHandler: CallHandler = { onMessage: () => undefined, onEnd: () => undefined, onClose: () => undefined };
 
 /** A Connect, gRPC-Web or plain JSON call. Methods see the same interface as for a gRPC call. */
 export class ConnectCall implements Call, CallEvents, Expiring {
   isOver = false;
   deadlineMs = Infinity;
-  private handler = nobody;
+  private handler = noopHandler;
   /** True once the call has been ended, even if the final status is still queued. */
   private isEnding = false;
   private hasEnded = false;
@@ -56,8 +56,8 @@ export class ConnectCall implements Call, CallEvents, Expiring {
     private readonly call: ByteCall,
     readonly caller: Caller,
     private readonly request: ConnectRequest,
-    private readonly answer: Answer,
-    private readonly surroundings: ConnectSurroundings,
+    private readonly answer: ResponseWriter,
+    private readonly deps: ConnectDeps,
   ) {}
 
   /** Dispatches the call to `method`, which is undefined for an unknown path. */
@@ -74,10 +74,10 @@ export class ConnectCall implements Call, CallEvents, Expiring {
     } else {
       if (timeoutMs !== null) {
         this.deadlineMs = performance.now() + timeoutMs;
-        this.surroundings.deadlines.add(this);
+        this.deps.deadlines.add(this);
       }
       const handler = method(this);
-      if (this.isOver) handler.onGone();
+      if (this.isOver) handler.onClose();
       else this.handler = handler;
     }
   }
@@ -91,11 +91,11 @@ export class ConnectCall implements Call, CallEvents, Expiring {
     if (this.isOver || this.isEnding) return;
     const { isJson, path } = this.request;
     if (!isJson) {
-      this.inTurn(() => this.answer.message(Buffer.from(message.buffer, message.byteOffset, message.byteLength), written));
+      this.enqueueSend(() => this.answer.message(Buffer.from(message.buffer, message.byteOffset, message.byteLength), written));
       return;
     }
-    const converted = this.surroundings.thread.convert('response', path, message, this.isThere);
-    this.inTurn(async () => {
+    const converted = this.deps.thread.convert('response', path, message, this.isActive);
+    this.enqueueSend(async () => {
       const json = await converted;
       if (this.isOver) return;
       if ('bytes' in json) this.answer.message(json.bytes, written);
@@ -106,13 +106,13 @@ export class ConnectCall implements Call, CallEvents, Expiring {
   end(): void {
     if (this.isOver || this.isEnding) return;
     this.isEnding = true;
-    this.inTurn(() => this.endAnswer(null));
+    this.enqueueSend(() => this.endAnswer(null));
   }
 
   fail(failure: CallFailure): void {
     if (this.isOver || this.isEnding) return;
     this.isEnding = true;
-    this.inTurn(() => this.finish(failure));
+    this.enqueueSend(() => this.finish(failure));
   }
 
   abort(): void {
@@ -145,7 +145,7 @@ export class ConnectCall implements Call, CallEvents, Expiring {
 
   private receive(message: Buffer, isCompressed: boolean): void {
     // Backpressure: stop reading the connection during decompression or while the conversion queue is full.
-    const goOn = isCompressed || this.surroundings.thread.isFull ? this.call.hold() : null;
+    const goOn = isCompressed || this.deps.thread.isFull ? this.call.hold() : null;
     const binary = this.binaryOf(message, isCompressed);
     this.received = this.after(this.received, async () => {
       const taken = await binary;
@@ -161,14 +161,14 @@ export class ConnectCall implements Call, CallEvents, Expiring {
     const plain = isCompressed ? await this.counted(message, () => this.decompressed(message)) : message;
     if ('code' in plain || !this.request.isJson) return plain;
     return this.counted(plain, async () => {
-      const converted = await this.surroundings.thread.convert('request', this.request.path, plain, () => this.isThere() && !this.isEnding);
+      const converted = await this.deps.thread.convert('request', this.request.path, plain, () => this.isActive() && !this.isEnding);
       return 'bytes' in converted ? converted.bytes : converted;
     });
   }
 
   /** Counts `message` against the shared queue limit while `work` runs. Returns a failure if the limit would be exceeded. */
   private async counted(message: Buffer, work: () => Promise<Buffer | CallFailure>): Promise<Buffer | CallFailure> {
-    const { requests } = this.surroundings;
+    const { requests } = this.deps;
     if (requests.bytes + message.length > requests.bytesMax) return this.faultOf('no room', message.length);
     requests.bytes += message.length;
     try {
@@ -184,7 +184,7 @@ export class ConnectCall implements Call, CallEvents, Expiring {
     const notSo = { code: GrpcStatus.INVALID_ARGUMENT, details: `failed to decompress the message with the declared encoding ${compression}` };
     if (decompress === null) return Promise.resolve(notSo);
     return new Promise((resolve) => {
-      this.surroundings.decompression.add({
+      this.deps.decompression.add({
         decompress,
         message,
         bytesMax,
@@ -208,7 +208,7 @@ export class ConnectCall implements Call, CallEvents, Expiring {
     this.isEnding = true;
     const { status } = failure;
     const isWanted = status !== undefined && this.request.hasJsonErrors;
-    const details = isWanted ? await this.surroundings.thread.convert('details', '', status, this.isThere) : null;
+    const details = isWanted ? await this.deps.thread.convert('details', '', status, this.isActive) : null;
     this.endAnswer(connectError(failure, details !== null && 'bytes' in details ? details.bytes.toString() : undefined));
   }
 
@@ -219,7 +219,7 @@ export class ConnectCall implements Call, CallEvents, Expiring {
   }
 
   /** Queues `send` after all earlier output. */
-  private inTurn(send: () => void | Promise<void>): void {
+  private enqueueSend(send: () => void | Promise<void>): void {
     this.sent = this.after(this.sent, () => (this.isOver ? undefined : send()));
   }
 
@@ -227,13 +227,13 @@ export class ConnectCall implements Call, CallEvents, Expiring {
     return previous.then(step).catch((error: unknown) => this.scope.fail(error));
   }
 
-  private readonly isThere = (): boolean => !this.isOver;
+  private readonly isActive = (): boolean => !this.isOver;
 
   private readonly over = (): void => {
     if (this.isOver) return;
     this.isOver = true;
     const { handler } = this;
-    this.handler = nobody;
-    handler.onGone();
+    this.handler = noopHandler;
+    handler.onClose();
   };
 }

@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib';
 import { callFailure } from '../grpc/call-failure';
 import { singleRequest, type Call } from '../grpc/grpc-call';
 import { GrpcServer } from '../grpc/grpc-server';
-import { ConnectCalls } from './connect-calls';
+import { ConnectFrontEnd } from './connect-calls';
 
 const MESSAGE_BYTES_MAX = 100_000;
 const service = '/grove.v1.CoordinationService';
@@ -66,7 +66,7 @@ async function until(what: () => boolean): Promise<void> {
 
 describe('JSON over HTTP', () => {
   let server: GrpcServer;
-  let calls: ConnectCalls;
+  let calls: ConnectFrontEnd;
   let port: number;
   let session: ClientHttp2Session;
   const sockets: Socket[] = [];
@@ -76,8 +76,8 @@ describe('JSON over HTTP', () => {
 
   beforeAll(async () => {
     server = new GrpcServer({ ...options, messageBytesMax: MESSAGE_BYTES_MAX }, null, 'none', 100);
-    calls = new ConnectCalls(new Set([friend]), unexpected);
-    server.serveOthers(calls.take);
+    calls = new ConnectFrontEnd(new Set([friend]), unexpected);
+    server.serveNonGrpc(calls.take);
     server.add(
       `${service}/GetData`,
       singleRequest((request, call) => {
@@ -90,7 +90,7 @@ describe('JSON over HTTP', () => {
           call.write(dataResponse(Buffer.from(path)));
           call.end();
         }
-        return { onGone: () => gone.push(path) };
+        return { onClose: () => gone.push(path) };
       }),
     );
     server.add(
@@ -100,7 +100,7 @@ describe('JSON over HTTP', () => {
         call.write(watchResponse(2));
         if (pathOf(request) === '/fails') call.fail({ code: GrpcStatus.UNAVAILABLE, details: 'going down' });
         else held.push(call);
-        return { onGone: () => gone.push('Watch') };
+        return { onClose: () => gone.push('Watch') };
       }),
     );
     server.add(`${service}/Session`, (call) => ({
@@ -109,7 +109,7 @@ describe('JSON over HTTP', () => {
         call.write(message);
       },
       onEnd: () => call.end(),
-      onGone: () => gone.push('Session'),
+      onClose: () => gone.push('Session'),
     }));
     server.add(
       '/grpc.health.v1.Health/Check',
@@ -345,8 +345,8 @@ describe('JSON over HTTP', () => {
 
   test('only requests that exceed the queue limit are rejected', async () => {
     const narrow = new GrpcServer({ ...options, messageBytesMax: MESSAGE_BYTES_MAX }, null, 'none', 100);
-    const few = new ConnectCalls(new Set(), unexpected, 100);
-    narrow.serveOthers(few.take);
+    const few = new ConnectFrontEnd(new Set(), unexpected, 100);
+    narrow.serveNonGrpc(few.take);
     narrow.add(
       `${service}/GetData`,
       singleRequest((request, call) => {

@@ -1,10 +1,10 @@
 import type { HeaderField, Headers } from '@grove/http2';
 
 /** How long a browser may cache a preflight response, in seconds. */
-const ASKED_S = 7_200;
+const PREFLIGHT_MAX_AGE_S = 7_200;
 
 /** Returns the CORS response headers for an allowed origin (Fetch standard, "CORS protocol"). */
-export function pageFields(origin: string): readonly HeaderField[] {
+export function corsHeaders(origin: string): readonly HeaderField[] {
   return [
     { name: 'access-control-allow-origin', value: origin },
     // Allows requests with a client certificate.
@@ -15,14 +15,14 @@ export function pageFields(origin: string): readonly HeaderField[] {
 }
 
 /** Returns the additional headers for a CORS preflight response. */
-export function preflightFields(headers: Headers): readonly HeaderField[] {
+export function preflightHeaders(headers: Headers): readonly HeaderField[] {
   const fields = [
     { name: 'access-control-allow-methods', value: 'POST' },
     {
       name: 'access-control-allow-headers',
       value: 'authorization, content-type, connect-protocol-version, connect-timeout-ms, grpc-timeout, x-grpc-web, x-user-agent',
     },
-    { name: 'access-control-max-age', value: String(ASKED_S) },
+    { name: 'access-control-max-age', value: String(PREFLIGHT_MAX_AGE_S) },
   ];
   // Private Network Access: a public page needs this header to call a private address.
   const isPrivate = headers.get('access-control-request-private-network') === 'true';

@@ -3,30 +3,30 @@ import type { EngineApi, EngineOptions, SessionResult } from '@grove/engine';
 import type { Logger } from '@grove/telemetry';
 import type { Membership, MembershipChange } from '@grove/wire';
 import { podsAsMembers, type StatefulSet } from '../configuration/stateful-set';
-import { isAsWanted, nextStep, type Observed, type ObservedMember } from './next-step';
+import { isReconciled, nextStep, type ObservedState, type ObservedMember } from './next-step';
 import type { PodVolume } from './pod-volume';
 import { ReplicaCounter } from './replica-count';
 
-export interface KeeperParts {
+export interface ReconcilerDeps {
   readonly statefulSet: StatefulSet;
   readonly volume: PodVolume;
   readonly logger: Logger;
   /** Returns true if the given replica responds at the address. */
-  isThere(replica: number, peerAddress: string): Promise<boolean>;
+  isReachable(replica: number, peerAddress: string): Promise<boolean>;
   /** Shuts down gracefully so that the kubelet restarts the process. */
   restart(): void;
   readonly nowMs: () => number;
 }
 
 /** How long the first pod tries to read the replica count for bootstrapping. After that, it waits to join an existing cluster. */
-const FOUNDING_MS = 3_000;
-const FOUNDING_EVERY_MS = 250;
+const BOOTSTRAP_LOOKUP_MS = 3_000;
+const BOOTSTRAP_RETRY_MS = 250;
 /** Consecutive API failures before a warning is logged, so that an API server restart does not cause one. */
-const FAILURES_SAID = 3;
+const FAILURES_BEFORE_WARNING = 3;
 /** Consecutive checks without a leader before diagnosing whether a quorum is possible. */
-const LEADERLESS_LOOKS = 5;
-const LEAVE_AGAIN_MS = 100;
-const ASK_MS = 3_000;
+const LEADERLESS_CHECKS = 5;
+const LEAVE_RETRY_MS = 100;
+const SHUTDOWN_LOOKUP_MS = 3_000;
 
 const CALL = {
   sessionId: 0,
@@ -42,38 +42,38 @@ const NO_CHANGE: MembershipChange = { version: null, joining: [], leaving: [], m
  * Reconciles cluster membership with the StatefulSet's replica count. The count is read at bootstrap, periodically by the leader, and by a
  * pod that is shutting down. If the Kubernetes API is unavailable, membership does not change.
  */
-export class MemberKeeper {
+export class MembershipReconciler {
   private readonly counter: ReplicaCounter;
   private readonly replica: number;
   private engine: EngineApi | null = null;
   private timer: NodeJS.Timeout | null = null;
-  private isLooking = false;
-  private mayForm = true;
+  private isReconciling = false;
+  private mayBootstrap = true;
   private failures = 0;
-  private leaderlessLooks = 0;
+  private leaderlessChecks = 0;
   private refusal = '';
 
-  constructor(private readonly parts: KeeperParts) {
-    this.counter = new ReplicaCounter(parts.statefulSet);
-    this.replica = parts.statefulSet.ordinal + 1;
+  constructor(private readonly deps: ReconcilerDeps) {
+    this.counter = new ReplicaCounter(deps.statefulSet);
+    this.replica = deps.statefulSet.ordinal + 1;
   }
 
   /** Returns this pod's engine options. The first pod bootstraps the cluster with the StatefulSet's current replica count. */
-  async founding(options: EngineOptions): Promise<EngineOptions> {
-    const { statefulSet, volume, nowMs } = this.parts;
+  async bootstrapOptions(options: EngineOptions): Promise<EngineOptions> {
+    const { statefulSet, volume, nowMs } = this.deps;
     if (!statefulSet.forms) return options;
-    const untilMs = nowMs() + FOUNDING_MS;
-    while (volume.founders === 0 && nowMs() < untilMs) {
-      volume.founders = (await this.wanted()) ?? 0;
-      if (volume.founders === 0) await pause(FOUNDING_EVERY_MS);
+    const untilMs = nowMs() + BOOTSTRAP_LOOKUP_MS;
+    while (volume.initialMemberCount === 0 && nowMs() < untilMs) {
+      volume.initialMemberCount = (await this.wanted()) ?? 0;
+      if (volume.initialMemberCount === 0) await pause(BOOTSTRAP_RETRY_MS);
     }
-    const founders = volume.founders ?? 0;
+    const founders = volume.initialMemberCount ?? 0;
     return founders === 0 ? options : { ...options, initialMembers: podsAsMembers(statefulSet, founders), joinsOnly: false };
   }
 
   start(engine: EngineApi): void {
     this.engine = engine;
-    this.timer = setInterval(() => void this.look(), this.parts.statefulSet.intervalMs);
+    this.timer = setInterval(() => void this.reconcile(), this.deps.statefulSet.intervalMs);
   }
 
   stop(): void {
@@ -83,9 +83,9 @@ export class MemberKeeper {
   /** Removes this replica from the cluster if its pod was scaled away. Called during shutdown, after clients have been drained. */
   async leave(untilMs: number): Promise<void> {
     const { engine, replica } = this;
-    const { logger, nowMs } = this.parts;
+    const { logger, nowMs } = this.deps;
     if (engine === null || engine.lineage === null) return;
-    const wanted = await this.wantedAtTheEnd(Math.min(untilMs, nowMs() + ASK_MS));
+    const wanted = await this.desiredCountAtShutdown(Math.min(untilMs, nowMs() + SHUTDOWN_LOOKUP_MS));
     if (wanted === null || replica <= wanted) return;
     logger.log('info', 'leaving the cluster because the StatefulSet was scaled down', { replicas: wanted });
     while (nowMs() < untilMs) {
@@ -103,74 +103,74 @@ export class MemberKeeper {
           return;
         }
       }
-      await pause(LEAVE_AGAIN_MS);
+      await pause(LEAVE_RETRY_MS);
     }
     logger.log('warn', 'timed out leaving the cluster; the leader will remove this replica after its pod is gone');
   }
 
   private hasLeft(): void {
-    this.parts.volume.markLeft();
-    this.parts.logger.log('info', 'left the cluster');
+    this.deps.volume.markLeft();
+    this.deps.logger.log('info', 'left the cluster');
   }
 
   /**
    * Reads the replica count during shutdown, retrying until `untilMs`. This can delay a plain restart, but avoids leaving a dead voter
    * behind after a scale-down.
    */
-  private async wantedAtTheEnd(untilMs: number): Promise<number | null> {
-    const { logger, nowMs } = this.parts;
+  private async desiredCountAtShutdown(untilMs: number): Promise<number | null> {
+    const { logger, nowMs } = this.deps;
     for (;;) {
-      const count = await this.counter.ask();
+      const count = await this.counter.fetch();
       if (count.type === 'wanted' && count.replicas > 0) return count.replicas;
       if (count.type !== 'unknown') return null;
       if (nowMs() >= untilMs) {
         logger.log('warn', `remaining a member because the StatefulSet's replica count is unknown: ${count.problem}`);
         return null;
       }
-      await pause(LEAVE_AGAIN_MS);
+      await pause(LEAVE_RETRY_MS);
     }
   }
 
-  private async look(): Promise<void> {
+  private async reconcile(): Promise<void> {
     const { engine } = this;
-    if (this.isLooking || engine === null) return;
-    this.isLooking = true;
+    if (this.isReconciling || engine === null) return;
+    this.isReconciling = true;
     try {
-      if (engine.lineage !== null || engine.hasHeardCluster) this.neverForms();
-      if (engine.lineage === null) await this.reconsiderFounding();
+      if (engine.lineage !== null || engine.hasFoundCluster) this.disableBootstrap();
+      if (engine.lineage === null) await this.recheckBootstrapCount();
       else {
         const { role, leader } = engine.status();
-        this.leaderlessLooks = leader === 0 ? this.leaderlessLooks + 1 : 0;
-        if (role === 'leader') while (await this.lead(engine));
-        else if (this.leaderlessLooks === LEADERLESS_LOOKS) await this.sayWhyLeaderless(engine);
+        this.leaderlessChecks = leader === 0 ? this.leaderlessChecks + 1 : 0;
+        if (role === 'leader') while (await this.reconcileAsLeader(engine));
+        else if (this.leaderlessChecks === LEADERLESS_CHECKS) await this.logMissingQuorum(engine);
       }
     } catch (error) {
-      this.parts.logger.failure(
+      this.deps.logger.failure(
         'failed to reconcile membership with the StatefulSet',
         error instanceof Error ? error : new Error(String(error)),
       );
     } finally {
-      this.isLooking = false;
+      this.isReconciling = false;
     }
   }
 
   /** Records on disk that a cluster exists, so that this pod never bootstraps another one after a restart, even if no peer responds. */
-  private neverForms(): void {
-    if (!this.mayForm) return;
-    this.mayForm = false;
-    this.parts.volume.founders = null;
+  private disableBootstrap(): void {
+    if (!this.mayBootstrap) return;
+    this.mayBootstrap = false;
+    this.deps.volume.initialMemberCount = null;
   }
 
   /** Makes one membership change as the leader. Returns true if it succeeded, in which case another may be needed. */
-  private async lead(engine: EngineApi): Promise<boolean> {
-    const { logger, statefulSet } = this.parts;
+  private async reconcileAsLeader(engine: EngineApi): Promise<boolean> {
+    const { logger, statefulSet } = this.deps;
     const wanted = await this.wanted();
     const membership = wanted === null ? null : await this.members(engine);
     if (wanted === null || membership === null) return false;
     const members = membership.members.map((member) => this.observed(member));
-    if (isAsWanted({ wanted, members })) return false;
+    if (isReconciled({ wanted, members })) return false;
     const pods = podsAsMembers(statefulSet, wanted).filter(({ id }) => !members.some(({ replica }) => replica === id));
-    const observed: Observed = { wanted, members, answering: await this.answering(membership, pods), leaving: null };
+    const observed: ObservedState = { wanted, members, answering: await this.answering(membership, pods), leaving: null };
     const step = nextStep(observed);
     if (step === null) return false;
     const { version } = membership;
@@ -196,19 +196,19 @@ export class MemberKeeper {
    * Before bootstrap, restarts the process if the replica count has decreased or was unknown at startup. Otherwise, bootstrap would wait
    * forever for pods that no longer exist.
    */
-  private async reconsiderFounding(): Promise<void> {
-    const { statefulSet, volume, logger, restart } = this.parts;
-    const { founders } = volume;
-    if (!this.mayForm || !statefulSet.forms || founders === null) return;
+  private async recheckBootstrapCount(): Promise<void> {
+    const { statefulSet, volume, logger, restart } = this.deps;
+    const { initialMemberCount: founders } = volume;
+    if (!this.mayBootstrap || !statefulSet.forms || founders === null) return;
     const wanted = await this.wanted();
     if (wanted === null || this.engine?.lineage !== null || (founders !== 0 && wanted >= founders)) return;
-    volume.founders = wanted;
+    volume.initialMemberCount = wanted;
     logger.log('info', "restarting to bootstrap the cluster with the StatefulSet's current replica count", { replicas: wanted });
     restart();
   }
 
-  private async sayWhyLeaderless(engine: EngineApi): Promise<void> {
-    const { logger, statefulSet } = this.parts;
+  private async logMissingQuorum(engine: EngineApi): Promise<void> {
+    const { logger, statefulSet } = this.deps;
     const voters = engine
       .status()
       .config.members.filter(({ voter }) => voter)
@@ -226,17 +226,17 @@ export class MemberKeeper {
 
   /** Returns the desired replica count, or null if it is unknown or 0. Scaling to 0 stops the cluster without changing its membership. */
   private async wanted(): Promise<number | null> {
-    const { logger } = this.parts;
-    const count = await this.counter.ask();
+    const { logger } = this.deps;
+    const count = await this.counter.fetch();
     if (count.type !== 'unknown') {
-      if (this.failures >= FAILURES_SAID) logger.log('info', 'the Kubernetes API is reachable again');
+      if (this.failures >= FAILURES_BEFORE_WARNING) logger.log('info', 'the Kubernetes API is reachable again');
       this.failures = 0;
       return count.type === 'wanted' && count.replicas > 0 ? count.replicas : null;
     }
     this.failures += 1;
-    if (this.failures === FAILURES_SAID) {
+    if (this.failures === FAILURES_BEFORE_WARNING) {
       const effect =
-        !this.mayForm || this.parts.volume.founders === null
+        !this.mayBootstrap || this.deps.volume.initialMemberCount === null
           ? 'The cluster keeps its current members and ignores kubectl scale until this is fixed'
           : 'The cluster cannot bootstrap until this is fixed';
       logger.log('warn', `${count.problem}. ${effect}`);
@@ -246,7 +246,7 @@ export class MemberKeeper {
 
   /** A member with a pod's ID may have been added manually at another address, so the address decides whether it is a pod. */
   private observed({ replica, voter, peerAddress }: Membership['members'][number]): ObservedMember {
-    const { name, service } = this.parts.statefulSet;
+    const { name, service } = this.deps.statefulSet;
     const host = `${name}-${replica - 1}.${service}`;
     return { replica, votes: voter, isPod: peerAddress.startsWith(`${host}:`) || peerAddress.startsWith(`${host}.`) };
   }
@@ -254,7 +254,7 @@ export class MemberKeeper {
   private async answering(membership: Membership | null, pods: EngineOptions['initialMembers']): Promise<ReadonlySet<number>> {
     const asked = [...(membership?.members ?? []), ...pods.map(({ id, peerAddress }) => ({ replica: id, peerAddress }))];
     const answers = await Promise.all(
-      asked.map(async ({ replica, peerAddress }) => replica === this.replica || (await this.parts.isThere(replica, peerAddress))),
+      asked.map(async ({ replica, peerAddress }) => replica === this.replica || (await this.deps.isReachable(replica, peerAddress))),
     );
     return new Set(asked.filter((_, at) => answers[at]).map(({ replica }) => replica));
   }

@@ -1,13 +1,13 @@
-import { isAsWanted, nextStep, type Observed, type ObservedMember } from './next-step';
+import { isReconciled, nextStep, type ObservedState, type ObservedMember } from './next-step';
 
 const pod = (replica: number, votes = true): ObservedMember => ({ replica, votes, isPod: true });
 const pods = (count: number): ObservedMember[] => Array.from({ length: count }, (_, ordinal) => pod(ordinal + 1));
-const step = (observed: Partial<Observed>): string => {
+const step = (observed: Partial<ObservedState>): string => {
   const found = nextStep({ wanted: 3, members: pods(3), answering: new Set([1, 2, 3, 4, 5]), leaving: null, ...observed });
   return found === null ? 'nothing' : `${found.type} ${found.replica}`;
 };
 
-it.each<[string, Partial<Observed>, string]>([
+it.each<[string, Partial<ObservedState>, string]>([
   ['all pods are members', {}, 'nothing'],
   ['scaled up', { wanted: 5 }, 'add 4'],
   ['scaled up, the first new pod is not there yet', { wanted: 5, answering: new Set([1, 2, 3, 5]) }, 'add 5'],
@@ -140,7 +140,7 @@ it('never loses quorum or a desired member, and always converges to the desired 
       seed,
       members: pods(wanted).map(({ replica }) => replica),
     });
-    expect(isAsWanted({ wanted, members })).toBe(true);
+    expect(isReconciled({ wanted, members })).toBe(true);
     expect(members).toContain(model.byHand);
     expect(model.hasQuorum()).toBe(true);
   }

@@ -6,7 +6,7 @@ export interface ObservedMember {
   readonly isPod: boolean;
 }
 
-export interface Observed {
+export interface ObservedState {
   /** The StatefulSet's desired replica count, or null if it is unknown. */
   readonly wanted: number | null;
   readonly members: readonly ObservedMember[];
@@ -22,7 +22,7 @@ export interface Step {
 }
 
 /** Returns true if membership already matches the desired pods, so that no reachability check is needed. */
-export function isAsWanted({ wanted, members }: Pick<Observed, 'wanted' | 'members'>): boolean {
+export function isReconciled({ wanted, members }: Pick<ObservedState, 'wanted' | 'members'>): boolean {
   if (wanted === null || wanted < 1) return true;
   return missing(wanted, members).length === 0 && !members.some((member) => isBeyond(member, wanted));
 }
@@ -32,7 +32,7 @@ export function isAsWanted({ wanted, members }: Pick<Observed, 'wanted' | 'membe
  * A pod that is scaled away removes itself after draining its clients. The leader removes it only if it exited without doing so. A member
  * is never removed unless the remaining reachable voters form a majority. A count of 0 stops the cluster and keeps all members.
  */
-export function nextStep(observed: Observed): Step | null {
+export function nextStep(observed: ObservedState): Step | null {
   const { wanted, members, answering, leaving } = observed;
   if (wanted === null || wanted < 1) return null;
   const mayGo = ({ replica }: ObservedMember): boolean => (leaving === null ? !answering.has(replica) : replica === leaving);
@@ -57,7 +57,7 @@ function missing(wanted: number, members: readonly ObservedMember[]): number[] {
   );
 }
 
-function leavesQuorum({ members, answering }: Observed, gone: ObservedMember): boolean {
+function leavesQuorum({ members, answering }: ObservedState, gone: ObservedMember): boolean {
   const voters = members.filter((member) => member.votes && member !== gone);
   return voters.filter(({ replica }) => answering.has(replica)).length * 2 > voters.length;
 }

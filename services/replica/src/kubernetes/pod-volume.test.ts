@@ -19,12 +19,12 @@ describe("a pod's data directory", () => {
   };
   const leave = (reserveBytes: number, nowMs: number): string | null => {
     volume.markLeft();
-    return volume.setAsideWhereLeft(reserveBytes, nowMs);
+    return volume.archiveDataIfLeft(reserveBytes, nowMs);
   };
 
   it('is unchanged while the replica is a member', () => {
     fill('one');
-    expect(volume.setAsideWhereLeft(0, 0)).toBeNull();
+    expect(volume.archiveDataIfLeft(0, 0)).toBeNull();
     expect(readdirSync(dataDir)).toEqual(['log', 'witness']);
   });
 
@@ -43,15 +43,15 @@ describe("a pod's data directory", () => {
   });
 
   it('awaits the initial member count only while it is empty', () => {
-    volume.expectFounders();
-    expect(volume.founders).toBe(0);
-    volume.founders = 3;
+    volume.prepareBootstrap();
+    expect(volume.initialMemberCount).toBe(0);
+    volume.initialMemberCount = 3;
     // Simulate a restart before the cluster is bootstrapped.
     fill('begun');
-    volume.expectFounders();
-    expect(volume.founders).toBe(3);
-    volume.founders = null;
-    volume.expectFounders();
-    expect(volume.founders).toBeNull();
+    volume.prepareBootstrap();
+    expect(volume.initialMemberCount).toBe(3);
+    volume.initialMemberCount = null;
+    volume.prepareBootstrap();
+    expect(volume.initialMemberCount).toBeNull();
   });
 });

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import type { Logger } from '@grove/telemetry';
 import type { Configuration } from '../configuration/configuration';
 import { blockBytes } from '../disk/block-size';
-import { partsOf } from '../recovery/new-volume';
+import { listStores } from '../recovery/new-volume';
 
 /** Marker file in the data directory of a replica that has left the cluster. The data next to it is obsolete. */
-const LEFT = 'left-the-members';
+const LEFT_CLUSTER_FILE = 'left-the-members';
 /** File that holds the initial member count on the pod that bootstraps the cluster. It is deleted once the cluster exists. */
-const FOUNDERS = 'founders';
+const INITIAL_MEMBERS_FILE = 'founders';
 const SET_ASIDE = 'removed-';
 
 /** Manages the marker files that a pod keeps in its data directory. The stores' files are moved only before the stores are opened. */
@@ -16,23 +16,23 @@ export class PodVolume {
   constructor(private readonly dataDir: string) {}
 
   /** On the bootstrapping pod, if the data directory is empty, records that the initial member count is still to be determined. */
-  expectFounders(): void {
-    if (this.founders === null && partsOf(this.dataDir).length === 0) this.founders = 0;
+  prepareBootstrap(): void {
+    if (this.initialMemberCount === null && listStores(this.dataDir).length === 0) this.initialMemberCount = 0;
   }
 
   markLeft(): void {
-    writeFileSync(join(this.dataDir, LEFT), '');
+    writeFileSync(join(this.dataDir, LEFT_CLUSTER_FILE), '');
   }
 
   /** The number of initial members to bootstrap with: 0 if not yet determined, or null if a cluster already exists. */
-  get founders(): number | null {
-    const file = join(this.dataDir, FOUNDERS);
+  get initialMemberCount(): number | null {
+    const file = join(this.dataDir, INITIAL_MEMBERS_FILE);
     const count = existsSync(file) ? Number(readFileSync(file, 'utf8')) : null;
     return Number.isInteger(count) ? count : null;
   }
 
-  set founders(count: number | null) {
-    const file = join(this.dataDir, FOUNDERS);
+  set initialMemberCount(count: number | null) {
+    const file = join(this.dataDir, INITIAL_MEMBERS_FILE);
     mkdirSync(this.dataDir, { recursive: true, mode: 0o700 });
     if (count === null) rmSync(file, { force: true });
     else writeFileSync(file, String(count));
@@ -43,19 +43,19 @@ export class PodVolume {
    * is kept, and only if free space covers its size plus the reserve.
    * Returns the new location, '' if the data was deleted, or null if the replica had not left.
    */
-  setAsideWhereLeft(reserveBytes: number, nowMs: number): string | null {
+  archiveDataIfLeft(reserveBytes: number, nowMs: number): string | null {
     const { dataDir } = this;
-    if (!existsSync(join(dataDir, LEFT))) return null;
+    if (!existsSync(join(dataDir, LEFT_CLUSTER_FILE))) return null;
     const kept = join(dataDir, `${SET_ASIDE}${new Date(nowMs).toISOString().replaceAll(/[:.]/g, '-')}`);
     for (const name of readdirSync(dataDir)) {
       if (name.startsWith(SET_ASIDE)) rmSync(join(dataDir, name), { recursive: true, force: true });
     }
     mkdirSync(kept, { recursive: true, mode: 0o700 });
-    for (const name of partsOf(dataDir)) renameSync(join(dataDir, name), join(kept, name));
+    for (const name of listStores(dataDir)) renameSync(join(dataDir, name), join(kept, name));
     const stats = statfsSync(dataDir);
     const isKept = stats.bavail * blockBytes(dataDir, stats) >= bytesOf(kept) + reserveBytes;
     if (!isKept) rmSync(kept, { recursive: true, force: true });
-    rmSync(join(dataDir, LEFT));
+    rmSync(join(dataDir, LEFT_CLUSTER_FILE));
     return isKept ? kept : '';
   }
 }
@@ -69,11 +69,11 @@ function bytesOf(folder: string): number {
 export function preparePodVolume({ statefulSet, dataDir, engine }: Configuration, logger: Logger): void {
   if (statefulSet === null) return;
   const volume = new PodVolume(dataDir);
-  const kept = volume.setAsideWhereLeft(engine.diskReserveBytes, Date.now());
+  const kept = volume.archiveDataIfLeft(engine.diskReserveBytes, Date.now());
   if (kept !== null) {
     logger.log('info', 'this replica previously left the cluster; rejoining with an empty data directory', {
       earlierData: kept === '' ? 'deleted because of low disk space' : kept,
     });
   }
-  if (statefulSet.forms) volume.expectFounders();
+  if (statefulSet.forms) volume.prepareBootstrap();
 }

@@ -23,7 +23,7 @@ export class ReplicaCounter {
   constructor(private readonly statefulSet: StatefulSet) {}
 
   /** Fetches the replica count. Never rejects. */
-  async ask(): Promise<ReplicaCount> {
+  async fetch(): Promise<ReplicaCount> {
     const { accountDir } = this.statefulSet;
     let account: readonly [string, string, string];
     try {
@@ -37,7 +37,7 @@ export class ReplicaCounter {
     }
     const [token, ca, namespace] = account;
     try {
-      return this.judge(await this.get(token, ca, namespace), namespace);
+      return this.parseResponse(await this.get(token, ca, namespace), namespace);
     } catch (error) {
       const { host, port } = this.statefulSet.api;
       return unknown(`the Kubernetes API at ${host}:${port} is unreachable (${textOf(error)})`);
@@ -51,7 +51,7 @@ export class ReplicaCounter {
     return httpGet({ ...api, path, ca, headers }, TIMEOUT_MS, BODY_BYTES_MAX);
   }
 
-  private judge({ code, body }: Reply, namespace: string): ReplicaCount {
+  private parseResponse({ code, body }: Reply, namespace: string): ReplicaCount {
     const { name } = this.statefulSet;
     const answer = fieldsOf(parsed(body.toString()));
     const { kind, reason, message } = answer;

@@ -2,19 +2,19 @@ import type { Clock, PeerIdentity } from '@grove/engine';
 import { Connection } from '@grove/http2';
 import { GrpcStatus } from '@grove/wire';
 import type { PeerSettings } from '../configuration/configuration';
-import { dialled } from './peer-connection';
+import { dialPeer } from './peer-connection';
 import { connectionOptions, decodeHello, encodeHello, identifyPath, identityOf, type PeerHello } from './peer-protocol';
 
 /** Time after which the peer counts as unreachable. It must be below the 2 s that a dialing peer waits for this check. */
 const TIMEOUT_MS = 1_000;
 /** Retry delays. A process that has just started may dial before its own listener is open. */
-const againAfterMs = [5, 20, 80];
+const retryDelaysMs = [5, 20, 80];
 const ANSWER_BYTES_MAX = 4_096;
 
 /** The identity of a peer whose version does not implement Identify. */
-const unnamed: PeerIdentity = { incarnation: '', process: '', volumeAge: null };
+const unknownIdentity: PeerIdentity = { incarnation: '', process: '', volumeAge: null };
 
-type Answer = PeerIdentity | 'nobody' | 'refused';
+type IdentifyResult = PeerIdentity | 'nobody' | 'refused';
 
 /** Calls Identify to find out which process of replica `peer` is listening at the address. Passes null to `done` if none responds. */
 export function identify(
@@ -23,12 +23,12 @@ export function identify(
   hello: PeerHello,
   settings: PeerSettings,
   clock: Clock,
-  done: (there: PeerIdentity | null) => void,
+  done: (identity: PeerIdentity | null) => void,
 ): void {
   const deadlineMs = clock.nowMs() + TIMEOUT_MS;
   const attempt = (number: number): void => {
-    ask(peer, address, hello, settings, clock, deadlineMs, (answer) => {
-      const waitMs = againAfterMs[number];
+    callIdentify(peer, address, hello, settings, clock, deadlineMs, (answer) => {
+      const waitMs = retryDelaysMs[number];
       if (answer === 'refused' && waitMs !== undefined) clock.setTimer(waitMs, () => attempt(number + 1));
       else done(typeof answer === 'string' ? null : answer);
     });
@@ -36,24 +36,24 @@ export function identify(
   attempt(0);
 }
 
-function ask(
+function callIdentify(
   peer: number,
   address: string,
   hello: PeerHello,
   settings: PeerSettings,
   clock: Clock,
   deadlineMs: number,
-  done: (answer: Answer) => void,
+  done: (answer: IdentifyResult) => void,
 ): void {
   let isDone = false;
-  const finish = (answer: Answer): void => {
+  const finish = (answer: IdentifyResult): void => {
     if (isDone) return;
     isDone = true;
     clock.clearTimer(timer);
     connection.destroy();
     done(answer);
   };
-  const connection = new Connection(dialled(address, settings.tls), 'client', connectionOptions(settings, ANSWER_BYTES_MAX, 0), {
+  const connection = new Connection(dialPeer(address, settings.tls), 'client', connectionOptions(settings, ANSWER_BYTES_MAX, 0), {
     onCall: () => ({ onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined }),
     onClosed: () => finish('refused'),
   });
@@ -61,12 +61,12 @@ function ask(
   const call = connection.call(identifyPath, address, settings.tls === null ? 'http' : 'https', {
     onHeaders: (headers) => {
       const status = headers.get('grpc-status');
-      if (status !== undefined && status !== '0') finish(Number(status) === GrpcStatus.UNIMPLEMENTED ? unnamed : 'nobody');
+      if (status !== undefined && status !== '0') finish(Number(status) === GrpcStatus.UNIMPLEMENTED ? unknownIdentity : 'nobody');
     },
     onMessage: (message) => {
-      const there = decodeHello(message);
-      if (there?.replica !== peer) finish('nobody');
-      else finish(identityOf(there));
+      const identity = decodeHello(message);
+      if (identity?.replica !== peer) finish('nobody');
+      else finish(identityOf(identity));
     },
     onEnd: () => finish('nobody'),
     onLost: () => finish('refused'),

@@ -1,17 +1,17 @@
 import { createServer, type AddressInfo } from 'node:net';
 import { Client, credentials } from '@grpc/grpc-js';
 import { Engine } from '@grove/engine';
-import { MemoryKeyValueStore, MemoryWitnessFile } from '@grove/storage';
+import { MemoryKeyValueStore, MemoryTailMarkerFile } from '@grove/storage';
 import { encodeUnaryRequest } from '@grove/wire';
 import { readConfiguration } from '../configuration/configuration';
 import type { Stores } from '../disk/stores';
-import { Replica, type Listening } from '../lifecycle';
-import { filesOf, TestAuthority } from '../testing/certificates.testkit';
+import { Replica, type BoundPorts } from '../lifecycle';
+import { writeTempFiles, TestAuthority } from '../testing/certificates.testkit';
 import { SilentLogger } from '../testing/silent-logger.testkit';
 
 function memoryStores(): Stores {
   const disk = { schedule: (_operation: unknown, run: () => void) => void setImmediate(run), random: () => 0 };
-  return { log: new MemoryKeyValueStore(disk), snapshots: new MemoryKeyValueStore(disk), witness: new MemoryWitnessFile(disk) };
+  return { log: new MemoryKeyValueStore(disk), snapshots: new MemoryKeyValueStore(disk), witness: new MemoryTailMarkerFile(disk) };
 }
 
 async function freePort(): Promise<number> {
@@ -37,9 +37,9 @@ describe('three replicas with mutual TLS', () => {
     for (const folder of folders) folder.remove();
   });
 
-  async function start(id: number, authority: TestAuthority): Promise<Listening> {
+  async function start(id: number, authority: TestAuthority): Promise<BoundPorts> {
     const { cert, key } = authority.issue(`CN=replica-${id}`);
-    const files = filesOf({ cert, key, ca: peers.cert });
+    const files = writeTempFiles({ cert, key, ca: peers.cert });
     folders.push(files);
     const result = readConfiguration(
       [
@@ -69,7 +69,7 @@ describe('three replicas with mutual TLS', () => {
     return replica.start();
   }
 
-  const isReady = async ({ httpPort }: Listening): Promise<boolean> => (await fetch(`http://127.0.0.1:${httpPort}/readyz`)).ok;
+  const isReady = async ({ httpPort }: BoundPorts): Promise<boolean> => (await fetch(`http://127.0.0.1:${httpPort}/readyz`)).ok;
 
   test('bootstrap and accept writes, but exclude a replica with an untrusted certificate', async () => {
     peerPorts = [await freePort(), await freePort(), await freePort()];

@@ -1,15 +1,15 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls, TLSSocket } from 'node:tls';
-import type { Clock, PeerChannel, PeerStanding, Random, TimerHandle } from '@grove/engine';
+import type { Clock, PeerChannel, PeerStatus, Random, TimerHandle } from '@grove/engine';
 import { Connection } from '@grove/http2';
 import type { PeerSettings } from '../configuration/configuration';
 import { secureOptions, type Tls } from '../configuration/tls';
 import { WriteBacklog } from '../connections/write-backlog';
-import { connectionOptions, notCountedField, pathOfChannel, processField, standingOf } from './peer-protocol';
+import { connectionOptions, notCountedField, pathOfChannel, processField, parsePeerStatus } from './peer-protocol';
 
 /** Connection state notifications. */
 export interface PeerConnectionEvents {
-  onUp(standing: PeerStanding): void;
+  onUp(status: PeerStatus): void;
   /**
    * Called when an established connection breaks or a dial fails. `counted` is false if the connection was up but the peer did not
    * recognize this process as a member. `distrust` is the Node.js error code if the peer's certificate failed verification, or null.
@@ -47,7 +47,7 @@ export class PeerConnection {
   private failures = 0;
   /** The peer's process ID on the latest established connection, or empty if the peer did not report one. */
   process = '';
-  private standing: PeerStanding = 'counts';
+  private status: PeerStatus = 'counts';
   /** Null if no dial is in progress. */
   private dialTimer: TimerHandle = null;
 
@@ -63,7 +63,7 @@ export class PeerConnection {
     /** Whether to dial now. If it returns false, the connection waits for `redial`. */
     private readonly mayDial: () => boolean,
   ) {
-    this.state = this.later(0);
+    this.state = this.scheduleDial(0);
   }
 
   get isUp(): boolean {
@@ -72,7 +72,7 @@ export class PeerConnection {
 
   /** True if the stream is up and the peer recognizes this process as a member. */
   get isCounted(): boolean {
-    return this.isUp && this.standing === 'counts';
+    return this.isUp && this.status === 'counts';
   }
 
   /** Returns false if the message was dropped. If the peer is not reading, the connection is closed to bound memory use. */
@@ -98,7 +98,7 @@ export class PeerConnection {
   }
 
   /** Resets the backoff and dials immediately, because the peer is known to be alive. */
-  revive(): void {
+  resetBackoff(): void {
     this.failures = 0;
     this.redial();
   }
@@ -110,21 +110,21 @@ export class PeerConnection {
     if (state.type === 'dialling' || state.type === 'up') this.discard(state.connection);
   }
 
-  private later(delayMs: number): State {
+  private scheduleDial(delayMs: number): State {
     if (!this.mayDial()) return { type: 'held' };
-    return { type: 'waiting', timer: this.clock.setTimer(delayMs, () => this.dialWhereSensible()) };
+    return { type: 'waiting', timer: this.clock.setTimer(delayMs, () => this.dialIfAllowed()) };
   }
 
-  private dialWhereSensible(): void {
+  private dialIfAllowed(): void {
     if (this.mayDial()) this.dial();
     else this.state = { type: 'held' };
   }
 
   private dial(): void {
     const { tls } = this.settings;
-    const socket = dialled(this.address, tls);
+    const socket = dialPeer(this.address, tls);
     const connection: Connection = new Connection(socket, 'client', connectionOptions(this.settings, this.messageBytesMax, 0), {
-      onCall: () => stranger,
+      onCall: () => ignoredCall,
       onClosed: () => this.lost(connection),
     });
     const lost = (): void => this.lost(connection);
@@ -132,7 +132,7 @@ export class PeerConnection {
       // A rejection is a trailers-only response, so its status is in the headers.
       onHeaders: (headers) => {
         if (headers.has('grpc-status') || headers.get(':status') !== '200') lost();
-        else this.accepted(connection, headers.get(processField) ?? '', standingOf(headers.get(notCountedField)));
+        else this.accepted(connection, headers.get(processField) ?? '', parsePeerStatus(headers.get(notCountedField)));
       },
       onMessage: () => undefined,
       onEnd: lost,
@@ -144,15 +144,15 @@ export class PeerConnection {
     backlog.write(this.hello());
   }
 
-  private accepted(connection: Connection, process: string, standing: PeerStanding): void {
+  private accepted(connection: Connection, process: string, status: PeerStatus): void {
     const state = this.state;
     if (state.type !== 'dialling' || state.connection !== connection) return;
     this.clearDialTimer();
     this.failures = 0;
     this.state = { ...state, type: 'up' };
     this.process = process;
-    this.standing = standing;
-    this.events.onUp(standing);
+    this.status = status;
+    this.events.onUp(status);
   }
 
   private lost(connection: Connection): void {
@@ -163,9 +163,9 @@ export class PeerConnection {
     const delayMs = redialDelaysMs[skipped + this.failures] ?? this.settings.redialMsMax;
     this.failures += 1;
     const jittered = Math.min(delayMs, this.settings.redialMsMax) * (0.5 + this.random.next() / 2);
-    this.state = this.later(jittered);
+    this.state = this.scheduleDial(jittered);
     this.discard(connection);
-    this.events.onDown(state.type === 'up', state.type !== 'up' || this.standing === 'counts', distrustOf(state.socket));
+    this.events.onDown(state.type === 'up', state.type !== 'up' || this.status === 'counts', certificateErrorOf(state.socket));
   }
 
   private discard(connection: Connection): void {
@@ -180,16 +180,16 @@ export class PeerConnection {
 }
 
 /** Ignores incoming calls, which a dialed peer never makes. */
-const stranger = { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };
+const ignoredCall = { onMessage: () => undefined, onEnd: () => undefined, onLost: () => undefined };
 
-function distrustOf(socket: Socket): string | null {
+function certificateErrorOf(socket: Socket): string | null {
   // At run time this is a string, despite its declared type.
   const error: unknown = socket instanceof TLSSocket ? socket.authorizationError : null;
   return typeof error === 'string' ? error : null;
 }
 
 /** Starts connecting to `host:port`. With TLS, the peer's certificate must match the host. */
-export function dialled(address: string, tls: Tls | null): Socket {
+export function dialPeer(address: string, tls: Tls | null): Socket {
   const colon = address.lastIndexOf(':');
   const host = address.slice(0, colon).replace(/^\[(.*)\]$/, '$1');
   const port = Number(address.slice(colon + 1));

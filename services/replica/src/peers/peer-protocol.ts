@@ -1,5 +1,5 @@
 import { decodeControl, encodeControl, type PeerHello as WireHello } from '@grove/wire';
-import type { PeerChannel, PeerIdentity, PeerStanding } from '@grove/engine';
+import type { PeerChannel, PeerIdentity, PeerStatus } from '@grove/engine';
 import type { ConnectionOptions } from '@grove/http2';
 import type { PeerSettings } from '../configuration/configuration';
 import { reportFault } from '../process/fault-scope';
@@ -26,11 +26,11 @@ export const channelOfPath: ReadonlyMap<string, PeerChannel> = new Map(peerChann
 const RECEIVE_WINDOW_BYTES = 8 * 1024 * 1024;
 
 /** Known values of `grove-not-counted`. An unknown value from a later version is treated as 'unreached', which only requires waiting. */
-const notCountedStandings: readonly PeerStanding[] = ['copy', 'other', 'forgotten', 'superseded', 'foreign'];
+const notCountedStatuses: readonly PeerStatus[] = ['copy', 'other', 'forgotten', 'superseded', 'foreign'];
 
-export function standingOf(notCounted: string | undefined): PeerStanding {
+export function parsePeerStatus(notCounted: string | undefined): PeerStatus {
   if (notCounted === undefined) return 'counts';
-  return notCountedStandings.find((standing) => standing === notCounted) ?? 'unreached';
+  return notCountedStatuses.find((standing) => standing === notCounted) ?? 'unreached';
 }
 
 /** Returns the HTTP/2 options for both ends of a peer connection. */
@@ -39,7 +39,7 @@ export function connectionOptions(settings: PeerSettings, messageBytesMax: numbe
   return {
     receiveWindowBytes: RECEIVE_WINDOW_BYTES,
     messageBytesMax,
-    promisedBytesMax: messageBytesMax,
+    preallocatedBytesMax: messageBytesMax,
     callsMax,
     keepaliveMs,
     keepaliveTimeoutMs,

@@ -1,11 +1,11 @@
 import type { Socket } from 'node:net';
-import type { PeerChannel, PeerEvents, PeerStanding } from '@grove/engine';
+import type { PeerChannel, PeerEvents, PeerStatus } from '@grove/engine';
 import { Connection, type ByteCall, type CallEvents, type ConnectionOptions, type HeaderField, type Headers } from '@grove/http2';
 import type { Logger, Metrics } from '@grove/telemetry';
 import { GrpcStatus } from '@grove/wire';
 import type { PeerSettings } from '../configuration/configuration';
 import { listenerOptions } from '../configuration/tls';
-import { remoteEnd } from '../connections/caller-identity';
+import { formatRemoteAddress } from '../connections/caller-identity';
 import { ConnectionAcceptor } from '../connections/connection-acceptor';
 import { encodeStatusMessage } from '../connections/status-message';
 import {
@@ -30,7 +30,7 @@ const UNCOUNTED_MS = 1_000;
 /** Maximum length of remote input quoted in an error message. */
 const DETAILS_LETTERS_MAX = 64;
 
-const answerFields = [
+const responseHeaders = [
   { name: ':status', value: '200' },
   { name: 'content-type', value: 'application/grpc' },
 ] as const;
@@ -71,11 +71,11 @@ export class PeerServer {
   close(): void {
     this.current.clear();
     this.acceptor.close(() => undefined);
-    this.acceptor.cut();
+    this.acceptor.destroyAll();
   }
 
   private open(socket: Socket): void {
-    const address = remoteEnd(socket);
+    const address = formatRemoteAddress(socket);
     new Connection(socket, 'server', this.options, {
       onCall: (call, headers) => this.onCall(call, headers, address),
       onClosed: () => undefined,
@@ -84,7 +84,7 @@ export class PeerServer {
 
   private onCall(call: ByteCall, headers: Headers, address: string): CallEvents {
     const path = headers.get(':path') ?? '';
-    if (path === identifyPath) return this.identified(call);
+    if (path === identifyPath) return this.handleIdentify(call);
     const channel = channelOfPath.get(path);
     const stream = new PeerStream(call, channel ?? 'control', address, this);
     if (channel === undefined) stream.refuse(GrpcStatus.UNIMPLEMENTED, `unknown method ${path.slice(0, DETAILS_LETTERS_MAX)}`);
@@ -92,15 +92,15 @@ export class PeerServer {
   }
 
   /** Handles Identify, which returns this process's identity. */
-  private identified(call: ByteCall): CallEvents {
+  private handleIdentify(call: ByteCall): CallEvents {
     return {
       onMessage: (message) => {
-        const refusal = this.refusal(decodeHello(message));
-        if (refusal !== null) {
-          call.end([...answerFields, ...failure(GrpcStatus.FAILED_PRECONDITION, refusal)]);
+        const rejectionReason = this.rejectionReason(decodeHello(message));
+        if (rejectionReason !== null) {
+          call.end([...responseHeaders, ...failure(GrpcStatus.FAILED_PRECONDITION, rejectionReason)]);
           return;
         }
-        call.sendHeaders(answerFields);
+        call.sendHeaders(responseHeaders);
         call.sendMessage(encodeHello(this.self()));
         call.end([{ name: 'grpc-status', value: String(GrpcStatus.OK) }]);
       },
@@ -112,23 +112,23 @@ export class PeerServer {
   /** Accepts or rejects a stream based on its first message. */
   hello(stream: PeerStream, message: Buffer): void {
     const hello = decodeHello(message);
-    const refusal = this.refusal(hello);
-    if (hello === null || refusal !== null) {
-      this.logger.log('warn', 'rejected a peer connection', { from: stream.address, reason: refusal });
-      stream.refuse(GrpcStatus.FAILED_PRECONDITION, refusal ?? '');
+    const rejectionReason = this.rejectionReason(hello);
+    if (hello === null || rejectionReason !== null) {
+      this.logger.log('warn', 'rejected a peer connection', { from: stream.address, reason: rejectionReason });
+      stream.refuse(GrpcStatus.FAILED_PRECONDITION, rejectionReason ?? '');
       return;
     }
-    stream.named(hello);
+    stream.setIdentity(hello);
     this.onDialled(hello.replica);
-    this.events.onPeerHello(hello.replica, identityOf(hello), (standing) => this.judged(stream, standing));
+    this.events.onPeerHello(hello.replica, identityOf(hello), (status) => this.onStatusDecided(stream, status));
   }
 
-  private judged(stream: PeerStream, standing: PeerStanding): void {
+  private onStatusDecided(stream: PeerStream, status: PeerStatus): void {
     if (stream.isOver) return;
-    if (standing === 'counts') {
+    if (status === 'counts') {
       for (const other of this.streamsOf(stream.peer)) if (other.process !== stream.process) other.dismiss();
     }
-    stream.accept(standing, this.self().process ?? '');
+    stream.accept(status, this.self().process ?? '');
     this.current.set(stream.key, stream);
   }
 
@@ -136,7 +136,7 @@ export class PeerServer {
    * Called after this replica has connected to the peer. Ends the peer's 'unreached' streams, so that it redials and is evaluated again.
    */
   peerReached(peer: number): void {
-    for (const stream of this.streamsOf(peer)) if (stream.standing === 'unreached') stream.dismiss();
+    for (const stream of this.streamsOf(peer)) if (stream.status === 'unreached') stream.dismiss();
   }
 
   /** Removes a stream that this replica ended, so that its closing is not reported as a peer failure. */
@@ -156,14 +156,14 @@ export class PeerServer {
     }
   }
 
-  gone(stream: PeerStream): void {
+  onStreamClosed(stream: PeerStream): void {
     if (stream.peer === 0 || this.current.get(stream.key) !== stream) return;
     this.current.delete(stream.key);
     // This is the earliest sign of a dead process, because its kernel closes its connections.
     this.events.onPeerReset(stream.peer, stream.process);
   }
 
-  private refusal(hello: ReturnType<typeof decodeHello>): string | null {
+  private rejectionReason(hello: ReturnType<typeof decodeHello>): string | null {
     if (hello === null) return 'the first message is not a hello';
     const { cluster, replica } = this.self();
     if (hello.cluster !== cluster) return `cluster name mismatch: the dialer has '${hello.cluster.slice(0, DETAILS_LETTERS_MAX)}', but this replica has '${cluster}'`;
@@ -179,7 +179,7 @@ class PeerStream implements CallEvents {
   incarnation = '';
   process = '';
   key = '';
-  standing: PeerStanding = 'counts';
+  status: PeerStatus = 'counts';
   /** True once the stream was rejected, dismissed or lost. */
   isOver = false;
   private isAccepted = false;
@@ -192,7 +192,7 @@ class PeerStream implements CallEvents {
     private readonly server: PeerServer,
   ) {}
 
-  named({ replica, incarnation, process = '' }: PeerHello): void {
+  setIdentity({ replica, incarnation, process = '' }: PeerHello): void {
     this.peer = replica;
     this.incarnation = incarnation;
     this.process = process;
@@ -200,12 +200,12 @@ class PeerStream implements CallEvents {
   }
 
   /** Sends response headers with this process's ID and whether the dialer is recognized as a member. */
-  accept(standing: PeerStanding, self: string): void {
+  accept(status: PeerStatus, self: string): void {
     this.isAccepted = true;
-    this.standing = standing;
-    const fields: HeaderField[] = [...answerFields, { name: processField, value: self }];
-    if (standing !== 'counts') {
-      fields.push({ name: notCountedField, value: standing });
+    this.status = status;
+    const fields: HeaderField[] = [...responseHeaders, { name: processField, value: self }];
+    if (status !== 'counts') {
+      fields.push({ name: notCountedField, value: status });
       this.timer = setTimeout(() => this.dismiss(), UNCOUNTED_MS);
       this.timer.unref();
     }
@@ -222,7 +222,7 @@ class PeerStream implements CallEvents {
 
   refuse(code: number, details: string): void {
     this.over();
-    this.call.end([...answerFields, ...failure(code, details)]);
+    this.call.end([...responseHeaders, ...failure(code, details)]);
   }
 
   onMessage(message: Buffer): void {
@@ -238,7 +238,7 @@ class PeerStream implements CallEvents {
 
   onLost(): void {
     this.over();
-    this.server.gone(this);
+    this.server.onStreamClosed(this);
   }
 
   private over(): void {

@@ -1,4 +1,4 @@
-import type { Clock, PeerChannel, PeerEvents, PeerIdentity, PeerStanding, PeerTransport, Random } from '@grove/engine';
+import type { Clock, PeerChannel, PeerEvents, PeerIdentity, PeerStatus, PeerTransport, Random } from '@grove/engine';
 import type { ReplicaId } from '@grove/raft';
 import type { Metrics } from '@grove/telemetry';
 import type { PeerSettings } from '../configuration/configuration';
@@ -15,7 +15,7 @@ interface Peer {
 export class GrpcPeerTransport implements PeerTransport {
   private readonly peers = new Map<ReplicaId, Peer>();
   /** The last certificate error reported for each peer. */
-  private readonly distrusted = new Map<ReplicaId, string>();
+  private readonly certificateErrors = new Map<ReplicaId, string>();
 
   /** `messageBytesMax` is the maximum message size. `hello` is called for every dial. */
   constructor(
@@ -32,7 +32,7 @@ export class GrpcPeerTransport implements PeerTransport {
      * Called when a peer's certificate fails verification. It is called again only if the reason changes or a connection has succeeded
      * since.
      */
-    private readonly onDistrusted: (peer: ReplicaId, address: string, reason: string) => void = () => undefined,
+    private readonly onCertificateRejected: (peer: ReplicaId, address: string, reason: string) => void = () => undefined,
   ) {}
 
   setPeers(peers: readonly { readonly id: ReplicaId; readonly address: string }[]): void {
@@ -75,7 +75,7 @@ export class GrpcPeerTransport implements PeerTransport {
 
   /** Resets the backoff for a peer that has just dialed this replica, because it is evidently up. */
   peerDialled(from: ReplicaId): void {
-    this.peers.get(from)?.connections.control.revive();
+    this.peers.get(from)?.connections.control.resetBackoff();
   }
 
   close(): void {
@@ -95,7 +95,7 @@ export class GrpcPeerTransport implements PeerTransport {
    * an election may be urgent.
    */
   private connect(id: ReplicaId, address: string): Peer {
-    const open = (channel: PeerChannel, onUp: (standing: PeerStanding) => void, mayDial: () => boolean): PeerConnection =>
+    const open = (channel: PeerChannel, onUp: (standing: PeerStatus) => void, mayDial: () => boolean): PeerConnection =>
       new PeerConnection(
         address,
         channel,
@@ -107,14 +107,14 @@ export class GrpcPeerTransport implements PeerTransport {
         {
           onUp: (standing) => {
             this.metrics.peerConnections.inc(labels[channel]);
-            this.distrusted.delete(id);
+            this.certificateErrors.delete(id);
             onUp(standing);
             this.events.onPeerConnected(id, channel, standing);
           },
           onDown: (wasUp, counted, distrust) => {
-            if (distrust !== null && this.distrusted.get(id) !== distrust) {
-              this.distrusted.set(id, distrust);
-              this.onDistrusted(id, address, distrust);
+            if (distrust !== null && this.certificateErrors.get(id) !== distrust) {
+              this.certificateErrors.set(id, distrust);
+              this.onCertificateRejected(id, address, distrust);
             }
             if (wasUp) this.metrics.peerConnections.dec(labels[channel]);
             this.metrics.peerResetsTotal.add(channel);
@@ -123,7 +123,7 @@ export class GrpcPeerTransport implements PeerTransport {
         },
         mayDial,
       );
-    const dialOthers = (standing: PeerStanding): void => {
+    const dialOthers = (standing: PeerStatus): void => {
       this.onReached(id);
       if (standing !== 'counts') return;
       append.redial();

@@ -130,8 +130,8 @@ describe('peers', () => {
     function judging(id: number, process = ''): Shell {
       const made = new Shell(id, 'grove', null, settings, `i${id}`, process);
       open.push(made);
-      const processes = new PeerProcesses({ transport: made.transport, hasForgotten: () => false });
-      made.engine.onPeerHello = (from, dialler, judged) => processes.judge(from, dialler, judged);
+      const processes = new PeerProcesses({ transport: made.transport, isRolledBack: () => false });
+      made.engine.onPeerHello = (from, dialler, judged) => processes.verify(from, dialler, judged);
       return made;
     }
     const speaksTo = async (from: Shell, to: Shell, port?: number): Promise<void> => {

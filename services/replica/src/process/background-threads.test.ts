@@ -23,7 +23,7 @@ onLinux('RocksDB flushes behind the event loop, which stays as it was, and compa
   });
   const mine = getPriority();
   const threads = new BackgroundThreads();
-  threads.look();
+  threads.poll();
   // Fill five write buffers with incompressible data, to trigger flushes and a compaction.
   let state = 1;
   const value = new Uint32Array(256 * 1024).map(() => (state = (Math.imul(state, 1664525) + 1013904223) >>> 0));
@@ -38,7 +38,7 @@ onLinux('RocksDB flushes behind the event loop, which stays as it was, and compa
   await new Promise<void>((resolve, reject) => {
     store.close((error) => (error === null ? resolve() : reject(error)));
   });
-  threads.look();
+  threads.poll();
   const nice = niceOfThreads();
   expect([...nice.keys()].filter((name) => name.startsWith('rocksdb:')).sort()).toEqual(
     expect.arrayContaining([expect.stringMatching(/^rocksdb:high/), expect.stringMatching(/^rocksdb:low/)]),

@@ -14,7 +14,7 @@ const NICE = 5;
 const COMPACTION = 'rocksdb:low';
 const COMPACTION_NICE = 10;
 
-const LOOK_INTERVAL_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 
 /**
  * Lowers the priority of RocksDB's threads, which could otherwise delay the event loop by up to 40 ms if all cores are busy (DESIGN.md,
@@ -25,15 +25,15 @@ export class BackgroundThreads {
 
   /** Checks for new threads now and then every second. */
   watch(): void {
-    this.look();
-    setInterval(() => this.look(), LOOK_INTERVAL_MS).unref();
+    this.poll();
+    setInterval(() => this.poll(), POLL_INTERVAL_MS).unref();
   }
 
-  look(): void {
+  poll(): void {
     const there = new Set<string>();
     for (const task of this.tasks()) {
       there.add(task);
-      if (!this.known.has(task)) giveWay(task);
+      if (!this.known.has(task)) lowerPriority(task);
     }
     this.known = there;
   }
@@ -48,7 +48,7 @@ export class BackgroundThreads {
   }
 }
 
-function giveWay(task: string): void {
+function lowerPriority(task: string): void {
   try {
     const name = readFileSync(`${TASKS}/${task}/comm`, 'utf8');
     if (!name.startsWith(BACKGROUND)) return;

@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import { certificatesIn } from '../configuration/pem';
+import { parseCertificates } from '../configuration/pem';
 import type { Tls } from '../configuration/tls';
 
 const dayMs = 86_400_000;
@@ -12,12 +12,12 @@ const NEVER_MS = 8.64e15;
  * Returns the earliest expiry time in the certificate chain. This includes the issuing CA if it is in the CA bundle, as it is for peer
  * certificates. If several CA certificates match, the one that expires last counts.
  */
-export function endOfChain({ cert, ca }: Tls): number {
-  const chain = certificatesIn(cert);
+export function chainExpiryMs({ cert, ca }: Tls): number {
+  const chain = parseCertificates(cert);
   const top = chain[chain.length - 1];
-  const authorities = ca === null || top === undefined ? [] : certificatesIn(ca).filter((each) => hasSigned(each, top));
-  const ends = chain.map(endOf);
-  if (authorities.length > 0) ends.push(Math.max(...authorities.map(endOf)));
+  const authorities = ca === null || top === undefined ? [] : parseCertificates(ca).filter((each) => hasSigned(each, top));
+  const ends = chain.map(expiryMs);
+  if (authorities.length > 0) ends.push(Math.max(...authorities.map(expiryMs)));
   return Math.min(...ends);
 }
 
@@ -30,7 +30,7 @@ function hasSigned(authority: X509Certificate, certificate: X509Certificate): bo
   }
 }
 
-function endOf({ validTo }: X509Certificate): number {
+function expiryMs({ validTo }: X509Certificate): number {
   const ms = Date.parse(validTo);
   return Number.isNaN(ms) ? NEVER_MS : ms;
 }
@@ -45,19 +45,19 @@ export function timeText(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 19)}Z`;
 }
 
-export function isEnding(endMs: number, nowMs: number): boolean {
+export function expiresSoon(endMs: number, nowMs: number): boolean {
   return endMs - nowMs < warningMs;
 }
 
 /** Formats a certificate's expiry for `/readyz?verbose`. */
-export function termText(endMs: number, nowMs: number): string {
-  if (endMs <= nowMs) return `warning: expired at ${timeText(endMs)} (${span(nowMs - endMs)} ago), new connections fail`;
-  const valid = `ok: valid until ${timeText(endMs)} (${span(endMs - nowMs)})`;
-  return isEnding(endMs, nowMs) ? `${valid}, warning: expires in less than 21 days` : valid;
+export function formatExpiry(endMs: number, nowMs: number): string {
+  if (endMs <= nowMs) return `warning: expired at ${timeText(endMs)} (${formatDuration(nowMs - endMs)} ago), new connections fail`;
+  const valid = `ok: valid until ${timeText(endMs)} (${formatDuration(endMs - nowMs)})`;
+  return expiresSoon(endMs, nowMs) ? `${valid}, warning: expires in less than 21 days` : valid;
 }
 
 /** Formats a duration in whole days, hours or minutes. */
-function span(ms: number): string {
+function formatDuration(ms: number): string {
   const [unit, unitMs] = ms >= dayMs ? ['day', dayMs] : ms >= 3_600_000 ? ['hour', 3_600_000] : ['minute', 60_000];
   const count = Math.floor(ms / unitMs);
   return `${count} ${unit}${count === 1 ? '' : 's'}`;

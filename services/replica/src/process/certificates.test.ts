@@ -1,8 +1,8 @@
 import { createMetrics, declareCertificateExpiry } from '@grove/telemetry';
 import { TestAuthority } from '../testing/certificates.testkit';
 import { SilentLogger } from '../testing/silent-logger.testkit';
-import { endOfChain } from './certificate-term';
-import { Certificates } from './certificates';
+import { chainExpiryMs } from './certificate-term';
+import { CertificateManager } from './certificates';
 
 const dayMs = 86_400_000;
 const nowMs = Date.UTC(2026, 11, 23, 6);
@@ -20,16 +20,16 @@ describe('certificate expiry', () => {
     [-1.5, 'warning: expired at 2026-12-21T18:00:00Z (1 day ago), new connections fail'],
   ])('is reported with %d days left', (days, expected) => {
     const tls = clients.issue('CN=server', clients.cert, until(days));
-    const certificates = new Certificates(tls, null, new SilentLogger(), () => nowMs);
+    const certificates = new CertificateManager(tls, null, new SilentLogger(), () => nowMs);
     expect(certificates.lines()).toEqual([`[+]client certificate ${expected}`]);
   });
 
   test('is the earliest in the chain, using the newest certificate of a renewed CA', () => {
     const own = peers.issue('CN=replica', peers.cert, until(500));
-    expect(endOfChain(own)).toBe(nowMs + 100 * dayMs);
-    expect(endOfChain({ ...own, ca: clients.cert })).toBe(nowMs + 500 * dayMs);
-    expect(endOfChain({ ...own, ca: Buffer.concat([clients.cert, peers.cert, peers.again(until(900))]) })).toBe(nowMs + 500 * dayMs);
-    expect(endOfChain({ cert: Buffer.concat([own.cert, peers.cert]), key: own.key, ca: null })).toBe(nowMs + 100 * dayMs);
+    expect(chainExpiryMs(own)).toBe(nowMs + 100 * dayMs);
+    expect(chainExpiryMs({ ...own, ca: clients.cert })).toBe(nowMs + 500 * dayMs);
+    expect(chainExpiryMs({ ...own, ca: Buffer.concat([clients.cert, peers.cert, peers.reissue(until(900))]) })).toBe(nowMs + 500 * dayMs);
+    expect(chainExpiryMs({ cert: Buffer.concat([own.cert, peers.cert]), key: own.key, ca: null })).toBe(nowMs + 100 * dayMs);
   });
 
   test('has one metric series per configured certificate', async () => {
@@ -38,7 +38,7 @@ describe('certificate expiry', () => {
       [null, ['peer']],
       [clients.issue('CN=server', clients.cert, until(40)), ['client', 'peer']],
     ] as const) {
-      const certificates = new Certificates(client, peer, new SilentLogger());
+      const certificates = new CertificateManager(client, peer, new SilentLogger());
       const metrics = createMetrics(() => null);
       declareCertificateExpiry(metrics.registry, () => certificates.ends());
       const text = await metrics.registry.metrics();
@@ -52,13 +52,13 @@ describe('certificate expiry', () => {
   test('is logged daily before expiry, immediately on expiry and hourly afterwards', () => {
     jest.useFakeTimers({ now: nowMs, doNotFake: ['setImmediate', 'nextTick'] });
     const logger = new SilentLogger();
-    const certificates = new Certificates(null, peers.issue('CN=replica', peers.cert, until(23.5)), logger);
+    const certificates = new CertificateManager(null, peers.issue('CN=replica', peers.cert, until(23.5)), logger);
     try {
       certificates.start();
       const hours: string[] = [];
       for (let hour = 0; hour < 24 * 25; hour += 1) {
         jest.setSystemTime(nowMs + hour * 3_600_000);
-        certificates.remind();
+        certificates.logExpiryWarnings();
         for (const { level } of logger.lines.splice(0)) hours.push(`${level} ${hour}`);
       }
       const days = Array.from({ length: 21 }, (_, day) => `warn ${24 * 2.5 + 1 + 24 * day}`);

@@ -1,22 +1,22 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { CertificateEnd, Logger } from '@grove/telemetry';
+import type { CertificateExpiry, Logger } from '@grove/telemetry';
 import type { Tls } from '../configuration/tls';
-import { isEnding, termText, timeText } from './certificate-term';
-import { RenewedTls } from './renewed-tls';
+import { expiresSoon, formatExpiry, timeText } from './certificate-term';
+import { ReloadingTls } from './renewed-tls';
 
-const lookEveryMs = 2_000;
+const pollIntervalMs = 2_000;
 /** Delay before rereading changed files, to check that they have stopped changing. */
-const restMs = 500;
+const settleMs = 500;
 const hourMs = 3_600_000;
 
 /** Reloads this replica's certificates when their files change, and logs warnings before they expire. */
-export class Certificates {
-  readonly client: RenewedTls | null;
-  readonly peer: RenewedTls | null;
-  private readonly sides: readonly RenewedTls[];
-  private readonly saidMs = new Map<RenewedTls, number>();
+export class CertificateManager {
+  readonly client: ReloadingTls | null;
+  readonly peer: ReloadingTls | null;
+  private readonly sides: readonly ReloadingTls[];
+  private readonly lastWarningMs = new Map<ReloadingTls, number>();
   private timer: NodeJS.Timeout | null = null;
-  private isLooking = false;
+  private isPolling = false;
 
   constructor(
     client: Tls | null,
@@ -24,19 +24,19 @@ export class Certificates {
     private readonly logger: Logger,
     private readonly nowMs: () => number = Date.now,
   ) {
-    this.client = client === null ? null : new RenewedTls('client', client, logger);
-    this.peer = peer === null ? null : new RenewedTls('peer', peer, logger);
+    this.client = client === null ? null : new ReloadingTls('client', client, logger);
+    this.peer = peer === null ? null : new ReloadingTls('peer', peer, logger);
     this.sides = [this.client, this.peer].filter((side) => side !== null);
   }
 
   /** Polls the files until `stop` is called. */
   start(): void {
     if (this.sides.length === 0) return;
-    this.remind();
+    this.logExpiryWarnings();
     this.timer = setInterval(() => {
-      this.remind();
-      void this.look();
-    }, lookEveryMs);
+      this.logExpiryWarnings();
+      void this.poll();
+    }, pollIntervalMs);
     this.timer.unref();
   }
 
@@ -44,42 +44,42 @@ export class Certificates {
     if (this.timer !== null) clearInterval(this.timer);
   }
 
-  ends(): CertificateEnd[] {
+  ends(): CertificateExpiry[] {
     return this.sides.map(({ side, endMs }) => ({ certificate: side, endMs }));
   }
 
   /** Returns one line per certificate for `/readyz?verbose`. */
   lines(): string[] {
-    return this.sides.map(({ side, endMs }) => `[+]${side} certificate ${termText(endMs, this.nowMs())}`);
+    return this.sides.map(({ side, endMs }) => `[+]${side} certificate ${formatExpiry(endMs, this.nowMs())}`);
   }
 
   /** Polls are sequential and never overlap, so a hung file system blocks at most one thread. */
-  private async look(): Promise<void> {
-    if (this.isLooking) return;
-    this.isLooking = true;
+  private async poll(): Promise<void> {
+    if (this.isPolling) return;
+    this.isPolling = true;
     for (const side of this.sides) {
-      while (await side.look(this.nowMs())) await pause(restMs, undefined, { ref: false });
+      while (await side.poll(this.nowMs())) await pause(settleMs, undefined, { ref: false });
     }
-    this.isLooking = false;
+    this.isPolling = false;
   }
 
   /** Logs expiry warnings: daily during the last 21 days, immediately on expiry, and hourly after that. */
-  remind(): void {
-    for (const side of this.sides) this.remindOf(side);
+  logExpiryWarnings(): void {
+    for (const side of this.sides) this.logExpiryWarning(side);
   }
 
-  private remindOf(side: RenewedTls): void {
+  private logExpiryWarning(side: ReloadingTls): void {
     const nowMs = this.nowMs();
     const { endMs } = side;
-    if (!isEnding(endMs, nowMs)) {
-      this.saidMs.delete(side);
+    if (!expiresSoon(endMs, nowMs)) {
+      this.lastWarningMs.delete(side);
       return;
     }
-    const saidMs = this.saidMs.get(side) ?? -Infinity;
+    const lastWarningMs = this.lastWarningMs.get(side) ?? -Infinity;
     const isOver = endMs <= nowMs;
-    const isDue = isOver ? saidMs < endMs || nowMs - saidMs >= hourMs : nowMs - saidMs >= 24 * hourMs;
+    const isDue = isOver ? lastWarningMs < endMs || nowMs - lastWarningMs >= hourMs : nowMs - lastWarningMs >= 24 * hourMs;
     if (!isDue) return;
-    this.saidMs.set(side, nowMs);
+    this.lastWarningMs.set(side, nowMs);
     const fields = { validUntil: timeText(endMs), setting: `--${side.side}-tls-cert` };
     if (isOver) this.logger.log('error', `the ${side.side} certificate has expired: ${consequence[side.side]}`, fields);
     else

@@ -1,4 +1,4 @@
-import { GarbageWatch, watchGarbage } from './garbage';
+import { BufferGcTrigger, startBufferGcTrigger } from './garbage';
 
 const MIB = 1024 * 1024;
 
@@ -7,7 +7,7 @@ test('buffer growth triggers a minor collection first, and live buffers trigger 
   let young = 0;
   let old = 0;
   let used = 0;
-  const watch = new GarbageWatch(
+  const watch = new BufferGcTrigger(
     100,
     (options) => {
       collected.push(options?.type ?? 'major');
@@ -19,7 +19,7 @@ test('buffer growth triggers a minor collection first, and live buffers trigger 
   watch.stop();
   const look = (): string => {
     collected.length = 0;
-    watch.look();
+    watch.poll();
     return collected.join();
   };
   young = 100;
@@ -39,7 +39,7 @@ test('buffer growth triggers a minor collection first, and live buffers trigger 
 });
 
 test('this V8 version supports forced collections', async () => {
-  const watch = watchGarbage();
+  const watch = startBufferGcTrigger();
   const before = process.memoryUsage().arrayBuffers;
   // Allocate in a separate function, so that no reference survives.
   const makeGarbage = (): number => new Uint8Array(128 * MIB).length;
@@ -47,7 +47,7 @@ test('this V8 version supports forced collections', async () => {
     makeGarbage();
     await new Promise((resolve) => setTimeout(resolve, 1));
   }
-  watch.look();
+  watch.poll();
   watch.stop();
   // V8 frees buffers on a background thread, so the counter drops later.
   const leftBytes = (): number => process.memoryUsage().arrayBuffers - before;

@@ -3,7 +3,7 @@ import { runInNewContext } from 'node:vm';
 import { processMemoryBytes } from '../configuration/memory-share';
 
 const MIB = 1024 * 1024;
-const LOOK_EVERY_MS = 200;
+const POLL_INTERVAL_MS = 200;
 /** Buffer memory growth that triggers a collection: this fraction of process memory, clamped to the bounds below. */
 const GROWTH_SHARE = 1 / 16;
 const GROWTH_BYTES_MIN = 24 * MIB;
@@ -16,7 +16,7 @@ type Collect = (options?: { readonly type: 'minor' }) => void;
  * V8 lets its heap grow severalfold between major collections (`v8-settings.ts`), and buffers account for most of that growth. Without this
  * class, loading 1.2 GiB of data at startup took 2.3 GiB. The cost is one collection of a small heap per growth step.
  */
-export class GarbageWatch {
+export class BufferGcTrigger {
   private leastBytes = 0;
   private readonly timer: NodeJS.Timeout;
 
@@ -25,14 +25,14 @@ export class GarbageWatch {
     private readonly collect: Collect,
     private readonly bufferBytes: () => number = () => process.memoryUsage().arrayBuffers,
   ) {
-    this.timer = setInterval(() => this.look(), LOOK_EVERY_MS).unref();
+    this.timer = setInterval(() => this.poll(), POLL_INTERVAL_MS).unref();
   }
 
   stop(): void {
     clearInterval(this.timer);
   }
 
-  look(): void {
+  poll(): void {
     if (!this.hasGrown()) return;
     // Try a minor collection first, because most buffers (messages and disk reads) are short-lived.
     this.collect({ type: 'minor' });
@@ -57,9 +57,9 @@ export class GarbageWatch {
   }
 }
 
-export function watchGarbage(): GarbageWatch {
+export function startBufferGcTrigger(): BufferGcTrigger {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as Collect;
   setFlagsFromString('--no-expose-gc');
-  return new GarbageWatch(Math.min(GROWTH_BYTES_MAX, Math.max(GROWTH_BYTES_MIN, processMemoryBytes() * GROWTH_SHARE)), collect);
+  return new BufferGcTrigger(Math.min(GROWTH_BYTES_MAX, Math.max(GROWTH_BYTES_MIN, processMemoryBytes() * GROWTH_SHARE)), collect);
 }

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { Socket } from 'node:net';
-import { GarbageWatch } from './garbage';
+import { BufferGcTrigger } from './garbage';
 import { OpenFiles } from './open-files';
 
 test('client connections leave file descriptors for peers and storage', async () => {
@@ -16,9 +16,9 @@ test('client connections leave file descriptors for peers and storage', async ()
 });
 
 test('the buffer memory check tolerates EMFILE', () => {
-  const watch = new GarbageWatch(1, jest.fn(), () => {
+  const watch = new BufferGcTrigger(1, jest.fn(), () => {
     throw new Error('EMFILE');
   });
   watch.stop();
-  expect(() => watch.look()).not.toThrow();
+  expect(() => watch.poll()).not.toThrow();
 });

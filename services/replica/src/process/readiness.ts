@@ -16,7 +16,7 @@ export interface ReadinessCheck {
 
 /** Returns all readiness checks. The first failure is reported as the reason for not being ready. */
 export function readinessChecks({ ready, diskWaitingMs, diverged, removed, leader, limitation }: EngineStatus): readonly ReadinessCheck[] {
-  const unless = (isWell: boolean, problem: string): string | null => (isWell ? null : problem);
+  const unless = (passes: boolean, problem: string): string | null => (passes ? null : problem);
   return [
     { name: 'disk', problem: unless(diskWaitingMs < diskHangsMs, 'the disk is not responding'), limitation },
     { name: 'state', problem: unless(ready || !diverged, "rebuilding: the state differed from the majority's") },

@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readTls } from '../configuration/tls';
-import { filesOf, TestAuthority } from '../testing/certificates.testkit';
+import { writeTempFiles, TestAuthority } from '../testing/certificates.testkit';
 import { SilentLogger } from '../testing/silent-logger.testkit';
-import { RenewedTls } from './renewed-tls';
+import { ReloadingTls } from './renewed-tls';
 
 const authority = new TestAuthority('CN=One');
 const next = new TestAuthority('CN=Two');
@@ -22,19 +22,19 @@ describe('certificate reloading', () => {
   });
 
   function begin() {
-    const files = filesOf({ cert: old.cert, key: old.key, ca: old.ca });
+    const files = writeTempFiles({ cert: old.cert, key: old.key, ca: old.ca });
     folders.push(files);
     const paths = { cert: files.file('cert'), key: files.file('key'), ca: files.file('ca') };
     const read = readTls('peer-tls', paths);
     if (read === null) throw new Error('nothing was read');
     const logger = new SilentLogger();
-    const tls = new RenewedTls('peer', read, logger);
+    const tls = new ReloadingTls('peer', read, logger);
     const write = (what: Partial<Record<keyof typeof paths, Buffer | string>>): void => {
       for (const [name, content] of Object.entries(what)) writeFileSync(paths[name as keyof typeof paths], content);
     };
     /** Polls until the files are stable. */
     const settle = async (nowMs = Date.now()): Promise<void> => {
-      while (await tls.look(nowMs));
+      while (await tls.poll(nowMs));
     };
     return { paths, logger, tls, write, settle };
   }
@@ -44,9 +44,9 @@ describe('certificate reloading', () => {
     await settle();
     expect(logger.lines).toEqual([]);
     write(young);
-    expect(await tls.look(Date.now())).toBe(true);
+    expect(await tls.poll(Date.now())).toBe(true);
     expect(tls.cert).toEqual(old.cert);
-    expect(await tls.look(Date.now())).toBe(false);
+    expect(await tls.poll(Date.now())).toBe(false);
     expect([tls.cert, tls.key, tls.endMs]).toEqual([young.cert, young.key, inDays(90).getTime()]);
     await settle();
     expect(logger.lines).toEqual([
@@ -62,13 +62,13 @@ describe('certificate reloading', () => {
     const { tls, write, settle, logger } = begin();
     const after = next.issue('CN=after');
     write({ cert: after.cert.subarray(0, 200) });
-    await tls.look(Date.now());
+    await tls.poll(Date.now());
     write({ cert: after.cert });
-    await tls.look(Date.now());
+    await tls.poll(Date.now());
     write({ key: after.key });
-    await tls.look(Date.now());
+    await tls.poll(Date.now());
     write({ ca: Buffer.concat([authority.cert, next.cert]) });
-    expect([await tls.look(Date.now()), tls.cert]).toEqual([true, old.cert]);
+    expect([await tls.poll(Date.now()), tls.cert]).toEqual([true, old.cert]);
     await settle();
     expect([tls.cert, tls.key, tls.ca?.length]).toEqual([after.cert, after.key, authority.cert.length + next.cert.length]);
     expect(logger.lines).toHaveLength(1);
@@ -134,7 +134,7 @@ describe('certificate reloading', () => {
   });
 
   test('follows a Kubernetes-style symlink swap', async () => {
-    const home = filesOf({});
+    const home = writeTempFiles({});
     folders.push(home);
     const folder = home.file('' as never);
     const volume = (name: string, tls: typeof old): void => {
@@ -147,10 +147,10 @@ describe('certificate reloading', () => {
     for (const each of ['cert', 'key', 'ca']) symlinkSync(join('..data', each), join(folder, each));
     const read = readTls('client-tls', { cert: join(folder, 'cert'), key: join(folder, 'key'), ca: join(folder, 'ca') });
     if (read === null) throw new Error('nothing was read');
-    const tls = new RenewedTls('client', read, new SilentLogger());
+    const tls = new ReloadingTls('client', read, new SilentLogger());
     volume('..2', young);
     rmSync(join(folder, '..1'), { recursive: true });
-    while (await tls.look(Date.now()));
+    while (await tls.poll(Date.now()));
     expect(tls.cert).toEqual(young.cert);
   });
 

@@ -1,13 +1,13 @@
 import { readFile, stat } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from '@grove/telemetry';
-import { ConfigurationMistake } from '../configuration/configuration-mistake';
-import { certificatesIn, isCutOff, pemOf } from '../configuration/pem';
-import { fittingTls, unreadable, type Tls, type TlsOrigin } from '../configuration/tls';
-import { endOfChain, timeText, whyNotValid } from './certificate-term';
+import { ConfigurationError } from '../configuration/configuration-mistake';
+import { parseCertificates, isTruncated, normalizePem } from '../configuration/pem';
+import { validateTls, unreadableFileError, type Tls, type TlsOrigin } from '../configuration/tls';
+import { chainExpiryMs, timeText, whyNotValid } from './certificate-term';
 
 /** Interval for validating rejected files again, because a certificate may become valid over time. Validation takes about 10 ms. */
-const judgeAgainMs = 60_000;
+const revalidateMs = 60_000;
 
 /** The contents of the three files at one poll. */
 interface Contents {
@@ -21,13 +21,13 @@ interface Contents {
  * Files are compared by content, because Kubernetes swaps a symlink and other tools write one file at a time. A change takes effect after
  * two polls see the same content and validation succeeds. Until then, the old certificates stay in use.
  */
-export class RenewedTls implements Tls {
+export class ReloadingTls implements Tls {
   /** The earliest expiry time in the certificate chain. */
   endMs: number;
   /** The changed content or read error from the last poll, or null if the files match the certificates in use. */
-  private changed: Contents | ConfigurationMistake | null = null;
+  private changed: Contents | ConfigurationError | null = null;
   /** The last logged rejection reason, to avoid repeating it. */
-  private complaint = '';
+  private lastRejection = '';
   /** When `changed` was last rejected. */
   private refusedMs = -Infinity;
 
@@ -36,7 +36,7 @@ export class RenewedTls implements Tls {
     private current: Tls,
     private readonly logger: Logger,
   ) {
-    this.endMs = endOfChain(current);
+    this.endMs = chainExpiryMs(current);
   }
 
   get cert(): Buffer {
@@ -52,73 +52,73 @@ export class RenewedTls implements Tls {
   }
 
   /** Polls the files. Returns true if they have just changed and should be polled again soon. */
-  async look(nowMs: number): Promise<boolean> {
+  async poll(nowMs: number): Promise<boolean> {
     const { origin } = this.current;
     if (origin === undefined) return false;
     const found = await contentsOf(origin);
     const { cert, key, ca } = this.current;
     if (found === null || isDeepStrictEqual(found, { cert, key, ca })) {
       this.changed = null;
-      this.complaint = '';
+      this.lastRejection = '';
       return false;
     }
-    const isAtRest = isDeepStrictEqual(found, this.changed);
+    const isStable = isDeepStrictEqual(found, this.changed);
     this.changed = found;
-    if (!isAtRest) this.refusedMs = -Infinity;
-    else if (nowMs - this.refusedMs >= judgeAgainMs) this.takeOver(origin, found, nowMs);
-    return !isAtRest;
+    if (!isStable) this.refusedMs = -Infinity;
+    else if (nowMs - this.refusedMs >= revalidateMs) this.tryReload(origin, found, nowMs);
+    return !isStable;
   }
 
-  private takeOver(origin: TlsOrigin, found: Contents | ConfigurationMistake, nowMs: number): void {
+  private tryReload(origin: TlsOrigin, found: Contents | ConfigurationError, nowMs: number): void {
     try {
-      if (found instanceof ConfigurationMistake) throw found;
-      const renewed = this.accepted(origin, found, nowMs);
+      if (found instanceof ConfigurationError) throw found;
+      const renewed = this.validate(origin, found, nowMs);
       const changed = (['cert', 'key', 'ca'] as const).filter((each) => !isDeepStrictEqual(found[each], this.current[each]));
-      this.endMs = endOfChain(renewed);
+      this.endMs = chainExpiryMs(renewed);
       this.current = renewed;
       this.changed = null;
-      this.complaint = '';
+      this.lastRejection = '';
       const flags = changed.map((each) => `--${origin.name}-${each}`).join(', ');
       this.logger.log('info', `reloaded the ${this.side} certificates`, { changed: flags, validUntil: timeText(this.endMs) });
     } catch (error) {
       this.refusedMs = nowMs;
       // Do not log OpenSSL's message, which could quote the file's content.
-      const complaint = error instanceof ConfigurationMistake ? error.message : `--${origin.name}-cert: the files are invalid.`;
-      if (complaint === this.complaint) return;
-      this.complaint = complaint;
-      this.logger.log('warn', `failed to reload the ${this.side} certificates; keeping the previous ones`, { reason: complaint });
+      const lastRejection = error instanceof ConfigurationError ? error.message : `--${origin.name}-cert: the files are invalid.`;
+      if (lastRejection === this.lastRejection) return;
+      this.lastRejection = lastRejection;
+      this.logger.log('warn', `failed to reload the ${this.side} certificates; keeping the previous ones`, { reason: lastRejection });
     }
   }
 
   /** Validates new files more strictly than at startup, because they would replace working certificates. */
-  private accepted(origin: TlsOrigin, { cert, key, ca }: Contents, nowMs: number): Tls {
+  private validate(origin: TlsOrigin, { cert, key, ca }: Contents, nowMs: number): Tls {
     const { name, files } = origin;
     for (const [flag, pem] of Object.entries({ cert, key, ca })) {
-      if (pem !== null && isCutOff(pem)) {
-        throw new ConfigurationMistake(
+      if (pem !== null && isTruncated(pem)) {
+        throw new ConfigurationError(
           `--${name}-${flag}: '${files[flag as keyof Contents]}' is truncated: it ends inside a PEM block.`,
         );
       }
     }
-    const renewed = fittingTls(origin, cert, key, ca);
-    const [own] = certificatesIn(cert);
+    const renewed = validateTls(origin, cert, key, ca);
+    const [own] = parseCertificates(cert);
     const why = own === undefined || cert.equals(this.current.cert) ? null : whyNotValid(own, nowMs);
-    if (why !== null) throw new ConfigurationMistake(`--${name}-cert: the certificate in '${files.cert}' ${why}.`);
+    if (why !== null) throw new ConfigurationError(`--${name}-cert: the certificate in '${files.cert}' ${why}.`);
     return renewed;
   }
 }
 
 /** Reads the files. Returns null if one is not a regular file, such as a pipe from `<(command)` that can be read only once. */
-async function contentsOf({ name, files }: TlsOrigin): Promise<Contents | ConfigurationMistake | null> {
+async function contentsOf({ name, files }: TlsOrigin): Promise<Contents | ConfigurationError | null> {
   const contents: { cert: Buffer; key: Buffer; ca: Buffer | null } = { cert: Buffer.alloc(0), key: Buffer.alloc(0), ca: null };
   for (const each of ['cert', 'key', 'ca'] as const) {
     const file = files[each];
     if (file === '') continue;
     try {
       if (!(await stat(file)).isFile()) return null;
-      contents[each] = pemOf(await readFile(file));
+      contents[each] = normalizePem(await readFile(file));
     } catch (error) {
-      return unreadable(`--${name}-${each}`, file, error);
+      return unreadableFileError(`--${name}-${each}`, file, error);
     }
   }
   return contents;

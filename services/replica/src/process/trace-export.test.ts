@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { SlowRequest } from '@grove/engine';
-import { TraceExport } from './trace-export';
+import { TraceExporter } from './trace-export';
 
 const request: SlowRequest = {
   operation: 'setData',
@@ -38,7 +38,7 @@ test('a slow request is exported as a trace with one span per phase', async () =
   const failures: string[] = [];
   const [path, body] = await new Promise<[string, string]>((resolve) => {
     void listen(200, (...told) => resolve(told)).then((endpoint) => {
-      const traces = new TraceExport(endpoint, { cluster: 'c', replica: 2, version: '1.0.0' }, (reason) => failures.push(reason));
+      const traces = new TraceExporter(endpoint, { cluster: 'c', replica: 2, version: '1.0.0' }, (reason) => failures.push(reason));
       traces.add(request, 1_700_000_000_000);
     });
   });
@@ -59,7 +59,7 @@ test('a failing collector is reported once', async () => {
   const failures: string[] = [];
   let asked = 0;
   const endpoint = await listen(503, () => (asked += 1));
-  const traces = new TraceExport(endpoint, { cluster: 'c', replica: 2, version: '1.0.0' }, (reason) => failures.push(reason));
+  const traces = new TraceExporter(endpoint, { cluster: 'c', replica: 2, version: '1.0.0' }, (reason) => failures.push(reason));
   for (let round = 1; round <= 2; round++) {
     traces.add(request, 0);
     while (asked < round) await new Promise((resolve) => setTimeout(resolve, 20));

@@ -33,7 +33,7 @@ const INTERNAL = 1;
 const SERVER = 2;
 
 /** Exports slow requests as traces, using OTLP over HTTP with JSON. Each request is a span with one child span per phase. */
-export class TraceExport {
+export class TraceExporter {
   private waiting: Span[][] = [];
   private timer: NodeJS.Timeout | null = null;
   private hasFailed = false;

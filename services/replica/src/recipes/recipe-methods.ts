@@ -1,5 +1,5 @@
 import type { Clock, EngineApi } from '@grove/engine';
-import { Holding } from '@grove/holding';
+import { RecipeService } from '@grove/holding';
 import type { Metrics } from '@grove/telemetry';
 import { ErrorCode, decodeFollowHoldersRequest, decodeHoldRequest, encodeHoldResponse } from '@grove/wire';
 import { callFailure, retryAfterMs } from '../grpc/call-failure';
@@ -9,12 +9,12 @@ import { StreamLimit } from '../grpc/stream-limit';
 
 /** Returns the methods of grove.v1.RecipeService, keyed by name. */
 export function recipeMethods(engine: EngineApi, streamsMax: number, clock: Clock, metrics: Metrics): Readonly<Record<string, Method>> {
-  const holding = new Holding({ engine, clock });
+  const holding = new RecipeService({ engine, clock });
   return { Hold: holdMethod(holding, metrics), FollowHolders: followMethod(holding, new StreamLimit(streamsMax), metrics) };
 }
 
 /** Implements Hold. Its latency is not recorded, because it includes waiting for other holders. */
-function holdMethod(holding: Holding, metrics: Metrics): Method {
+function holdMethod(holding: RecipeService, metrics: Metrics): Method {
   return singleRequest((bytes, call) => {
     const request = decodeHoldRequest(bytes);
     if (request === null) {
@@ -31,18 +31,18 @@ function holdMethod(holding: Holding, metrics: Metrics): Method {
       call.write(encodeHoldResponse(result.value));
       call.end();
     });
-    return { onGone: () => held.cancel() };
+    return { onClose: () => held.cancel() };
   });
 }
 
-function followMethod(holding: Holding, limit: StreamLimit, metrics: Metrics): Method {
+function followMethod(holding: RecipeService, limit: StreamLimit, metrics: Metrics): Method {
   return singleRequest((bytes, call) => {
     const request = decodeFollowHoldersRequest(bytes);
     if (request === null) {
       fail(call, metrics, 'FollowHolders', ErrorCode.MARSHALLINGERROR, 'malformed FollowHolders request');
       return null;
     }
-    if (!limit.enter()) {
+    if (!limit.tryAcquire()) {
       fail(call, metrics, 'FollowHolders', ErrorCode.THROTTLEDOP, 'too many streams on this replica', request.path);
       return null;
     }
@@ -51,8 +51,8 @@ function followMethod(holding: Holding, limit: StreamLimit, metrics: Metrics): M
       holding.follow(request, { caller: call.caller, credentials: request.credentials }, sink),
     );
     return {
-      onGone: () => {
-        limit.leave();
+      onClose: () => {
+        limit.release();
         stream.onGone();
       },
     };

@@ -1,17 +1,17 @@
 import { chownSync, existsSync, lchownSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { syncFolder } from '../disk/sync-folder';
+import { syncDirectory } from '../disk/sync-folder';
 
 /**
  * The stores in a data directory. The tail marker (`witness`) is moved out last and moved in first, because its presence prevents a replica
  * from bootstrapping a new cluster after an interrupted move.
  */
-const PARTS = ['log', 'snapshots', 'journal', 'witness'] as const;
+const STORE_NAMES = ['log', 'snapshots', 'journal', 'witness'] as const;
 
 /** Lists the stores in a data directory, including those set aside as corrupted, with the tail marker last. */
-export function partsOf(folder: string): readonly string[] {
+export function listStores(folder: string): readonly string[] {
   if (!existsSync(folder)) return [];
-  const names = readdirSync(folder).filter((name) => PARTS.some((part) => name === part || name.startsWith(`${part}.`)));
+  const names = readdirSync(folder).filter((name) => STORE_NAMES.some((part) => name === part || name.startsWith(`${part}.`)));
   return names.sort((a, b) => Number(a === 'witness') - Number(b === 'witness'));
 }
 
@@ -19,7 +19,7 @@ export function partsOf(folder: string): readonly string[] {
  * A staging directory for recovered data, whose content replaces the current stores once it is complete. It is inside the data directory,
  * because that may be a mount point whose parent is not writable.
  */
-export class NewVolume {
+export class StagingDirectory {
   readonly folder: string;
 
   constructor(private readonly dataDir: string) {
@@ -33,22 +33,22 @@ export class NewVolume {
   }
 
   /** Moves the staged stores into place. Returns the directory that now holds the previous stores, or null if there were none. */
-  async takePlace(): Promise<string | null> {
+  async install(): Promise<string | null> {
     const { dataDir, folder } = this;
     const { uid, gid } = statSync(dataDir);
     // If running as root, give the files to the data directory's owner so that the replica can open them.
     if (process.getuid?.() === 0) chownAll(folder, uid, gid);
-    const before = partsOf(dataDir);
+    const before = listStores(dataDir);
     const kept = join(dataDir, `before-recovery-${new Date().toISOString().replaceAll(/[:.]/g, '-')}`);
     if (before.length > 0) {
       mkdirSync(kept, { mode: 0o700 });
       if (process.getuid?.() === 0) chownSync(kept, uid, gid);
     }
     for (const name of before) renameSync(join(dataDir, name), join(kept, name));
-    for (const name of [...partsOf(folder)].reverse()) renameSync(join(folder, name), join(dataDir, name));
+    for (const name of [...listStores(folder)].reverse()) renameSync(join(folder, name), join(dataDir, name));
     this.discard();
     await new Promise<void>((done, fail) => {
-      syncFolder(dataDir, (error) => {
+      syncDirectory(dataDir, (error) => {
         if (error === null) done();
         else fail(error);
       });

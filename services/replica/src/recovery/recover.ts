@@ -2,31 +2,31 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { openBackup } from '@grove/backup';
-import { beginRecoveredCluster, readVolume, savedStateLoader } from '@grove/engine';
-import type { EnginePorts, PeerTransport, RescuedState, RescuedVolume } from '@grove/engine';
+import { beginRecoveredCluster, readDataDir, savedStateLoader } from '@grove/engine';
+import type { EnginePorts, PeerTransport, RescuedState, RescuedDataDir } from '@grove/engine';
 import { votersOf } from '@grove/raft';
 import type { Configuration } from '../configuration/configuration';
 import { openStores, type OpenOptions } from '../disk/stores';
 import { identify } from '../peers/identify';
 import { SystemClock } from '../process/clock';
 import { SystemRandom } from '../process/random';
-import { NewVolume, partsOf } from './new-volume';
-import { rescueHost } from './rescue-host';
+import { StagingDirectory, listStores } from './new-volume';
+import { recoveryHost } from './rescue-host';
 
 export interface RecoveryOutput {
   /** Prints a line of the result. */
   out(line: string): void;
   /** Prints a warning or a progress message. */
-  say(line: string): void;
+  progress(line: string): void;
 }
 
 interface Source extends RescuedState {
   /** The ID of the replica that owns the data, or 0 if there is none. */
   readonly replica: number;
-  readonly described: readonly string[];
+  readonly summary: readonly string[];
 }
 
-const nobody: PeerTransport = {
+const offlineTransport: PeerTransport = {
   setPeers: () => undefined,
   send: () => undefined,
   redial: () => undefined,
@@ -45,30 +45,30 @@ export async function recoverCluster(
   const source = resolve(from ?? configuration.dataDir);
   const isInPlace = source === target;
   if (!existsSync(source)) throw new Error(`${source} does not exist`);
-  const isTargetUsed = partsOf(target).length > 0;
-  await expectNobody(configuration, isForced, output);
+  const isTargetUsed = listStores(target).length > 0;
+  await assertNoMemberRunning(configuration, isForced, output);
   // Open the target once, to verify that no running replica holds its lock.
-  if (!isInPlace && isTargetUsed) await inFolder<boolean>(target, output, (_ports, done) => done(null, true));
+  if (!isInPlace && isTargetUsed) await withStores<boolean>(target, output, (_ports, done) => done(null, true));
 
   const state = statSync(source).isDirectory()
-    ? await readFolder(configuration, source, output)
+    ? await readDataDirectory(configuration, source, output)
     : await readBackup(configuration, source, output);
   if (isInPlace && state.replica !== 0 && state.replica !== configuration.engine.replica) {
     throw new Error(`${source} belongs to replica ${state.replica}; recover and start it with --replica ${state.replica}`);
   }
-  for (const line of state.described) output.out(line);
+  for (const line of state.summary) output.out(line);
   const { znodeCount, sessionCount } = state.tree;
 
-  output.say('writing the recovered data …');
-  const volume = new NewVolume(target);
+  output.progress('writing the recovered data …');
+  const volume = new StagingDirectory(target);
   let zxid: number;
   try {
-    zxid = await inFolder(volume.folder, output, (ports, done) => beginRecoveredCluster(configuration.engine, ports, state, done));
+    zxid = await withStores(volume.folder, output, (ports, done) => beginRecoveredCluster(configuration.engine, ports, state, done));
   } catch (error) {
     volume.discard();
     throw error;
   }
-  const kept = await volume.takePlace();
+  const kept = await volume.install();
 
   const { replica, initialMembers } = configuration.engine;
   const others = initialMembers.filter(({ id }) => id !== replica).map(({ id, peerAddress }) => `${id} (${peerAddress})`);
@@ -83,7 +83,7 @@ export async function recoverCluster(
 }
 
 /** Throws, unless forced, if another member is running and has data. It may be part of a majority with newer data than the source. */
-async function expectNobody({ engine, peer }: Configuration, isForced: boolean, output: RecoveryOutput): Promise<void> {
+async function assertNoMemberRunning({ engine, peer }: Configuration, isForced: boolean, output: RecoveryOutput): Promise<void> {
   const { replica, clusterName, featureLevel, initialMembers } = engine;
   const hello = { replica, cluster: clusterName, featureLevel, incarnation: '', process: randomBytes(8).toString('hex'), joins: true };
   const answers = await Promise.all(
@@ -106,25 +106,25 @@ async function expectNobody({ engine, peer }: Configuration, isForced: boolean, 
       `${what}. If a majority of the members is running with its data, no recovery is needed: start this replica with an empty data directory instead. Otherwise, stop all replicas, including any that a supervisor restarted with an empty data directory, and run this command again`,
     );
   }
-  output.say(`${what}; continuing because of --force, but the old cluster's clients will not see the new cluster's data`);
+  output.progress(`${what}; continuing because of --force, but the old cluster's clients will not see the new cluster's data`);
 }
 
-async function readFolder({ engine }: Configuration, folder: string, output: RecoveryOutput): Promise<Source> {
-  if (!partsOf(folder).includes('log')) throw new Error(`${folder} contains no replica data`);
-  output.say(`reading ${folder} …`);
-  let toldMs = Date.now();
-  const rescued = await inFolder<RescuedVolume>(folder, output, (ports, done) => {
+async function readDataDirectory({ engine }: Configuration, folder: string, output: RecoveryOutput): Promise<Source> {
+  if (!listStores(folder).includes('log')) throw new Error(`${folder} contains no replica data`);
+  output.progress(`reading ${folder} …`);
+  let reportedMs = Date.now();
+  const rescued = await withStores<RescuedDataDir>(folder, output, (ports, done) => {
     const progress = (applied: number, all: number): void => {
-      if (Date.now() - toldMs < 1_000) return;
-      toldMs = Date.now();
-      output.say(`applied ${applied} of ${all} log entries`);
+      if (Date.now() - reportedMs < 1_000) return;
+      reportedMs = Date.now();
+      output.progress(`applied ${applied} of ${all} log entries`);
     };
-    readVolume(engine, ports, progress, done);
+    readDataDir(engine, ports, progress, done);
   });
   const { tree, committed, damage, config } = rescued;
   const last = tree.appliedZxid;
   const others = votersOf(config).filter((id) => id !== engine.replica);
-  const described = [
+  const summary = [
     `${folder} contains ${tree.znodeCount} znodes, up to zxid ${last}${tree.lastTimeMs === 0 ? '' : `, written at ${new Date(tree.lastTimeMs).toISOString()}`}.`,
     last > committed
       ? `Writes up to zxid ${committed} are known to be committed. Later writes are kept too, although some may never have been acknowledged.`
@@ -136,13 +136,13 @@ async function readFolder({ engine }: Configuration, folder: string, output: Rec
         ]),
     ...(damage === null ? [] : [`The log is corrupted (${damage}). All entries after the corruption are missing from the recovered data.`]),
   ];
-  return { ...rescued, described };
+  return { ...rescued, summary };
 }
 
 async function readBackup({ engine }: Configuration, file: string, output: RecoveryOutput): Promise<Source> {
   const backup = await openBackup(file);
   const { header } = backup;
-  output.say(`reading ${file} …`);
+  output.progress(`reading ${file} …`);
   const loader = savedStateLoader(engine);
   for await (const chunk of backup.chunks()) loader.add(chunk);
   const tree = loader.finish(header.zxid, header.digest);
@@ -152,7 +152,7 @@ async function readBackup({ engine }: Configuration, file: string, output: Recov
     tree,
     lineage: { clusterId, earlierClusterIds },
     term: 0,
-    described: [
+    summary: [
       `${file} contains ${tree.znodeCount} znodes of cluster ${header.cluster}, up to zxid ${header.zxid}, written at ${new Date(header.timeMs).toISOString()}.`,
       'Writes after that zxid are not in the backup.',
     ],
@@ -160,7 +160,7 @@ async function readBackup({ engine }: Configuration, file: string, output: Recov
 }
 
 /** Opens the stores in a data directory, runs `work`, and closes them. */
-async function inFolder<T>(
+async function withStores<T>(
   folder: string,
   output: RecoveryOutput,
   work: (ports: EnginePorts, done: (error: Error | null, result: T | null) => void) => void,
@@ -172,7 +172,7 @@ async function inFolder<T>(
   failure.catch(() => undefined);
   const options: OpenOptions = {
     alwaysProbe: true,
-    onSetAside: ({ movedTo, reason }) => output.say(`moved a corrupted store to ${movedTo}: ${reason}`),
+    onSetAside: ({ movedTo, reason }) => output.progress(`moved a corrupted store to ${movedTo}: ${reason}`),
   };
   const stores = await openStores(folder, failed, Infinity, options).catch((error: unknown) => {
     const reason = error instanceof Error ? error.message : String(error);
@@ -183,8 +183,8 @@ async function inFolder<T>(
       ...stores,
       clock: new SystemClock(),
       random: new SystemRandom(),
-      transport: nobody,
-      host: rescueHost(output.say, failed),
+      transport: offlineTransport,
+      host: recoveryHost(output.progress, failed),
     };
     const result = new Promise<T>((done, fail) =>
       work(ports, (error, value) => {

@@ -1,6 +1,6 @@
 import type { EngineObserver, Host } from '@grove/engine';
 
-const unmeasured: EngineObserver = {
+const noopObserver: EngineObserver = {
   reads: () => undefined,
   writesReceived: () => undefined,
   writesAnswered: () => undefined,
@@ -16,12 +16,12 @@ const unmeasured: EngineObserver = {
 };
 
 /** Returns an engine Host for offline recovery. It prints warnings and errors, and passes fatal errors to `fail`. */
-export function rescueHost(say: (line: string) => void, fail: (error: Error) => void): Host {
+export function recoveryHost(say: (line: string) => void, fail: (error: Error) => void): Host {
   return {
     fatal: (reason, error) => fail(new Error(error === null ? reason : `${reason}: ${error.message}`)),
     log: (level, message) => {
       if (level === 'warn' || level === 'error') say(message);
     },
-    observe: unmeasured,
+    observe: noopObserver,
   };
 }

@@ -6,13 +6,13 @@ import { recoverCluster } from './recover';
 
 /** Entry point of `grove-replica recover`. */
 export function runRecovery(args: readonly string[]): void {
-  const mistake = (message: string): void => {
+  const usageError = (message: string): void => {
     process.stderr.write(`grove-replica recover: ${message} (see --help)\n`);
     process.exitCode = 2;
   };
   const read = readRecoveryArguments(args);
   if (typeof read === 'string') {
-    mistake(read);
+    usageError(read);
     return;
   }
   if (read.wantsHelp) {
@@ -22,7 +22,7 @@ export function runRecovery(args: readonly string[]): void {
   const result = readConfiguration(read.settings, process.env, hostname(), version);
   if (result.type !== 'configuration') {
     if (result.type === 'text') process.stdout.write(result.text);
-    else mistake(result.message);
+    else usageError(result.message);
     return;
   }
   const output = {

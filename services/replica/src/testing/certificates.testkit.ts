@@ -100,11 +100,11 @@ export class TestAuthority {
     private readonly subject: string,
     validity: Validity = {},
   ) {
-    this.cert = this.again(validity);
+    this.cert = this.reissue(validity);
   }
 
   /** Reissues the root certificate with the same name and key. */
-  again(validity: Validity): Buffer {
+  reissue(validity: Validity): Buffer {
     return certificate(this.subject, this.keys.publicKey, { name: this.subject, key: this.keys.privateKey }, null, validity);
   }
 
@@ -125,7 +125,7 @@ export class TestAuthority {
 }
 
 /** Writes files to a temporary directory, which `remove` deletes. */
-export function filesOf<Name extends string>(contents: { readonly [Key in Name]: Buffer | string }): {
+export function writeTempFiles<Name extends string>(contents: { readonly [Key in Name]: Buffer | string }): {
   readonly file: (name: Name) => string;
   remove(): void;
 } {

@@ -10,11 +10,11 @@ import type {
   PartSink,
   PeerChannel,
   PeerIdentity,
-  PeerStanding,
+  PeerStatus,
   SessionCredentials,
   SessionResult,
   SessionStream,
-  StreamManner,
+  StreamOptions,
   UnaryCall,
   WatchCall,
   WatchSink,
@@ -36,7 +36,7 @@ export class FakeStream implements SessionStream {
   constructor(
     readonly sink: ClientSink,
     readonly caller: Caller | undefined,
-    readonly manner: StreamManner | undefined,
+    readonly options: StreamOptions | undefined,
     private readonly changed: () => void,
   ) {}
 
@@ -56,11 +56,11 @@ export class FakeEngine implements EngineApi {
   readonly incarnation = 'fake';
   readonly volumeAge = null;
   readonly lineage = null;
-  standingOf: (from: number, dialler: PeerIdentity) => PeerStanding = () => 'counts';
+  standingOf: (from: number, dialler: PeerIdentity) => PeerStatus = () => 'counts';
   readonly streams: FakeStream[] = [];
   readonly watches: { readonly call: WatchCall; readonly sink: WatchSink; cancelled: boolean }[] = [];
   readonly peerMessages: PeerMessage[] = [];
-  readonly connected: { readonly peer: number; readonly channel: PeerChannel; readonly standing: PeerStanding | undefined }[] = [];
+  readonly connected: { readonly peer: number; readonly channel: PeerChannel; readonly standing: PeerStatus | undefined }[] = [];
   readonly resets: { readonly peer: number; readonly atMs: number }[] = [];
   readonly calls: UnaryCall[] = [];
   /** The caller of each `openSession` call. */
@@ -114,14 +114,14 @@ export class FakeEngine implements EngineApi {
   }
 
   /** Operation fields for which `hasRoomFor` returns false. */
-  readonly crowdedOut = new Set<number>();
+  readonly throttledOperations = new Set<number>();
 
   hasRoomFor(operationField: number): boolean {
-    return !this.crowdedOut.has(operationField);
+    return !this.throttledOperations.has(operationField);
   }
 
-  openStream(sink: ClientSink, caller?: Caller, manner?: StreamManner): SessionStream {
-    const stream = new FakeStream(sink, caller, manner, this.changed);
+  openStream(sink: ClientSink, caller?: Caller, options?: StreamOptions): SessionStream {
+    const stream = new FakeStream(sink, caller, options, this.changed);
     this.streams.push(stream);
     this.changed();
     return stream;
@@ -195,7 +195,7 @@ export class FakeEngine implements EngineApi {
   policyZxid = 0;
 
   diagnosis: DiagnosisApi = {
-    judge: (_call, _operation, done) => done(null),
+    authorize: (_call, _operation, done) => done(null),
     sessions: () => ({ sessions: [], nextAfter: 0 }),
     traffic: () => ({
       periodMs: 0,
@@ -203,7 +203,7 @@ export class FakeEngine implements EngineApi {
       paths: [],
       total: { name: '', reads: 0, writes: 0, requestBytes: 0, error: 0, sessionIds: [] },
     }),
-    inStep: () => [],
+    caughtUpMembers: () => [],
     quotas: () => [],
     mostWatches: () => 0,
   };
@@ -212,7 +212,7 @@ export class FakeEngine implements EngineApi {
     return this.state;
   }
 
-  hasHeardCluster = false;
+  hasFoundCluster = false;
 
   transferLeadership(to: number | null, done: (result: SessionResult<number>) => void): void {
     done({ ok: true, value: to ?? 1 });
@@ -227,7 +227,7 @@ export class FakeEngine implements EngineApi {
     setImmediate(done);
   }
 
-  onPeerHello(from: number, dialler: PeerIdentity, judged: (standing: PeerStanding) => void): void {
+  onPeerHello(from: number, dialler: PeerIdentity, judged: (standing: PeerStatus) => void): void {
     judged(this.standingOf(from, dialler));
   }
 
@@ -236,7 +236,7 @@ export class FakeEngine implements EngineApi {
     this.changed();
   }
 
-  onPeerConnected(peer: number, channel: PeerChannel, standing?: PeerStanding): void {
+  onPeerConnected(peer: number, channel: PeerChannel, standing?: PeerStatus): void {
     this.connected.push({ peer, channel, standing });
     this.changed();
   }

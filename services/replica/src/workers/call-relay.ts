@@ -15,12 +15,12 @@ interface OpenCall {
 /** The worker's side of the relay. It forwards all calls to the replica in arrival order. */
 export class CallRelay {
   private readonly calls = new Map<number, OpenCall>();
-  private readonly reader = new RelayReader((kind, number, payload) => this.carryOut(kind, number, payload));
+  private readonly reader = new RelayReader((kind, number, payload) => this.handleRecord(kind, number, payload));
   private readonly writer: RelayWriter;
   private lastNumber = 0;
   private isFlushDue = false;
   private lazyTimer: NodeJS.Timeout | null = null;
-  private untoldBytes = 0;
+  private unreportedBytes = 0;
 
   constructor(write: (bytes: Uint8Array) => boolean) {
     this.writer = new RelayWriter(write);
@@ -36,7 +36,7 @@ export class CallRelay {
       return {
         onMessage: (message) => this.send(RecordKind.message, number, message),
         onEnd: () => this.send(RecordKind.end, number),
-        onGone: () => {
+        onClose: () => {
           this.calls.delete(number);
           this.sendLazily(RecordKind.gone, number, 0);
         },
@@ -50,7 +50,7 @@ export class CallRelay {
     while (this.reader.next());
   }
 
-  private carryOut(kind: number, number: number, payload: Buffer): void {
+  private handleRecord(kind: number, number: number, payload: Buffer): void {
     const open = this.calls.get(number);
     if (open === undefined) return;
     try {
@@ -85,14 +85,14 @@ export class CallRelay {
     this.isFlushDue = true;
     setImmediate(() => {
       this.isFlushDue = false;
-      this.untoldBytes = 0;
+      this.unreportedBytes = 0;
       this.writer.flush();
     });
   }
 
   private sendLazily(kind: number, number: number, bytes: number): void {
-    this.untoldBytes += bytes;
-    if (this.untoldBytes >= LAZY_BYTES) return this.send(kind, number);
+    this.unreportedBytes += bytes;
+    if (this.unreportedBytes >= LAZY_BYTES) return this.send(kind, number);
     this.writer.add(kind, number);
     this.lazyTimer ??= setTimeout(() => {
       this.lazyTimer = null;

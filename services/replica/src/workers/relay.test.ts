@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { PassThrough } from 'node:stream';
-import { ReadingTurns } from '@grove/http2';
+import { ReadScheduler } from '@grove/http2';
 import type { Call, Method } from '../grpc/grpc-call';
 import { CallRelay } from './call-relay';
 import { RelayReader, RelayWriter } from './relay-records';
@@ -32,7 +32,7 @@ describe('a relayed call', () => {
     down.on('data', (chunk: Buffer) => worker.take(Buffer.from(chunk)));
     const handler = { onMessage: jest.fn(), onEnd: jest.fn(), onGone: jest.fn() };
     const method = jest.fn<ReturnType<Method>, [Call]>(() => handler);
-    const replica = new RelayedCalls(up, down, new Map([['/m', method]]), new ReadingTurns());
+    const replica = new RelayedCalls(up, down, new Map([['/m', method]]), new ReadScheduler());
     const caller = {
       identities: ['x509:CN=a\nbearer'],
       authorization: { scheme: 'password', credential: Buffer.from('a:\n\xff', 'latin1') },
@@ -68,9 +68,9 @@ describe('a relayed call', () => {
   test.each(['aborted', 'its worker is lost'])('closes once and receives no more messages when %s', async (how) => {
     const { inner, replica, client, handler } = await opened();
     client.onMessage(Buffer.of(1));
-    client.onGone();
+    client.onClose();
     if (how === 'aborted') inner.abort();
-    else replica.lose();
+    else replica.closeAll();
     await jest.runAllTimersAsync();
     expect(handler.onGone).toHaveBeenCalledTimes(1);
     expect(handler.onMessage).not.toHaveBeenCalled();

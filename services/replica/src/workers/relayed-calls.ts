@@ -1,6 +1,6 @@
 import type { Readable, Writable } from 'node:stream';
 import type { Caller } from '@grove/engine';
-import type { ReadingTurns } from '@grove/http2';
+import type { ReadScheduler } from '@grove/http2';
 import type { Call, CallFailure, CallHandler, Method } from '../grpc/grpc-call';
 import { decodeOpening, encodeFailure } from './relay-codec';
 import { RecordKind, RelayReader, RelayWriter } from './relay-records';
@@ -19,7 +19,7 @@ export class RelayedCalls {
     private readonly from: Readable,
     private readonly to: Writable,
     private readonly methods: ReadonlyMap<string, Method>,
-    private readonly turns: ReadingTurns,
+    private readonly turns: ReadScheduler,
   ) {
     this.writer = new RelayWriter((bytes) => {
       to.write(bytes);
@@ -50,7 +50,7 @@ export class RelayedCalls {
   }
 
   /** Closes all calls after the worker has exited. */
-  lose(): void {
+  closeAll(): void {
     this.isLost = true;
     this.from.destroy();
     this.to.destroy();
@@ -96,7 +96,7 @@ class RelayedCall implements Call {
 
   begin(method: Method | undefined): void {
     this.handler = method?.(this);
-    if (this.state === 'over') this.handler?.onGone();
+    if (this.state === 'over') this.handler?.onClose();
   }
 
   take(kind: number, payload: Buffer): void {
@@ -129,7 +129,7 @@ class RelayedCall implements Call {
   over(): void {
     if (this.state === 'over') return;
     this.state = 'over';
-    this.handler?.onGone();
+    this.handler?.onClose();
   }
 
   private finish(kind: number, payload?: Uint8Array): void {

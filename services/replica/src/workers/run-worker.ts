@@ -1,10 +1,10 @@
 import { writeSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { clientPort } from '../grpc/client-port';
-import { ConnectCalls } from '../json/connect-calls';
+import { ConnectFrontEnd } from '../json/connect-calls';
 import { onContainedFault } from '../process/fault-scope';
 import { CallRelay } from './call-relay';
-import { BEAT_MS, FROM_REPLICA, SILENT_BEATS_MAX, TO_REPLICA, type Order, type Report } from './worker-orders';
+import { HEARTBEAT_MS, FROM_REPLICA, SILENT_BEATS_MAX, TO_REPLICA, type WorkerCommand, type WorkerEvent } from './worker-orders';
 
 /**
  * Runs this process as a worker, which handles TLS and HTTP for the connections that the replica passes to it. A worker has no access to
@@ -17,33 +17,33 @@ export function runWorker(): void {
   process.once('message', serve);
 }
 
-function serve({ settings, paths }: Extract<Order, { type: 'start' }>): void {
+function serve({ settings, paths }: Extract<WorkerCommand, { type: 'start' }>): void {
   onContainedFault((error) => report({ type: 'fault', error }));
   const server = clientPort(settings);
   const relay = new CallRelay(writeBlocking);
   for (const path of paths) server.add(path, relay.method(path));
-  server.serveOthers(new ConnectCalls(settings.client.browserOrigins, (reason) => report({ type: 'jsonThreadLost', reason })).take);
+  server.serveNonGrpc(new ConnectFrontEnd(settings.client.browserOrigins, (reason) => report({ type: 'jsonThreadLost', reason })).take);
   server.hold();
   new Socket({ fd: FROM_REPLICA, writable: false }).on('data', (chunk: Buffer) => relay.take(chunk)).on('error', () => process.exit(0));
 
   let silentBeats = 0;
-  setInterval(() => (++silentBeats > SILENT_BEATS_MAX ? process.exit(1) : report({ type: 'beat' })), BEAT_MS);
+  setInterval(() => (++silentBeats > SILENT_BEATS_MAX ? process.exit(1) : report({ type: 'beat' })), HEARTBEAT_MS);
   const closed = (): void => report({ type: 'connectionClosed' });
-  process.on('message', (order: Order, socket: unknown) => {
+  process.on('message', (order: WorkerCommand, socket: unknown) => {
     silentBeats = 0;
     if (order.type === 'connection') {
       if (socket instanceof Socket) server.adopt(socket.once('close', closed));
       else closed();
     } else if (order.type === 'certificates') Object.assign(settings.client.tls ?? {}, order.tls);
     else if (order.type === 'open') server.open();
-    else if (order.type === 'leave') server.leave();
+    else if (order.type === 'leave') server.disableKeepAlive();
     else if (order.type === 'drain') void server.drain(order.ms).then(() => report({ type: 'drained' }));
     else if (order.type === 'close') void server.close(order.ms).then(() => process.exit(0));
   });
   report({ type: 'started' });
 }
 
-function report(news: Report): void {
+function report(news: WorkerEvent): void {
   process.send?.(news, () => undefined);
 }
 

@@ -9,17 +9,17 @@ export const FROM_REPLICA = 4;
 export const TO_REPLICA = 5;
 
 /** Heartbeat interval. After `SILENT_BEATS_MAX` missed heartbeats, either side terminates the worker so that its clients reconnect. */
-export const BEAT_MS = 1_000;
+export const HEARTBEAT_MS = 1_000;
 export const SILENT_BEATS_MAX = 10;
 
 /** A command from the replica to a worker, sent over the IPC channel. A `connection` command carries the socket. */
-export type Order =
+export type WorkerCommand =
   | { readonly type: 'start'; readonly settings: ClientPortSettings; readonly paths: readonly string[] }
   | { readonly type: 'certificates'; readonly tls: Tls }
   | { readonly type: 'drain' | 'close'; readonly ms: number }
   | { readonly type: 'connection' | 'open' | 'leave' | 'beat' };
 
-export type Report =
+export type WorkerEvent =
   | { readonly type: 'started' | 'drained' | 'connectionClosed' | 'beat' }
   | { readonly type: 'jsonThreadLost'; readonly reason: string }
   | { readonly type: 'fault'; readonly error: Error };

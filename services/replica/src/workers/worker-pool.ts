@@ -1,13 +1,13 @@
 import { createServer, type Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
-import { ReadingTurns } from '@grove/http2';
+import { ReadScheduler } from '@grove/http2';
 import type { Logger } from '@grove/telemetry';
 import type { Tls } from '../configuration/tls';
 import { listenOn } from '../connections/connection-acceptor';
 import type { ClientPort, ClientPortSettings } from '../grpc/client-port';
 import type { Method } from '../grpc/grpc-call';
 import { openFiles } from '../process/open-files';
-import type { Order } from './worker-orders';
+import type { WorkerCommand } from './worker-orders';
 import { WorkerProcess } from './worker-process';
 
 /** Extra time allowed for a worker to finish draining or closing. */
@@ -19,7 +19,7 @@ const LATE_MS = 500;
 export class WorkerPool implements ClientPort {
   private readonly listener = createServer({ pauseOnConnect: true }, (socket) => this.take(socket));
   private readonly methods = new Map<string, Method>();
-  private readonly turns = new ReadingTurns();
+  private readonly turns = new ReadScheduler();
   private readonly workers = new Set<WorkerProcess>();
   /** The certificates last sent to the workers. */
   private tls: Tls | null = null;
@@ -37,12 +37,12 @@ export class WorkerPool implements ClientPort {
     this.methods.set(path, method);
   }
 
-  serveOthers(): void {
+  serveNonGrpc(): void {
     // Each worker converts JSON itself.
   }
 
   async listen(host: string, port: number): Promise<number> {
-    this.followCertificates();
+    this.syncCertificates();
     await Promise.all(Array.from({ length: this.settings.client.workers }, () => this.startWorker()));
     return listenOn(this.listener, host, port);
   }
@@ -53,16 +53,16 @@ export class WorkerPool implements ClientPort {
 
   open(): void {
     this.isHeld = false;
-    this.orderAll({ type: 'open' });
+    this.broadcast({ type: 'open' });
   }
 
-  leave(): void {
+  disableKeepAlive(): void {
     this.isLeaving = true;
-    this.orderAll({ type: 'leave' });
+    this.broadcast({ type: 'leave' });
   }
 
   drain(ms: number): Promise<void> {
-    return this.end('drain', ms, (worker) => worker.reports('drained'));
+    return this.end('drain', ms, (worker) => worker.waitFor('drained'));
   }
 
   async close(ms: number): Promise<void> {
@@ -73,7 +73,7 @@ export class WorkerPool implements ClientPort {
   private async end(type: 'drain' | 'close', ms: number, done: (worker: WorkerProcess) => Promise<unknown>): Promise<void> {
     this.isLeaving = true;
     if (this.listener.listening) this.listener.close();
-    this.orderAll({ type, ms });
+    this.broadcast({ type, ms });
     await Promise.race([Promise.all([...this.workers].map(done)), pause(ms + LATE_MS, undefined, { ref: false })]);
   }
 
@@ -82,9 +82,9 @@ export class WorkerPool implements ClientPort {
     const worker = new WorkerProcess(this.methods, this.turns, this.logger);
     this.workers.add(worker);
     const limits = { maxFrameBytes: engine.maxFrameBytes, maxBacklogBytes: engine.maxBacklogBytes };
-    worker.order({ type: 'start', settings: { client: { ...client, tls: this.tls }, engine: limits }, paths: [...this.methods.keys()] });
-    if (!this.isHeld) worker.order({ type: 'open' });
-    if (!(await worker.reports('started')) && !this.isLeaving)
+    worker.send({ type: 'start', settings: { client: { ...client, tls: this.tls }, engine: limits }, paths: [...this.methods.keys()] });
+    if (!this.isHeld) worker.send({ type: 'open' });
+    if (!(await worker.waitFor('started')) && !this.isLeaving)
       throw new Error(`a client worker failed to start (${await worker.ended}); set --client-workers 0 to run without workers`);
     void worker.ended.then((reason) => {
       this.workers.delete(worker);
@@ -99,19 +99,19 @@ export class WorkerPool implements ClientPort {
     if (!openFiles.admit('client', socket)) return;
     const workers = [...this.workers].sort((a, b) => a.connections - b.connections);
     const isFull = workers.reduce((sum, { connections }) => sum + connections, 0) >= this.settings.client.connectionsMax;
-    this.followCertificates();
+    this.syncCertificates();
     if (workers[0] === undefined || isFull || workers[0].connections >= openFiles.shares.client) socket.destroy();
     else workers[0].handOver(socket);
   }
 
-  private followCertificates(): void {
+  private syncCertificates(): void {
     const { tls } = this.settings.client;
     if (tls === null || (tls.cert === this.tls?.cert && tls.key === this.tls.key && tls.ca === this.tls.ca)) return;
     this.tls = { cert: tls.cert, key: tls.key, ca: tls.ca };
-    this.orderAll({ type: 'certificates', tls: this.tls });
+    this.broadcast({ type: 'certificates', tls: this.tls });
   }
 
-  private orderAll(order: Order): void {
-    for (const worker of this.workers) worker.order(order);
+  private broadcast(order: WorkerCommand): void {
+    for (const worker of this.workers) worker.send(order);
   }
 }

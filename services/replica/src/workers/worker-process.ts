@@ -1,11 +1,11 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import type { Socket } from 'node:net';
-import type { ReadingTurns } from '@grove/http2';
+import type { ReadScheduler } from '@grove/http2';
 import type { Logger } from '@grove/telemetry';
 import type { Method } from '../grpc/grpc-call';
 import { reportFault } from '../process/fault-scope';
 import { RelayedCalls } from './relayed-calls';
-import { BEAT_MS, FROM_REPLICA, SILENT_BEATS_MAX, TO_REPLICA, WORKER_ARGUMENT, type Order, type Report } from './worker-orders';
+import { HEARTBEAT_MS, FROM_REPLICA, SILENT_BEATS_MAX, TO_REPLICA, WORKER_ARGUMENT, type WorkerCommand, type WorkerEvent } from './worker-orders';
 
 /** The replica's handle to one worker process. */
 export class WorkerProcess {
@@ -16,7 +16,7 @@ export class WorkerProcess {
   /** Sockets waiting to be sent to the worker. Node.js transfers one at a time. */
   private readonly unsent = new Set<Socket>();
 
-  constructor(methods: ReadonlyMap<string, Method>, turns: ReadingTurns, logger: Logger) {
+  constructor(methods: ReadonlyMap<string, Method>, turns: ReadScheduler, logger: Logger) {
     const child = fork(process.argv[1] ?? '', [WORKER_ARGUMENT], {
       stdio: ['ignore', 'ignore', 'inherit', 'ipc', 'pipe', 'pipe'],
       serialization: 'advanced',
@@ -24,8 +24,8 @@ export class WorkerProcess {
     this.child = child;
     const calls = new RelayedCalls(child.stdio.at(TO_REPLICA) as Socket, child.stdio.at(FROM_REPLICA) as Socket, methods, turns);
     let silentBeats = 0;
-    const beats = setInterval(() => (++silentBeats > SILENT_BEATS_MAX ? this.kill() : this.order({ type: 'beat' })), BEAT_MS);
-    child.on('message', (report: Report) => {
+    const beats = setInterval(() => (++silentBeats > SILENT_BEATS_MAX ? this.kill() : this.send({ type: 'beat' })), HEARTBEAT_MS);
+    child.on('message', (report: WorkerEvent) => {
       silentBeats = 0;
       if (report.type === 'connectionClosed') this.connections -= 1;
       if (report.type === 'fault') reportFault(report.error);
@@ -37,25 +37,25 @@ export class WorkerProcess {
     }).finally(() => {
       clearInterval(beats);
       this.kill();
-      calls.lose();
+      calls.closeAll();
       for (const socket of this.unsent) socket.destroy();
     });
   }
 
-  order(command: Order): void {
+  send(command: WorkerCommand): void {
     this.child.send(command, () => undefined);
   }
 
   /** Resolves to true when the worker sends an event of this type, or to false if it exits first. */
-  reports(type: Report['type']): Promise<boolean> {
-    const heard = new Promise<boolean>((resolve) => this.child.on('message', (report: Report) => report.type === type && resolve(true)));
+  waitFor(type: WorkerEvent['type']): Promise<boolean> {
+    const heard = new Promise<boolean>((resolve) => this.child.on('message', (report: WorkerEvent) => report.type === type && resolve(true)));
     return Promise.race([heard, this.ended.then(() => false)]);
   }
 
   handOver(socket: Socket): void {
     this.connections += 1;
     this.unsent.add(socket);
-    this.child.send({ type: 'connection' } satisfies Order, socket, { keepOpen: true }, (error) => {
+    this.child.send({ type: 'connection' } satisfies WorkerCommand, socket, { keepOpen: true }, (error) => {
       if (error !== null) this.connections -= 1;
       this.unsent.delete(socket);
       socket.destroy();

@@ -12,11 +12,11 @@ export class AddressCounts {
     const count = this.counts.get(address) ?? 0;
     if (count >= max) return false;
     this.counts.set(address, count + 1);
-    socket.once('close', () => this.giveBack(address));
+    socket.once('close', () => this.release(address));
     return true;
   }
 
-  private giveBack(address: string): void {
+  private release(address: string): void {
     const left = (this.counts.get(address) ?? 1) - 1;
     if (left === 0) this.counts.delete(address);
     else this.counts.set(address, left);

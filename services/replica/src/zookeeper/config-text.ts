@@ -12,7 +12,7 @@ const TEXT = new TextDecoder();
  * Parses the members from the stored data of /zookeeper/config, or returns null before the first membership change. Unlike the engine's
  * current status, the result always matches the znode's version.
  */
-export function membersIn(data: Uint8Array): Members | null {
+export function parseMembers(data: Uint8Array): Members | null {
   if (data.length === 0) return null;
   return TEXT.decode(data)
     .split('\n')

@@ -17,14 +17,14 @@ export interface ConnectionServices {
   /** Converts the stored data of /zookeeper/config at the given version to the text that clients see. */
   configText(version: number, data: Uint8Array): Uint8Array;
   /** Maximum response size, in bytes. */
-  readonly answerBytesMax: number;
-  /** True if the operator declared `answerBytesMax` as the clients' buffer size. Otherwise it is what the replica can queue for one client. */
+  readonly responseBytesMax: number;
+  /** True if the operator declared `responseBytesMax` as the clients' buffer size. Otherwise it is what the replica can queue for one client. */
   readonly knowsClientBuffer: boolean;
   /** Whether writes that exceed a hard quota are rejected. */
   readonly enforcesQuota: boolean;
   /** Returns the offset from each member's gRPC port to its ZooKeeper port. Null if reconfig is disabled. */
   readonly reconfigDistance: (() => number) | null;
   /** Returns the response to a four-letter-word command, or null if the command is unknown. */
-  wordAnswer(word: string): string | Promise<string> | null;
+  runFourLetterWord(word: string): string | Promise<string> | null;
   closed(connection: ConnectionHandle): void;
 }

@@ -1,6 +1,6 @@
 import { ErrorCode, OperationField, encodeAnswer } from '@grove/wire';
 import { OpCode, Xid } from '@grove/zookeeper-wire';
-import { Conversation } from '@grove/zookeeper-wire/dist/testing/conversation';
+import { TestConnection } from '@grove/zookeeper-wire/dist/testing/conversation';
 import type { FakeEngine, FakeStream } from '../testing/fake-engine.testkit';
 import {
   serveEachTest,
@@ -14,10 +14,10 @@ import {
   serve,
   type Client,
   dial,
-  given,
-  say,
+  describeRequests,
+  sendFromEngine,
   streamOf,
-  joined,
+  connectWithSession,
   answer,
 } from './connection.testkit';
 
@@ -25,7 +25,7 @@ serveEachTest();
 
 describe('requests', () => {
   test('in one chunk reach the engine as one frame, in order', async () => {
-    const { client, stream } = await joined();
+    const { client, stream } = await connectWithSession();
     void client.requests([
       { type: 'create', path: '/a', data: null, acl: OPEN, flags: 0 },
       { type: 'getData', path: '/a', watch: true },
@@ -35,24 +35,24 @@ describe('requests', () => {
     ]);
     await engine.until(() => stream.frames.length > 0);
     expect(stream.frames).toHaveLength(1);
-    expect(given(stream)).toEqual(['create 1', 'getData 2', 'setData 3', 'ping 2']);
+    expect(describeRequests(stream)).toEqual(['create 1', 'getData 2', 'setData 3', 'ping 2']);
   });
 
   test('split across chunks are reassembled', async () => {
-    const { client, stream } = await joined();
+    const { client, stream } = await connectWithSession();
     const bytes: number[] = [];
-    const conversation = new Conversation((piece) => bytes.push(...piece));
+    const conversation = new TestConnection((piece) => bytes.push(...piece));
     void conversation.requests([{ type: 'delete', path: '/a', version: 1 }, { type: 'getAcl', path: '/a' }, { type: 'whoAmI' }]);
     for (const byte of bytes) {
       client.socket.write(Uint8Array.of(byte));
       await new Promise((resolve) => setImmediate(resolve));
     }
-    await engine.until(() => given(stream).length === 3);
-    expect(given(stream)).toEqual(['delete 1', 'getAcl 2', 'whoAmI 3']);
+    await engine.until(() => describeRequests(stream).length === 3);
+    expect(describeRequests(stream)).toEqual(['delete 1', 'getAcl 2', 'whoAmI 3']);
   });
 
   test('are answered with their xids, and every ping is answered', async () => {
-    const { client, stream } = await joined();
+    const { client, stream } = await connectWithSession();
     const replies = client.requests([
       { type: 'delete', path: '/a', version: -1 },
       { type: 'ping' },
@@ -60,7 +60,7 @@ describe('requests', () => {
       { type: 'delete', path: '/b', version: -1 },
     ]);
     await engine.until(() => stream.frames.length > 0);
-    say(stream, (builder) => {
+    sendFromEngine(stream, (builder) => {
       builder.answer(1, encodeAnswer({ zxid: 60, code: ErrorCode.NONODE }));
       builder.pong(2, 60, 10);
       builder.answer(2, encodeAnswer({ zxid: 61, code: 0 }));
@@ -74,7 +74,7 @@ describe('requests', () => {
   });
 
   test('that are answered locally keep their position in the order', async () => {
-    const { client, stream } = await joined();
+    const { client, stream } = await connectWithSession();
     const replies = client.requests([
       { type: 'delete', path: '/a', version: -1 },
       { type: 'reconfig', joining: null, leaving: '1', members: null, configId: -1n },
@@ -82,7 +82,7 @@ describe('requests', () => {
       { type: 'removeWatches', path: '/b', watcherType: 77 },
     ]);
     await engine.until(() => stream.frames.length > 0);
-    expect(client.told).toHaveLength(1);
+    expect(client.received).toHaveLength(1);
     answer(stream, 1, 60);
     answer(stream, 3, 61);
     expect((await Promise.all(replies)).map((reply) => [reply?.xid, reply?.zxid, reply?.error])).toEqual([
@@ -96,7 +96,7 @@ describe('requests', () => {
   test('for reconfig run in order, block later requests and return the new configuration', async () => {
     await server.close(0);
     await serve('--zookeeper-reconfig');
-    const { client, stream } = await joined();
+    const { client, stream } = await connectWithSession();
     const changes: ((result: FakeEngine['membership']) => void)[] = [];
     engine.changeMembers = (call, change, done) => {
       engine.membershipCalls.push({ call, change });
@@ -108,7 +108,7 @@ describe('requests', () => {
       { type: 'delete', path: '/b', version: -1 },
     ]);
     await engine.until(() => stream.frames.length > 0);
-    expect(given(stream)).toEqual(['delete 1']);
+    expect(describeRequests(stream)).toEqual(['delete 1']);
     expect(changes).toHaveLength(0);
     answer(stream, 1, 60);
     expect(engine.membershipCalls).toMatchObject([
@@ -125,10 +125,10 @@ describe('requests', () => {
     const self = { replica: engine.status().replica, voter: true, incarnation: 'v', peerAddress: 'h1:7420', clientAddress: 'h1:7411' };
     changes[0]?.({ ok: true, value: { members: [self], version: 61, featureLevel: 2 } });
     await engine.until(() => stream.frames.length > 2);
-    expect(given(stream)).toEqual(['delete 1', 'getData 2', 'delete 3']);
+    expect(describeRequests(stream)).toEqual(['delete 1', 'getData 2', 'delete 3']);
     const stat = { ...STAT, mzxid: 61 };
     const data = 'server.1=h1:7420:participant;h1:7411\nserver.4=[::1]:7421:observer;h4:7411';
-    say(stream, (builder) => builder.event(3, '/zookeeper/config', 61));
+    sendFromEngine(stream, (builder) => builder.event(3, '/zookeeper/config', 61));
     answer(stream, 2, 61, 0, { type: 'getData', data: Buffer.from(data), stat });
     answer(stream, 3, 62);
     const [, changed, behind] = await Promise.all(replies);
@@ -136,13 +136,13 @@ describe('requests', () => {
     const told = changed?.result?.type === 'reconfig' ? Buffer.from(changed.result.data ?? []).toString() : '';
     expect(told).toBe(`server.1=h1:7420:7421:participant;h1:${port}\nserver.4=[::1]:7421:7422:observer;h4:${port}\nversion=3d`);
     expect(behind).toMatchObject({ error: 0, zxid: 62 });
-    expect(client.told.slice(1).map(({ what }) => what)).toEqual(['reply', 'event', 'reply', 'reply']);
+    expect(client.received.slice(1).map(({ what }) => what)).toEqual(['reply', 'event', 'reply', 'reply']);
   });
 
   test('that remove the connected replica return the remaining members', async () => {
     await server.close(0);
     await serve('--zookeeper-reconfig');
-    const { client, stream } = await joined();
+    const { client, stream } = await connectWithSession();
     const left = { replica: engine.status().replica + 1, voter: true, incarnation: 'v', peerAddress: 'h9:7420', clientAddress: 'h9:7411' };
     engine.membership = { ok: true, value: { members: [left], version: 61, featureLevel: 2 } };
     const asked = { type: 'reconfig', joining: null, leaving: '1', members: null, configId: -1n } as const;
@@ -150,13 +150,13 @@ describe('requests', () => {
     expect(reply).toMatchObject({ error: 0, zxid: 61, result: { stat: { mzxid: 61 } } });
     const told = reply?.result?.type === 'reconfig' ? Buffer.from(reply.result.data ?? []).toString() : '';
     expect(told).toBe(`server.${left.replica}=h9:7420:7421:participant;h9:${port}\nversion=3d`);
-    expect(given(stream)).toEqual([]);
+    expect(describeRequests(stream)).toEqual([]);
   });
 
   test('for reconfig fail if the cluster rejects them or they are invalid', async () => {
     await server.close(0);
     await serve('--zookeeper-reconfig');
-    const { client, stream } = await joined();
+    const { client, stream } = await connectWithSession();
     engine.membership = { ok: false, code: ErrorCode.NOAUTH, message: '' };
     expect(
       await client.request({ type: 'reconfig', joining: 'server.4=h4:7420:1:observer;2181', leaving: null, members: null, configId: -1n }),
@@ -174,20 +174,20 @@ describe('requests', () => {
       expect(await ask({ leaving: number })).toMatchObject({ error: ErrorCode.BADARGUMENTS });
     }
     expect(engine.membershipCalls).toHaveLength(3);
-    expect(given(stream)).toEqual([]);
+    expect(describeRequests(stream)).toEqual([]);
   });
 
   test('have replies that keep their order relative to watch events', async () => {
-    const { client, stream } = await joined();
+    const { client, stream } = await connectWithSession();
     void client.request({ type: 'delete', path: '/a', version: -1 });
     await engine.until(() => stream.frames.length > 0);
-    say(stream, (builder) => {
+    sendFromEngine(stream, (builder) => {
       builder.event(2, '/a', 60);
       builder.answer(1, encodeAnswer({ zxid: 60, code: 0 }));
       builder.event(1, '/b', 61);
     });
     await client.until((told) => told.what === 'event' && told.path === '/b');
-    expect(client.told.slice(1).map((told) => (told.what === 'event' ? [told.type, told.path, told.zxid] : told.what))).toEqual([
+    expect(client.received.slice(1).map((told) => (told.what === 'event' ? [told.type, told.path, told.zxid] : told.what))).toEqual([
       [2, '/a', 60],
       'reply',
       [1, '/b', 61],
@@ -197,13 +197,13 @@ describe('requests', () => {
   test('above the limit stay unread until earlier ones are answered', async () => {
     await server.close(0);
     await serve('--outstanding-max-requests', '4');
-    const { client, stream } = await joined();
+    const { client, stream } = await connectWithSession();
     const replies = client.requests(Array.from({ length: 11 }, (_, at) => ({ type: 'delete', path: `/${at}`, version: -1 }) as const));
-    const answered = (): number => client.told.length - 1;
+    const answered = (): number => client.received.length - 1;
     for (let id = 1; id <= 11; id += 1) {
-      await engine.until(() => given(stream).length >= id);
+      await engine.until(() => describeRequests(stream).length >= id);
       // The engine never has more than four outstanding requests.
-      expect(given(stream).length - (id - 1)).toBeLessThanOrEqual(4);
+      expect(describeRequests(stream).length - (id - 1)).toBeLessThanOrEqual(4);
       answer(stream, id, 60 + id);
     }
     expect((await Promise.all(replies)).map((reply) => reply?.zxid)).toEqual(Array.from({ length: 11 }, (_, at) => 61 + at));
@@ -215,33 +215,33 @@ describe('requests', () => {
     ['with a truncated auth packet', [0, 0, 0, 8, 0, 0, 0, 1, 0, 0, 0, OpCode.auth]],
     ['with an excessive length', [0x7f, 0xff, 0xff, 0xff]],
   ])('%s close the connection after earlier requests are executed', async (_name, bytes) => {
-    const { client, stream } = await joined();
+    const { client, stream } = await connectWithSession();
     const before: Uint8Array[] = [];
-    void new Conversation((piece) => before.push(piece)).requests([{ type: 'delete', path: '/a', version: -1 }, { type: 'ping' }]);
+    void new TestConnection((piece) => before.push(piece)).requests([{ type: 'delete', path: '/a', version: -1 }, { type: 'ping' }]);
     client.socket.write(Buffer.concat([...before, Uint8Array.from(bytes)]));
     expect(await client.until(() => false)).toEqual({ what: 'closed' });
-    expect(given(stream)).toEqual(['delete 1', 'ping 1']);
+    expect(describeRequests(stream)).toEqual(['delete 1', 'ping 1']);
     expect(stream.isDisconnected).toBe(true);
   });
 
   test('with a truncated body get an error, and the connection stays open', async () => {
-    const { client, stream } = await joined();
+    const { client, stream } = await connectWithSession();
     client.socket.write(Uint8Array.of(0, 0, 0, 12, 0, 0, 0, 9, 0, 0, 0, 4, 0, 0, 0, 99));
     const told = await client.until(({ what }) => what === 'reply');
     expect(told).toMatchObject({ reply: { xid: 9, error: ErrorCode.MARSHALLINGERROR } });
     void client.request({ type: 'whoAmI' });
-    await engine.until(() => given(stream).length > 0);
+    await engine.until(() => describeRequests(stream).length > 0);
   });
 
   test('of an unknown type close the connection', async () => {
-    const { client } = await joined();
+    const { client } = await connectWithSession();
     const reply = await client.request({ type: 'deleteContainer', path: '/a' });
     expect(reply?.error).toBe(ErrorCode.UNIMPLEMENTED);
     await client.until(({ what }) => what === 'closed');
   });
 
   test('of an unknown type are not confused with a known type that has the same low 16 bits', async () => {
-    const { client } = await joined();
+    const { client } = await connectWithSession();
     const told: Buffer[] = [];
     client.socket.removeAllListeners('data').on('data', (piece: Buffer) => told.push(piece));
     client.socket.write(Uint8Array.of(0, 0, 0, 8, 0, 0, 0, 1, 0, 1, 0, OpCode.sasl));
@@ -251,10 +251,10 @@ describe('requests', () => {
   });
 
   test('for closeSession are answered before the connection closes', async () => {
-    const { client, stream } = await joined();
+    const { client, stream } = await connectWithSession();
     const reply = client.request({ type: 'closeSession' });
     await engine.until(() => stream.frames.length > 0);
-    say(stream, (builder) => {
+    sendFromEngine(stream, (builder) => {
       builder.answer(1, encodeAnswer({ zxid: 70, code: 0, result: { type: 'close' } }));
       builder.ended(0, '');
     });
@@ -264,7 +264,7 @@ describe('requests', () => {
   });
 
   test('cause an internal error if the engine responds out of order', async () => {
-    const { client, stream } = await joined();
+    const { client, stream } = await connectWithSession();
     void client.request({ type: 'whoAmI' });
     await engine.until(() => stream.frames.length > 0);
     expect(() => answer(stream, 2, 60)).toThrow('out of order');
@@ -279,23 +279,23 @@ describe('credentials', () => {
   });
 
   test('with the digest scheme go to the session, and the reply has no zxid', async () => {
-    const { client, stream } = await joined();
+    const { client, stream } = await connectWithSession();
     const reply = client.request(auth('digest'));
     await engine.until(() => stream.frames.length > 0);
-    expect(given(stream)).toEqual(['addAuth 1']);
+    expect(describeRequests(stream)).toEqual(['addAuth 1']);
     answer(stream, 1, 60);
     expect(await reply).toMatchObject({ xid: Xid.auth, zxid: 0, error: 0 });
   });
 
   test('with the ip scheme are accepted without the engine', async () => {
-    const { client } = await joined();
+    const { client } = await connectWithSession();
     expect(await client.request(auth('ip'))).toMatchObject({ xid: Xid.auth, zxid: 0, error: 0 });
   });
 
   test.each(['x509', 'sasl', 'world', 'auth', 'kerberos', ''])(
     'with the unauthenticated scheme "%s" are rejected, and the connection closes',
     async (scheme) => {
-      const { client, stream } = await joined();
+      const { client, stream } = await connectWithSession();
       expect(await client.request(auth(scheme))).toMatchObject({ xid: Xid.auth, zxid: 0, error: ErrorCode.AUTHFAILED });
       await client.until(({ what }) => what === 'closed');
       expect(stream.isDisconnected).toBe(true);
@@ -303,7 +303,7 @@ describe('credentials', () => {
   );
 
   test('sent with an unsupported SASL mechanism are rejected, and the connection closes', async () => {
-    const { client } = await joined();
+    const { client } = await connectWithSession();
     expect(await client.request({ type: 'sasl', token: new Uint8Array(3) })).toMatchObject({ error: ErrorCode.AUTHFAILED });
     await client.until(({ what }) => what === 'closed');
   });
@@ -314,7 +314,7 @@ describe('without a leader', () => {
     const client = await dial();
     const connected = client.connect({ readOnly: true });
     const stream = await streamOf(engine.streams.length);
-    say(stream, (builder) => builder.started({ ...STARTED, sessionId, readOnly: true }));
+    sendFromEngine(stream, (builder) => builder.started({ ...STARTED, sessionId, readOnly: true }));
     expect((await connected).readOnly).toBe(true);
     stream.frames.length = 0;
     return { client, stream };
@@ -324,7 +324,7 @@ describe('without a leader', () => {
     const { client, stream } = await joinedReadOnly(0);
     const replies = client.requests([{ type: 'whoAmI' }, { type: 'closeSession' }]);
     await engine.until(() => stream.frames.length > 0);
-    expect(given(stream)).toEqual(['whoAmI 1']);
+    expect(describeRequests(stream)).toEqual(['whoAmI 1']);
     answer(stream, 1, 60, 0, { type: 'whoAmI', identities: [] });
     expect((await Promise.all(replies)).map((reply) => reply?.error)).toEqual([0, 0]);
     await client.until(({ what }) => what === 'closed');
@@ -334,18 +334,18 @@ describe('without a leader', () => {
     const { client, stream } = await joinedReadOnly(77);
     const reply = client.request({ type: 'closeSession' });
     await engine.until(() => stream.frames.length > 0);
-    expect(given(stream)).toEqual(['close 1']);
+    expect(describeRequests(stream)).toEqual(['close 1']);
     answer(stream, 1, 60, ErrorCode.NOTREADONLY);
     expect(await reply).toMatchObject({ error: ErrorCode.NOTREADONLY });
     void client.request({ type: 'whoAmI' });
-    await engine.until(() => given(stream).length === 2);
+    await engine.until(() => describeRequests(stream).length === 2);
   });
 });
 
 test('requests pipelined after the connect request are answered in order, locally or by the engine', async () => {
   const client = await dial();
   const bytes: Uint8Array[] = [];
-  const behind = new Conversation((piece) => bytes.push(piece));
+  const behind = new TestConnection((piece) => bytes.push(piece));
   void behind.connect().catch(() => undefined);
   void behind.requests([
     { type: 'auth', scheme: 'ip', proof: new Uint8Array(0) },
@@ -358,12 +358,12 @@ test('requests pipelined after the connect request are answered in order, locall
   client.socket.removeAllListeners('data').on('data', (piece: Buffer) => told.push(piece));
   client.socket.write(Buffer.concat(bytes));
   const stream = await streamOf(0);
-  await engine.until(() => given(stream).length === 2);
-  say(stream, (builder) => builder.started(STARTED));
+  await engine.until(() => describeRequests(stream).length === 2);
+  sendFromEngine(stream, (builder) => builder.started(STARTED));
   answer(stream, 3, 60);
   await client.until(({ what }) => what === 'closed');
   behind.take(Buffer.concat(told));
-  expect(behind.told.flatMap((one) => (one.what === 'reply' ? [[one.reply.xid, one.reply.error]] : []))).toEqual([
+  expect(behind.received.flatMap((one) => (one.what === 'reply' ? [[one.reply.xid, one.reply.error]] : []))).toEqual([
     [Xid.auth, 0],
     [1, ErrorCode.RECONFIGDISABLED],
     [2, 0],
@@ -372,7 +372,7 @@ test('requests pipelined after the connect request are answered in order, locall
 });
 
 test('replies before a malformed packet are delivered in order, even to a slow reader', async () => {
-  const { client, stream } = await joined();
+  const { client, stream } = await connectWithSession();
   client.socket.pause();
   const data = new Uint8Array(1_000_000).fill(5);
   stream.receive = (frame) => {
@@ -396,7 +396,7 @@ test('replies before a malformed packet are delivered in order, even to a slow r
 test('the engine is not re-entered while it delivers a frame', async () => {
   await server.close(0);
   await serve('--outstanding-max-requests', '4');
-  const { client, stream } = await joined();
+  const { client, stream } = await connectWithSession();
   let speaking = false;
   let id = 0;
   stream.receive = (frame) => {
@@ -411,10 +411,10 @@ test('the engine is not re-entered while it delivers a frame', async () => {
 });
 
 test('reading stops if a client floods locally answered requests without reading the replies', async () => {
-  const { client } = await joined();
+  const { client } = await connectWithSession();
   client.socket.pause();
   const packets: Uint8Array[] = [];
-  void new Conversation((bytes) => packets.push(bytes)).request({ type: 'auth', scheme: 'ip', proof: new Uint8Array(0) });
+  void new TestConnection((bytes) => packets.push(bytes)).request({ type: 'auth', scheme: 'ip', proof: new Uint8Array(0) });
   const flood = Buffer.concat(new Array<Uint8Array>(1_000_000).fill(packets[0] ?? new Uint8Array(0)));
   client.socket.write(flood);
   // Data flows only until both socket buffers are full.
@@ -448,18 +448,18 @@ test('partial packets stay within the shared memory limit', async () => {
   await serve('--clients-backlog-max-bytes', String(1024 * 1024));
   const clients = [];
   for (let n = 0; n < 8; n += 1) {
-    const { client } = await joined();
+    const { client } = await connectWithSession();
     client.socket.write(Buffer.concat([Buffer.from([0, 4, 0, 0]), Buffer.alloc(200_000)]));
     clients.push(client);
   }
   await Promise.race(clients.map((client) => client.until(({ what }) => what === 'closed')));
-  const { client, stream } = await joined();
+  const { client, stream } = await connectWithSession();
   void client.request({ type: 'whoAmI' });
   await engine.until(() => stream.frames.length > 0);
 });
 
 test('responses produced during request processing count as backlog immediately', async () => {
-  const { client, stream } = await joined();
+  const { client, stream } = await connectWithSession();
   client.socket.pause();
   const unread: number[] = [];
   const data = new Uint8Array(1_000_000);
@@ -479,20 +479,20 @@ test('responses produced during request processing count as backlog immediately'
 
 describe('closing', () => {
   test('by the client is reported to the engine', async () => {
-    const { client, stream } = await joined();
+    const { client, stream } = await connectWithSession();
     client.socket.destroy();
     await engine.until(() => stream.isDisconnected);
   });
 
   test('by the engine happens after earlier replies are sent', async () => {
-    const { client, stream } = await joined();
-    say(stream, (builder) => {
+    const { client, stream } = await connectWithSession();
+    sendFromEngine(stream, (builder) => {
       builder.event(3, '/a', 60);
       builder.ended(ErrorCode.SESSIONMOVED, 'moved');
     });
     stream.sink.end();
     await client.until(() => false);
-    expect(client.told.map(({ what }) => what)).toEqual(['connected', 'event', 'closed']);
+    expect(client.received.map(({ what }) => what)).toEqual(['connected', 'event', 'closed']);
   });
 });
 
@@ -504,7 +504,7 @@ test('happens immediately without a leader, unless the client accepts read-only 
   expect(engine.streams).toHaveLength(0);
   const reader = await dial();
   const connected = reader.connect({ readOnly: true });
-  say(await streamOf(0), (builder) => builder.started({ ...STARTED, readOnly: true }));
+  sendFromEngine(await streamOf(0), (builder) => builder.started({ ...STARTED, readOnly: true }));
   expect(await connected).toMatchObject({ readOnly: true });
 });
 
@@ -522,16 +522,16 @@ describe('without capacity for writes', () => {
   const remove = { type: 'delete', path: '/b', version: -1 } as const;
 
   test('a write and later requests wait until there is capacity', async () => {
-    const { client, stream } = await joined();
-    engine.crowdedOut.add(OperationField.create);
+    const { client, stream } = await connectWithSession();
+    engine.throttledOperations.add(OperationField.create);
     const replies = client.requests([remove, create, remove]);
     await engine.until(() => stream.frames.length > 0);
     answer(stream, 1, 60);
     await new Promise((resolve) => setTimeout(resolve, 250));
-    expect(given(stream)).toEqual(['delete 1']);
-    engine.crowdedOut.clear();
+    expect(describeRequests(stream)).toEqual(['delete 1']);
+    engine.throttledOperations.clear();
     await engine.until(() => stream.frames.length > 1);
-    expect(given(stream)).toEqual(['delete 1', 'create 2', 'delete 3']);
+    expect(describeRequests(stream)).toEqual(['delete 1', 'create 2', 'delete 3']);
     answer(stream, 2, 61, 0, { type: 'create', path: '/a', stat: STAT });
     answer(stream, 3, 62);
     expect((await Promise.all(replies)).map((reply) => reply?.error)).toEqual([0, 0, 0]);
@@ -540,11 +540,11 @@ describe('without capacity for writes', () => {
   test('the connection closes after a third of the timeout, and later requests are not executed', async () => {
     await server.close(0);
     await serve('--session-timeout-min-ms', '600');
-    const { client, stream } = await joined({ timeoutMs: 600 });
-    engine.crowdedOut.add(OperationField.create);
+    const { client, stream } = await connectWithSession({ timeoutMs: 600 });
+    engine.throttledOperations.add(OperationField.create);
     const replies = client.requests([create, remove]);
     await client.until(({ what }) => what === 'closed');
-    expect(given(stream)).toEqual([]);
+    expect(describeRequests(stream)).toEqual([]);
     expect(stream.isDisconnected).toBe(true);
     expect(await Promise.all(replies)).toEqual([null, null]);
   });
@@ -553,7 +553,7 @@ describe('without capacity for writes', () => {
 test('with a declared client buffer, oversized data is rejected and an oversized response is an error', async () => {
   await server.close(0);
   await serve('--zookeeper-buffer-max-bytes', '1048575');
-  const { client, stream } = await joined();
+  const { client, stream } = await connectWithSession();
   // The response adds 88 bytes to the data, and Java clients accept 1,048,575.
   const largest = new Uint8Array(1_048_487);
   const refused = { type: 'setData', path: '/a', data: new Uint8Array(1_048_488), version: -1 } as const;
@@ -570,16 +570,16 @@ test('with a declared client buffer, oversized data is rejected and an oversized
   };
   expect(await ask(3, largest)).toMatchObject({ error: 0, result: { data: { length: largest.length } } });
   expect(await ask(4, refused.data)).toMatchObject({ error: ErrorCode.MARSHALLINGERROR, result: null });
-  expect(stream.manner?.listBytesMax).toBe(1_048_575);
+  expect(stream.options?.listBytesMax).toBe(1_048_575);
 });
 
 test('hard quotas reject writes if enforced, and otherwise only warn', async () => {
   const asked = async (): Promise<[boolean | undefined, number | undefined]> => {
-    const { client, stream } = await joined();
+    const { client, stream } = await connectWithSession();
     const reply = client.request({ type: 'delete', path: '/a', version: -1 });
     await engine.until(() => stream.frames.length > 0);
     answer(stream, 1, 60, ErrorCode.QUOTAEXCEEDED);
-    return [stream.manner?.quotaWarnsOnly, (await reply)?.error];
+    return [stream.options?.quotaWarnsOnly, (await reply)?.error];
   };
   // An older member may still return the quota error. Its code is not passed to clients.
   expect(await asked()).toEqual([true, -1]);

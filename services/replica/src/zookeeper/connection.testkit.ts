@@ -1,7 +1,7 @@
 import { connect, type Socket } from 'node:net';
 import { OperationField, SessionResponseBuilder, encodeAnswer, visitSessionRequest } from '@grove/wire';
 import type { OperationResult, Stat } from '@grove/wire';
-import { Conversation } from '@grove/zookeeper-wire/dist/testing/conversation';
+import { TestConnection } from '@grove/zookeeper-wire/dist/testing/conversation';
 import { readConfiguration, type Configuration } from '../configuration/configuration';
 import { FakeEngine, type FakeStream } from '../testing/fake-engine.testkit';
 import { ZooKeeperServer } from './server';
@@ -57,14 +57,14 @@ export async function serve(...flags: string[]): Promise<void> {
   port = await server.listen('127.0.0.1', 0);
 }
 
-export interface Client extends Conversation {
+export interface Client extends TestConnection {
   readonly socket: Socket;
 }
 
 export async function dial(): Promise<Client> {
   const socket = connect(port, '127.0.0.1');
   sockets.push(socket);
-  const client = Object.assign(new Conversation((bytes) => socket.write(bytes)), { socket });
+  const client = Object.assign(new TestConnection((bytes) => socket.write(bytes)), { socket });
   socket.on('data', (piece) => client.take(piece));
   socket.on('error', () => undefined);
   socket.on('close', () => client.closed());
@@ -73,7 +73,7 @@ export async function dial(): Promise<Client> {
 }
 
 /** Describes the requests that an engine stream has received. */
-export function given(stream: FakeStream): string[] {
+export function describeRequests(stream: FakeStream): string[] {
   const words: string[] = [];
   for (const frame of stream.frames) {
     visitSessionRequest(frame, {
@@ -91,7 +91,7 @@ export function nameOf(field: number): string {
   return Object.entries(OperationField).find(([, number]) => number === field)?.[0] ?? 'nothing';
 }
 
-export function say(stream: FakeStream, fill: (builder: SessionResponseBuilder) => void): void {
+export function sendFromEngine(stream: FakeStream, fill: (builder: SessionResponseBuilder) => void): void {
   const builder = new SessionResponseBuilder();
   fill(builder);
   stream.sink.send(builder.take());
@@ -105,18 +105,18 @@ export async function streamOf(index: number): Promise<FakeStream> {
 }
 
 /** Connects a client and starts its session. */
-export async function joined(more: Partial<typeof STARTED> = {}): Promise<{ client: Client; stream: FakeStream }> {
+export async function connectWithSession(more: Partial<typeof STARTED> = {}): Promise<{ client: Client; stream: FakeStream }> {
   const client = await dial();
   const connected = client.connect();
   const stream = await streamOf(engine.streams.length);
-  say(stream, (builder) => builder.started({ ...STARTED, ...more }));
+  sendFromEngine(stream, (builder) => builder.started({ ...STARTED, ...more }));
   await connected;
   stream.frames.length = 0;
   return { client, stream };
 }
 
 export function answer(stream: FakeStream, id: number, zxid: number, code = 0, result?: OperationResult): void {
-  say(stream, (builder) => builder.answer(id, encodeAnswer({ zxid, code, ...(result !== undefined && { result }) })));
+  sendFromEngine(stream, (builder) => builder.answer(id, encodeAnswer({ zxid, code, ...(result !== undefined && { result }) })));
 }
 
 /** Starts a new server for each test in the file. */

@@ -20,13 +20,13 @@ import { WriteBacklog } from '../connections/write-backlog';
 import { inActiveScope } from '../process/fault-scope';
 import type { ConnectionHandle } from './connection-handle';
 import type { ConnectionServices } from './connection-services';
-import { Answerer, PendingReplies } from './pending-replies';
+import { ReplySource, PendingReplies } from './pending-replies';
 import { writeChange } from './reconfig';
 import { ReplyTranslation, isSessionGone, type AnswerHead, type FrameListener, type StartedSession } from './reply-translation';
 import { RequestAdmission } from './request-admission';
 import { CONFIG_NOTE, CONFIG_PATH, RequestTranslation } from './request-translation';
-import { RoomWait } from './room-wait';
-import { NO_PASSWORD, closeFrame, sessionStart, writeSessionGone } from './session-start';
+import { CapacityWait } from './room-wait';
+import { NO_PASSWORD, closeFrame, sessionStart, writeSessionExpired } from './session-start';
 import type { ConnectionStatistics } from './statistics';
 
 /** Time allowed to deliver the remaining packets after a connection is ended. */
@@ -34,7 +34,7 @@ const END_GRACE_MS = 5_000;
 /** Minimum time allowed for a session to start. It exceeds the time that a leaderless replica takes to enter read-only mode. */
 const SESSION_START_MS = 5_000;
 /** Interval for checking that there is still a leader while a session starts. */
-const LEADER_LOOK_MS = 200;
+const LEADER_POLL_MS = 200;
 /** Limit on outstanding requests, above which the socket is not read (ZooKeeper's globalOutstandingLimit). */
 export const OUTSTANDING_MAX = 1_000;
 /** Limit on the size of outstanding requests. One request is always admitted, whatever its size. */
@@ -42,14 +42,14 @@ const OUTSTANDING_BYTES_MAX = 4 * 1024 * 1024;
 /** Limit on unsent responses, above which the socket is not read. The engine's limits do not cover responses generated here. */
 const UNREAD_BYTES_MAX = 1024 * 1024;
 /** A partial packet up to this size is always allowed, even if the shared limit is exceeded. */
-const HELD_BYTES_BORNE = 64 * 1024;
+const PARTIAL_PACKET_ALLOWANCE_BYTES = 64 * 1024;
 /** Buffered output of this size is flushed immediately instead of at the end of the input chunk. */
 const FLUSH_BYTES = 64 * 1024;
 /** Estimated growth of a request or reply in translation, used for initial buffer sizes. */
 const REQUEST_GROWTH_BYTES = 32;
 const REPLY_BYTES = 4 + REPLY_HEADER_BYTES + STAT_BYTES;
 /** Size of a getData response, excluding the data. */
-const BESIDE_DATA_BYTES = REPLY_HEADER_BYTES + 4 + STAT_BYTES;
+const GET_DATA_OVERHEAD_BYTES = REPLY_HEADER_BYTES + 4 + STAT_BYTES;
 /** Interval of the pings that keep the session alive during a reconfig, while the socket is not read. */
 const PING_MS = 1_000;
 
@@ -93,7 +93,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
   private willReadOn = false;
   /** True if the current packet was delayed by backpressure and must be processed again. */
   private isHeld = false;
-  private readonly room: RoomWait;
+  private readonly backpressure: CapacityWait;
   /** True while an input chunk is being processed. Responses are flushed at the end. */
   private isReading = false;
 
@@ -105,22 +105,22 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
   ) {
     this.statistics = statistics;
     this.packets = new PacketStream(host.packetBytesMax);
-    this.requests = new RequestTranslation(host.knowsClientBuffer ? host.answerBytesMax - BESIDE_DATA_BYTES : undefined);
+    this.requests = new RequestTranslation(host.knowsClientBuffer ? host.responseBytesMax - GET_DATA_OVERHEAD_BYTES : undefined);
     this.admission = new RequestAdmission(this.requests, this.pending, caller, host);
-    this.room = new RoomWait(this.readOn, () => this.leave());
+    this.backpressure = new CapacityWait(this.readOn, () => this.disconnect());
     const configOf = (version: number, data: Uint8Array): Uint8Array => host.configText(version, data);
-    this.replies = new ReplyTranslation(this.writer, this, configOf, host.answerBytesMax, host.enforcesQuota);
+    this.replies = new ReplyTranslation(this.writer, this, configOf, host.responseBytesMax, host.enforcesQuota);
     this.backlog = new WriteBacklog(socket, host.unwritten, {
       below: clientDrainedBytes,
-      tell: () => {
+      notify: () => {
         this.stream?.drained?.();
-        this.followFlow();
+        this.updateFlowControl();
       },
     });
     this.timer = setTimeout(() => socket.destroy(), host.startMs);
     this.timer.unref();
     socket.on('data', (piece: Buffer) => this.onData(piece));
-    socket.once('close', () => this.gone());
+    socket.once('close', () => this.onSocketClosed());
   }
 
   get outstanding(): number {
@@ -147,12 +147,12 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     if (this.phase === 'starting' || this.phase === 'live') this.readRequests();
     this.isReading = false;
     if (this.packets.failed) {
-      this.onStrangeLength();
+      this.onInvalidLength();
       return;
     }
     this.hold(this.packets.heldBytes + (this.isHeld ? this.packets.end - this.packets.start : 0));
     this.flush();
-    this.followFlow();
+    this.updateFlowControl();
   }
 
   /** Counts a partial packet against the shared memory limit, and closes the connection if it exceeds that limit. */
@@ -160,18 +160,18 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     const { held, heldBytesMax } = this.host;
     held.bytes += bytes - this.heldBytes;
     this.heldBytes = bytes;
-    if (bytes > HELD_BYTES_BORNE && held.bytes > heldBytesMax) this.leave();
+    if (bytes > PARTIAL_PACKET_ALLOWANCE_BYTES && held.bytes > heldBytesMax) this.disconnect();
   }
 
   /**
    * Handles an invalid packet length, after which the stream cannot be parsed. At the start of a connection, it may be a four-letter-word
    * command.
    */
-  private onStrangeLength(): void {
+  private onInvalidLength(): void {
     const { refusedLength } = this.packets;
     const word = String.fromCharCode(...[24, 16, 8, 0].map((bits) => (refusedLength >>> bits) & 0xff));
-    const answer = this.phase === 'new' ? this.host.wordAnswer(word) : null;
-    if (answer === null) this.leave();
+    const answer = this.phase === 'new' ? this.host.runFourLetterWord(word) : null;
+    if (answer === null) this.disconnect();
     else if (typeof answer === 'string') this.answerWord(answer);
     else void answer.then(inActiveScope((text) => this.answerWord(text)));
   }
@@ -187,27 +187,27 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     let writer: ByteWriter | null = null;
     let pings = 0;
     let count = 0;
-    let isStrange = false;
+    let isMalformed = false;
     const nowMs = host.nowMs();
     const isFull = (): boolean =>
       pending.length >= host.outstandingMax || pending.bytes >= OUTSTANDING_BYTES_MAX || this.isUnread || this.admission.change !== null;
     let full = isFull();
     while (!full && (this.isHeld || packets.next())) {
       const size = packets.end - packets.start;
-      isStrange = !this.requests.begin(packets.buffer, packets.start, packets.end);
-      full = !isStrange && this.waitsForRoom(nowMs);
+      isMalformed = !this.requests.begin(packets.buffer, packets.start, packets.end);
+      full = !isMalformed && this.waitsForCapacity(nowMs);
       if (full) break;
       count += 1;
-      if (isStrange) break;
+      if (isMalformed) break;
       const { view } = this.requests;
       if (view.type === OpCode.ping) {
         pings += 1;
         continue;
       }
       writer ??= new ByteWriter(packets.leftBytes + size + REQUEST_GROWTH_BYTES * (1 + Math.floor((packets.leftBytes + size) / 64)));
-      isStrange = !this.admission.admit(writer, size, nowMs, this.isReadOnly, !this.isReadOnly || this.sessionId !== 0);
-      if (isStrange) break;
-      if (pending.headAnswerer() >= Answerer.here) this.answerHere();
+      isMalformed = !this.admission.admit(writer, size, nowMs, this.isReadOnly, !this.isReadOnly || this.sessionId !== 0);
+      if (isMalformed) break;
+      if (pending.headSource() >= ReplySource.here) this.sendLocalReplies();
       if (this.isOver) return;
       full = isFull();
     }
@@ -221,14 +221,14 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     }
     if (writer !== null && writer.byteLength > 0) this.stream?.receive(writer.view());
     // As in ZooKeeper, requests before a malformed one are still executed, and their available responses are sent.
-    if (isStrange) this.leave();
+    if (isMalformed) this.disconnect();
   }
 
   /** Returns true if the current request must wait because of backpressure. */
-  private waitsForRoom(nowMs: number): boolean {
-    const waits = !this.isReadOnly && this.admission.lacksRoom;
-    if (waits) this.room.wait(nowMs, Math.max(this.timeoutMs, this.host.startMs));
-    else if (this.isHeld) this.room.end();
+  private waitsForCapacity(nowMs: number): boolean {
+    const waits = !this.isReadOnly && this.admission.lacksCapacity;
+    if (waits) this.backpressure.wait(nowMs, Math.max(this.timeoutMs, this.host.startMs));
+    else if (this.isHeld) this.backpressure.end();
     this.isHeld = waits;
     return waits;
   }
@@ -254,7 +254,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
         this.lastZxid = Math.max(this.lastZxid, version);
         writeChange(this.writer, pending.headXid(), result.value, host.reconfigDistance?.() ?? 0);
         pending.pop();
-        this.answerHere();
+        this.sendLocalReplies();
       } else if (result.ok) {
         // Read the new configuration through the session's queue, so that watch events for it precede the reply (P6).
         pending.handToEngine(CONFIG_NOTE);
@@ -263,11 +263,11 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
         const xid = pending.headXid();
         pending.pop();
         writeBareReply(this.writer, xid, this.lastZxid, zooKeeperErrorOf(result.code));
-        this.answerHere();
+        this.sendLocalReplies();
       }
       if (!this.isReading) {
         this.flush();
-        this.followFlow();
+        this.updateFlowControl();
       }
     });
   }
@@ -283,7 +283,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     const request = readConnectRequest(new JuteReader(packets.buffer, packets.start, packets.end));
     this.clearTimer();
     if (request === null) {
-      this.cut();
+      this.destroy();
       return;
     }
     this.phase = 'starting';
@@ -293,7 +293,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     const start = sessionStart(request);
     if (start === null) {
       // The session belongs to another system, so report it as expired.
-      writeSessionGone(this.writer, this.knowsReadOnly);
+      writeSessionExpired(this.writer, this.knowsReadOnly);
       this.end();
       return;
     }
@@ -301,19 +301,19 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     // Like ZooKeeper, disconnect immediately if there is no leader, unless the client accepts read-only mode.
     const needsLeader = request.readOnly !== true;
     if (needsLeader && !host.engine.isReady) {
-      this.cut();
+      this.destroy();
       return;
     }
-    let looksLeft = Math.ceil(Math.max(host.startMs, SESSION_START_MS) / LEADER_LOOK_MS);
+    let pollsLeft = Math.ceil(Math.max(host.startMs, SESSION_START_MS) / LEADER_POLL_MS);
     this.timer = setInterval(() => {
-      looksLeft -= 1;
-      if (looksLeft === 0 || (needsLeader && !host.engine.isReady)) this.cut();
-    }, LEADER_LOOK_MS);
+      pollsLeft -= 1;
+      if (pollsLeft === 0 || (needsLeader && !host.engine.isReady)) this.destroy();
+    }, LEADER_POLL_MS);
     this.timer.unref();
     this.stream = host.engine.openStream(this, this.caller, {
       quotaWarnsOnly: !host.enforcesQuota,
       waitsForRoom: true,
-      listBytesMax: host.answerBytesMax,
+      listBytesMax: host.responseBytesMax,
       takesAnyDigest: true,
       checkSasl: (response, secretOf) => this.admission.sasl?.check(response, secretOf) ?? null,
     });
@@ -332,7 +332,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
       if (this.writer.position >= FLUSH_BYTES) this.flush();
     } else {
       this.flush();
-      if (this.isBehind || this.isPaused) this.followFlow();
+      if (this.isBehind || this.isPaused) this.updateFlowControl();
     }
   }
 
@@ -351,8 +351,8 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.phase = 'ended';
     this.stream = null;
     this.clearTimer();
-    this.room.end();
-    this.packets.giveUp();
+    this.backpressure.end();
+    this.packets.abort();
     this.hold(0);
     this.socket.end();
     // Discard further input. Closing a socket with unread input resets the connection, which would lose responses in flight.
@@ -367,7 +367,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
       // The client has seen a newer zxid, from another cluster or from lost data. Disconnect it, as ZooKeeper does, and close the session.
       const { stream } = this;
       this.stream = null;
-      this.cut();
+      this.destroy();
       if (stream === null) return;
       // Defer this, because the engine is on the call stack.
       setImmediate(() => {
@@ -393,7 +393,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     });
     this.statistics.sent(1);
     // Send the local replies to requests that were pipelined after the connect request.
-    this.answerHere();
+    this.sendLocalReplies();
   }
 
   onAnswer(answer: AnswerHead): void {
@@ -409,12 +409,12 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     pending.pop();
     if ((type === OpCode.auth || type === OpCode.sasl) && answer.code !== 0 && answer.code !== ErrorCode.AUTHFAILED) {
       // Clients treat any result except AUTHFAILED as successful authentication. Disconnect instead, so that the client retries.
-      this.leaveAtLast();
+      this.disconnectDeferred();
       return;
     }
     if (answer.code === ErrorCode.THROTTLEDOP) {
       // Clients treat an error as final: Curator's TreeCache, for example, skips the znode. They retry after a lost connection.
-      this.leaveAtLast();
+      this.disconnectDeferred();
       return;
     }
     if (answer.code === ErrorCode.AUTHFAILED) {
@@ -425,10 +425,10 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     else if (type === OpCode.sasl) this.writeSaslReply(xid, answer.code, this.admission.sasl?.confirmation ?? null);
     else if (!this.replies.reply(xid, type, answer, note, this.host.knowsClientBuffer)) {
       // ZooKeeper's clients also lose the connection if a response exceeds their buffer.
-      this.leaveAtLast();
+      this.disconnectDeferred();
       return;
     }
-    if (pending.length > 0 && pending.headAnswerer() >= Answerer.here) this.answerHere();
+    if (pending.length > 0 && pending.headSource() >= ReplySource.here) this.sendLocalReplies();
   }
 
   onPong(count: number, zxid: number): void {
@@ -438,31 +438,31 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
   }
 
   onEnded(code: number): void {
-    if (this.phase === 'starting' && isSessionGone(code)) writeSessionGone(this.writer, this.knowsReadOnly);
+    if (this.phase === 'starting' && isSessionGone(code)) writeSessionExpired(this.writer, this.knowsReadOnly);
     // The credentials have expired. Clients accept this reply at any time, and report AUTH_FAILED instead of reconnecting forever.
     else if (code === ErrorCode.AUTHFAILED && !this.wasRefused) writeBareReply(this.writer, Xid.auth, 0, code);
   }
 
   /** Sends the locally generated replies at the head of the queue. */
-  private answerHere(): void {
+  private sendLocalReplies(): void {
     const { pending, writer } = this;
     // No reply may precede the connect response.
     if (this.phase !== 'live') return;
-    while (pending.length > 0 && pending.headAnswerer() >= Answerer.here) {
-      if (pending.headAnswerer() === Answerer.members) {
+    while (pending.length > 0 && pending.headSource() >= ReplySource.here) {
+      if (pending.headSource() === ReplySource.members) {
         this.changeMembers();
         return;
       }
       const xid = pending.headXid();
       const type = pending.headType();
-      const isLast = pending.headAnswerer() === Answerer.hereAtLast;
+      const isLast = pending.headSource() === ReplySource.hereAtLast;
       const error = pending.headError();
       pending.pop();
       if (error === ErrorCode.AUTHFAILED) this.statistics.all.refused('auth_failed');
       if (type === OpCode.sasl) this.writeSaslReply(xid, error, this.admission.sasl?.challenge ?? null);
       else writeBareReply(writer, xid, type === OpCode.auth ? 0 : this.lastZxid, zooKeeperErrorOf(error));
       if (isLast) {
-        this.leaveAtLast();
+        this.disconnectDeferred();
         return;
       }
     }
@@ -478,7 +478,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
   }
 
   /** Closes the connection after the pending output. The engine is notified later, because it may be on the call stack. */
-  private leaveAtLast(): void {
+  private disconnectDeferred(): void {
     const { stream } = this;
     this.end();
     if (stream !== null) setImmediate(() => stream.disconnected());
@@ -486,12 +486,12 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
 
   /** Closes the connection because the replica is shutting down. */
   close(): void {
-    this.leave();
+    this.disconnect();
   }
 
   /** Detaches from the engine and closes the connection after the pending output. */
-  private leave(): void {
-    this.leaveEngine();
+  private disconnect(): void {
+    this.detach();
     this.end();
   }
 
@@ -502,14 +502,14 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
   }
 
   /** Pauses or resumes reading according to the flow control limits. */
-  private followFlow(): void {
+  private updateFlowControl(): void {
     if (this.phase === 'ended') return;
     const { pending, host } = this;
     const hasRoom =
       pending.length <= host.outstandingMax / 2 &&
       pending.bytes <= OUTSTANDING_BYTES_MAX / 2 &&
       !this.isUnread &&
-      !this.room.isWaiting &&
+      !this.backpressure.isWaiting &&
       this.admission.change === null;
     if (this.isBehind && hasRoom && !this.willReadOn) {
       // Always defer this, because the engine may be on the call stack in the middle of a frame.
@@ -536,19 +536,19 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
   }
 
   /** Destroys the connection immediately. Used only before any response has been sent. */
-  private cut(): void {
-    this.leaveEngine();
+  private destroy(): void {
+    this.detach();
     this.phase = 'ended';
     this.socket.destroy();
   }
 
-  private gone(): void {
-    this.leaveEngine();
+  private onSocketClosed(): void {
+    this.detach();
     this.phase = 'ended';
     this.clearTimer();
-    this.room.end();
+    this.backpressure.end();
     this.hold(0);
-    this.backlog.giveUp();
+    this.backlog.release();
     this.host.closed(this);
   }
 
@@ -557,7 +557,7 @@ export class ZooKeeperConnection implements ClientSink, FrameListener, Connectio
     this.timer = null;
   }
 
-  private leaveEngine(): void {
+  private detach(): void {
     this.endChange();
     const { stream } = this;
     this.stream = null;

@@ -27,18 +27,18 @@ export class DigestMd5 {
    * `user:realm:password`. Only one response per challenge is accepted.
    */
   check(response: Uint8Array, secretOf: (user: string) => string | undefined): string | null {
-    const said = this.isAnswered || response.length > RESPONSE_BYTES_MAX ? null : directivesOf(Buffer.from(response).toString('latin1'));
+    const directives = this.isAnswered || response.length > RESPONSE_BYTES_MAX ? null : directivesOf(Buffer.from(response).toString('latin1'));
     this.isAnswered = true;
-    const user = said?.get('username');
-    const cnonce = said?.get('cnonce');
-    if (said === null || user === undefined || cnonce === undefined) return null;
+    const user = directives?.get('username');
+    const cnonce = directives?.get('cnonce');
+    if (directives === null || user === undefined || cnonce === undefined) return null;
     const secret = secretOf(user);
-    const actsFor = said.get('authzid');
+    const actsFor = directives.get('authzid');
     // Use the server's own nonce, count, qop and URI, so that a response with other values does not match.
     const key = md5(Buffer.from(secret ?? '', 'hex'), `:${this.nonce}:${cnonce}${actsFor === undefined ? '' : `:${actsFor}`}`);
     const proofFor = (method: string): string => md5(`${key}:${this.nonce}:${FIRST_USE}:${cnonce}:auth:${md5(`${method}:${this.uri}`)}`);
     const expected = Buffer.from(proofFor('AUTHENTICATE'));
-    const given = Buffer.from(said.get('response') ?? '');
+    const given = Buffer.from(directives.get('response') ?? '');
     const matches = given.length === expected.length && timingSafeEqual(given, expected);
     if (!matches || secret === undefined || (actsFor ?? user) !== user) return null;
     this.confirmation = Buffer.from(`rspauth=${proofFor('')}`);

@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ErrorCode } from '@grove/wire';
-import { serveEachTest, engine, server, port, serve, dial, joined, refused, sockets } from './connection.testkit';
+import { serveEachTest, engine, server, port, serve, dial, connectWithSession, refused, sockets } from './connection.testkit';
 import { FourLetterWords } from './four-letter-words';
 
 serveEachTest();
@@ -20,7 +20,7 @@ describe('four-letter words', () => {
   }
 
   test('srvr works by default, disabled commands report that, and unknown words get no response', async () => {
-    await joined();
+    await connectWithSession();
     const words = (await ask('srvr')).split('\n').map((line) => line.replace(/:.*/, ''));
     expect(words).toEqual([
       'Zookeeper version',
@@ -73,7 +73,7 @@ describe('four-letter words', () => {
       configZxid: 0x2c,
       inStep: [2],
     };
-    await joined();
+    await connectWithSession();
     expect(await ask('ruok')).toBe('imok');
     expect(await ask('wchs')).toBe('2 connections watching 1 paths\nTotal watches:2\n');
     expect(await ask('wchp')).toBe('/w\n\t0x1a\n\t0x1b\n');
@@ -137,12 +137,12 @@ describe('four-letter words', () => {
   test('rejections are counted', async () => {
     await server.close(0);
     await serve('--four-letter-words', 'mntr,conf', '--zookeeper-address-connections-max', '2');
-    const { client } = await joined();
+    const { client } = await connectWithSession();
     expect(await client.request({ type: 'auth', scheme: 'nonsense', proof: new Uint8Array(0) })).toMatchObject({
       error: ErrorCode.AUTHFAILED,
     });
     await client.until(({ what }) => what === 'closed');
-    const both = [await joined(), await joined()];
+    const both = [await connectWithSession(), await connectWithSession()];
     const third = await dial();
     expect(await third.until(() => false)).toEqual({ what: 'closed' });
     for (const { client: gone } of both) gone.socket.destroy();

@@ -4,15 +4,15 @@ import type { EngineApi, EngineStatus } from '@grove/engine';
 import { votersOf } from '@grove/raft';
 import type { Configuration } from '../configuration/configuration';
 import { fourLetterWords } from '../configuration/zookeeper-words';
-import { remoteEnd } from '../connections/caller-identity';
+import { formatRemoteAddress } from '../connections/caller-identity';
 import { version } from '../version';
 import { zooKeeperConfig } from './config-text';
 import type { ConnectionHandle } from './connection-handle';
-import { fileDescriptors, folderBytes } from './host-figures';
+import { fileDescriptors, directoryBytes } from './host-figures';
 import type { ServerStatistics } from './statistics';
 
 /** Server state that the commands need in addition to the engine and the configuration. */
-export interface WordSources {
+export interface FourLetterWordSources {
   readonly port: number;
   /** Offset from the gRPC port to the ZooKeeper port, or null if members' client addresses are not published. */
   readonly distance: number | null;
@@ -28,7 +28,7 @@ export class FourLetterWords {
     private readonly engine: EngineApi,
     private readonly configuration: Configuration,
     private readonly statistics: ServerStatistics,
-    private readonly sources: () => WordSources,
+    private readonly sources: () => FourLetterWordSources,
   ) {}
 
   /** Returns a command's response, or null if the command is unknown. Commands that read the disk return a promise. */
@@ -113,7 +113,7 @@ export class FourLetterWords {
     const inStepMembers = members.filter(({ id }) => inStep.includes(id));
     const inStepVoters = inStepMembers.filter(({ id }) => voters.includes(id));
     const values: [string, string | number][] = [
-      ['version', SPOKEN_VERSION],
+      ['version', EMULATED_VERSION],
       ['server_state', modeOf(status)],
       ['avg_latency', latency.average.toFixed(4)],
       ['max_latency', whole(latency.max)],
@@ -132,7 +132,7 @@ export class FourLetterWords {
       ['uptime', whole(nowMs - this.sinceMs)],
       ['connection_request_count', statistics.connectRequests],
       ['connection_rejected', statistics.connectionsRefused],
-      ['auth_failed_count', statistics.proofsRefused],
+      ['auth_failed_count', statistics.authFailures],
       ['unsuccessful_handshake', statistics.handshakesFailed],
       ...(files === null
         ? []
@@ -160,7 +160,7 @@ export class FourLetterWords {
   /** Returns the disk usage of the snapshots and of the log, in bytes. */
   private sizes(): Promise<[number, number]> {
     const { dataDir } = this.configuration;
-    return Promise.all([folderBytes(join(dataDir, 'snapshots')), folderBytes(join(dataDir, 'log'))]);
+    return Promise.all([directoryBytes(join(dataDir, 'snapshots')), directoryBytes(join(dataDir, 'log'))]);
   }
 
   private async settings(): Promise<string> {
@@ -207,7 +207,7 @@ export class FourLetterWords {
 }
 
 /** The emulated ZooKeeper version, which clients and exporters parse, followed by Grove's version. */
-const SPOKEN_VERSION = `3.9.5-grove-${version}, built on Grove`;
+const EMULATED_VERSION = `3.9.5-grove-${version}, built on Grove`;
 
 /** Commands that work even if the replica is not ready. */
 const ANSWERED_ALWAYS: ReadonlySet<string> = new Set(['ruok', 'isro', 'envi', 'conf']);
@@ -219,7 +219,7 @@ function modeOf({ role, ready, config }: EngineStatus): string {
 }
 
 function versionLine(): string {
-  return `Zookeeper version: ${SPOKEN_VERSION}\n`;
+  return `Zookeeper version: ${EMULATED_VERSION}\n`;
 }
 
 function lines(texts: readonly string[]): string {
@@ -253,7 +253,7 @@ function grouped(pairs: readonly (readonly [string, string])[]): string {
 
 function brief({ socket, statistics, outstanding: queued, sessionId }: ConnectionHandle): string {
   const { packetsReceived, packetsSent } = statistics;
-  return `/${remoteEnd(socket)}[${sessionId === 0 ? 0 : 1}](queued=${queued},recved=${packetsReceived},sent=${packetsSent})`;
+  return `/${formatRemoteAddress(socket)}[${sessionId === 0 ? 0 : 1}](queued=${queued},recved=${packetsReceived},sent=${packetsSent})`;
 }
 
 function full(connection: ConnectionHandle, nowMs: number): string {
@@ -281,7 +281,7 @@ function full(connection: ConnectionHandle, nowMs: number): string {
 function environment(): string {
   return lines([
     'Environment:',
-    `zookeeper.version=${SPOKEN_VERSION}`,
+    `zookeeper.version=${EMULATED_VERSION}`,
     `host.name=${hostname()}`,
     `node.version=${process.version}`,
     `os.name=${process.platform}`,

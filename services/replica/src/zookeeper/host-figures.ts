@@ -14,12 +14,12 @@ export function fileDescriptors(): { readonly open: number; readonly max: number
 }
 
 /** Returns the total size of the files in a directory tree. Files deleted during the scan count as 0. */
-export async function folderBytes(folder: string): Promise<number> {
+export async function directoryBytes(folder: string): Promise<number> {
   const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
   const sizes = entries.map(async (entry) => {
     const path = join(folder, entry.name);
     return entry.isDirectory()
-      ? folderBytes(path)
+      ? directoryBytes(path)
       : stat(path).then(
           ({ size }) => size,
           () => 0,

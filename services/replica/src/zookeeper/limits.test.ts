@@ -1,13 +1,13 @@
 import { ErrorCode } from '@grove/wire';
 import type { OperationResult } from '@grove/wire';
 import type { ZooKeeperRequest } from '@grove/zookeeper-wire';
-import { STAT, answer, engine, joined, serve, serveEachTest, server } from './connection.testkit';
+import { STAT, answer, engine, connectWithSession, serve, serveEachTest, server } from './connection.testkit';
 
 serveEachTest();
 
 /** Returns the client's reply for the given engine response, or null if the connection closes. */
 async function replyTo(request: ZooKeeperRequest, code: number, result?: OperationResult) {
-  const { client, stream } = await joined();
+  const { client, stream } = await connectWithSession();
   const reply = client.request(request);
   await engine.until(() => stream.frames.length > 0);
   answer(stream, 1, 60, code, result);

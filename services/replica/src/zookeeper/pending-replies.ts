@@ -1,5 +1,5 @@
 /** The component that produces a request's reply. */
-export const Answerer = {
+export const ReplySource = {
   /** The engine, which replies in request order. */
   engine: 0,
   /** This front end, without involving the engine. */
@@ -20,7 +20,7 @@ const FIRST_SLOTS = 16;
 export class PendingReplies {
   private xids = new Int32Array(FIRST_SLOTS);
   private types = new Int32Array(FIRST_SLOTS);
-  private answerers = new Uint8Array(FIRST_SLOTS);
+  private sources = new Uint8Array(FIRST_SLOTS);
   private errors = new Int16Array(FIRST_SLOTS);
   private sizes = new Int32Array(FIRST_SLOTS);
   private times = new Float64Array(FIRST_SLOTS);
@@ -45,7 +45,7 @@ export class PendingReplies {
     const slot = this.tail & (this.xids.length - 1);
     this.xids[slot] = xid;
     this.types[slot] = type;
-    this.answerers[slot] = answerer;
+    this.sources[slot] = answerer;
     this.errors[slot] = error;
     this.sizes[slot] = size;
     this.times[slot] = atMs;
@@ -64,8 +64,8 @@ export class PendingReplies {
   headType(): number {
     return this.types[this.slot()] ?? 0;
   }
-  headAnswerer(): number {
-    return this.answerers[this.slot()] ?? 0;
+  headSource(): number {
+    return this.sources[this.slot()] ?? 0;
   }
   headError(): number {
     return this.errors[this.slot()] ?? 0;
@@ -79,7 +79,7 @@ export class PendingReplies {
 
   /** Makes the engine responsible for the oldest request's reply. */
   handToEngine(note: Uint8Array): void {
-    this.answerers[this.slot()] = Answerer.engine;
+    this.sources[this.slot()] = ReplySource.engine;
     this.notes[this.slot()] = note;
   }
 
@@ -95,12 +95,12 @@ export class PendingReplies {
   }
 
   private grow(): void {
-    const { xids, types, answerers, errors, sizes, times, notes } = this;
+    const { xids, types, sources: answerers, errors, sizes, times, notes } = this;
     const old = xids.length;
     const slots = old * 2;
     this.xids = new Int32Array(slots);
     this.types = new Int32Array(slots);
-    this.answerers = new Uint8Array(slots);
+    this.sources = new Uint8Array(slots);
     this.errors = new Int16Array(slots);
     this.sizes = new Int32Array(slots);
     this.times = new Float64Array(slots);
@@ -110,7 +110,7 @@ export class PendingReplies {
       const to = at & (slots - 1);
       this.xids[to] = xids[from] ?? 0;
       this.types[to] = types[from] ?? 0;
-      this.answerers[to] = answerers[from] ?? 0;
+      this.sources[to] = answerers[from] ?? 0;
       this.errors[to] = errors[from] ?? 0;
       this.sizes[to] = sizes[from] ?? 0;
       this.times[to] = times[from] ?? 0;

@@ -1,5 +1,5 @@
 import { zooKeeperConfig } from './config-text';
-import { NOT_HERE, membershipChangeOf, type Reconfig } from './reconfig';
+import { UNSUPPORTED_CHANGE, membershipChangeOf, type Reconfig } from './reconfig';
 
 const DISTANCE = -5229;
 const present = [
@@ -56,7 +56,7 @@ test.each([
   ['a full list that adds an observer', { members: 'server.5=h5:7420:7999:observer;2181' }],
   ['several addresses', { joining: 'server.4=h4:7420:7999|h5:7420:7999;2181' }],
 ] satisfies [string, Partial<Reconfig>][])('%s: is valid in ZooKeeper, so it is rejected only after the permission check', (_what, of) => {
-  expect(asked(of)).toBe(NOT_HERE);
+  expect(asked(of)).toBe(UNSUPPORTED_CHANGE);
 });
 
 test.each([

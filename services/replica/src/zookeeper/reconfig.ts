@@ -20,7 +20,7 @@ const server = new RegExp(SERVER.source.replaceAll('HOST', '\\[[0-9a-fA-F:.]+\\]
  * several addresses. It removes a nonexistent replica, so it fails with BADARGUMENTS after the permission check, which preserves
  * ZooKeeper's order of checks.
  */
-export const NOT_HERE: MembershipChange = { version: null, joining: [], leaving: [999_999_999], members: null };
+export const UNSUPPORTED_CHANGE: MembershipChange = { version: null, joining: [], leaving: [999_999_999], members: null };
 const ANY_HOST: ReadonlySet<string> = new Set(['0.0.0.0', '[::]', '[0:0:0:0:0:0:0:0]']);
 
 /**
@@ -40,7 +40,7 @@ export function membershipChangeOf(reconfig: Reconfig, distance: number, present
           distance,
           new Set(present.filter(({ voter }) => !voter).map(({ id }) => id)),
         );
-  if (members === null) return NOT_HERE;
+  if (members === null) return UNSUPPORTED_CHANGE;
   if (typeof members === 'string') return members;
   if (reconfig.members !== null) return members.length === 0 ? 'no members' : { version, joining: [], leaving: [], members };
   const added = parts(reconfig.joining ?? '');
@@ -50,7 +50,7 @@ export function membershipChangeOf(reconfig: Reconfig, distance: number, present
     null,
   );
   const observing = membersOf(added.filter(isObserver), distance, null);
-  if (joining === null || observing === null) return NOT_HERE;
+  if (joining === null || observing === null) return UNSUPPORTED_CHANGE;
   if (typeof joining === 'string') return joining;
   if (typeof observing === 'string') return observing;
   const leaving: number[] = [];

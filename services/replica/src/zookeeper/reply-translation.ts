@@ -53,7 +53,7 @@ export class ReplyTranslation {
     /** Converts the data of /zookeeper/config to ZooKeeper's format. */
     configOf: (version: number, data: Uint8Array) => Uint8Array,
     /** Maximum packet size that the client accepts, in bytes. */
-    private readonly answerBytesMax = Number.MAX_SAFE_INTEGER,
+    private readonly responseBytesMax = Number.MAX_SAFE_INTEGER,
     private readonly enforcesQuota = false,
   ) {
     this.results = new ResultTranslation(writer, configOf, enforcesQuota);
@@ -185,7 +185,7 @@ export class ReplyTranslation {
     const reader = this.reader.reset(this.reader.buffer, answer.resultStart, answer.resultEnd);
     this.results.write(reader, type, answer.code !== 0, note);
     writer.endPacket(at);
-    if (writer.position - at - PACKET_LENGTH_BYTES <= this.answerBytesMax && !this.results.isIncomplete) return true;
+    if (writer.position - at - PACKET_LENGTH_BYTES <= this.responseBytesMax && !this.results.isIncomplete) return true;
     // A client that receives an oversized packet disconnects and retries, so discard the reply. A multi may still have been applied.
     writer.position = at;
     if (!isMulti && !reportsTooLong) return false;

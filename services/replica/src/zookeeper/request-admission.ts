@@ -3,7 +3,7 @@ import { ErrorCode, OperationField, type ByteWriter, type MembershipChange } fro
 import { OpCode } from '@grove/zookeeper-wire';
 import type { ConnectionServices } from './connection-services';
 import { DigestMd5 } from './digest-md5';
-import { Answerer, type PendingReplies } from './pending-replies';
+import { ReplySource, type PendingReplies } from './pending-replies';
 import { membershipChangeOf } from './reconfig';
 import type { RequestTranslation } from './request-translation';
 
@@ -42,7 +42,7 @@ export class RequestAdmission {
   }
 
   /** True if the current request is a write that the engine has no capacity for. */
-  get lacksRoom(): boolean {
+  get lacksCapacity(): boolean {
     const field = WRITES.get(this.requests.view.type);
     return field !== undefined && !this.host.engine.hasRoomFor(field);
   }
@@ -61,7 +61,7 @@ export class RequestAdmission {
     }
     if (view.type === OpCode.closeSession && !hasSession) {
       // There is no session, so only close the connection. With a session, closing is a write, which a read-only replica rejects.
-      pending.push(view.xid, view.type, Answerer.hereAtLast, 0, size, nowMs, null);
+      pending.push(view.xid, view.type, ReplySource.hereAtLast, 0, size, nowMs, null);
       return true;
     }
     const start = writer.byteLength;
@@ -72,12 +72,12 @@ export class RequestAdmission {
     }
     const error = refused === 0 ? requests.write(writer, pending.nextId) : refused;
     if (error === 0) {
-      pending.push(view.xid, view.type, Answerer.engine, 0, size, nowMs, requests.note);
+      pending.push(view.xid, view.type, ReplySource.engine, 0, size, nowMs, requests.note);
       return true;
     }
     writer.truncate(start);
     // As in ZooKeeper, an unknown request type closes the connection.
-    const answerer = error === ErrorCode.UNIMPLEMENTED ? Answerer.hereAtLast : Answerer.here;
+    const answerer = error === ErrorCode.UNIMPLEMENTED ? ReplySource.hereAtLast : ReplySource.here;
     pending.push(view.xid, view.type, answerer, error, size, nowMs, null);
     return true;
   }
@@ -92,11 +92,11 @@ export class RequestAdmission {
     const change = asked === null ? null : membershipChangeOf(asked, distance, this.host.engine.status().config.members);
     if (change === null || typeof change === 'string' || isReadOnly) {
       const error = asked === null ? ErrorCode.MARSHALLINGERROR : isReadOnly ? ErrorCode.NOTREADONLY : ErrorCode.BADARGUMENTS;
-      pending.push(requests.view.xid, OpCode.reconfig, Answerer.here, error, size, nowMs, null);
+      pending.push(requests.view.xid, OpCode.reconfig, ReplySource.here, error, size, nowMs, null);
       return;
     }
     this.change = change;
-    pending.push(requests.view.xid, OpCode.reconfig, Answerer.members, 0, size, nowMs, null);
+    pending.push(requests.view.xid, OpCode.reconfig, ReplySource.members, 0, size, nowMs, null);
   }
 
   /**
@@ -109,11 +109,11 @@ export class RequestAdmission {
     const { xid, data } = requests.view;
     if (isWhole && this.sasl !== null) {
       requests.credential(writer, pending.nextId, 'sasl');
-      pending.push(xid, OpCode.sasl, Answerer.engine, 0, size, nowMs, null);
+      pending.push(xid, OpCode.sasl, ReplySource.engine, 0, size, nowMs, null);
     } else if (isWhole && data.start === data.end && this.host.engine.policyZxid !== 0) {
       this.sasl = new DigestMd5();
-      pending.push(xid, OpCode.sasl, Answerer.here, 0, size, nowMs, null);
-    } else pending.push(xid, OpCode.sasl, Answerer.hereAtLast, ErrorCode.AUTHFAILED, size, nowMs, null);
+      pending.push(xid, OpCode.sasl, ReplySource.here, 0, size, nowMs, null);
+    } else pending.push(xid, OpCode.sasl, ReplySource.hereAtLast, ErrorCode.AUTHFAILED, size, nowMs, null);
   }
 
   /**
@@ -126,12 +126,12 @@ export class RequestAdmission {
     const { xid } = requests.view;
     if (scheme === 'digest' || scheme === 'password' || scheme === 'bearer') {
       requests.credential(writer, pending.nextId, scheme);
-      pending.push(xid, OpCode.auth, Answerer.engine, 0, size, nowMs, null);
+      pending.push(xid, OpCode.auth, ReplySource.engine, 0, size, nowMs, null);
       return true;
     }
-    const proven = (scheme === 'ip' || scheme === 'x509') && this.caller.identities.some((identity) => identity.startsWith(`${scheme}:`));
-    if (proven) pending.push(xid, OpCode.auth, Answerer.here, 0, size, nowMs, null);
-    else pending.push(xid, OpCode.auth, Answerer.hereAtLast, ErrorCode.AUTHFAILED, size, nowMs, null);
+    const isAuthenticated = (scheme === 'ip' || scheme === 'x509') && this.caller.identities.some((identity) => identity.startsWith(`${scheme}:`));
+    if (isAuthenticated) pending.push(xid, OpCode.auth, ReplySource.here, 0, size, nowMs, null);
+    else pending.push(xid, OpCode.auth, ReplySource.hereAtLast, ErrorCode.AUTHFAILED, size, nowMs, null);
     return true;
   }
 }

@@ -260,12 +260,12 @@ export class RequestTranslation {
       flags === CreateFlag.persistentSequential || flags === CreateFlag.ephemeralSequential || flags === CreateFlag.ttlSequential;
     // Encode an invalid mode or TTL as a TTL znode without a TTL. The tree then rejects it in the same order as ZooKeeper would, relative
     // to other checks and to other operations of a multi.
-    const isNone = flags < CreateFlag.persistent || flags > CreateFlag.ttlSequential || (!isTtl && view.ttlMs >= 0);
+    const isInvalid = flags < CreateFlag.persistent || flags > CreateFlag.ttlSequential || (!isTtl && view.ttlMs >= 0);
     const operation = writer.beginMessage(field);
     this.range(writer, CreateField.path, view.path);
     this.range(writer, CreateField.data, view.data);
     const kind =
-      isTtl || isNone
+      isTtl || isInvalid
         ? NodeKindNumber.ttl
         : isEphemeral
           ? NodeKindNumber.ephemeral
@@ -291,12 +291,12 @@ export class RequestTranslation {
     const { view, acl } = this;
     const reader = aclReader.reset(this.reader.buffer, view.aclStart, this.reader.end);
     if (view.aclCount === 0) writer.presentBytesField(field, NOTHING);
-    const leavesOut = view.aclCount > 1 && this.grantsByOthersAlone();
+    const dropsEmptyEntries = view.aclCount > 1 && this.shouldDropEmptyEntries();
     for (let left = view.aclCount; left > 0; left -= 1) {
       readAcl(reader, acl);
       const rights = acl.rights & RIGHTS_ALL;
       if (view.aclCount === 1 && field === CreateField.acl && rights === RIGHTS_ALL && this.isAnyone()) return;
-      if (rights === 0 && leavesOut) continue;
+      if (rights === 0 && dropsEmptyEntries) continue;
       const entry = writer.beginMessage(field);
       writer.integerField(1, rights);
       const identity = writer.beginMessage(2);
@@ -317,7 +317,7 @@ export class RequestTranslation {
    * Returns true if ACL entries without permissions should be dropped, because the feature level does not support them yet and other
    * entries remain. The ACL then grants the same access and never becomes empty.
    */
-  private grantsByOthersAlone(): boolean {
+  private shouldDropEmptyEntries(): boolean {
     const { view, acl } = this;
     const reader = aclReader.reset(this.reader.buffer, view.aclStart, this.reader.end);
     let empty = 0;

@@ -142,7 +142,7 @@ export class ResultTranslation {
   /** Translates a GetChildrenResponse or GetEphemeralsResponse. */
   private texts(reader: ByteReader, withStat: boolean): void {
     const { writer } = this;
-    const at = writer.later();
+    const at = writer.reserveInt32();
     let count = 0;
     while (reader.next()) {
       if (reader.key === FIRST_MESSAGE) {
@@ -164,12 +164,12 @@ export class ResultTranslation {
   /** Translates a GetAclResponse. */
   private acl(reader: ByteReader): void {
     const { writer } = this;
-    const at = writer.later();
+    const at = writer.reserveInt32();
     let count = 0;
     while (reader.next()) {
       if (reader.key === FIRST_MESSAGE) {
         const outer = reader.enter();
-        const rightsAt = writer.later();
+        const rightsAt = writer.reserveInt32();
         let rights = 0;
         while (reader.next()) {
           if (reader.key === 1 << 3) rights = reader.int32();
@@ -196,7 +196,7 @@ export class ResultTranslation {
   /** Translates a WhoAmIResponse. */
   private identities(reader: ByteReader): void {
     const { writer } = this;
-    const at = writer.later();
+    const at = writer.reserveInt32();
     let count = 0;
     while (reader.next()) {
       if (reader.key === FIRST_MESSAGE) {

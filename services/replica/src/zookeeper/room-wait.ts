@@ -1,17 +1,17 @@
 /** Interval between capacity checks. */
-const LOOK_MS = 100;
+const RETRY_MS = 100;
 
 /**
  * Delays a write, and all later requests of its client, while the replica lacks memory or disk space for it. ZooKeeper applies backpressure
  * in the same way. If the condition persists, the connection is closed so that the client tries another server.
  */
-export class RoomWait {
+export class CapacityWait {
   private timer: NodeJS.Timeout | null = null;
   private untilMs = 0;
 
   constructor(
     /** Retries the write. */
-    private readonly look: () => void,
+    private readonly retry: () => void,
     private readonly giveUp: () => void,
   ) {}
 
@@ -32,9 +32,9 @@ export class RoomWait {
       () => {
         this.timer = null;
         if (isOver) this.giveUp();
-        else this.look();
+        else this.retry();
       },
-      isOver ? 0 : LOOK_MS,
+      isOver ? 0 : RETRY_MS,
     );
     this.timer.unref();
   }

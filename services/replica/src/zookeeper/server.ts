@@ -8,7 +8,7 @@ import { callerOf } from '../connections/caller-identity';
 import { ConnectionAcceptor } from '../connections/connection-acceptor';
 import type { TotalBacklog } from '../connections/write-backlog';
 import { AddressCounts } from './address-counts';
-import { membersIn, zooKeeperConfig } from './config-text';
+import { parseMembers, zooKeeperConfig } from './config-text';
 import { OUTSTANDING_MAX, ZooKeeperConnection } from './connection';
 import type { ConnectionHandle } from './connection-handle';
 import type { ConnectionServices } from './connection-services';
@@ -16,7 +16,7 @@ import { FourLetterWords } from './four-letter-words';
 import { ConnectionStatistics, ServerStatistics } from './statistics';
 
 /** Space in a packet for the path and the ACL, in addition to the data. */
-const PACKET_BYTES_BESIDE_DATA = 64 * 1024;
+const PACKET_OVERHEAD_BYTES = 64 * 1024;
 
 /** Serves the ZooKeeper wire protocol, as a second front end to the same engine. */
 export class ZooKeeperServer {
@@ -51,7 +51,7 @@ export class ZooKeeperServer {
     const unwritten: TotalBacklog = { bytes: 0 };
     this.host = {
       engine,
-      packetBytesMax: Math.min(maxFrameBytes, maxDataBytes + PACKET_BYTES_BESIDE_DATA),
+      packetBytesMax: Math.min(maxFrameBytes, maxDataBytes + PACKET_OVERHEAD_BYTES),
       outstandingMax: Math.min(OUTSTANDING_MAX, maxOutstandingRequests),
       startMs: sessionTimeoutMsMin,
       unwritten,
@@ -59,12 +59,12 @@ export class ZooKeeperServer {
       heldBytesMax: configuration.engine.maxBacklogBytes,
       nowMs: () => performance.now(),
       configText: (version, data) =>
-        encodeUtf8(zooKeeperConfig(membersIn(data) ?? engine.status().config.members, version, this.host.reconfigDistance?.() ?? null)),
-      answerBytesMax: configuration.zooKeeper.bufferBytesMax,
+        encodeUtf8(zooKeeperConfig(parseMembers(data) ?? engine.status().config.members, version, this.host.reconfigDistance?.() ?? null)),
+      responseBytesMax: configuration.zooKeeper.bufferBytesMax,
       knowsClientBuffer: configuration.zooKeeper.knowsClientBuffer,
       enforcesQuota: configuration.zooKeeper.enforcesQuota,
       reconfigDistance: configuration.zooKeeper.isReconfigOn ? () => this.port - clientPort : null,
-      wordAnswer: (word) => this.words.answer(word),
+      runFourLetterWord: (word) => this.words.answer(word),
       closed: (connection) => this.connections.delete(connection),
     };
     const tlsOptions =
@@ -102,7 +102,7 @@ export class ZooKeeperServer {
   close(graceMs: number): Promise<void> {
     return new Promise((resolve) => {
       const timer = setTimeout(() => {
-        this.acceptor.cut();
+        this.acceptor.destroyAll();
         resolve();
       }, graceMs);
       this.acceptor.close(() => {

@@ -1,5 +1,5 @@
 import { ErrorCode, SessionResponseBuilder } from '@grove/wire';
-import { serveEachTest, SECRET, STARTED, engine, server, serve, dial, given, say, streamOf, joined, answer } from './connection.testkit';
+import { serveEachTest, SECRET, STARTED, engine, server, serve, dial, describeRequests, sendFromEngine, streamOf, connectWithSession, answer } from './connection.testkit';
 
 serveEachTest();
 
@@ -8,10 +8,10 @@ describe('a connect request', () => {
     const client = await dial();
     const connected = client.connect({ timeoutMs: 12_345 });
     const stream = await streamOf(0);
-    expect(given(stream)).toEqual(['open 12345 false']);
+    expect(describeRequests(stream)).toEqual(['open 12345 false']);
     const address = expect.stringMatching(/^127\.0\.0\.1:\d+$/) as string;
     expect(stream.caller).toEqual({ identities: ['ip:127.0.0.1'], address, protocol: 'zookeeper' });
-    say(stream, (builder) => builder.started(STARTED));
+    sendFromEngine(stream, (builder) => builder.started(STARTED));
     const response = await connected;
     expect({ ...response, password: [...response.password] }).toEqual({
       protocolVersion: 0,
@@ -25,7 +25,7 @@ describe('a connect request', () => {
   test('from a client older than 3.4 gets a response in the old format', async () => {
     const client = await dial();
     const connected = client.connect({ readOnly: null });
-    say(await streamOf(0), (builder) => builder.started(STARTED));
+    sendFromEngine(await streamOf(0), (builder) => builder.started(STARTED));
     expect((await connected).readOnly).toBeNull();
   });
 
@@ -33,8 +33,8 @@ describe('a connect request', () => {
     const client = await dial();
     const connected = client.connect({ sessionId: 77n, password: SECRET, lastZxidSeen: 49, readOnly: true });
     const stream = await streamOf(0);
-    expect(given(stream)).toEqual([`attach 77 ${'07'.repeat(16)} 49 true`]);
-    say(stream, (builder) => builder.started({ ...STARTED, sessionId: 77, sessionSecret: new Uint8Array(0) }));
+    expect(describeRequests(stream)).toEqual([`attach 77 ${'07'.repeat(16)} 49 true`]);
+    sendFromEngine(stream, (builder) => builder.started({ ...STARTED, sessionId: 77, sessionSecret: new Uint8Array(0) }));
     const response = await connected;
     expect([response.sessionId, [...response.password]]).toEqual([77n, [...SECRET]]);
   });
@@ -67,9 +67,9 @@ describe('a connect request', () => {
     const client = await dial();
     void client.connect({ lastZxidSeen: 51 }).catch(() => undefined);
     const stream = await streamOf(0);
-    say(stream, (builder) => builder.started(STARTED));
+    sendFromEngine(stream, (builder) => builder.started(STARTED));
     expect(await client.until(() => false)).toEqual({ what: 'closed' });
-    expect(given(stream)).toEqual(['open 10000 false', 'close 1']);
+    expect(describeRequests(stream)).toEqual(['open 10000 false', 'close 1']);
     expect(stream.isDisconnected).toBe(true);
   });
 
@@ -88,7 +88,7 @@ describe('a connect request', () => {
     ['an ordinary request', [0, 0, 0, 8, 0, 0, 0, 1, 0, 0, 0, 11]],
     ['HTTP', [...Buffer.from('GET / HTTP/1.1\r\n\r\n')]],
   ])('that is %s closes only its own connection', async (_name, bytes) => {
-    const { client: other, stream } = await joined();
+    const { client: other, stream } = await connectWithSession();
     const client = await dial();
     client.socket.write(Uint8Array.from(bytes));
     expect(await client.until(() => false)).toEqual({ what: 'closed' });

@@ -28,7 +28,7 @@ export function sessionStart(request: ConnectRequest): Uint8Array | null {
 }
 
 /** Writes the connect response that ZooKeeper uses for an expired session. */
-export function writeSessionGone(writer: JuteWriter, knowsReadOnly: boolean): void {
+export function writeSessionExpired(writer: JuteWriter, knowsReadOnly: boolean): void {
   const readOnly = knowsReadOnly ? false : null;
   writeConnectResponse(writer, { protocolVersion: 0, timeoutMs: 0, sessionId: 0n, password: NO_PASSWORD, readOnly });
 }

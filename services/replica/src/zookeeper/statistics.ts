@@ -39,19 +39,19 @@ export class ServerStatistics {
   private readonly refusals: Record<ZooKeeperRefusal, number> = { too_many: 0, too_many_of_address: 0, tls_handshake: 0, auth_failed: 0 };
 
   /** `onRejected` is called for each rejection. */
-  constructor(private readonly tell: (reason: ZooKeeperRefusal) => void = () => undefined) {}
+  constructor(private readonly onRejected: (reason: ZooKeeperRefusal) => void = () => undefined) {}
 
   /** Counts a rejected connection or a failed authentication. */
   refused(reason: ZooKeeperRefusal): void {
     this.refusals[reason] += 1;
-    this.tell(reason);
+    this.onRejected(reason);
   }
 
   /** Number of connections rejected because of a connection limit. */
   get connectionsRefused(): number {
     return this.refusals.too_many + this.refusals.too_many_of_address;
   }
-  get proofsRefused(): number {
+  get authFailures(): number {
     return this.refusals.auth_failed;
   }
   get handshakesFailed(): number {

@@ -1,16 +1,16 @@
 import { connect as connectTcp } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
 import { SessionResponseBuilder } from '@grove/wire';
-import { Conversation } from '@grove/zookeeper-wire/dist/testing/conversation';
+import { TestConnection } from '@grove/zookeeper-wire/dist/testing/conversation';
 import { readConfiguration } from '../configuration/configuration';
-import { filesOf, TestAuthority } from '../testing/certificates.testkit';
+import { writeTempFiles, TestAuthority } from '../testing/certificates.testkit';
 import { FakeEngine } from '../testing/fake-engine.testkit';
 import { ZooKeeperServer } from './server';
 
 const authority = new TestAuthority('CN=Clients');
 const strangers = new TestAuthority('CN=Strangers');
 const serverTls = authority.issue('CN=server', authority.cert);
-const files = filesOf({ 'server.pem': serverTls.cert, 'server.key': serverTls.key, 'clients.pem': authority.cert });
+const files = writeTempFiles({ 'server.pem': serverTls.cert, 'server.key': serverTls.key, 'clients.pem': authority.cert });
 const { file } = files;
 const sockets: TLSSocket[] = [];
 let server: ZooKeeperServer;
@@ -30,12 +30,12 @@ async function serve(...flags: string[]): Promise<void> {
 }
 
 /** Connects a client that presents a certificate for `subject`, or none if it is null. */
-function dial(issuer: TestAuthority, subject: string | null): Conversation {
+function dial(issuer: TestAuthority, subject: string | null): TestConnection {
   const own = subject === null ? null : issuer.issue(subject);
   const certificate = own === null ? {} : { cert: own.cert, key: own.key };
   const socket: TLSSocket = connect({ port, host: '127.0.0.1', rejectUnauthorized: false, ...certificate });
   sockets.push(socket);
-  const client = new Conversation((bytes) => socket.write(bytes));
+  const client = new TestConnection((bytes) => socket.write(bytes));
   socket.on('data', (piece: Buffer) => client.take(piece));
   socket.on('error', () => undefined);
   socket.on('close', () => client.closed());

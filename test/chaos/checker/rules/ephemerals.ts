@@ -1,13 +1,13 @@
 import { isWrite, type History } from '../history';
-import { fateOf } from '../outcome';
-import type { Replayed } from '../replay';
+import { writeStatusOf } from '../outcome';
+import type { ReplayResult } from '../replay';
 import type { Report } from '../report';
 
 /**
  * Rule "ephemerals": a session does not expire if the leader received a request from it within its timeout. The replay checks that all of a
  * session's ephemerals are deleted at one zxid and that none of its writes is applied later.
  */
-export function checkExpiries(history: History, replayed: Replayed, report: Report): void {
+export function checkExpiries(history: History, replayed: ReplayResult, report: Report): void {
   for (const { client, session, timeoutMs, calls } of history.clients.values()) {
     const end = replayed.sessionEnds.get(session);
     if (end?.isExpiry !== true) continue;
@@ -15,7 +15,7 @@ export function checkExpiries(history: History, replayed: Replayed, report: Repo
     const seen = history.changes.find(({ zxid }) => zxid === end.zxid);
     // The leader received each acknowledged write no earlier than it was sent.
     const heardMs = calls.reduce(
-      (latest, call) => (isWrite(call.operation) && fateOf(call) === 'applied' ? Math.max(latest, call.atMs) : latest),
+      (latest, call) => (isWrite(call.operation) && writeStatusOf(call) === 'applied' ? Math.max(latest, call.atMs) : latest),
       0,
     );
     if (seen === undefined || heardMs === 0) continue;

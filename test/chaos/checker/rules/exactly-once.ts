@@ -1,5 +1,5 @@
 import { describe, type History } from '../history';
-import { fateOf } from '../outcome';
+import { writeStatusOf } from '../outcome';
 import type { Report } from '../report';
 
 /** The server writes the znodes under this path from quota limits, so their data is not unique. */
@@ -9,10 +9,10 @@ const QUOTAS = '/zookeeper/quota/';
 export function checkExactlyOnce(history: History, report: Report): void {
   const seen = new Map<string, number>();
   /** Zxids of the changes that were reported without data, because the data was no longer retained. */
-  const without = new Set<number>();
+  const zxidsWithoutData = new Set<number>();
   for (const { data, event, path, zxid } of history.changes) {
     if (path.startsWith(QUOTAS)) continue;
-    if (data === null) without.add(zxid);
+    if (data === null) zxidsWithoutData.add(zxid);
     if (data === null || data === '' || (event !== 'created' && event !== 'dataChanged')) continue;
     const before = seen.get(data);
     if (before !== undefined) report('exactly once', `the data '${data}' was written at zxid ${before} and again at zxid ${zxid}`);
@@ -22,8 +22,8 @@ export function checkExactlyOnce(history: History, report: Report): void {
     const { operation } = call;
     if ((operation.type !== 'create' && operation.type !== 'setData') || operation.data === '') continue;
     if (call.answer?.code !== 0) {
-      if (fateOf(call) === 'refused' && seen.has(operation.data)) report('exactly once', `a rejected write was applied: ${describe(call)}`);
-    } else if (!seen.has(operation.data) && !without.has(call.answer.zxid))
+      if (writeStatusOf(call) === 'refused' && seen.has(operation.data)) report('exactly once', `a rejected write was applied: ${describe(call)}`);
+    } else if (!seen.has(operation.data) && !zxidsWithoutData.has(call.answer.zxid))
       report('exactly once', `an acknowledged write was never observed: ${describe(call)}`);
   }
 }

@@ -1,7 +1,7 @@
 import { ErrorCode } from '@grove/wire';
 import { describe, type Call, type ClientHistory, type History } from '../history';
 import type { Report } from '../report';
-import { isAbout, watcherOf } from '../watchers';
+import { matchesWatch, watcherOf } from '../watchers';
 
 /**
  * Rule "held watches": `checkWatches` and `removeWatches` find exactly the watches that are active at the position of their response in the
@@ -18,7 +18,7 @@ export function checkHeldWatches(history: History, report: Report): void {
         if (!held.has(call)) report('held watches', `client ${client.client}: received an event for the watch of call ${call.id}, which was no longer active`);
         if (operation.type !== 'addWatch') held.delete(call);
       } else if (operation.type === 'checkWatches' || operation.type === 'removeWatches') {
-        const found = [...held].filter((each) => isAbout(operation, each));
+        const found = [...held].filter((each) => matchesWatch(operation, each));
         const isFound = answer?.code === 0;
         if ((isFound || answer?.code === ErrorCode.NOWATCHER) && isFound !== found.length > 0) {
           report('held watches', `${describe(call)}: the session has ${found.length} matching watches`);

@@ -37,12 +37,12 @@ function holdsOf({ client, calls, states }: ClientHistory): Hold[] {
     const { operation, answer } = call;
     if (operation.type !== 'create' || operation.kind !== 'ephemeral' || !operation.path.startsWith(LOCKS) || answer?.code !== 0) return [];
     const { path } = operation;
-    const released = calls.find((later) => later.position > answer.position && gives(later.operation, path));
+    const released = calls.find((later) => later.position > answer.position && releases(later.operation, path));
     const doubted = states.find(({ position, state }) => position > answer.position && STOPS.has(state));
     return [{ client, path, from: answer.position, to: Math.min(released?.position ?? Infinity, doubted?.position ?? Infinity) }];
   });
 }
 
-function gives(operation: ClientHistory['calls'][number]['operation'], path: string): boolean {
+function releases(operation: ClientHistory['calls'][number]['operation'], path: string): boolean {
   return operation.type === 'close' || (operation.type === 'delete' && operation.path === path);
 }

@@ -1,11 +1,11 @@
 import { describe, type Call, type History, type OperationOf } from '../history';
-import { fateOf } from '../outcome';
+import { writeStatusOf } from '../outcome';
 import { namesOf } from '../page';
-import type { Replayed } from '../replay';
+import type { ReplayResult } from '../replay';
 import type { Report } from '../report';
 
 /** The zxid range from one creation of a child to its deletion. */
-interface Life {
+interface ChildLifetime {
   readonly name: string;
   readonly from: number;
   to: number;
@@ -14,12 +14,12 @@ interface Life {
 /**
  * Rule "pages": in a paginated listing, no child appears twice, and every child that exists from the first page to the last appears once.
  */
-export function checkPages(history: History, replayed: Replayed, report: Report): void {
-  for (const pages of listsOf(history)) {
+export function checkPages(history: History, replayed: ReplayResult, report: Report): void {
+  for (const pages of listingsOf(history)) {
     const [first, last] = [pages[0], pages[pages.length - 1]];
     if (first === undefined || last?.answer?.outcome.nextPageToken !== undefined) continue;
     const zxids = pages.map(({ answer }) => answer?.zxid ?? 0);
-    for (const { name, from, to } of livesBelow((first.operation as OperationOf<'getChildren'>).path, replayed)) {
+    for (const { name, from, to } of childLifetimes((first.operation as OperationOf<'getChildren'>).path, replayed)) {
       const given = pages.filter(
         ({ answer }, at) => answer !== null && namesOf(answer.outcome).includes(name) && isWithin(zxids[at] ?? 0, from, to),
       );
@@ -32,13 +32,13 @@ export function checkPages(history: History, replayed: Replayed, report: Report)
 }
 
 /** Returns the pages of each listing, in order. */
-function listsOf(history: History): readonly (readonly Call[])[] {
+function listingsOf(history: History): readonly (readonly Call[])[] {
   const lists: Call[][] = [];
   /** Listings that are waiting for their next page. Several can share one page token. */
   const waiting = new Map<string, Call[][]>();
   for (const call of history.calls) {
     const { operation, answer } = call;
-    if (operation.type !== 'getChildren' || operation.pageSize === undefined || fateOf(call) !== 'applied') continue;
+    if (operation.type !== 'getChildren' || operation.pageSize === undefined || writeStatusOf(call) !== 'applied') continue;
     if (answer?.code !== 0) continue;
     const list = operation.pageToken === undefined ? [] : waiting.get(`${call.client} ${operation.pageToken}`)?.shift();
     if (list === undefined) continue;
@@ -53,9 +53,9 @@ function listsOf(history: History): readonly (readonly Call[])[] {
   return lists;
 }
 
-function livesBelow(path: string, { changes }: Replayed): readonly Life[] {
-  const lives: Life[] = [];
-  const alive = new Map<string, Life>();
+function childLifetimes(path: string, { changes }: ReplayResult): readonly ChildLifetime[] {
+  const lives: ChildLifetime[] = [];
+  const alive = new Map<string, ChildLifetime>();
   for (const { kind, path: changed, zxid } of changes) {
     const slash = changed.lastIndexOf('/');
     if ((changed.slice(0, slash) || '/') !== path || kind === 'dataChanged') continue;

@@ -1,6 +1,6 @@
 import { ErrorCode } from '@grove/wire';
 import { describe, isWrite, type ClientHistory, type History } from '../history';
-import { fateOf } from '../outcome';
+import { writeStatusOf } from '../outcome';
 import type { Report } from '../report';
 
 const READ_ONLY = 'CONNECTED_READ_ONLY';
@@ -17,7 +17,7 @@ export function checkReadOnly(history: History, report: Report): void {
       if (answer === null || call.unary === true) continue;
       if (answer.code === ErrorCode.NOTREADONLY && !maySee) report('read-only', `${describe(call)}: got NOTREADONLY, but its session was never read-only`);
       const needsLeader = isWrite(operation) || call.linearizable || operation.type === 'sync';
-      if (needsLeader && fateOf(call) === 'applied' && answer.zxid > 0 && stateAt(client, answer.position) === READ_ONLY) {
+      if (needsLeader && writeStatusOf(call) === 'applied' && answer.zxid > 0 && stateAt(client, answer.position) === READ_ONLY) {
         report('read-only', `${describe(call)}: needs a leader, but was served in a read-only session`);
       }
     }

@@ -1,5 +1,5 @@
 import { describe, isWrite, type Call, type History } from '../history';
-import { fateOf, isAnsweredRead } from '../outcome';
+import { writeStatusOf, isAnsweredRead } from '../outcome';
 import type { Report } from '../report';
 
 /**
@@ -22,7 +22,7 @@ export function checkRealTimeOrder(history: History, report: Report): void {
       if (floor !== null) floorOf.set(call, floor);
       continue;
     }
-    if (call.answer === null || fateOf(call) !== 'applied') continue;
+    if (call.answer === null || writeStatusOf(call) !== 'applied') continue;
     const { zxid } = call.answer;
     const below = floorOf.get(call);
     if (isWrite(call.operation)) {

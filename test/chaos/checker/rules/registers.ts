@@ -1,6 +1,6 @@
 import { ErrorCode } from '@grove/wire';
 import { type Call, type History } from '../history';
-import { fateOf } from '../outcome';
+import { writeStatusOf } from '../outcome';
 import type { Report } from '../report';
 import { isLinearizable, type Interval, type Sequential } from '../wing-gong-lowe';
 
@@ -55,7 +55,7 @@ export function checkRegisters(history: History, report: Report): void {
 
 function intervalOf(call: Call): Interval<Input, Output> | null {
   const { operation, answer, position } = call;
-  const fate = fateOf(call);
+  const fate = writeStatusOf(call);
   if (fate === 'refused') return null;
   const version = answer?.outcome.stat?.version ?? -1;
   if (operation.type === 'setData') {

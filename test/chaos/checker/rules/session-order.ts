@@ -1,5 +1,5 @@
 import { describe, isWrite, type Call, type History } from '../history';
-import { fateOf } from '../outcome';
+import { writeStatusOf } from '../outcome';
 import type { Report } from '../report';
 
 /**
@@ -29,7 +29,7 @@ export function checkSessionOrder(history: History, report: Report): void {
         report('session order', `${describe(call)} completed before the earlier ${describe(before)}`);
       }
       const { zxid } = answer;
-      if (fateOf(call) !== 'applied' || zxid === 0) continue;
+      if (writeStatusOf(call) !== 'applied' || zxid === 0) continue;
       const isAgain = isWrite(call.operation) && states.some(({ position }) => position > call.position && position < answer.position);
       const shown = isAgain ? answered.filter((other) => (other.answer?.position ?? 0) < call.position) : answered;
       const newer = shown.find((other) => (other.answer?.zxid ?? 0) > zxid);

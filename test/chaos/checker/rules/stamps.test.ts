@@ -1,5 +1,5 @@
 import { History } from '../history';
-import { checkStamps } from './stamps';
+import { checkTimestamps } from './stamps';
 
 function violationsOf(note: string, timesMs: readonly number[]): number {
   const history = new History([
@@ -8,7 +8,7 @@ function violationsOf(note: string, timesMs: readonly number[]): number {
   ]);
   const calls = timesMs.map((mtimeMs, at) => ({ answer: { code: 0, outcome: { stat: { czxid: 0, mzxid: at + 1, mtimeMs } } } }));
   const report = jest.fn();
-  checkStamps(Object.assign(history, { calls }), report);
+  checkTimestamps(Object.assign(history, { calls }), report);
   return report.mock.calls.length;
 }
 

@@ -11,7 +11,7 @@ function allowedSteps({ lines }: History): number {
 }
 
 /** Rule "stamps": each zxid has one timestamp, and timestamps do not decrease in zxid order unless a majority's clocks jumped. */
-export function checkStamps(history: History, report: Report): void {
+export function checkTimestamps(history: History, report: Report): void {
   const times = new Map<number, number>();
   const note = (zxid: number, timeMs: number): void => {
     if (zxid === 0) return;

@@ -1,12 +1,12 @@
 import { ErrorCode } from '@grove/wire';
 import { describe, type Call, type ClientHistory, type EventType, type History, type OperationOf } from '../history';
 import type { ModelChange } from '../model';
-import { fateOf } from '../outcome';
+import { writeStatusOf } from '../outcome';
 import { removalOf } from '../watchers';
-import type { Replayed } from '../replay';
+import type { ReplayResult } from '../replay';
 import type { Report } from '../report';
 
-interface Due {
+interface ExpectedEvent {
   readonly event: EventType;
   readonly path: string;
   readonly zxid: number;
@@ -19,15 +19,15 @@ interface Due {
  * change after z, once, in order and with the requested data, until it is removed. Every event has a cause, and arrives before any response
  * in its session that shows the change.
  */
-export function checkWatches(history: History, replayed: Replayed, report: Report): void {
+export function checkWatches(history: History, replayed: ReplayResult, report: Report): void {
   for (const client of history.clients.values()) {
     for (const call of client.calls) {
       const { operation, answer } = call;
-      if (answer === null || fateOf(call) !== 'applied') continue;
+      if (answer === null || writeStatusOf(call) !== 'applied') continue;
       const problem =
         operation.type === 'addWatch'
           ? answer.code === 0
-            ? checkStaying(client, call, operation, replayed.changes)
+            ? checkPersistent(client, call, operation, replayed.changes)
             : null
           : 'watch' in operation && operation.watch
             ? checkOneShot(client, call, replayed.changes)
@@ -41,7 +41,7 @@ export function checkWatches(history: History, replayed: Replayed, report: Repor
  * Returns the first call after position `after` whose response shows `zxid`, or null. A session receives no events for the changes that its
  * own close causes.
  */
-function showing(client: ClientHistory, after: number, zxid: number): Call | null {
+function firstCallShowing(client: ClientHistory, after: number, zxid: number): Call | null {
   return (
     client.calls.find(
       ({ answer, operation }) => operation.type !== 'close' && answer !== null && answer.position > after && answer.zxid >= zxid,
@@ -49,12 +49,12 @@ function showing(client: ClientHistory, after: number, zxid: number): Call | nul
   );
 }
 
-function checkStaying(client: ClientHistory, call: Call, watch: OperationOf<'addWatch'>, changes: readonly ModelChange[]): string | null {
+function checkPersistent(client: ClientHistory, call: Call, watch: OperationOf<'addWatch'>, changes: readonly ModelChange[]): string | null {
   const { zxid, position } = call.answer ?? { zxid: 0, position: 0 };
   const until = removalOf(client, call)?.zxid ?? Infinity;
   const due = eventsOf(watch, changes).filter((each) => each.zxid > zxid && each.zxid <= until);
-  const told = client.events.filter((event) => event.watch === call.id);
-  for (const [at, event] of told.entries()) {
+  const received = client.events.filter((event) => event.watch === call.id);
+  for (const [at, event] of received.entries()) {
     const next = due[at];
     if (next === undefined || next.event !== event.event || next.path !== event.path || next.zxid !== event.zxid) {
       return `reported ${show(event)} (line ${event.position + 1}), but the next change was ${next === undefined ? 'none' : show(next)}`;
@@ -65,22 +65,22 @@ function checkStaying(client: ClientHistory, call: Call, watch: OperationOf<'add
         return `${show(event)} (line ${event.position + 1}) has ${field} '${event[field]}', expected '${next[field]}'`;
       }
     }
-    const early = showing(client, position, event.zxid);
+    const early = firstCallShowing(client, position, event.zxid);
     if (early?.answer !== null && early !== null && early.answer.position < event.position) {
       return `${show(event)} arrived after the response to ${describe(early)}`;
     }
   }
   if (client.lost.some((lost) => lost.watch === call.id)) return null;
-  const missed = due[told.length];
-  const shown = missed === undefined ? null : showing(client, position, missed.zxid);
+  const missed = due[received.length];
+  const shown = missed === undefined ? null : firstCallShowing(client, position, missed.zxid);
   return missed === undefined || shown === null ? null : `never reported ${show(missed)}, which is visible to ${describe(shown)}`;
 }
 
 /** Returns the events that a persistent watch must report, in order. */
-function eventsOf(watch: OperationOf<'addWatch'>, changes: readonly ModelChange[]): Due[] {
+function eventsOf(watch: OperationOf<'addWatch'>, changes: readonly ModelChange[]): ExpectedEvent[] {
   const isRecursive = watch.mode === 'persistentRecursive';
   const before = new Map<string, string>();
-  const events: Due[] = [];
+  const events: ExpectedEvent[] = [];
   for (const { kind, path, zxid, data } of changes) {
     const isOn = path === watch.path;
     if (isOn || (isRecursive && (watch.path === '/' || path.startsWith(`${watch.path}/`)))) {
@@ -104,18 +104,18 @@ function eventsOf(watch: OperationOf<'addWatch'>, changes: readonly ModelChange[
 function checkOneShot(client: ClientHistory, call: Call, changes: readonly ModelChange[]): string | null {
   const { answer, operation } = call;
   if (answer === null || !('watch' in operation)) return null;
-  const told = client.events.filter((event) => event.watch === call.id);
-  const [event] = told;
+  const received = client.events.filter((event) => event.watch === call.id);
+  const [event] = received;
   // Only `exists` can set a watch on a missing znode.
   if (answer.code !== 0 && !(operation.type === 'exists' && answer.code === ErrorCode.NONODE)) {
     return event === undefined ? null : `was never set, but reported ${show(event)}`;
   }
   const due = firstEvent(operation.type, operation.path, answer.zxid, changes);
-  if (told.length > 1) return `is a one-shot watch, but reported ${told.length} events`;
+  if (received.length > 1) return `is a one-shot watch, but reported ${received.length} events`;
   const removed = removalOf(client, call);
   if (due === null || (removed !== null && due.zxid > removed.zxid))
     return event === undefined ? null : `reported ${show(event)} without a matching change`;
-  const shown = showing(client, answer.position, due.zxid);
+  const shown = firstCallShowing(client, answer.position, due.zxid);
   if (event === undefined) return shown === null ? null : `never reported ${show(due)}, which is visible to ${describe(shown)}`;
   if (shown?.answer !== null && shown !== null && shown.answer.position < event.position)
     return `${show(event)} arrived after the response to ${describe(shown)}`;
@@ -127,7 +127,7 @@ function checkOneShot(client: ClientHistory, call: Call, changes: readonly Model
   return isDue ? null : `reported ${show(event)}, expected ${show(due)}`;
 }
 
-function firstEvent(type: string, path: string, afterZxid: number, changes: readonly ModelChange[]): Due | null {
+function firstEvent(type: string, path: string, afterZxid: number, changes: readonly ModelChange[]): ExpectedEvent | null {
   for (const change of changes) {
     if (change.zxid <= afterZxid) continue;
     if (change.path === path && (type !== 'getChildren' || change.kind === 'deleted'))
@@ -144,6 +144,6 @@ function parentOf(path: string): string {
   return slash <= 0 ? '/' : path.slice(0, slash);
 }
 
-function show({ event, path, zxid }: Due): string {
+function show({ event, path, zxid }: ExpectedEvent): string {
   return `${event} ${path} at ${zxid}`;
 }

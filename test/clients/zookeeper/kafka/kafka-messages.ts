@@ -2,7 +2,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GroveCluster } from '../../../cluster/grove-cluster';
 import { freePorts } from '../../../cluster/ports';
-import { newDataFolder, repositoryRoot } from '../../../cluster/repository';
+import { newDataDirectory, repositoryRoot } from '../../../cluster/repository';
 import { ServerProcess } from '../../../cluster/server-process';
 import { runProgram } from '../run-program';
 import { SASL_USER, withSaslCluster } from '../sasl-cluster';
@@ -29,7 +29,7 @@ export async function kafkaMessages(
   cluster: GroveCluster | null,
   isSecured = false,
 ): Promise<readonly string[]> {
-  const folder = newDataFolder('kafka');
+  const folder = newDataDirectory('kafka');
   const ports = await freePorts(BROKERS);
   const brokers = ports.map((port, n) => startBroker(join(folder, `broker-${n + 1}`), n + 1, port, endpoints, classPath, isSecured));
   let isOver = false;
@@ -95,7 +95,7 @@ function startBroker(
 }
 
 async function stopped(brokers: readonly ServerProcess[]): Promise<void> {
-  await Promise.all(brokers.filter(({ endState }) => endState === null).map((broker) => broker.stop('SIGKILL', STOP_MS)));
+  await Promise.all(brokers.filter(({ exitStatus: endState }) => endState === null).map((broker) => broker.stop('SIGKILL', STOP_MS)));
 }
 
 /** Kills and restarts the leader repeatedly. Returns the number of kills. */
